@@ -45,7 +45,7 @@ import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
-import type * as Layer from "effect/Layer"
+import * as Layer from "effect/Layer"
 import type * as LogLevel from "effect/LogLevel"
 import * as Metric from "effect/Metric"
 import type * as NetAddress from "effect/net/NetAddress"
@@ -236,6 +236,7 @@ export type Services =
   | PhiDetector.PhiDetector
   | KeyValues.KeyValues
   | Quorum.Quorum
+  | Nodes.SharedLayers
 
 /**
  * Names of nodes.
@@ -404,6 +405,20 @@ export const make = <R = never, E = never>(
   options: Options<R, E>
 ): Effect.Effect<Simulation<R>, SimulationError, SimulatedNetwork.SimulatedNetwork | Scope.Scope> =>
   Effect.flatMap(build(options), ({ simulation, startNodes }) => Effect.as(startNodes, simulation))
+
+/**
+ * Gives all nodes the same instance of a layer. The instance survives crashes, and ends with the simulation.
+ *
+ * **When to use**
+ *
+ * Use it within the option `layer` for a service outside of the cluster, such as a database. Faults do not affect the
+ * service. Pass the same layer object for all nodes.
+ *
+ * @category constructors
+ * @since 0.1.0
+ */
+export const shared = <A, E>(layer: Layer.Layer<A, E>): Layer.Layer<A, E, Services> =>
+  Layer.effectContext(Nodes.SharedLayers.use(({ build }) => build(layer)))
 
 /** Smallest step of time, in milliseconds. */
 const clockStep = 0.001

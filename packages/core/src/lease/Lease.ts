@@ -210,7 +210,17 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     makeProtocol({ ...settings, unixTime: () => clock.currentTimeMillisUnsafe(), onChange })
   )
   const now = (): number => Number(clock.monotonicTimeNanosUnsafe()) / 1_000_000
-  const held = () => machine().held(now()).map(toHeldLease)
+  // the lease ends earlier than `expiresAtUnix` if the wall clock was set back
+  const toHeldLease = ({ expiresAt, expiresAtUnix, name, token }: Holding, at = wallClockAt0()): HeldLease => ({
+    name,
+    token,
+    expiresAt: DateTime.makeUnsafe(Math.min(expiresAtUnix, Math.ceil(at + expiresAt)))
+  })
+  const wallClockAt0 = (): number => clock.currentTimeMillisUnsafe() - now()
+  const held = () => {
+    const at = wallClockAt0()
+    return machine().held(now()).map((holding) => toHeldLease(holding, at))
+  }
   node.gauge(GossipMetrics.leases, {}, () => machine().held(now()).length)
   for (const change of ["Granted", "Lost", "Released"] as const) {
     node.counter(GossipMetrics.leaseChanges, { change }, () => counts[change])
@@ -291,12 +301,6 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     held: Effect.sync(held),
     changes: subscriptions.stream(() => new KeepNewest<ReadonlyArray<HeldLease>>(held()), Effect.succeed)
   })
-})
-
-const toHeldLease = ({ expiresAtUnix, name, token }: Holding): HeldLease => ({
-  name,
-  token,
-  expiresAt: DateTime.makeUnsafe(expiresAtUnix)
 })
 
 // -----------------------------------------------------------------------------

@@ -164,11 +164,12 @@ export class LeaseMachine implements Machine {
 
   /** Returns all leases that this node holds. */
   held(now: number): ReadonlyArray<Holding> {
-    return [...this.state.holdings.values()].filter((holding) => this.#isCurrent(holding, now))
+    const unixTime = this.#options.unixTime()
+    return [...this.state.holdings.values()].filter((holding) => this.#isCurrent(holding, now, unixTime))
   }
 
-  #isCurrent({ expiresAt, expiresAtUnix }: Holding, now: number): boolean {
-    return now < expiresAt && this.#options.unixTime() < expiresAtUnix
+  #isCurrent({ expiresAt, expiresAtUnix }: Holding, now: number, unixTime = this.#options.unixTime()): boolean {
+    return now < expiresAt && unixTime < expiresAtUnix
   }
 
   /**

@@ -50,6 +50,11 @@ import type { Trace } from "./trace.ts"
 // model
 // -----------------------------------------------------------------------------
 
+/** Builds each layer only once for all nodes of a simulation. */
+export class SharedLayers extends Context.Service<SharedLayers, {
+  readonly build: <A, E>(layer: Layer.Layer<A, E>) => Effect.Effect<Context.Context<A>, E>
+}>()("@effect-gossip/testkit/internal/simulation/nodes/SharedLayers") {}
+
 /** A running process of a node. */
 export interface Process<R> {
   /** Everything that fibers of the process need: its services, the node's clocks and random source. */
@@ -196,6 +201,13 @@ export const make = Effect.fnUntraced(function*<R, E>(
   const simulationScope = yield* Effect.scope
   const seed = options.seed ?? 0
   const registry: Metric.MetricRegistry = new Map()
+  const memoMap = yield* Layer.makeMemoMap
+  // build outside of the nodes, so that their pauses and crashes do not affect a shared layer
+  const forkOutside = Effect.runForkWith(yield* Effect.context<never>())
+  const sharedLayers = SharedLayers.of({
+    build: (layer) =>
+      Effect.suspend(() => Fiber.join(forkOutside(Layer.buildWithMemoMap(layer, memoMap, simulationScope))))
+  })
   let fibers = 0
   const fiberMetrics = {
     recordFiberStart: () => void fibers++,
@@ -369,11 +381,11 @@ export const make = Effect.fnUntraced(function*<R, E>(
       Context.add(Metric.FiberRuntimeMetrics, fiberMetrics),
       Context.add(References.MinimumLogLevel, options.minimumLogLevel ?? "None")
     )
-    const disk = yield* Scope.provide(node.disk.open, socket)
+    const edges = Context.add(yield* Scope.provide(node.disk.open, socket), SharedLayers, sharedLayers)
     const fiber = yield* Effect.forkDetach(
       Layer.buildWithScope(Layer.fresh(layerOf(node)), scope).pipe(
         Effect.provideContext(Context.add(
-          Context.merge(environment, disk),
+          Context.merge(environment, edges),
           Transport,
           Lying.transport(transport, liar, () => node.isLying)
         ))
@@ -393,7 +405,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
         : Effect.fail(notStarted(Cause.squash(exit.cause)))
     }
 
-    const services = Context.merge(disk, exit.value)
+    const services = Context.merge(edges, exit.value)
     const context = Context.merge(environment, services)
     const membership = Context.get(exit.value, Membership)
     const self = yield* membership.self
