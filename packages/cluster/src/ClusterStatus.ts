@@ -17,8 +17,7 @@ import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import * as Stream from "effect/Stream"
 import { machinePrefix } from "./internal/leaseLocks.ts"
-import { RunnerInfo } from "./internal/runnerInfo.ts"
-import { runnerOf } from "./internal/runnerStorage.ts"
+import { RunnerInfo, runnerOf } from "./internal/runnerInfo.ts"
 
 // -----------------------------------------------------------------------------
 // models
@@ -139,25 +138,13 @@ const make = Effect.gen(function*() {
   return Context.make(ClusterStatus, {
     runners,
     changes: Stream.merge(membership.changes, published.changes).pipe(
-      Stream.debounce(publishDelay),
+      Stream.groupedWithin(1024, publishDelay),
       Stream.mapEffect(() => runners)
     )
   }).pipe(Context.add(RunnerStorage, {
     ...storage,
     acquire: (address, ids) =>
       Effect.tap(storage.acquire(address, ids), (acquired) => Effect.sync(() => add(acquired))),
-    refresh: (address, ids) => {
-      const asked = [...ids]
-      return storage.refresh(address, asked).pipe(
-        Effect.tap((kept) =>
-          Effect.sync(() => {
-            const isKept = new Set(kept.map(String))
-            const lost = asked.filter((id) => shards.has(String(id)) && !isKept.has(String(id)))
-            if (lost.length > 0) remove(lost)
-          })
-        )
-      )
-    },
     release: (address, id) => {
       remove([id])
       return storage.release(address, id)

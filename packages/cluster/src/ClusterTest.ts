@@ -42,6 +42,7 @@ import type { GossipError } from "@effect-gossip/core/GossipError"
 import type { Lease } from "@effect-gossip/core/lease/Lease"
 import * as ClusterBus from "@effect-gossip/core/membership/ClusterBus"
 import { Membership } from "@effect-gossip/core/membership/Membership"
+import * as Invariant from "@effect-gossip/testkit/Invariant"
 import type { SimulatedNetworkError } from "@effect-gossip/testkit/SimulatedNetwork"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import * as Cause from "effect/Cause"
@@ -54,6 +55,7 @@ import type { Runners } from "effect/cluster/Runners"
 import * as ShardId from "effect/cluster/ShardId"
 import { Sharding } from "effect/cluster/Sharding"
 import { ShardingConfig } from "effect/cluster/ShardingConfig"
+import * as Snowflake from "effect/cluster/Snowflake"
 import type { ConfigError } from "effect/Config"
 import * as Context from "effect/Context"
 import type * as Duration from "effect/Duration"
@@ -63,9 +65,9 @@ import * as HashRing from "effect/HashRing"
 import * as Layer from "effect/Layer"
 import type { ClusterStatus } from "./ClusterStatus.ts"
 import type { WithoutDatabase } from "./GossipCluster.ts"
+import { lockTimes } from "./internal/locks.ts"
 import { config, layerLeases } from "./internal/runner.ts"
-import { RunnerInfo } from "./internal/runnerInfo.ts"
-import { runnerOf as registeredRunner } from "./internal/runnerStorage.ts"
+import { RunnerInfo, runnerOf as registeredRunner } from "./internal/runnerInfo.ts"
 
 // -----------------------------------------------------------------------------
 // options
@@ -82,6 +84,11 @@ export interface ClusterOptions {
   readonly voters?: ReadonlyArray<string> | undefined
   /** Time until the shards of a failed runner can move: see `Lease.Options`. Default: 3 s. */
   readonly leaseDuration?: Duration.Input | undefined
+  /**
+   * Whether the nodes share a message storage, as they do with a database. `ClusterCron`, workflows and persisted RPCs
+   * need this storage. Faults do not affect it. Default: false.
+   */
+  readonly persistMessages?: boolean | undefined
   /** Options of Effect Cluster. */
   readonly shardingConfig?: Partial<ShardingConfig["Service"]> | undefined
 }
@@ -110,9 +117,11 @@ export type Services = Sharding | Runners | ClusterStatus | MessageStorage.Messa
 // layers
 // -----------------------------------------------------------------------------
 
-/** What a test needs to know about the runner of a node. */
+/** The settings and the registration of the runner of a node. */
 class Runner extends Context.Service<Runner, {
   readonly config: ShardingConfig["Service"]
+  /** The shards that this runner can host. */
+  readonly shards: ReadonlyArray<ShardId.ShardId>
   /** The registration of this runner, as other nodes see it. `undefined` until this runner has registered. */
   readonly registration: Effect.Effect<ClusterRunner | undefined>
 }>()("@effect-gossip/cluster/ClusterTest/Runner") {
@@ -121,13 +130,31 @@ class Runner extends Context.Service<Runner, {
     Effect.gen(function*() {
       const membership = yield* Membership
       const info = yield* RunnerInfo
+      const config = yield* ShardingConfig
       return {
-        config: yield* ShardingConfig,
+        config,
+        shards: config.assignedShardGroups.flatMap((group) =>
+          Array.from({ length: config.shardsPerGroup }, (_, index) => ShardId.make(group, index + 1))
+        ),
         registration: Effect.map(membership.self, (self) => registeredRunner(info, self))
       }
     })
   ).pipe(Layer.provide(RunnerInfo.layer))
 }
+
+/** The messages are shared. Each process has its own storage service, because the service knows the waiting callers. */
+const sharedMessages = Layer.effect(
+  MessageStorage.MessageStorage,
+  MessageStorage.MemoryDriver.use(({ encoded }) => MessageStorage.makeEncoded(encoded))
+).pipe(Layer.provide([Simulation.shared(MessageStorage.MemoryDriver.layer), Snowflake.layerGenerator]))
+
+/**
+ * The membership protocol that the guide recommends for Effect Cluster. Use it as the option `protocol` of a simulation.
+ *
+ * @category layers
+ * @since 0.1.0
+ */
+export const protocol: Layer.Layer<never, GossipError> = ClusterBus.layer({ nodeTimeout: "1 second" })
 
 /**
  * Runs your entities, singletons and crons on a simulated node. Use it as the option `layer` of a simulation.
@@ -141,8 +168,9 @@ export const layer = <R, E>(
 ): Layer.Layer<R | Services, E | GossipError | ConfigError, Simulation.Services> => {
   const cluster: WithoutDatabase = { ...options, storage: "none", voters: options.voters ?? ["n0", "n1", "n2"] }
   const runner = Layer.provide(Runner.layer, config(cluster))
+  const messages = options.persistMessages === true ? sharedMessages : MessageStorage.layerNoop
   return application.pipe(
-    Layer.provideMerge(Layer.merge(runner, layerLeases(cluster, MessageStorage.layerNoop)))
+    Layer.provideMerge(Layer.merge(runner, layerLeases(cluster, messages)))
   )
 }
 
@@ -163,7 +191,7 @@ export const run = <A, E, R = never, E2 = never>(
   program: Simulation.Program<A, E, R | Services>
 ): Exit.Exit<A, E | Simulation.SimulationError | SimulatedNetworkError> =>
   Simulation.run({
-    protocol: ClusterBus.layer({ nodeTimeout: "1 second" }),
+    protocol,
     ...options,
     layer: layer(application, options)
   }, program)
@@ -222,3 +250,58 @@ export const runnerOf = Effect.fnUntraced(function*(
   }
   return yield* Effect.fail(new Cause.NoSuchElementError(`no node hosts ${entity.type}/${id}`))
 })
+
+// -----------------------------------------------------------------------------
+// invariants
+// -----------------------------------------------------------------------------
+
+/**
+ * No two nodes host the same shard.
+ *
+ * **Details**
+ *
+ * A paused process cannot notice that it has lost its locks. So the invariant ignores a node during a pause, and for
+ * two refresh intervals afterwards: 600 ms with the default duration of leases.
+ *
+ * @category invariants
+ * @since 0.1.0
+ */
+export const oneOwner: Invariant.Invariant<Services> = Invariant.watching(
+  "a shard has one owner",
+  Effect.fnUntraced(function*(simulation) {
+    const pausedUntil = new Map<string, number>()
+    yield* simulation.observe((event) => {
+      if (event._tag === "NodePaused") pausedUntil.set(event.node, Infinity)
+      if (event._tag === "NodeResumed") pausedUntil.set(event.node, event.at)
+      if (event._tag === "NodeCrashed") pausedUntil.delete(event.node)
+    })
+    const check = Effect.gen(function*() {
+      const owners = new Map<string, string>()
+      for (const name of simulation.running()) {
+        const { config, shards } = yield* simulation.peek(name, Runner)
+        if (simulation.now() < (pausedUntil.get(name) ?? -Infinity) + 2 * lockTimes(config).interval) continue
+        const { hasShardId } = yield* simulation.peek(name, Sharding)
+        for (const shard of shards.filter(hasShardId)) {
+          const other = owners.get(shard.toString())
+          if (other !== undefined) return yield* Effect.fail(`${other} and ${name} host the shard ${shard.toString()}`)
+          owners.set(shard.toString(), name)
+        }
+      }
+    })
+    return yield* Effect.succeed(check)
+  })
+)
+
+/**
+ * Each shard is served when the time `within` has passed after the last fault: see {@link isServed}.
+ *
+ * @category invariants
+ * @since 0.1.0
+ */
+export const allServed = (options: { readonly within: Duration.Input }): Invariant.Invariant<Services> =>
+  Invariant.eventually(
+    "all shards are served",
+    options,
+    (simulation) =>
+      Effect.flatMap(isServed(simulation), (holds) => holds ? Effect.void : Effect.fail("a shard is not at its runner"))
+  )

@@ -8,9 +8,9 @@
  *
  * @since 0.1.0
  */
+import type * as Gossip from "@effect-gossip/core/Gossip"
 import type { GossipError } from "@effect-gossip/core/GossipError"
-import { Lease } from "@effect-gossip/core/lease/Lease"
-import type { Membership } from "@effect-gossip/core/membership/Membership"
+import type { Lease } from "@effect-gossip/core/lease/Lease"
 import { RunnerStorage } from "effect/cluster/RunnerStorage"
 import { ShardingConfig } from "effect/cluster/ShardingConfig"
 import * as SqlRunnerStorage from "effect/cluster/SqlRunnerStorage"
@@ -27,12 +27,11 @@ const over = ({ isMixed }: { readonly isMixed: boolean }) =>
   Layer.effect(
     RunnerStorage,
     Effect.gen(function*() {
-      const config = yield* ShardingConfig
       const storage = yield* RunnerStorage
       const stored = isMixed ? yield* Effect.cachedWithTTL(storage.getRunners, storedTimeToLive) : undefined
-      return yield* Runners.make(yield* SqlLocks.make(storage, config.shardLockExpiration), stored)
+      return yield* Runners.make(yield* SqlLocks.make(storage), stored)
     })
-  ).pipe(Layer.provide(RunnerInfo.layer))
+  ).pipe(Layer.provide([RunnerInfo.layer, Runners.Unhealthy.layer]))
 
 /** Time between two queries for runners that do not use gossip yet. */
 const storedTimeToLive = "3 seconds"
@@ -43,9 +42,10 @@ const storedTimeToLive = "3 seconds"
  * @category layers
  * @since 0.1.0
  */
-export const layerOver: Layer.Layer<RunnerStorage, GossipError, RunnerStorage | ShardingConfig | Membership> = over({
-  isMixed: false
-})
+export const layerOver: Layer.Layer<RunnerStorage, GossipError, RunnerStorage | ShardingConfig | Gossip.Services> =
+  over({
+    isMixed: false
+  })
 
 /** Time that a statement about locks may take. A shorter one would end the session, and the locks with it. */
 const statementTimeout = "10 seconds"
@@ -74,7 +74,7 @@ const sql = (options: { readonly isMixed: boolean }) =>
  * @category layers
  * @since 0.1.0
  */
-export const layerSql: Layer.Layer<RunnerStorage, GossipError, SqlClient | ShardingConfig | Membership> = sql({
+export const layerSql: Layer.Layer<RunnerStorage, GossipError, SqlClient | ShardingConfig | Gossip.Services> = sql({
   isMixed: false
 })
 
@@ -88,9 +88,11 @@ export const layerSql: Layer.Layer<RunnerStorage, GossipError, SqlClient | Shard
  * @category layers
  * @since 0.1.0
  */
-export const layerSqlMixed: Layer.Layer<RunnerStorage, GossipError, SqlClient | ShardingConfig | Membership> = sql({
-  isMixed: true
-})
+export const layerSqlMixed: Layer.Layer<RunnerStorage, GossipError, SqlClient | ShardingConfig | Gossip.Services> = sql(
+  {
+    isMixed: true
+  }
+)
 
 /**
  * Takes the runners from the membership, and keeps locks and machine ids as leases. No database is necessary.
@@ -102,11 +104,8 @@ export const layerSqlMixed: Layer.Layer<RunnerStorage, GossipError, SqlClient | 
  * @category layers
  * @since 0.1.0
  */
-export const layerLeases: Layer.Layer<RunnerStorage, never, Lease | ShardingConfig | Membership> = Layer.effect(
-  RunnerStorage,
-  Effect.gen(function*() {
-    const { shardLockExpiration, shardLockRefreshInterval } = yield* ShardingConfig
-    const options = { duration: shardLockExpiration, interval: shardLockRefreshInterval }
-    return yield* Runners.make(yield* LeaseLocks.make(yield* Lease, options))
-  })
-).pipe(Layer.provide(RunnerInfo.layer))
+export const layerLeases: Layer.Layer<RunnerStorage, GossipError, Lease | ShardingConfig | Gossip.Services> = Layer
+  .effect(
+    RunnerStorage,
+    Effect.flatMap(LeaseLocks.make, (locks) => Runners.make(locks))
+  ).pipe(Layer.provide([RunnerInfo.layer, Runners.Unhealthy.layer]))

@@ -1,7 +1,14 @@
+import { Membership } from "@effect-gossip/core/membership/Membership"
+import { Fault, Simulation } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
+import * as ClusterCron from "effect/cluster/ClusterCron"
 import * as Entity from "effect/cluster/Entity"
+import * as Singleton from "effect/cluster/Singleton"
+import * as Context from "effect/Context"
+import * as Cron from "effect/Cron"
 import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
 import * as Rpc from "effect/rpc/Rpc"
 import * as Schema from "effect/Schema"
 import * as ClusterTest from "../src/ClusterTest.ts"
@@ -28,3 +35,61 @@ it.simulation(
       assert.strictEqual(yield* sim.on(sim.running()[0]!, next), 1)
     })
 )
+
+/** A list that all nodes share. */
+class Journal extends Context.Service<Journal, Array<string>>()("test/Journal") {
+  static readonly layer = Simulation.shared(Layer.sync(Journal, () => []))
+}
+
+const writeName = Effect.gen(function*() {
+  const journal = yield* Journal
+  journal.push((yield* (yield* Membership).self).id)
+})
+
+it.simulation("a singleton runs at one node, and at another one after a crash", {
+  nodes: 3,
+  protocol: ClusterTest.protocol,
+  layer: ClusterTest.layer(
+    Singleton.make("job", Effect.forever(Effect.delay(writeName, "1 second"))).pipe(Layer.provideMerge(Journal.layer))
+  )
+}, (sim) =>
+  Effect.gen(function*() {
+    yield* sim.until(ClusterTest.isServed(sim), { atMost: "10 seconds" })
+    const journal = yield* sim.peek("n0", Journal)
+    for (const round of [1, 2]) {
+      journal.length = 0
+      yield* sim.advance("8 seconds")
+      assert.strictEqual(new Set(journal).size, 1, `round ${round}`)
+      yield* sim.crash(journal[0]!)
+    }
+  }))
+
+it.simulation("a cron job runs once in each period, also after a crash", {
+  nodes: 3,
+  protocol: ClusterTest.protocol,
+  layer: ClusterTest.layer(
+    ClusterCron.make({ name: "report", cron: Cron.parseUnsafe("*/20 * * * * *", "UTC"), execute: writeName }).pipe(
+      Layer.provideMerge(Journal.layer)
+    ),
+    { persistMessages: true, shardingConfig: { entityMessagePollInterval: "1 second" } }
+  )
+}, (sim) =>
+  Effect.gen(function*() {
+    const journal = yield* sim.peek("n0", Journal)
+    yield* sim.until(Effect.sync(() => journal.length > 0), { atMost: "40 seconds" })
+    yield* sim.advance("5 seconds")
+    yield* sim.crash(journal[0]!)
+    yield* sim.advance("1 minute")
+    assert.strictEqual(journal.length, 4)
+  }))
+
+it("oneOwner finds two owners if each side of a partition has its own voters", () => {
+  const exit = Simulation.run({
+    nodes: 3,
+    protocol: ClusterTest.protocol,
+    layer: ({ name }) => ClusterTest.layer(Counters, { voters: [name] }),
+    faults: [Fault.partition(["n2"], { at: "8 seconds", for: "8 seconds" })],
+    invariants: [ClusterTest.oneOwner]
+  }, () => Effect.void)
+  assert.match(String(exit), /host the shard/)
+})

@@ -1,5 +1,6 @@
 import * as Address from "@effect-gossip/core/Address"
 import * as Gossip from "@effect-gossip/core/Gossip"
+import * as Lease from "@effect-gossip/core/lease/Lease"
 import * as Swim from "@effect-gossip/core/membership/Swim"
 import * as MemoryTransport from "@effect-gossip/core/MemoryTransport"
 import * as SqliteClient from "@effect/sql-sqlite-node/SqliteClient"
@@ -60,6 +61,15 @@ RunnerStorageSuite.suite(
 RunnerStorageSuite.suite(
   "gossip with locks in SQL",
   (count) => Effect.flatMap(shared, (services) => build(count, onGossip(GossipRunnerStorage.layerSql), services))
+)
+
+const leases = GossipRunnerStorage.layerLeases.pipe(
+  Layer.provide([Lease.layer({ voters: ["n0"] }), ShardingConfig.layer({ shardLockExpiration: "3 seconds" })])
+)
+
+RunnerStorageSuite.suite(
+  "gossip with leases",
+  (count) => Effect.flatMap(shared, (services) => build(count, onGossip(leases), services))
 )
 
 describe("GossipRunnerStorage.layerSqlMixed", () => {

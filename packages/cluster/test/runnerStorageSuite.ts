@@ -7,7 +7,9 @@ import type { RunnerStorage } from "effect/cluster/RunnerStorage"
 import * as ShardId from "effect/cluster/ShardId"
 import * as Effect from "effect/Effect"
 import * as References from "effect/References"
+import * as Schedule from "effect/Schedule"
 import type * as Scope from "effect/Scope"
+import * as TestClock from "effect/testing/TestClock"
 
 type Storage = RunnerStorage["Service"]
 
@@ -24,9 +26,10 @@ export const suite = <E>(name: string, start: Start<E>) => {
     title: string,
     count: number,
     program: (storages: ReadonlyArray<Storage>) => Effect.Effect<void, PersistenceError>
-  ) => it.live(title, () =>
+  ) => it.effect(title, () =>
     Effect.flatMap(start(count), program).pipe(
       Effect.scoped,
+      Effect.raceFirst(Effect.forever(TestClock.adjust("10 millis"))),
       Effect.provideService(References.MinimumLogLevel, "Error")
     ))
 
@@ -42,6 +45,26 @@ export const suite = <E>(name: string, start: Start<E>) => {
           assert.deepStrictEqual(yield* a!.getRunners, [])
         })
     )
+
+    test("shows each runner and its health to the other runners", 2, ([a, b]) =>
+      Effect.gen(function*() {
+        const shows = (storage: Storage, isHealthy: boolean | undefined) =>
+          storage.getRunners.pipe(
+            Effect.map((runners) => runners.find(([{ address }]) => address.port === addressOf(0).port)?.[1]),
+            Effect.repeat({ until: (seen) => seen === isHealthy, schedule: Schedule.spaced("20 millis") }),
+            Effect.timeout("20 seconds"),
+            Effect.orDie
+          )
+        yield* b!.register(runnerOf(1), true)
+        yield* a!.register(runnerOf(0), false)
+        yield* shows(b!, false)
+        for (const isHealthy of [true, false]) {
+          yield* b!.setRunnerHealth(addressOf(0), isHealthy)
+          yield* shows(a!, isHealthy)
+        }
+        yield* a!.unregister(addressOf(0))
+        yield* shows(b!, undefined)
+      }))
 
     test("gives each runner its own machine id below 1024", 3, (storages) =>
       Effect.gen(function*() {

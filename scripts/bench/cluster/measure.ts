@@ -40,11 +40,13 @@ const cluster = Effect.fnUntraced(function*(setup: Setup, database: string, firs
   })
 
   /** Calls an entity through a runner, and returns the name of the runner that hosts it. */
-  const call = Effect.fnUntraced(function*(from: string, entity: string, kind: "where" | "work" = "where") {
-    const client = yield* HttpClient.HttpClient
-    const response = yield* client.get(`${runners.get(from)!.url}/${kind}/${entity}`)
-    return yield* response.text
-  })
+  const call = Effect.fnUntraced(
+    function*(from: string, entity: string, kind: "where" | "instance" | "work" = "where") {
+      const client = yield* HttpClient.HttpClient
+      const response = yield* client.get(`${runners.get(from)!.url}/${kind}/${entity}`)
+      return yield* response.text
+    }
+  )
 
   /** The runner of each entity. */
   const owners = Effect.gen(function*() {
@@ -71,6 +73,8 @@ const cluster = Effect.fnUntraced(function*(setup: Setup, database: string, firs
   return {
     settled,
     call,
+    /** A text that changes if an entity starts again, at the same runner or at another one. */
+    instances: Effect.map(Effect.forEach(entities, (id) => call("r0", id, "instance")), String),
     /**
      * Kills or freezes a runner, and waits until its entities answer at other runners. Then the runner starts or
      * resumes again. Returns the time of the wait in seconds.
@@ -99,7 +103,10 @@ const cluster = Effect.fnUntraced(function*(setup: Setup, database: string, firs
 
 type Cluster = Effect.Success<ReturnType<typeof cluster>>
 
-const median = (values: ReadonlyArray<number>): number => values.toSorted((a, b) => a - b)[values.length >> 1]!
+const median = (values: ReadonlyArray<number>): number => {
+  const sorted = values.toSorted((a, b) => a - b)
+  return (sorted[(sorted.length - 1) >> 1]! + sorted[sorted.length >> 1]!) / 2
+}
 
 /** Keeps all cores busy until the scope closes. */
 const load = Effect.forEach(cpus(), () =>
@@ -110,13 +117,9 @@ const load = Effect.forEach(cpus(), () =>
 
 /** Returns whether all entities stay at their runners while all cores are busy. */
 const stays = Effect.fnUntraced(function*(clusters: ReadonlyArray<Cluster>, minutes: number) {
-  const before = yield* Effect.forEach(clusters, ({ settled }) => settled)
+  const before = yield* Effect.forEach(clusters, ({ instances, settled }) => Effect.andThen(settled, instances))
   yield* Effect.scoped(Effect.andThen(load, Effect.sleep(`${minutes * 60} seconds`)))
-  for (const [index, { settled }] of clusters.entries()) {
-    const now = yield* settled
-    if (entities.some((id) => now.get(id) !== before[index]!.get(id))) return false
-  }
-  return true
+  return String(before) === String(yield* Effect.forEach(clusters, ({ instances }) => instances))
 })
 
 /** Runs all measurements. `trials` is the number of times that each runner is killed and frozen. */
@@ -145,23 +148,23 @@ export const measure = Effect.fnUntraced(function*({ trials }: { readonly trials
   )
 
   const defaults = yield* Effect.scoped(Effect.gen(function*() {
-    const it = yield* cluster("defaults", yield* postgres.create("defaults"), 41_100)
+    const it = yield* cluster("defaults", yield* postgres.create("defaults"), 21_100)
     const transactions = yield* rate("defaults")
     yield* report("Effect's defaults: transactions", transactions, "per second")
-    const [seconds] = yield* outages(it, ["SIGKILL"], ["r1"])
-    yield* report("Effect's defaults: killed", seconds!, "s")
-    return { seconds: seconds!, transactions }
+    const seconds = median(yield* outages(it, ["SIGKILL"], ["r1"]))
+    yield* report("Effect's defaults: killed", seconds, "s")
+    return { seconds, transactions }
   }))
   const tuned = yield* Effect.scoped(Effect.gen(function*() {
-    const it = yield* cluster("tuned", yield* postgres.create("tuned"), 41_200)
+    const it = yield* cluster("tuned", yield* postgres.create("tuned"), 21_200)
     const transactions = yield* rate("tuned")
     yield* report("tuned SQL: transactions", transactions, "per second")
-    const [seconds] = yield* outages(it, ["SIGKILL"], ["r1"])
-    yield* report("tuned SQL: killed", seconds!, "s")
-    return { seconds: seconds!, transactions }
+    const seconds = median(yield* outages(it, ["SIGKILL"], ["r1"]))
+    yield* report("tuned SQL: killed", seconds, "s")
+    return { seconds, transactions }
   }))
 
-  const sql = yield* cluster("sql", yield* postgres.create("sql"), 41_300)
+  const sql = yield* cluster("sql", yield* postgres.create("sql"), 21_300)
   const transactions = yield* rate("sql")
   yield* report("gossip with locks in SQL: transactions", transactions, "per second")
   const sqlSeconds = yield* outages(sql, ["SIGKILL", "SIGSTOP"])
@@ -169,6 +172,7 @@ export const measure = Effect.fnUntraced(function*({ trials }: { readonly trials
 
   // entities must also answer while the database does not
   yield* sql.settled
+  const beforeStall = yield* sql.instances
   const pauses: Array<number> = []
   yield* Effect.race(
     Effect.andThen(postgres.stall("5 seconds"), Effect.sleep("5 seconds")),
@@ -179,10 +183,10 @@ export const measure = Effect.fnUntraced(function*({ trials }: { readonly trials
       yield* Effect.sleep("100 millis")
     }))
   )
-  const survivesStall = pauses.length > 50 && Math.max(...pauses) < 1000
+  const survivesStall = Math.max(...pauses) < 1000 && beforeStall === (yield* sql.instances)
   yield* report("gossip with locks in SQL: answers during a stall of 5 s", survivesStall)
 
-  const none = yield* cluster("none", "", 41_400)
+  const none = yield* cluster("none", "", 21_400)
   const noneSeconds = yield* outages(none, ["SIGKILL", "SIGSTOP"])
   yield* report("gossip without a database: killed or frozen, median", median(noneSeconds), "s")
   yield* report("gossip without a database: killed or frozen, at most", Math.max(...noneSeconds), "s")

@@ -27,14 +27,23 @@ const env = Effect.runSync(Config.all({
 
 const Account = Entity.make("Account", [
   Rpc.make("Where", { success: Schema.String }),
+  /** Returns an id that changes whenever the entity starts again. */
+  Rpc.make("Instance", { success: Schema.String }),
   /** Takes 300 ms, so that a runner can crash during a call. */
   Rpc.make("Work", { success: Schema.String })
 ])
 
-const Accounts = Account.toLayer({
-  Where: () => Effect.succeed(env.name),
-  Work: () => Effect.as(Effect.sleep("300 millis"), env.name)
-})
+const Accounts = Account.toLayer(
+  Effect.sync(() => {
+    const instance = crypto.randomUUID()
+    return {
+      Where: () => Effect.succeed(env.name),
+      Instance: () => Effect.succeed(instance),
+      Work: () => Effect.as(Effect.sleep("300 millis"), env.name)
+    }
+  }),
+  { maxIdleTime: "1 day" }
+)
 
 const database = PgClient.layer({
   url: Redacted.make(env.database),
@@ -63,7 +72,7 @@ const runners: Record<Setup, () => Layer.Layer<Sharding.Sharding>> = {
     GossipCluster.layer({ storage: "none", voters: env.voters.split(",") }).pipe(Layer.provide(node), Layer.orDie)
 }
 
-const call = (tag: "Where" | "Work") =>
+const call = (tag: "Where" | "Instance" | "Work") =>
   Effect.gen(function*() {
     const { id = "" } = yield* HttpRouter.params
     const account = yield* Account.client
@@ -71,7 +80,11 @@ const call = (tag: "Where" | "Work") =>
   })
 
 const Server = HttpRouter.serve(
-  Layer.mergeAll(HttpRouter.add("GET", "/where/:id", call("Where")), HttpRouter.add("GET", "/work/:id", call("Work"))),
+  Layer.mergeAll(
+    HttpRouter.add("GET", "/instance/:id", call("Instance")),
+    HttpRouter.add("GET", "/where/:id", call("Where")),
+    HttpRouter.add("GET", "/work/:id", call("Work"))
+  ),
   { disableLogger: true }
 ).pipe(
   Layer.provide(NodeHttpServer.layer(createServer, { host: "127.0.0.1", port: 0 })),

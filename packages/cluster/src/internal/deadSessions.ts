@@ -4,12 +4,11 @@
  * The locks of a runner belong to its session. If its machine is frozen or cut off, PostgreSQL keeps the session, and with it the
  * locks, until `shardLockExpiration` has passed.
  */
-import { isLive, Membership } from "@effect-gossip/core/membership/Membership"
+import { Membership } from "@effect-gossip/core/membership/Membership"
 import * as Effect from "effect/Effect"
 import { SqlClient } from "effect/sql/SqlClient"
 import * as Stream from "effect/Stream"
-import { RunnerInfo } from "./runnerInfo.ts"
-import { formerRunnerOf } from "./runnerStorage.ts"
+import { majority, RunnerInfo } from "./runnerInfo.ts"
 
 /** The application name of the sessions of a node. */
 export const applicationName = (node: string): string => `effect-gossip ${node}`
@@ -17,23 +16,18 @@ export const applicationName = (node: string): string => `effect-gossip ${node}`
 /** Ends the sessions of each runner that dies, until the scope closes. Does nothing for databases other than PostgreSQL. */
 export const endDeadSessions = Effect.gen(function*() {
   const sql = yield* SqlClient
+  if (!sql.onDialectOrElse({ pg: () => true, orElse: () => false })) return
   const membership = yield* Membership
   const info = yield* RunnerInfo
 
   /** Whether this node is the one that acts: the live runner with the lowest name, on the side of the majority. */
   const isResponsible = Effect.gen(function*() {
-    const members = yield* membership.members
-    const runners = members.filter((member) => formerRunnerOf(info, member) !== undefined)
-    const live = runners.filter((member) => isLive(member)).map(({ id }) => id).toSorted()
-    return live[0] === (yield* membership.self).id && live.length * 2 > runners.length
+    const [first] = majority(info, yield* membership.members)
+    return first === (yield* membership.self).id
   })
 
-  const end = (name: string) =>
-    sql.onDialectOrElse({
-      pg: () => sql`SELECT pg_terminate_backend(pid) FROM pg_stat_activity
-            WHERE application_name = ${applicationName(name)} AND usename = current_user`,
-      orElse: () => Effect.void
-    })
+  const end = (name: string) => sql`SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+        WHERE application_name = ${applicationName(name)} AND usename = current_user AND datname = current_database()`
 
   yield* membership.changes.pipe(
     Stream.filter((event) => event._tag === "Died"),

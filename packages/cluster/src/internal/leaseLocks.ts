@@ -4,16 +4,16 @@
  * This module extends the leases itself, and answers Effect's frequent questions from the clock of this node. So a lease survives lost
  * messages for nearly its whole duration.
  */
-import type { Lease } from "@effect-gossip/core/lease/Lease"
+import { Lease } from "@effect-gossip/core/lease/Lease"
 import * as Clock from "effect/Clock"
 import { PersistenceError } from "effect/cluster/ClusterError"
 import * as MachineId from "effect/cluster/MachineId"
+import { ShardingConfig } from "effect/cluster/ShardingConfig"
 import * as DateTime from "effect/DateTime"
-import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
 import * as Schedule from "effect/Schedule"
-import type { Locks } from "./runnerStorage.ts"
+import { lockError, type Locks, lockTimes } from "./locks.ts"
 
 /** Machine ids have 10 bits. */
 const machineIds = 1024
@@ -24,21 +24,13 @@ const candidates = 4
 /** Begins the name of a lease of a machine id. */
 export const machinePrefix = "machine-id:"
 
-/** Milliseconds that Effect has to stop the entities of a shard before its lease expires. */
-const stopTime = 200
+/** Milliseconds for which Effect repeats a failed refresh before it stops the entities. */
+const retryTime = 300
 
-const failed = (text: string) => new PersistenceError({ cause: new Error(text) })
-
-/**
- * @param options.duration the duration of the leases
- * @param options.interval the time between two questions of Effect
- */
-export const make = Effect.fnUntraced(function*(lease: Lease["Service"], options: {
-  readonly duration: Duration.Input
-  readonly interval: Duration.Input
-}) {
-  const millis = (duration: Duration.Input) => Duration.toMillis(Duration.fromInputUnsafe(duration))
-  const margin = millis(options.interval) + stopTime
+export const make = Effect.gen(function*() {
+  const lease = yield* Lease
+  const { expiration, interval } = lockTimes(yield* ShardingConfig)
+  const margin = interval + Math.min(interval, retryTime)
   /** The leases of this runner's shards. */
   const shards = new Set<string>()
   /** The lease of this runner's machine id. */
@@ -47,7 +39,7 @@ export const make = Effect.fnUntraced(function*(lease: Lease["Service"], options
   const names = () => machine === undefined ? [...shards] : [machine, ...shards]
 
   yield* Effect.suspend(() => Effect.ignore(lease.refresh(names()))).pipe(
-    Effect.repeat(Schedule.fixed(millis(options.duration) / 4)),
+    Effect.repeat(Schedule.fixed(expiration / 4)),
     Effect.forkScoped
   )
 
@@ -77,29 +69,30 @@ export const make = Effect.fnUntraced(function*(lease: Lease["Service"], options
 
   return {
     register: () => PersistenceError.refail(register),
-    unregister: () => {
+    unregister: () => Effect.suspend(() => {
       const names = machine === undefined ? [] : [machine]
       machine = undefined
       return release(names)
-    },
+    }),
     acquire: Effect.fnUntraced(function*(_, asked) {
       const all = [...asked]
       const granted = new Set(yield* PersistenceError.refail(lease.acquire(all.map(String))))
-      for (const name of granted) shards.add(name)
-      return all.filter((shard) => granted.has(String(shard)))
+      const isSafe = yield* safe
+      // an interrupted call can leave leases that expire soon
+      yield* release([...granted].filter((name) => !isSafe.has(name)))
+      const acquired = all.filter((shard) => isSafe.has(String(shard)))
+      for (const shard of acquired) shards.add(String(shard))
+      return acquired
     }),
     refresh: Effect.fnUntraced(function*(_, asked) {
       const all = [...asked]
       const isSafe = yield* safe
-      // a failure stops all entities at once, while they would have some time to end if a shard was only missing in the answer
-      const lost = names().filter((name) => !isSafe.has(name))
-      if (lost.length > 0) {
-        for (const name of lost) shards.delete(name)
-        return yield* failed(`the voters have not extended ${lost.length} locks of this runner in time`)
+      if (machine !== undefined && !isSafe.has(machine)) {
+        return yield* lockError("no majority of the voters has extended the locks of this runner in time")
       }
-      return all.filter((shard) => shards.has(String(shard)))
+      return all.filter((shard) => isSafe.has(String(shard)))
     }),
-    release: (_, shard) => release([String(shard)]),
+    release: (_, shard) => Effect.suspend(() => release([String(shard)])),
     releaseAll: () => Effect.suspend(() => release([...shards]))
   } satisfies Locks
 })

@@ -2,15 +2,16 @@
 import type * as Gossip from "@effect-gossip/core/Gossip"
 import * as Lease from "@effect-gossip/core/lease/Lease"
 import * as MemberRpc from "@effect-gossip/core/MemberRpc"
-import { isLive, Membership } from "@effect-gossip/core/membership/Membership"
+import { Membership } from "@effect-gossip/core/membership/Membership"
 import type { MessageStorage } from "effect/cluster/MessageStorage"
 import * as RunnerAddress from "effect/cluster/RunnerAddress"
-import { RunnerHealth } from "effect/cluster/RunnerHealth"
+import * as RunnerHealth from "effect/cluster/RunnerHealth"
 import * as Runners from "effect/cluster/Runners"
 import * as RunnerServer from "effect/cluster/RunnerServer"
 import type { RunnerStorage } from "effect/cluster/RunnerStorage"
 import * as ShardingConfig from "effect/cluster/ShardingConfig"
 import * as Context from "effect/Context"
+import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
@@ -44,13 +45,6 @@ const clientProtocol = Layer.effect(
   })
 )
 
-const health = Layer.effect(
-  RunnerHealth,
-  Effect.map(Membership, (membership) => ({
-    isAlive: ({ host }) => Effect.map(membership.get(host), Option.exists(isLive))
-  }))
-)
-
 /** The options of Effect Cluster, for the runner of this node. */
 export const config = (options: Options) =>
   Layer.effect(
@@ -61,8 +55,8 @@ export const config = (options: Options) =>
         ...shardingDefaults,
         ...options.storage === "none" && {
           shardLockExpiration: options.leaseDuration ?? defaultLeaseDuration,
-          // this asks only the clock of this node
-          shardLockRefreshInterval: "300 millis"
+          // a refresh only reads the clock of this node
+          shardLockRefreshInterval: Duration.toMillis(options.leaseDuration ?? defaultLeaseDuration) / 10
         },
         ...options.shardingConfig
       }))
@@ -82,7 +76,8 @@ export const runner = <E, R>({ clientOnly = false }: Options, storage: Layer.Lay
     ? RunnerServer.layerClientOnly
     : RunnerServer.layerWithClients.pipe(
       Layer.provide(MemberRpc.layerServerProtocol({ endpoint })),
-      Layer.provide(health)
+      // the list of runners contains only live members, so no further check is necessary
+      Layer.provide(RunnerHealth.layerNoop)
     )
   return Layer.merge(
     sharding.pipe(

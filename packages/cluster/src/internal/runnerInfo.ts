@@ -1,4 +1,5 @@
 /** The runner of a member, in the member's metadata. */
+import { isLive, type Member } from "@effect-gossip/core/membership/Membership"
 import * as Metadata from "@effect-gossip/core/membership/Metadata"
 import * as Runner from "effect/cluster/Runner"
 import * as RunnerAddress from "effect/cluster/RunnerAddress"
@@ -27,5 +28,28 @@ export const toInfo = ({ address, groups, weight }: Runner.Runner): Info => ({
   weight
 })
 
-export const toRunner = ({ groups, host, port, weight }: Info): Runner.Runner =>
-  Runner.make({ address: RunnerAddress.make(host, port), groups, weight })
+/** Returns the runner of a live member. */
+export const runnerOf = (info: RunnerInfo["Service"], member: Member): Runner.Runner | undefined =>
+  isLive(member) ? formerRunnerOf(info, member) : undefined
+
+// Effect lists the runners ten times per second, so the metadata of each state of a member is decoded only once
+const decoded = new WeakMap<Member, Runner.Runner>()
+
+/** Returns the runner of a member, which can be dead. */
+export const formerRunnerOf = (info: RunnerInfo["Service"], member: Member): Runner.Runner | undefined => {
+  const known = decoded.get(member)
+  if (known !== undefined) return known
+  const found = info.of(member)
+  if (found._tag !== "Some" || found.value.groups.length === 0) return undefined
+  const { groups, host, port, weight } = found.value
+  const runner = Runner.make({ address: RunnerAddress.make(host, port), groups, weight })
+  decoded.set(member, runner)
+  return runner
+}
+
+/** Returns the sorted names of the runners that answer. The list is empty unless they are a majority of all runners. */
+export const majority = (info: RunnerInfo["Service"], members: ReadonlyArray<Member>): ReadonlyArray<string> => {
+  const runners = members.filter((member) => member.status !== "Left" && formerRunnerOf(info, member) !== undefined)
+  const alive = runners.filter(({ status }) => status === "Alive")
+  return alive.length * 2 > runners.length ? alive.map(({ id }) => id).toSorted() : []
+}

@@ -1,111 +1,91 @@
 /**
  * Shard locks of another `RunnerStorage`, for example in SQL.
  *
- * Effect asks often whether this runner still has its locks. The storage is asked only once in `confirmInterval`, or at
- * once when other members may have taken this runner for dead. If the storage stalls, the last answer counts for
- * `stallTolerance`.
+ * Effect often asks whether this runner still has its locks. This module repeats the last answer of the storage for
+ * some seconds, and for longer if the storage stalls. The last answer does not count if other members may have declared
+ * this runner dead, because they then end its database sessions.
  */
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import * as Clock from "effect/Clock"
-import { PersistenceError } from "effect/cluster/ClusterError"
+import type { PersistenceError } from "effect/cluster/ClusterError"
 import type { RunnerAddress } from "effect/cluster/RunnerAddress"
 import type { RunnerStorage } from "effect/cluster/RunnerStorage"
 import type { ShardId } from "effect/cluster/ShardId"
-import * as Deferred from "effect/Deferred"
-import * as Duration from "effect/Duration"
+import { ShardingConfig } from "effect/cluster/ShardingConfig"
 import * as Effect from "effect/Effect"
-import * as Stream from "effect/Stream"
-import type { Locks } from "./runnerStorage.ts"
+import * as Fiber from "effect/Fiber"
+import { type Locks, lockTimes } from "./locks.ts"
+import { majority, RunnerInfo } from "./runnerInfo.ts"
 
-/** Time for which an answer of the storage is used again. */
-const confirmInterval = 10_000
+/** The storage is asked again after this part of the expiration time. */
+const askAfter = 0.3
 
-/** Time that Effect waits for the storage before it gets the last answer. */
-const patience = "300 millis"
+/** An answer counts for this part of the expiration time. The rest of the time is for stopping the entities. */
+const validFor = 0.6
 
-/**
- * @param lockExpiration the time for which the storage keeps the locks of a runner that does not refresh them
- */
-export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"], lockExpiration: Duration.Input) {
+export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"]) {
   const membership = yield* Membership
+  const info = yield* RunnerInfo
+  const clock = yield* Clock.Clock
   const scope = yield* Effect.scope
-  // leave time to stop the entities before another runner gets the locks
-  const stallTolerance = Duration.toMillis(Duration.fromInputUnsafe(lockExpiration)) / 2
-  /** The locks that the storage has confirmed, by the text of the shard. */
-  const held = new Set<string>()
-  let confirmedAt = -Infinity
-  /** Whether other members may have taken this runner for dead, and its shards with it. */
-  let isDoubtful = false
-  let open: Deferred.Deferred<void, PersistenceError> | undefined
+  const { expiration, interval } = lockTimes(yield* ShardingConfig)
+  const now = () => Number(clock.monotonicTimeNanosUnsafe()) / 1_000_000
 
-  // this node raises its incarnation when it refutes that it is suspected or dead
-  const { id, incarnation } = yield* membership.self
-  let highest = incarnation
-  yield* membership.changes.pipe(
-    Stream.runForEach((event) =>
-      Effect.sync(() => {
-        if (event._tag === "Conflict" || event.member.id !== id || event.member.incarnation <= highest) return
-        highest = event.member.incarnation
-        isDoubtful = true
-      })
-    ),
-    Effect.ignore,
-    Effect.forkScoped
-  )
+  /** The locks that the storage has granted. Each grant is a new object, so a late answer cannot end a later grant. */
+  const grants = new Map<string, { readonly shard: ShardId }>()
+  /** The start of the last request that the storage has answered, and the incarnation of this node at that time. */
+  let confirmed = { at: -Infinity, incarnation: 0 }
+  let background: Fiber.Fiber<void, PersistenceError> | undefined
 
-  /** Asks the storage for all locks. All callers share one request. */
-  const confirm = (address: RunnerAddress, shards: ReadonlyArray<ShardId>) =>
-    Effect.gen(function*() {
-      if (open !== undefined) return yield* Deferred.await(open)
-      const done = Deferred.makeUnsafe<void, PersistenceError>()
-      open = done
-      const startedAt = yield* Clock.currentTimeMillis
-      yield* storage.refresh(address, shards).pipe(
-        Effect.map((answer) => {
-          const confirmed = new Set(answer.map(String))
-          // a lock that was acquired or released during the request keeps its new state
-          for (const shard of shards) if (!confirmed.has(String(shard))) held.delete(String(shard))
-          confirmedAt = startedAt
-          isDoubtful = false
-        }),
-        Effect.onExit((exit) =>
-          Effect.sync(() => {
-            open = undefined
-            Deferred.doneUnsafe(done, exit)
-          })
-        ),
-        Effect.ignore,
-        Effect.forkIn(scope)
-      )
-      return yield* Deferred.await(done)
-    })
+  /** Asks the storage for all locks of this runner. */
+  const confirm = Effect.fnUntraced(function*(address: RunnerAddress) {
+    const started = { at: now(), incarnation: (yield* membership.self).incarnation }
+    const asked = [...grants]
+    const kept = new Set((yield* storage.refresh(address, asked.map(([, { shard }]) => shard))).map(String))
+    for (const [name, grant] of asked) if (!kept.has(name) && grants.get(name) === grant) grants.delete(name)
+    if (started.at >= confirmed.at) confirmed = started
+  })
+
+  // a node raises its incarnation when it learns that others have declared it dead
+  const mayCountAsDead = Effect.gen(function*() {
+    const { incarnation } = yield* membership.self
+    return incarnation !== confirmed.incarnation || majority(info, yield* membership.members).length === 0
+  })
 
   return {
     register: (runner) => storage.register(runner, true),
     unregister: (address) => storage.unregister(address),
-    acquire: (address, shards) =>
-      Effect.tap(storage.acquire(address, shards), (acquired) =>
-        Effect.sync(() => {
-          for (const shard of acquired) held.add(String(shard))
-        })),
+    acquire: Effect.fnUntraced(function*(address, shards) {
+      const acquired = yield* storage.acquire(address, shards)
+      for (const shard of acquired) grants.set(String(shard), { shard })
+      return acquired
+    }),
     refresh: Effect.fnUntraced(function*(address, shards) {
       const all = [...shards]
-      // with one shard Effect checks the lock before it stores a reply, and without any it checks the storage
+      // Effect asks for one shard before it stores a reply, and for none to check the storage
       if (all.length <= 1) return yield* storage.refresh(address, all)
-      const isDue = isDoubtful || (yield* Clock.currentTimeMillis) - confirmedAt >= confirmInterval
-      if (isDue) yield* isDoubtful ? confirm(address, all) : Effect.timeoutOption(confirm(address, all), patience)
-      if ((yield* Clock.currentTimeMillis) - confirmedAt >= confirmInterval + stallTolerance) {
-        return yield* new PersistenceError({ cause: new Error("the storage of the shard locks does not answer") })
+      const age = now() - confirmed.at
+      if (age + interval >= validFor * expiration || (yield* mayCountAsDead)) {
+        yield* confirm(address)
+      } else if (age >= askAfter * expiration) {
+        const request = background ??= yield* Effect.forkIn(confirm(address), scope)
+        const exit = yield* Effect.timeoutOption(Fiber.await(request), interval / 3)
+        if (exit._tag === "Some") {
+          background = undefined
+          yield* exit.value
+        }
       }
-      return all.filter((shard) => held.has(String(shard)))
+      return all.filter((shard) => grants.has(String(shard)))
     }),
-    release: (address, shard) => {
-      held.delete(String(shard))
-      return storage.release(address, shard)
-    },
-    releaseAll: (address) => {
-      held.clear()
-      return storage.releaseAll(address)
-    }
+    release: (address, shard) =>
+      Effect.suspend(() => {
+        grants.delete(String(shard))
+        return storage.release(address, shard)
+      }),
+    releaseAll: (address) =>
+      Effect.suspend(() => {
+        grants.clear()
+        return storage.releaseAll(address)
+      })
   } satisfies Locks
 })
