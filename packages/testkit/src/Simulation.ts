@@ -36,6 +36,7 @@ import type * as KeyValues from "@effect-gossip/core/membership/KeyValues"
 import { isLive, type Member, type MembershipEvent } from "@effect-gossip/core/membership/Membership"
 import type * as PhiDetector from "@effect-gossip/core/membership/PhiDetector"
 import type * as Quorum from "@effect-gossip/core/membership/Quorum"
+import type { Transport, TransportError } from "@effect-gossip/core/Transport"
 import * as Arbitrary from "effect/Arbitrary"
 import type * as Arr from "effect/Array"
 import * as Cause from "effect/Cause"
@@ -93,8 +94,11 @@ export interface Options<R = never, E = never> {
     | Partial<Gossip.Options>
     | ((node: SimulatedNode, index: number) => Partial<Gossip.Options>)
     | undefined
-  /** Layers that select the protocols of each node, such as `Swim.layer()` or `DirectMail.layer()`. */
-  readonly protocol?: Layer.Layer<never, GossipError> | undefined
+  /**
+   * Layers below `Gossip.layer`, such as `Swim.layer()`, `DirectMail.layer()` or `SealedTransport.layer(…)`. A function
+   * is called for each new process.
+   */
+  readonly protocol?: ProtocolLayer | ((node: SimulatedNode, index: number) => ProtocolLayer) | undefined
   /** Your application. The layer is built again for each process of a node. */
   readonly layer?:
     | Layer.Layer<R, E, Services>
@@ -115,6 +119,14 @@ export interface Options<R = never, E = never> {
    */
   readonly trace?: boolean | undefined
 }
+
+/**
+ * A layer below `Gossip.layer`. The layer can wrap the simulated transport.
+ *
+ * @category options
+ * @since 0.1.0
+ */
+export type ProtocolLayer = Layer.Layer<never, GossipError | TransportError, Transport>
 
 /**
  * Options of one run.

@@ -10,11 +10,12 @@ import { Membership, type MembershipEvent } from "@effect-gossip/core/membership
 import type { MembershipProtocol } from "@effect-gossip/core/membership/MembershipProtocol"
 import type { PhiDetector } from "@effect-gossip/core/membership/PhiDetector"
 import type { Quorum } from "@effect-gossip/core/membership/Quorum"
-import { Transport } from "@effect-gossip/core/Transport"
+import { Transport, type TransportError } from "@effect-gossip/core/Transport"
 import * as Arr from "effect/Array"
 import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
+import * as SecureRandom from "effect/crypto/SecureRandom"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
@@ -314,13 +315,14 @@ export const make = Effect.fnUntraced(function*<R, E>(
   // start
   // ---------------------------------------------------------------------------
 
-  // The default protocol is Swim. Services such as `PhiDetector` exist only if `options.protocol` provides them.
-  const protocol = (options.protocol ?? Layer.empty) as Layer.Layer<
-    MembershipProtocol | PhiDetector | KeyValues | Quorum,
-    GossipError
-  >
-
   const layerOf = ({ id, index, info }: Node<R>) => {
+    const chosen = typeof options.protocol === "function" ? options.protocol(info, index) : options.protocol
+    // The default protocol is Swim. Services such as `PhiDetector` exist only if `options.protocol` provides them.
+    const protocol = (chosen ?? Layer.empty) as Layer.Layer<
+      MembershipProtocol | PhiDetector | KeyValues | Quorum,
+      GossipError | TransportError,
+      Transport
+    >
     const given = typeof options.gossip === "function" ? options.gossip(info, index) : options.gossip ?? {}
     const seeds = given.seeds ?? (all.length > 1 ? [all[0]!.info.name] : undefined)
     const gossip = Gossip.layer({
@@ -374,9 +376,12 @@ export const make = Effect.fnUntraced(function*<R, E>(
     const number = ++node.starts
     const lies = SplitRandom.make(`${seed}/${name}/${number}/lies`)
     const liar = new Lying.Liar(() => node.time.currentTimeMillisUnsafe(), () => lies.nextDoubleUnsafe())
+    const secrets = SplitRandom.make(`${seed}/${name}/${number}/secrets`)
+    const randomBytes = (length: number) => Uint8Array.from({ length }, () => secrets.nextDoubleUnsafe() * 256)
     const environment = Context.make(Clock.Clock, node.time as Clock.Clock).pipe(
       Context.add(Scheduler.Scheduler, node.time),
       Context.add(Random.Random, SplitRandom.make(`${seed}/${name}/${number}`)),
+      Context.add(SecureRandom.SecureRandom, SecureRandom.make(randomBytes)),
       Context.add(Metric.MetricRegistry, registry),
       Context.add(Metric.FiberRuntimeMetrics, fiberMetrics),
       Context.add(References.MinimumLogLevel, options.minimumLogLevel ?? "None")
