@@ -45,6 +45,9 @@ spec:
           image: your-registry/your-app:1
           env:
             - { name: GOSSIP_SEEDS, value: "gossip:7946" }
+            # kubectl create secret generic gossip --from-literal=keys="$(openssl rand -base64 32)"
+            - name: GOSSIP_KEYS
+              valueFrom: { secretKeyRef: { name: gossip, key: keys } }
             - { name: GOSSIP_DIRECTORY, value: /data }
             - name: GOSSIP_ADVERTISE
               valueFrom:

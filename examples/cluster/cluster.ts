@@ -1,4 +1,6 @@
 /** Starts the processes of the demo, sends them signals, and collects their views. */
+import * as Redacted from "effect/Redacted"
+import * as SealedTransport from "@effect-gossip/core/security/SealedTransport"
 import type { Address } from "@effect-gossip/core/Address"
 import * as AddressModule from "@effect-gossip/core/Address"
 import { CliError } from "effect/cli"
@@ -79,6 +81,7 @@ export const layer = (protocol: Name) =>
   Layer.effect(
     Cluster,
     Effect.gen(function*() {
+      const key = yield* SealedTransport.generateKey
       const spawner = yield* ChildProcessSpawner
       const fs = yield* FileSystem.FileSystem
       const processes = yield* SubscriptionRef.make<Processes>(new Map())
@@ -123,7 +126,7 @@ export const layer = (protocol: Name) =>
         })
         const handle = yield* spawner.spawn(
           ChildProcess.make(process.execPath, [entry, name, String(port), protocol, ...seeds], {
-            env: { NODE_COMPILE_CACHE: compiled },
+            env: { NODE_COMPILE_CACHE: compiled, GOSSIP_KEYS: Redacted.value(key) },
             extendEnv: true,
             stdin: "pipe", // the process ends when this stream closes, which also happens if the demo is killed
             killSignal: "SIGKILL" // the only signal that ends a paused process

@@ -3,6 +3,8 @@
  *
  *     node node.ts NAME PORT PROTOCOL [SEED...]
  *
+ * The variable `GOSSIP_KEYS` contains the cluster key.
+ *
  * The process leaves the cluster and ends on SIGTERM, and when its standard input closes because the demo has ended.
  */
 import * as Gossip from "@effect-gossip/core/Gossip"
@@ -73,7 +75,7 @@ const program = Effect.gen(function*() {
       })
     )
   )
-  const Node = Gossip.layer({ name, ...(seeds.length > 0 && { seeds }) }).pipe(
+  const Node = Gossip.layerFromEnv({ name, ...(seeds.length > 0 && { seeds }) }).pipe(
     Layer.provide([Network, Protocols.get(protocol).layer])
   )
 

@@ -23,7 +23,7 @@ import * as broadcast from "./broadcast.ts"
 import { start as startProgram } from "./startup.ts"
 
 /** CPU time of a UDP echo over loopback on the reference machine, in microseconds. */
-const referenceEcho = 17
+export const referenceEcho = 17
 
 // -----------------------------------------------------------------------------
 // nodes
@@ -38,10 +38,10 @@ class Entries extends ReplicatedMap.Service<Entries>()("bench/Entries", {
 
 type Node = Context.Context<Messages | Entries | Membership.Membership>
 
-/** Starts a node with a topic and a map on a free port of loopback. */
+/** Starts a node with a topic and a map on a free port of loopback. `GOSSIP_KEYS` makes it a sealed node. */
 const start = (scope: Scope.Scope, name: string, seeds?: ReadonlyArray<string>) =>
   Layer.mergeAll(Messages.layer, Entries.layer).pipe(
-    Layer.provideMerge(Gossip.layer({ name, seeds })),
+    Layer.provideMerge(Gossip.layerFromEnv({ name, seeds })),
     Layer.provide(Swim.layer()),
     Layer.provide(UdpTransport.layer({ host: "127.0.0.1", port: 0 })),
     (layer) => Effect.flatMap(Scope.fork(scope, "sequential"), (scope) => Layer.buildWithScope(layer, scope))
@@ -91,7 +91,7 @@ const cpuMillis = (): number => {
 }
 
 /** Returns the CPU time that this process needs for an effect, in milliseconds. */
-const cpuOf = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
+export const cpuOf = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
   Effect.gen(function*() {
     const before = cpuMillis()
     yield* effect

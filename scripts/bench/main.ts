@@ -1,6 +1,7 @@
 /**
  * `pnpm bench`: measures the figures that the documentation gives, on this machine.
  */
+import * as sealing from "./sealing.ts"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Console, Effect, Option } from "effect"
@@ -102,10 +103,10 @@ const replicating = Command.make(
 ).pipe(Command.withDescription("What a replicated map carries: many keys, a node that joins, and writes for a while"))
 
 /** Measures a figure in a separate process. */
-const measureAlone = (name: costs.Name) =>
+const measureAlone = (name: costs.Name, env: Record<string, string> = {}) =>
   Effect.promise(async () => {
     const args = ["--expose-gc", import.meta.filename, "costs", "--only", name, "--json"]
-    const { stdout } = await promisify(execFile)(process.execPath, args)
+    const { stdout } = await promisify(execFile)(process.execPath, args, { env: { ...process.env, ...env } })
     return (JSON.parse(stdout.trim().split("\n").at(-1)!) as { readonly [name: string]: number })[name]!
   })
 
@@ -142,6 +143,15 @@ const costing = Command.make(
   })
 ).pipe(Command.withDescription("What a node costs, against targets: about 5 minutes. Run `pnpm build` before"))
 
+const sealed = Command.make(
+  "sealing",
+  { json },
+  Effect.fn(function*({ json }) {
+    const figures = yield* sealing.measure(measureAlone)
+    if (json) yield* Console.log(JSON.stringify(figures))
+  })
+).pipe(Command.withDescription("The costs of sealed and plain nodes side by side: about 2 minutes"))
+
 const clustering = Command.make(
   "cluster",
   { trials: int("trials", "How often each runner is killed and frozen", 1, 100, 1), json },
@@ -158,7 +168,7 @@ const clustering = Command.make(
 
 const bench = Command.make("bench").pipe(
   Command.withDescription("Measures what effect-gossip costs on this machine"),
-  Command.withSubcommands([costing, simulation, spreading, broadcasting, replicating, clustering])
+  Command.withSubcommands([costing, sealed, simulation, spreading, broadcasting, replicating, clustering])
 )
 
 Command.run(bench, { version: "0.1.0" }).pipe(Effect.provide(NodeServices.layer), NodeRuntime.runMain)

@@ -1,4 +1,5 @@
 /** Runs the same program on several JavaScript runtimes. Their processes form one cluster. */
+import { randomBytes } from "node:crypto"
 import { Duration, Effect, Schema } from "effect"
 import { type Example, startCommand } from "../../examples/processes.ts"
 
@@ -7,6 +8,9 @@ export interface Runtime {
   readonly command: string
   readonly args: ReadonlyArray<string>
 }
+
+/** The cluster is sealed, so that the ciphers of all runtimes must understand each other. */
+const key = randomBytes(32).toString("base64")
 
 /** A process has not written the expected line in time. */
 export class MissingOutput extends Schema.TaggedError<MissingOutput>()("MissingOutput", {
@@ -43,7 +47,7 @@ export const run = Effect.fnUntraced(function*(folder: string, runtimes: Readonl
     const seed = nodes.values().next().value
     const process = yield* startCommand(runtime.command, [...runtime.args, "main.ts"], {
       cwd: folder,
-      env: { GOSSIP_NAME: runtime.name, GOSSIP_PORT: "0", ...(seed && { GOSSIP_SEEDS: seed.address }) }
+      env: { GOSSIP_NAME: runtime.name, GOSSIP_PORT: "0", GOSSIP_KEYS: key, ...(seed && { GOSSIP_SEEDS: seed.address }) }
     })
     const [, address] = yield* wrote(runtime, process, `${runtime.name} listens at (\\S+)`)
     for (const other of nodes.values()) {

@@ -34,6 +34,7 @@ const application = new RegExp(
     "membership/(Swim|Heartbeat|ClusterBus)\\.ts$",
     "channel/Channels\\.ts$",
     "broadcast/(index|Broadcast|GossipError)\\.ts$",
+    "security/Keyring\\.ts$",
     "lease/Lease\\.ts$",
     "replication/(index|ReplicaStore|Replica|GossipError)\\.ts$",
     "(membership|broadcast|replication)/internal/(service|store)/"

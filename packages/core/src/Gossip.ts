@@ -18,6 +18,9 @@
  *
  * @since 0.1.0
  */
+import { KeyTexts } from "./security/internal/clusterKeys.ts"
+import { modes } from "./security/internal/migration.ts"
+import * as SealedTransport from "./security/SealedTransport.ts"
 import * as Clock from "effect/Clock"
 import * as Config from "effect/Config"
 import * as ConfigProvider from "effect/ConfigProvider"
@@ -74,6 +77,13 @@ export const Options = Schema.Struct({
   ),
   /** Name of the cluster. A node ignores nodes of other clusters. Default: `default`. */
   cluster: withDefault(ClusterName, "default"),
+  /**
+   * The cluster keys: see `SealedTransport.Options`. With a key, the node encrypts and authenticates all messages.
+   * Default: none, so everybody on the network can control the cluster.
+   */
+  keys: Schema.optional(KeyTexts),
+  /** The `mode` of `SealedTransport.Options`, for a cluster that still has plain nodes. Needs `keys`. */
+  sealing: Schema.optional(Schema.Literals(modes)),
   /**
    * Metadata that other members see from the start, by section. `Metadata.Service` encodes a section, and
    * `Membership.setMetadata` changes it later. All sections together take at most 512 bytes.
@@ -150,7 +160,7 @@ export const layer = (
   Layer.unwrap(
     Effect.map(
       decode(Options, options),
-      ({ leaveTimeout, name, ...settings }) =>
+      ({ keys, leaveTimeout, name, sealing, ...settings }) =>
         leaving(leaveTimeout).pipe(
           Layer.provideMerge(Channels.layer),
           Layer.provideMerge(Replica.layer),
@@ -158,7 +168,12 @@ export const layer = (
           Layer.provideMerge(
             Layer.effect(Membership.Membership, Membership.make(settings))
           ),
-          Layer.provideMerge(Node.layer({ id: name, ...settings }))
+          Layer.provideMerge(Node.layer({ id: name, ...settings })),
+          Layer.provide(
+            keys === undefined && sealing === undefined
+              ? Layer.empty
+              : SealedTransport.layer({ keys: keys ?? [], mode: sealing })
+          )
         )
     )
   )
@@ -191,7 +206,9 @@ export const layerConfig = (
   Transport | MembershipProtocol
 > => Layer.unwrap(Effect.map(Config.unwrap(options), layer))
 
-const { defectRetryPolicy: _policy, metadata: _metadata, ...textual } = Options.fields
+const { defectRetryPolicy: _policy, keys: _keys, metadata: _metadata, ...textual } = Options.fields
+
+const readKeys = (name: string) => Config.withDefault(Config.Redacted(name), undefined)
 
 /**
  * Reads {@link Options} from `Config`, where they have the same names. Commas separate seeds. `metadata` and
@@ -200,11 +217,13 @@ const { defectRetryPolicy: _policy, metadata: _metadata, ...textual } = Options.
  * @category config
  * @since 0.1.0
  */
-export const config = toConfig(textual)
+export const config = Config.map(
+Config.all([toConfig(textual), readKeys("keys")]),
+([options, keys]) => ({ ...options, ...keys !== undefined && { keys } }))
 
 /**
  * Like {@link layer}, but reads the options from environment variables: `GOSSIP_NAME`, `GOSSIP_SEEDS` (separated by
- * commas), `GOSSIP_CLUSTER`, `GOSSIP_LEAVE_TIMEOUT` and so on. If an option is in the argument, its variable is
+ * commas), `GOSSIP_KEYS`, `GOSSIP_LEAVE_TIMEOUT` and so on. If an option is in the argument, its variable is
  * ignored.
  *
  * @category layers
@@ -220,10 +239,11 @@ export const layerFromEnv = (
   const given = Record.filter<string, unknown>({ ...options }, Predicate.isNotUndefined)
   const missing = Record.filter(textual, (_, name) => !(name in given))
   const variables = toConfig(missing, (option) => `GOSSIP_${String.camelToSnake(option).toUpperCase()}`)
-  return Layer.unwrap(
-    // read the environment when the layer is built
-    Effect.suspend(() => variables.parse(ConfigProvider.fromEnv())).pipe(
-      Effect.map((read) => layer({ ...read, ...given } as Options))
-    )
-  )
+  // read the environment when the layer is built
+  return Layer.unwrap(Effect.gen(function*() {
+    const read = yield* variables.parse(ConfigProvider.fromEnv())
+    // an empty variable is an error, so that a missing secret does not start a node without protection
+    const keys = yield* readKeys("GOSSIP_KEYS").parse(ConfigProvider.fromEnv({ preserveEmptyStrings: true }))
+    return layer({ ...read, keys, ...given } as Options)
+  }))
 }

@@ -531,6 +531,25 @@ export class NoMajority extends Schema.TaggedError<NoMajority>()("NoMajority", {
 }
 
 // -----------------------------------------------------------------------------
+// cluster keys
+// -----------------------------------------------------------------------------
+
+/**
+ * An operation of `Keyring` has failed because of some members.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export class MembersNotReady extends Schema.TaggedError<MembersNotReady>()("MembersNotReady", {
+  members: Schema.Array(Schema.String),
+  problem: Schema.String
+}) {
+  override get message() {
+    return `some members (${this.members.join(", ")}) ${this.problem}`
+  }
+}
+
+// -----------------------------------------------------------------------------
 // stores
 // -----------------------------------------------------------------------------
 
@@ -683,6 +702,7 @@ export const GossipErrorReason = Schema.Union([
   CounterOverflow,
   LeaseLost,
   NoMajority,
+  MembersNotReady,
   StoreFailed,
   StoreFull,
   StoreInUse,

@@ -57,6 +57,8 @@ export const exchanges = Metric.counter("gossip_exchanges", { description: "Requ
  * Dropped messages, rumors and entries, by `reason`:
  *
  * - a frame or a message cannot be decoded: `Malformed`, `ForeignVersion`, `ForeignCluster`, `UndecodableMessage`;
+ * - a sealed transport has refused a message: `PlainPeer`, `UnknownKey`, `RemovedKey`, `BadSeal`, `StaleClock`,
+ *   `Replay`, `Unproven`;
  * - a queue or table is full: `ReceiveBufferFull`, `MailboxFull`, `SendQueueFull`, `LogsFull`, `TableFull`, `NameTaken`,
  *   `RelaysFull`, `StrangersFull`, `ReportsFull`, `RumorsFull`, `PiecesFull`, `RequestsFull`, `PublishQueueFull`, `DigestsFull`, `TooManyPulls`,
  *   `TopicBufferFull`;

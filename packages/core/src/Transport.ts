@@ -34,6 +34,29 @@ import type { Closed, TooLarge, TransportError, Unreachable } from "./internal/t
 export type DatagramReceiver = (from: Address, payload: Uint8Array) => void
 
 /**
+ * Learns that the transport has refused a datagram or a request. A node counts `reason` in `gossip_drops`, and logs
+ * `text` at most once per minute for each reason.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export type RefusalReceiver = (reason: string, text: string) => void
+
+/**
+ * Authenticates a stream by the first bytes of its request. A transport can use it to give strangers fewer resources.
+ * The handler must still check the whole request.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export interface StreamGuard {
+  /** The number of bytes that `isAuthentic` needs. */
+  readonly preambleSize: number
+  /** Call this function at most once for a stream. */
+  readonly isAuthentic: (preamble: Uint8Array) => boolean
+}
+
+/**
  * Responds to a request of a peer. If the handler dies or is interrupted, the peer's `exchange` fails with `Refused`.
  *
  * `from` can be the peer's end of the stream. No transport listens at that port.
@@ -103,7 +126,7 @@ export class Transport extends Context.Service<Transport, {
    * Calls `receive` for each datagram until the scope closes. There is only one receiver at a time. Another call waits
    * until the current receiver has closed. Datagrams are dropped while there is no receiver.
    */
-  readonly listen: (receive: DatagramReceiver) => Effect.Effect<void, TransportError, Scope.Scope>
+  readonly listen: (receive: DatagramReceiver, onRefusal?: RefusalReceiver) => Effect.Effect<void, TransportError, Scope.Scope>
 
   /**
    * Sends a request over a stream, and waits for the response. The address must be numeric, as for `send`.
@@ -119,7 +142,7 @@ export class Transport extends Context.Service<Transport, {
    * until the current handler has ended. While there is no handler, requests are refused. When the peer closes the
    * stream, the handler of its request is interrupted.
    */
-  readonly serve: (handler: Handler) => Effect.Effect<void, TransportError, Scope.Scope>
+  readonly serve: (handler: Handler, guard?: StreamGuard) => Effect.Effect<void, TransportError, Scope.Scope>
 }>()("@effect-gossip/core/Transport") {}
 
 // -----------------------------------------------------------------------------
@@ -212,6 +235,7 @@ export {
   AddressNotAvailable,
   Closed,
   InvalidOption,
+  NotAuthenticated,
   OpenFailed,
   PermissionDenied,
   Refused,

@@ -29,6 +29,7 @@
  *
  * @since 0.1.0
  */
+import type { SealedTransport } from "@effect-gossip/core/security/SealedTransport"
 import type * as Address from "@effect-gossip/core/Address"
 import type * as Gossip from "@effect-gossip/core/Gossip"
 import type { GossipError } from "@effect-gossip/core/GossipError"
@@ -237,7 +238,7 @@ export type SeenEvent = MembershipEvent & { readonly at: number }
 /**
  * Services of every node: those of `Gossip.layer`, and a `KeyValueStore` on the node's simulated disk.
  *
- * `PhiDetector`, `KeyValues` and `Quorum` exist only if the option `protocol` provides them.
+ * `PhiDetector`, `KeyValues`, `Quorum`, `SealedTransport` exist only if the option `protocol` provides them.
  *
  * @category models
  * @since 0.1.0
@@ -248,6 +249,7 @@ export type Services =
   | PhiDetector.PhiDetector
   | KeyValues.KeyValues
   | Quorum.Quorum
+  | SealedTransport
   | Nodes.SharedLayers
 
 /**

@@ -15,10 +15,12 @@
  *
  * **Gotchas**
  *
- * The transport neither encrypts nor authenticates, so an attacker can forge the sender of a datagram.
+ * The transport itself neither encrypts nor authenticates. Set the option `keys` of `Gossip.layer` for that.
  *
  * @since 0.1.0
  */
+import { Cipher } from "@effect-gossip/core/security/Cipher"
+import { nativeCipher } from "./internal/cipher.ts"
 import * as Address from "@effect-gossip/core/Address"
 import { decodeForTransport, duration, integer, requiredInteger, toConfig } from "@effect-gossip/core/OptionSchema"
 import {
@@ -106,6 +108,15 @@ export const Options = Schema.Struct({
    * streams at once, and counts them. Default: 128, which is memberlist's limit of concurrent push-pull syncs.
    */
   maxInboundStreams: integer(128, streams),
+
+  /**
+   * Maximum number of streams that a node with keys has not authenticated yet, 1 to 65,535. These streams do not count
+   * for `maxInboundStreams`. At the limit, the host with the most streams loses its oldest one. Default: 64.
+   */
+  maxPendingStreams: integer(64, streams),
+
+  /** Time in which a stream to a node with keys must authenticate itself, 1 ms to 1 minute. Default: 2 seconds. */
+  authenticationTimeout: duration("2 seconds", { minimum: "1 millis", maximum: "1 minute" }),
 
   /**
    * Maximum number of streams that this node can have open to its peers, 1 to 65,535. Further requests wait for a free
@@ -200,13 +211,14 @@ const lookup = (
 // -----------------------------------------------------------------------------
 
 /**
- * Provides a `Transport` on a UDP socket and a TCP server. See {@link make} for its failures.
+ * Provides a `Transport` on a UDP socket and a TCP server, and the fast `Cipher` of the runtime.
+ * See {@link make} for its failures.
  *
  * @category layers
  * @since 0.1.0
  */
-export const layer = (options: Options): Layer.Layer<Transport, TransportError> =>
-  Layer.effect(Transport, make(options))
+export const layer = (options: Options): Layer.Layer<Transport | Cipher, TransportError> =>
+  Layer.merge(Layer.effect(Transport, make(options)), Layer.succeed(Cipher, nativeCipher))
 
 /**
  * Reads the options from `Config`. Each option has its own name as the key.
@@ -236,5 +248,5 @@ export const config: Config.Config<Options> = toConfig(Options.fields)
  */
 export const layerConfig = (
   options: Config.Wrap<Options> = config
-): Layer.Layer<Transport, TransportError | Config.ConfigError> =>
-  Layer.effect(Transport, Effect.flatMap(Config.unwrap(options), make))
+): Layer.Layer<Transport | Cipher, TransportError | Config.ConfigError> =>
+  Layer.unwrap(Effect.map(Config.unwrap(options), layer))

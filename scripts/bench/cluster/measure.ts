@@ -130,9 +130,11 @@ export const measure = Effect.fnUntraced(function*({ trials }: { readonly trials
 
   /** Returns the number of transactions per second while the cluster is idle. */
   const rate = Effect.fnUntraced(function*(database: string) {
+    // an idle session reports its transactions up to 10 s late, so wait for those of the start
+    yield* Effect.sleep("12 seconds")
     const before = yield* postgres.transactions(database)
-    yield* Effect.sleep("15 seconds")
-    return Number((((yield* postgres.transactions(database)) - before) / 15).toFixed(1))
+    yield* Effect.sleep("20 seconds")
+    return Number((((yield* postgres.transactions(database)) - before) / 20).toFixed(1))
   })
 
   const outages = Effect.fnUntraced(

@@ -141,6 +141,21 @@ export class Refused extends Schema.TaggedError<Refused>()("Refused", {
 }
 
 /**
+ * A sealed request has failed, because the two nodes have no common key, or the response is not authentic.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export class NotAuthenticated extends Schema.TaggedError<NotAuthenticated>()("NotAuthenticated", {
+  address: Schema.String,
+  problem: Schema.String
+}) {
+  override get message() {
+    return `the sealed request to ${this.address} has failed: ${this.problem}`
+  }
+}
+
+/**
  * The peer did not respond in time. The stream is closed, and the transport stays usable.
  *
  * @category errors
@@ -184,6 +199,7 @@ export const TransportErrorReason = Schema.Union([
   TooLarge,
   Unreachable,
   Refused,
+  NotAuthenticated,
   TimedOut,
   Closed
 ])

@@ -42,7 +42,8 @@ export class Decoder {
   size: number | undefined = undefined
   /** The payload, as soon as the whole frame has arrived. */
   payload: Uint8Array = empty
-  private received = 0
+  /** Number of bytes of the payload that have arrived. */
+  received = 0
   private announced = 0
   private headerReceived = 0
 
@@ -72,24 +73,24 @@ export class Decoder {
   }
 }
 
+/** Waits for the next bytes of a stream. */
+export type Pull<E> = Effect.Effect<NonEmptyReadonlyArray<Uint8Array>, E>
+
 /**
- * Reads one frame with a payload of at most `limit` bytes. Fails with the error of `pull` if the stream ends before the
- * frame is complete.
+ * Reads until `count` bytes of the payload have arrived, or the whole payload. Fails with the error of `pull` if the
+ * stream ends before.
  */
-export const read = <E>(
-  pull: Effect.Effect<NonEmptyReadonlyArray<Uint8Array>, E>,
-  limit: number
-): Effect.Effect<Uint8Array, E | FrameTooLarge | FrameOverrun> =>
-  Effect.suspend(() => {
-    const decoder = new Decoder(limit)
-    const loop: Effect.Effect<Uint8Array, E | FrameTooLarge | FrameOverrun> = Effect.flatMap(pull, (pieces) => {
-      let progress: Progress = "Incomplete"
-      for (const piece of pieces) {
-        progress = decoder.push(piece)
-        if (progress === "TooLarge") return Effect.fail(new FrameTooLarge({ size: decoder.size! }))
-        if (progress === "Overrun") return Effect.fail(new FrameOverrun())
-      }
-      return progress === "Complete" ? Effect.succeed(decoder.payload) : loop
-    })
-    return loop
-  })
+export const readAtLeast = Effect.fnUntraced(function*<E>(count: number, decoder: Decoder, pull: Pull<E>) {
+  while (decoder.size === undefined || decoder.received < Math.min(count, decoder.size)) {
+    for (const piece of yield* pull) {
+      const progress = decoder.push(piece)
+      if (progress === "TooLarge") return yield* new FrameTooLarge({ size: decoder.size! })
+      if (progress === "Overrun") return yield* new FrameOverrun()
+    }
+  }
+  return decoder.payload
+})
+
+/** Reads one frame with a payload of at most `limit` bytes. */
+export const read = <E>(pull: Pull<E>, limit: number): Effect.Effect<Uint8Array, E | FrameTooLarge | FrameOverrun> =>
+  Effect.suspend(() => readAtLeast(Infinity, new Decoder(limit), pull))

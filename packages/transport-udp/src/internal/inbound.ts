@@ -3,8 +3,9 @@
  *
  * A peer that closes its half of the stream before the response no longer wants the response.
  */
+import { PendingStreams } from "./pendingStreams.ts"
 import type * as Address from "@effect-gossip/core/Address"
-import type { Handler, Transport } from "@effect-gossip/core/Transport"
+import type { Handler, StreamGuard, Transport } from "@effect-gossip/core/Transport"
 import * as NodeSocket from "@effect/platform-node/NodeSocket"
 import type { NonEmptyReadonlyArray } from "effect/Array"
 import * as Context from "effect/Context"
@@ -33,28 +34,72 @@ export const make = Effect.fnUntraced(function*(options: {
   const scope = yield* Effect.scope
 
   let open = 0
+  /** Counts a stream as open until the scope closes. */
+  const occupy = Effect.acquireRelease(
+    Effect.suspend(() =>
+      open < settings.maxInboundStreams
+        ? Metric.update(metrics.streamsOpen, ++open)
+        : Effect.fail(new Refusal({ reason: "capacity" }))
+    ),
+    () => Effect.suspend(() => Metric.update(metrics.streamsOpen, --open))
+  )
+
+  const pending = new PendingStreams(settings.maxPendingStreams)
+  const unauthenticated = Effect.fail(new Refusal({ reason: "unauthenticated" }))
+
+  /**
+   * Reads a request until its preamble proves the cluster key. Otherwise the whole request must arrive in the same short
+   * time. The handler then refuses the request, or answers with a challenge.
+   */
+  const authenticate = (guard: StreamGuard, host: string, decoder: Frame.Decoder, pull: Frame.Pull<Socket.SocketError>) =>
+    Effect.gen(function*() {
+      const start = yield* Frame.readAtLeast(guard.preambleSize, decoder, pull)
+      // check a complete request too, so that nobody can use its preamble again
+      if (!guard.isAuthentic(start.subarray(0, guard.preambleSize))) yield* Frame.readAtLeast(Infinity, decoder, pull)
+    }).pipe(
+      Effect.raceFirst(Effect.andThen(pending.untilEvicted(host), unauthenticated)),
+      Effect.timeoutOrElse({ duration: settings.authenticationTimeout, orElse: () => unauthenticated })
+    )
+
+  const answer = Effect.fnUntraced(
+    function*(socket: Socket.Socket, conn: Net.Socket, handler: Handler, guard: StreamGuard | undefined) {
+      const host = conn.remoteAddress ?? ""
+      const from = addresses.fromNative(host, conn.remotePort ?? 0)
+      if (Option.isNone(from)) return yield* new Refusal({ reason: "gone" })
+      const pull = yield* Socket.readerBytes(socket)
+      const decoder = new Frame.Decoder(settings.maxExchangeSize)
+      if (guard !== undefined) yield* authenticate(guard, host, decoder, pull)
+      yield* occupy
+      const request = yield* Frame.readAtLeast(Infinity, decoder, pull)
+      const reply = yield* Effect.raceFirst(
+        run(handler, from.value, request),
+        Effect.andThen(pull, Effect.fail(new Frame.FrameOverrun()))
+      )
+      const fits = reply.length <= settings.maxExchangeSize
+      // if the response is too large, send only its size, so that the peer can report the reason
+      yield* finish(socket, conn, fits ? [Frame.header(reply.length), reply] : [Frame.header(reply.length)])
+      if (!fits) return yield* refusal("handler")(`an answer of ${reply.length} bytes is above the limit`)
+    },
+    Effect.catchTags({
+      SocketError: (error) => Effect.fail(refusal("gone")(error)),
+      FrameTooLarge: (error) => Effect.fail(refusal("tooLarge")(error)),
+      FrameOverrun: (error) => Effect.fail(refusal("malformed")(error))
+    })
+  )
+
   const limited = (answer: (socket: Socket.Socket, conn: Net.Socket) => Effect.Effect<void, Refusal, Scope.Scope>) =>
     Effect.fnUntraced(function*(socket: Socket.Socket) {
       const conn = yield* netSocket
-      if (open >= settings.maxInboundStreams) return yield* refuse(conn, new Refusal({ reason: "capacity" }))
-      yield* Effect.acquireUseRelease(
-        Effect.suspend(() => Metric.update(metrics.streamsOpen, ++open)),
-        () =>
-          answer(socket, conn).pipe(
-            // the timeout limits the whole stream, so that a peer cannot extend it by sending one byte after another
-            Effect.timeoutOrElse({
-              duration: settings.streamTimeout,
-              orElse: () => Effect.fail(new Refusal({ reason: "timeout" }))
-            }),
-            Effect.catch((refusal) => refuse(conn, refusal)),
-            Effect.scoped
-          ),
-        () =>
-          Effect.suspend(() => {
-            // the socket's own finalizer waits until all data is written, which never happens if the peer does not read
-            conn.destroy()
-            return Metric.update(metrics.streamsOpen, --open)
-          })
+      yield* answer(socket, conn).pipe(
+        // the timeout limits the whole stream, so that a peer cannot extend it by sending one byte after another
+        Effect.timeoutOrElse({
+          duration: settings.streamTimeout,
+          orElse: () => Effect.fail(new Refusal({ reason: "timeout" }))
+        }),
+        Effect.catch((refusal) => refuse(conn, refusal)),
+        Effect.scoped,
+        // the socket's own finalizer waits until all data is written, which never happens if the peer does not read
+        Effect.ensuring(Effect.sync(() => conn.destroy()))
       )
     })
 
@@ -66,13 +111,13 @@ export const make = Effect.fnUntraced(function*(options: {
   })
 
   const turn = Semaphore.makeUnsafe(1)
-  const serve: Transport["Service"]["serve"] = (handler) =>
+  const serve: Transport["Service"]["serve"] = (handler, guard) =>
     Effect.uninterruptibleMask((restore) =>
       Effect.gen(function*() {
         yield* restore(shutdown.orClosed(turn.takeScoped(1)))
         // run this fiber in the scope of the transport, so that all streams end when the transport closes
         const serving = yield* Effect.forkIn(
-          Effect.interruptible(server.run(limited((socket, conn) => answer(socket, conn, handler, settings)))),
+          Effect.interruptible(server.run(limited((socket, conn) => answer(socket, conn, handler, guard)))),
           scope,
           { startImmediately: true }
         )
@@ -106,28 +151,6 @@ const refuse = (conn: Net.Socket, { cause, reason }: Refusal): Effect.Effect<voi
       Effect.logDebug(`stream of ${peer} closed without an answer: ${reason}`, ...(cause === undefined ? [] : [cause]))
     )
   })
-
-const answer = Effect.fnUntraced(
-  function*(socket: Socket.Socket, conn: Net.Socket, handler: Handler, settings: Settings) {
-    const from = addresses.fromNative(conn.remoteAddress ?? "", conn.remotePort ?? 0)
-    if (Option.isNone(from)) return yield* new Refusal({ reason: "gone" })
-    const pull = yield* Socket.readerBytes(socket)
-    const request = yield* Frame.read(pull, settings.maxExchangeSize)
-    const reply = yield* Effect.raceFirst(
-      run(handler, from.value, request),
-      Effect.andThen(pull, Effect.fail(new Frame.FrameOverrun()))
-    )
-    const fits = reply.length <= settings.maxExchangeSize
-    // if the response is too large, send only its size, so that the peer can report the reason
-    yield* finish(socket, conn, fits ? [Frame.header(reply.length), reply] : [Frame.header(reply.length)])
-    if (!fits) return yield* refusal("handler")(`an answer of ${reply.length} bytes is above the limit`)
-  },
-  Effect.catchTags({
-    SocketError: (error) => Effect.fail(refusal("gone")(error)),
-    FrameTooLarge: (error) => Effect.fail(refusal("tooLarge")(error)),
-    FrameOverrun: (error) => Effect.fail(refusal("malformed")(error))
-  })
-)
 
 const run = (handler: Handler, from: Address.Address, request: Uint8Array): Effect.Effect<Uint8Array, Refusal> =>
   Effect.matchCauseEffect(Effect.suspend(() => handler(from, request)), {

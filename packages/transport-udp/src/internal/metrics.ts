@@ -7,6 +7,7 @@ import * as Metric from "effect/Metric"
  * The reason why the transport closed an inbound stream without a response.
  *
  * - `capacity`: `maxInboundStreams` were open.
+ * - `unauthenticated`: `authenticationTimeout` passed, or `maxPendingStreams` were open.
  * - `unserved`: no handler was running.
  * - `tooLarge`: the peer announced a request above `maxExchangeSize`.
  * - `malformed`: the peer sent more bytes than it had announced.
@@ -14,7 +15,7 @@ import * as Metric from "effect/Metric"
  * - `gone`: the peer closed the stream before it got its response.
  * - `handler`: the handler died, was interrupted, or returned more than `maxExchangeSize`.
  */
-export type StreamRefusal = "capacity" | "unserved" | "tooLarge" | "malformed" | "timeout" | "gone" | "handler"
+export type StreamRefusal = "capacity" | "unauthenticated" | "unserved" | "tooLarge" | "malformed" | "timeout" | "gone" | "handler"
 
 const streams = Metric.counter("gossip_udp_streams_refused_total", {
   description: "Inbound streams closed without an answer, by reason",

@@ -2,6 +2,7 @@
  * The nodes of a simulation. A node is like a machine: it keeps its name, clocks and disk while its processes start and
  * end.
  */
+import type { SealedTransport } from "@effect-gossip/core/security/SealedTransport"
 import * as Address from "@effect-gossip/core/Address"
 import * as Gossip from "@effect-gossip/core/Gossip"
 import type { GossipError } from "@effect-gossip/core/GossipError"
@@ -319,7 +320,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
     const chosen = typeof options.protocol === "function" ? options.protocol(info, index) : options.protocol
     // The default protocol is Swim. Services such as `PhiDetector` exist only if `options.protocol` provides them.
     const protocol = (chosen ?? Layer.empty) as Layer.Layer<
-      MembershipProtocol | PhiDetector | KeyValues | Quorum,
+      MembershipProtocol | PhiDetector | KeyValues | Quorum | SealedTransport,
       GossipError | TransportError,
       Transport
     >

@@ -1,0 +1,25 @@
+/** A message counts as a replay if this number of later messages has overtaken it. */
+const capacity = 4096
+
+/** A message counts as a replay if it is this much older than the newest message, in microseconds. */
+const maxDelay = 30_000_000
+
+/** Accepts each timestamp of a session only once, in any order. */
+export class ReplayWindow {
+  /** All timestamps up to this one are refused. */
+  #floor = -Infinity
+  /** The accepted timestamps above the floor, in ascending order. */
+  readonly #seen: Array<number> = []
+
+  /** Records a timestamp, and returns whether it is new. */
+  accept(timestamp: number): boolean {
+    const seen = this.#seen
+    if (timestamp <= this.#floor) return false
+    const before = seen.findLastIndex((other) => other <= timestamp)
+    if (before >= 0 && seen[before] === timestamp) return false
+    if (before === seen.length - 1) seen.push(timestamp)
+    else seen.splice(before + 1, 0, timestamp)
+    while (seen.length > capacity || seen[0]! < timestamp - maxDelay) this.#floor = seen.shift()!
+    return true
+  }
+}
