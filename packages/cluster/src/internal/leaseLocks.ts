@@ -82,6 +82,8 @@ export const make = Effect.gen(function*() {
       yield* release([...granted].filter((name) => !isSafe.has(name)))
       const acquired = all.filter((shard) => isSafe.has(String(shard)))
       for (const shard of acquired) shards.add(String(shard))
+      // Effect asks again immediately when its call times out after `interval`, but waits a second after an answer
+      if (acquired.length === 0) yield* Effect.sleep(2 * interval)
       return acquired
     }),
     refresh: Effect.fnUntraced(function*(_, asked) {
