@@ -73,7 +73,7 @@ export const command = Command.make("demo", flags, demo).pipe(
   Command.withDescription(`A cluster that forms, detects a killed process, and recovers.
 
   The demo starts processes on this machine, each a node on UDP. A table shows how
-  each process sees all others.
+  each process sees all others. A new cluster key seals all messages.
 
     form      all processes join through the first one
     crash     a process is killed (SIGKILL), and all others declare it dead

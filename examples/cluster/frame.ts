@@ -182,7 +182,7 @@ export const frame = (input: Input): ReadonlyArray<string> => {
   const ended = progress.steps.length === progress.titles.length ? progress.steps.at(-1)!.outcome?.endedAt : undefined
   const above = [
     spread(
-      `${bold("effect-gossip")} ${dim(`${progress.names.length} processes, each a node on UDP at 127.0.0.1`)}`,
+      `${bold("effect-gossip")} ${dim(`${progress.names.length} processes, sealed, on UDP at 127.0.0.1`)}`,
       dim(`${seconds((ended ?? now) - progress.startedAt)} s`),
       size.columns
     ),

@@ -1,7 +1,6 @@
 /**
  * `pnpm bench`: measures the figures that the documentation gives, on this machine.
  */
-import * as sealing from "./sealing.ts"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Console, Effect, Option } from "effect"
@@ -14,6 +13,7 @@ import * as broadcast from "./broadcast.ts"
 import * as cluster from "./cluster/measure.ts"
 import * as costs from "./costs.ts"
 import * as replication from "./replication.ts"
+import * as sealing from "./sealing.ts"
 import * as sim from "./sim.ts"
 import * as spread from "./spread.ts"
 

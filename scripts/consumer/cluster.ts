@@ -1,6 +1,6 @@
 /** Runs the same program on several JavaScript runtimes. Their processes form one cluster. */
-import { randomBytes } from "node:crypto"
 import { Duration, Effect, Schema } from "effect"
+import { randomBytes } from "node:crypto"
 import { type Example, startCommand } from "../../examples/processes.ts"
 
 export interface Runtime {
@@ -47,7 +47,12 @@ export const run = Effect.fnUntraced(function*(folder: string, runtimes: Readonl
     const seed = nodes.values().next().value
     const process = yield* startCommand(runtime.command, [...runtime.args, "main.ts"], {
       cwd: folder,
-      env: { GOSSIP_NAME: runtime.name, GOSSIP_PORT: "0", GOSSIP_KEYS: key, ...(seed && { GOSSIP_SEEDS: seed.address }) }
+      env: {
+        GOSSIP_NAME: runtime.name,
+        GOSSIP_PORT: "0",
+        GOSSIP_KEYS: key,
+        ...(seed && { GOSSIP_SEEDS: seed.address })
+      }
     })
     const [, address] = yield* wrote(runtime, process, `${runtime.name} listens at (\\S+)`)
     for (const other of nodes.values()) {

@@ -18,9 +18,6 @@
  *
  * @since 0.1.0
  */
-import { KeyTexts } from "./security/internal/clusterKeys.ts"
-import { modes } from "./security/internal/migration.ts"
-import * as SealedTransport from "./security/SealedTransport.ts"
 import * as Clock from "effect/Clock"
 import * as Config from "effect/Config"
 import * as ConfigProvider from "effect/ConfigProvider"
@@ -40,6 +37,9 @@ import * as Membership from "./membership/Membership.ts"
 import type { MembershipProtocol } from "./membership/MembershipProtocol.ts"
 import * as Node from "./node/Node.ts"
 import * as Replica from "./replication/Replica.ts"
+import { KeyTexts } from "./security/internal/clusterKeys.ts"
+import { modes } from "./security/internal/migration.ts"
+import * as SealedTransport from "./security/SealedTransport.ts"
 import type { Transport, TransportError } from "./Transport.ts"
 import { ClusterName, NodeId } from "./wire/message.ts"
 
@@ -218,8 +218,9 @@ const readKeys = (name: string) => Config.withDefault(Config.Redacted(name), und
  * @since 0.1.0
  */
 export const config = Config.map(
-Config.all([toConfig(textual), readKeys("keys")]),
-([options, keys]) => ({ ...options, ...keys !== undefined && { keys } }))
+  Config.all([toConfig(textual), readKeys("keys")]),
+  ([{ sealing, ...options }, keys]) => ({ ...options, ...keys && { keys }, ...sealing && { sealing } })
+)
 
 /**
  * Like {@link layer}, but reads the options from environment variables: `GOSSIP_NAME`, `GOSSIP_SEEDS` (separated by

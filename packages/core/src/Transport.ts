@@ -126,7 +126,10 @@ export class Transport extends Context.Service<Transport, {
    * Calls `receive` for each datagram until the scope closes. There is only one receiver at a time. Another call waits
    * until the current receiver has closed. Datagrams are dropped while there is no receiver.
    */
-  readonly listen: (receive: DatagramReceiver, onRefusal?: RefusalReceiver) => Effect.Effect<void, TransportError, Scope.Scope>
+  readonly listen: (
+    receive: DatagramReceiver,
+    onRefusal?: RefusalReceiver
+  ) => Effect.Effect<void, TransportError, Scope.Scope>
 
   /**
    * Sends a request over a stream, and waits for the response. The address must be numeric, as for `send`.

@@ -29,7 +29,6 @@
  *
  * @since 0.1.0
  */
-import type { SealedTransport } from "@effect-gossip/core/security/SealedTransport"
 import type * as Address from "@effect-gossip/core/Address"
 import type * as Gossip from "@effect-gossip/core/Gossip"
 import type { GossipError } from "@effect-gossip/core/GossipError"
@@ -37,6 +36,7 @@ import type * as KeyValues from "@effect-gossip/core/membership/KeyValues"
 import { isLive, type Member, type MembershipEvent } from "@effect-gossip/core/membership/Membership"
 import type * as PhiDetector from "@effect-gossip/core/membership/PhiDetector"
 import type * as Quorum from "@effect-gossip/core/membership/Quorum"
+import type { SealedTransport } from "@effect-gossip/core/security/SealedTransport"
 import type { Transport, TransportError } from "@effect-gossip/core/Transport"
 import * as Arbitrary from "effect/Arbitrary"
 import type * as Arr from "effect/Array"

@@ -29,6 +29,7 @@
  *
  * @since 0.1.0
  */
+import * as SecureRandom from "effect/crypto/SecureRandom"
 import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
@@ -236,7 +237,7 @@ export const layer = (options?: Options): Layer.Layer<VirtualTime> =>
  *
  * **Details**
  *
- * The program gets a `Clock`, a `Scheduler`, a seeded `Random`, and a `Tracer` with seeded ids.
+ * The program gets a `Clock`, a `Scheduler`, a seeded `Random` and `SecureRandom`, and a `Tracer` with seeded ids.
  *
  * The result is a defect `VirtualTimeError` in these cases. The program is then interrupted, and its finalizers run.
  *
@@ -275,6 +276,7 @@ const runGuarded = <A, E>(
   const seed = String(options?.seed ?? defaults.seed)
   const context = contextOf(fromLoop(loop, options, undefined)).pipe(
     Context.add(Random.Random, SplitRandom.make(seed)),
+Context.add(SecureRandom.SecureRandom, SplitRandom.makeSecure(`${seed}/secrets`)),
     Context.add(Tracer.Tracer, SeededTracer.make(seed))
   )
   let fiber: Fiber.Fiber<A, E> | undefined

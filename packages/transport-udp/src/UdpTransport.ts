@@ -19,10 +19,9 @@
  *
  * @since 0.1.0
  */
-import { Cipher } from "@effect-gossip/core/security/Cipher"
-import { nativeCipher } from "./internal/cipher.ts"
 import * as Address from "@effect-gossip/core/Address"
 import { decodeForTransport, duration, integer, requiredInteger, toConfig } from "@effect-gossip/core/OptionSchema"
+import { Cipher } from "@effect-gossip/core/security/Cipher"
 import {
   defaultMaxDatagramSize,
   defaultMaxExchangeSize,
@@ -39,10 +38,11 @@ import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import * as addresses from "./internal/addresses.ts"
 import * as Bind from "./internal/bind.ts"
+import { nativeCipher } from "./internal/cipher.ts"
 import * as Datagrams from "./internal/datagrams.ts"
 import { maxPayloadSize } from "./internal/frame.ts"
-import * as Inbound from "./internal/inbound.ts"
-import * as Outbound from "./internal/outbound.ts"
+import * as Inbound from "./internal/inboundStreams.ts"
+import * as Outbound from "./internal/outboundStreams.ts"
 import { advertisedText, hostText, parseAdvertised, parseHost } from "./internal/settings.ts"
 import * as Shutdown from "./internal/shutdown.ts"
 

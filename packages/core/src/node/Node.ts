@@ -378,9 +378,9 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   yield* transport.listen((from, payload) => {
     if (!mailbox.offer({ _tag: "Datagram", from, payload })) actor.drop("MailboxFull")
   }, (reason, text) => {
- actor.drop(reason)
- warn(reason, text)
-})
+    actor.drop(reason)
+    warn(reason, text)
+  })
   yield* transport.serve((from, request) =>
     Effect.withSpan(annotated(respond(from, request)), "gossip.serve", { attributes: { node: options.id, from } })
   )

@@ -160,7 +160,10 @@ export const generateKey: Effect.Effect<Redacted.Redacted<string>> = Effect.gen(
   const random = yield* Effect.serviceOption(SecureRandom.SecureRandom)
   const bytes = Option.isSome(random)
     ? yield* random.value.randomBytes(keySize)
-    : yield* Effect.provide(SecureRandom.SecureRandom.use((web) => web.randomBytes(keySize)), SecureRandom.layerWebCrypto)
+    : yield* Effect.provide(
+      SecureRandom.SecureRandom.use((web) => web.randomBytes(keySize)),
+      SecureRandom.layerWebCrypto
+    )
   return Redacted.make(Base64.encode(bytes))
 })
 

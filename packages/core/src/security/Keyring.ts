@@ -164,7 +164,10 @@ const make = Effect.gen(function*() {
     return status()
   })
   yield* Layer.build(
-    Layer.provide(MemberRpc.layerServer(Requests, { endpoint }), Requests.toLayer({ Run: ({ command }) => execute(command) }))
+    Layer.provide(
+      MemberRpc.layerServer(Requests, { endpoint }),
+      Requests.toLayer({ Run: ({ command }) => execute(command) })
+    )
   )
 
   const runEverywhere = (command: Command) =>
@@ -201,7 +204,10 @@ const make = Effect.gen(function*() {
       yield* expect({ _tag: "Use", keyId }, mayChangeKeys, hasKey(keyId))
     }),
     remove: Effect.fn("Keyring.remove")(function*(keyId) {
-      const isUnused: Condition = [({ primary }) => primary !== keyId, `seal with the key ${keyId}. Use another key first`]
+      const isUnused: Condition = [
+        ({ primary }) => primary !== keyId,
+        `seal with the key ${keyId}. Use another key first`
+      ]
       yield* expect(read, mayChangeKeys, isUnused)
       yield* expect({ _tag: "Remove", keyId }, mayChangeKeys, isUnused)
     }),

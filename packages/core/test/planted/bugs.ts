@@ -57,6 +57,7 @@ type Protocol = Layer.Layer<never, GossipError>
 /** Options of a search. By default the nodes run Swim with the options in `swim`. */
 export interface Search extends Omit<Simulation.ExploreOptions, "seeds" | "nodes"> {
   readonly nodes: ReadonlyArray<string>
+  readonly protocol?: Protocol
   readonly swim?: Partial<Swim.Options>
   readonly program?: (simulation: Simulation.Simulation) => Effect.Effect<void, unknown>
 }

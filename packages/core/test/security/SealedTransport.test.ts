@@ -154,6 +154,8 @@ describe("SealedTransport", () => {
         const { message } = yield* Effect.flip(SealedTransport.make({ keys: keys as Redacted.Redacted<string> }))
         assert.match(message, /^option keys: /)
         assert.notInclude(message, "hunter2")
-      }).pipe(Effect.provide(Layer.provide(MemoryTransport.layer({ address: addressOf(0) }), MemoryTransport.layerNetwork)))
+      }).pipe(
+        Effect.provide(Layer.provide(MemoryTransport.layer({ address: addressOf(0) }), MemoryTransport.layerNetwork))
+      )
   )
 })

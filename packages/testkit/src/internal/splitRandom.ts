@@ -7,6 +7,7 @@
  * The generator is sfc32 (Chris Doty-Humphrey, PractRand). The initial state of a generator is a hash of the name,
  * mixed by the finalizer of MurmurHash3.
  */
+import * as SecureRandom from "effect/crypto/SecureRandom"
 import type * as Random from "effect/Random"
 
 const mix = (hash: number): number => {
@@ -61,3 +62,9 @@ class Sfc32 implements Random.Random {
 
 /** Creates the stream with this name. The name should start with the seed. */
 export const make = (name: string): Random.Random => new Sfc32(name)
+
+/** Like {@link make}, as a `SecureRandom`. The bytes are predictable, so use them only in tests. */
+export const makeSecure = (name: string): SecureRandom.SecureRandom["Service"] => {
+  const random = new Sfc32(name)
+  return SecureRandom.make((length) => Uint8Array.from({ length }, () => random.nextDoubleUnsafe() * 256))
+}

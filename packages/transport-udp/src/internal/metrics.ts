@@ -15,7 +15,15 @@ import * as Metric from "effect/Metric"
  * - `gone`: the peer closed the stream before it got its response.
  * - `handler`: the handler died, was interrupted, or returned more than `maxExchangeSize`.
  */
-export type StreamRefusal = "capacity" | "unauthenticated" | "unserved" | "tooLarge" | "malformed" | "timeout" | "gone" | "handler"
+export type StreamRefusal =
+  | "capacity"
+  | "unauthenticated"
+  | "unserved"
+  | "tooLarge"
+  | "malformed"
+  | "timeout"
+  | "gone"
+  | "handler"
 
 const streams = Metric.counter("gossip_udp_streams_refused_total", {
   description: "Inbound streams closed without an answer, by reason",

@@ -44,7 +44,9 @@ export const parseKeys = Effect.fnUntraced(function*(input: KeyTexts) {
   for (const word of texts.flatMap((text) => Redacted.value(text).replace(/#.*/g, "").match(/[^\s,]+/g) ?? [])) {
     const secret = Option.getOrUndefined(Schema.decodeOption(Schema.Uint8ArrayFromBase64)(word.replace(leaked, "")))
     if (secret?.length !== keySize) {
-      return yield* invalid(`key ${keys.length + 1} is not 32 bytes in base64. Make a key with: openssl rand -base64 32`)
+      return yield* invalid(
+        `key ${keys.length + 1} is not 32 bytes in base64. Make a key with: openssl rand -base64 32`
+      )
     }
     keys.push(makeKey(secret, word.includes(leaked)))
   }

@@ -51,14 +51,22 @@ export const make = (sealing: Sealing): Pick<Transport["Service"], "maxExchangeS
       const key = keys.primary
       const header = Bytes.concat([Uint8Array.of(marker, version), fromText(key.id)])
       const preamble = Bytes.concat([header, sessions.seal(key, "preamble", cookie, header)])
-      const response = yield* inner.exchange(to, Bytes.concat([preamble, sessions.seal(key, "request", request, preamble)]))
+      const response = yield* inner.exchange(
+        to,
+        Bytes.concat([preamble, sessions.seal(key, "request", request, preamble)])
+      )
       if (response[1] === status.UnknownKey) {
         return yield* failed(`the peer does not have the key ${key.id}. Give all nodes the same keys`)
       }
       if (response[1] === status.ForeignVersion) {
         return yield* failed(`the peer cannot read version ${version} of sealed messages. Upgrade the older node`)
       }
-      const opened = sessions.open("response", response.subarray(2), Bytes.concat([preamble, response.subarray(0, 2)]), key)
+      const opened = sessions.open(
+        "response",
+        response.subarray(2),
+        Bytes.concat([preamble, response.subarray(0, 2)]),
+        key
+      )
       if (opened === undefined) {
         refuse(sealing, "BadSeal", to)
         return yield* failed("the response is forged, or belongs to another request")

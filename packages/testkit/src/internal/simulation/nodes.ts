@@ -2,7 +2,6 @@
  * The nodes of a simulation. A node is like a machine: it keeps its name, clocks and disk while its processes start and
  * end.
  */
-import type { SealedTransport } from "@effect-gossip/core/security/SealedTransport"
 import * as Address from "@effect-gossip/core/Address"
 import * as Gossip from "@effect-gossip/core/Gossip"
 import type { GossipError } from "@effect-gossip/core/GossipError"
@@ -11,6 +10,7 @@ import { Membership, type MembershipEvent } from "@effect-gossip/core/membership
 import type { MembershipProtocol } from "@effect-gossip/core/membership/MembershipProtocol"
 import type { PhiDetector } from "@effect-gossip/core/membership/PhiDetector"
 import type { Quorum } from "@effect-gossip/core/membership/Quorum"
+import type { SealedTransport } from "@effect-gossip/core/security/SealedTransport"
 import { Transport, type TransportError } from "@effect-gossip/core/Transport"
 import * as Arr from "effect/Array"
 import * as Cause from "effect/Cause"
@@ -377,12 +377,10 @@ export const make = Effect.fnUntraced(function*<R, E>(
     const number = ++node.starts
     const lies = SplitRandom.make(`${seed}/${name}/${number}/lies`)
     const liar = new Lying.Liar(() => node.time.currentTimeMillisUnsafe(), () => lies.nextDoubleUnsafe())
-    const secrets = SplitRandom.make(`${seed}/${name}/${number}/secrets`)
-    const randomBytes = (length: number) => Uint8Array.from({ length }, () => secrets.nextDoubleUnsafe() * 256)
     const environment = Context.make(Clock.Clock, node.time as Clock.Clock).pipe(
       Context.add(Scheduler.Scheduler, node.time),
       Context.add(Random.Random, SplitRandom.make(`${seed}/${name}/${number}`)),
-      Context.add(SecureRandom.SecureRandom, SecureRandom.make(randomBytes)),
+      Context.add(SecureRandom.SecureRandom, SplitRandom.makeSecure(`${seed}/${name}/${number}/secrets`)),
       Context.add(Metric.MetricRegistry, registry),
       Context.add(Metric.FiberRuntimeMetrics, fiberMetrics),
       Context.add(References.MinimumLogLevel, options.minimumLogLevel ?? "None")

@@ -3,7 +3,6 @@
  *
  * A peer that closes its half of the stream before the response no longer wants the response.
  */
-import { PendingStreams } from "./pendingStreams.ts"
 import type * as Address from "@effect-gossip/core/Address"
 import type { Handler, StreamGuard, Transport } from "@effect-gossip/core/Transport"
 import * as NodeSocket from "@effect/platform-node/NodeSocket"
@@ -22,6 +21,7 @@ import type * as Net from "node:net"
 import * as addresses from "./addresses.ts"
 import * as Frame from "./frame.ts"
 import * as metrics from "./metrics.ts"
+import { PendingStreams } from "./pendingStreams.ts"
 import type { Settings } from "./settings.ts"
 import type { Shutdown } from "./shutdown.ts"
 
@@ -51,7 +51,12 @@ export const make = Effect.fnUntraced(function*(options: {
    * Reads a request until its preamble proves the cluster key. Otherwise the whole request must arrive in the same short
    * time. The handler then refuses the request, or answers with a challenge.
    */
-  const authenticate = (guard: StreamGuard, host: string, decoder: Frame.Decoder, pull: Frame.Pull<Socket.SocketError>) =>
+  const authenticate = (
+    guard: StreamGuard,
+    host: string,
+    decoder: Frame.Decoder,
+    pull: Frame.Pull<Socket.SocketError>
+  ) =>
     Effect.gen(function*() {
       const start = yield* Frame.readAtLeast(guard.preambleSize, decoder, pull)
       // check a complete request too, so that nobody can use its preamble again
