@@ -66,6 +66,8 @@ export const exchanges = Metric.counter("gossip_exchanges", { description: "Requ
  *   `FutureIncarnation`, `FutureToken`, `Unknown` (from or about an unknown node),
  *   `Forgotten` (about a process that this node has forgotten), `Inconsistent`, `Stranger` (the sender is not a
  *   member);
+ * - with identities, a record of a member was refused: `Unsigned`, `BadSignature`, `Uncertified`, `RevokedKey`,
+ *   `NameBound`, `UnknownAccuser`; or the list of revoked keys is full: `RevocationsFull`;
  * - a rumor is `TooOld`, has a payload that does not match the hash in its id (`Forged`), has an unknown strategy
  *   (`UnknownStrategy`), or did not arrive after it was requested (`NoAnswer`);
  * - the schema rejects a payload or an entry: `InvalidPayload`, `InvalidEntry`;

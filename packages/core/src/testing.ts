@@ -6,6 +6,7 @@
  */
 export * as BroadcastMachine from "./broadcast/internal/broadcastMachine.ts"
 export { combine, type SpreadReport } from "./broadcast/internal/spreadReport.ts"
+export { signUpdate } from "./membership/internal/identity/signedContent.ts"
 export { type Defence, DisabledDefences } from "./node/internal/defences.ts"
 export * from "./node/Protocol.ts"
 export * from "./reconciliation/index.ts"

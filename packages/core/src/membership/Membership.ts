@@ -28,10 +28,12 @@ import { encodeMessage } from "../wire/frame.ts"
 import { maxMetadataSize } from "../wire/message.ts"
 import { EventBuffer } from "./internal/eventBuffer.ts"
 import type { ForgetResult } from "./internal/forgetting.ts"
+import { type NodeIdentity, signUpdate } from "./internal/identity/signedContent.ts"
 import type { SeedFailure } from "./internal/joining.ts"
 import type { Member } from "./internal/member.ts"
 import type { MembershipEvent } from "./internal/membershipEvent.ts"
 import { compareBytes } from "./internal/memberUpdate.ts"
+import { attachSigner, findSigner } from "./internal/service/identity.ts"
 import { packSections, type Sections } from "./internal/service/metadataSections.ts"
 import { makeProtocol } from "./internal/swim/detector.ts"
 import { MembershipProtocol } from "./MembershipProtocol.ts"
@@ -114,6 +116,16 @@ export class Membership extends Context.Service<Membership, {
    * already removed, the call succeeds. A removed member that returns is a member again.
    */
   readonly forget: (id: string) => Effect.Effect<void, GossipError>
+
+  /**
+   * Revokes a key at all nodes. The nodes declare the member with this key dead, and refuse the key from then on.
+   * `Identity.revocation` creates the argument. Fails with `InvalidOption` unless an authority of this node has signed it.
+   *
+   * **Gotchas**
+   *
+   * Nodes keep revocations only in memory. Add the revocation to the options of `Identity.layer` as well.
+   */
+  readonly revoke: (revocation: string) => Effect.Effect<void, GossipError>
 
   /**
    * Checks immediately whether a member answers this node. If it does not answer, this node suspects it now, and not
@@ -209,7 +221,9 @@ export const make: (
   )
   const { failure } = node
   const changes = new Subscriptions<MembershipEvent, GossipError>()
-  const limit = metadataLimit(node)
+  const signer = yield* findSigner
+  const identity = signer && { signer, cluster: node.cluster }
+  const limit = metadataLimit(node, identity)
   let sections: Sections = new Map()
   const setSection = (section: string, content: Uint8Array | undefined) =>
     Effect.suspend(() => {
@@ -234,14 +248,16 @@ export const make: (
       status: event._tag === "Reaped" ? "Forgotten" : status === "Suspect" ? "Alive" : status
     })
   }
-  const { machine, run: command } = yield* node.attach(
-    protocol({ ...options, metadata: packSections(sections), onEvent, failure }),
+  const attached = yield* node.attach(
+    protocol({ ...options, metadata: packSections(sections), onEvent, identity, failure }),
     {
       onRestart: (before, now) => {
         for (const event of difference(before.members(), now.members())) onEvent(event)
       }
     }
   )
+  const { machine, run: command } = attached
+  const revoke = yield* attachSigner(signer, attached)
 
   for (const status of ["Alive", "Suspect", "Dead", "Left"] as const) {
     node.gauge(
@@ -287,6 +303,7 @@ export const make: (
       // sends the leave to other members, even if this process ends immediately afterwards
       yield* node.sent
     }),
+    revoke,
     probe: Effect.fn("Membership.probe")(function*(id) {
       const hasAnswered = yield* command<boolean | undefined>((machine, complete) => {
         if (!machine.probeNow(id, complete)) complete(undefined)
@@ -312,8 +329,8 @@ export const make: (
 
 // Returns the maximum size of metadata. Each message with metadata must fit into a datagram, and the largest such
 // message is the pong of `ClusterBus`.
-const metadataLimit = (node: Node["Service"]): number => {
-  const self = {
+const metadataLimit = (node: Node["Service"], identity: NodeIdentity | undefined): number => {
+  const alive = {
     _tag: "Alive",
     id: node.id,
     address: node.address,
@@ -322,6 +339,7 @@ const metadataLimit = (node: Node["Service"]): number => {
     metadata: new Uint8Array(maxMetadataSize),
     votes: false
   } as const
+  const self = identity === undefined ? alive : signUpdate(identity, alive)
   const largest = encodeMessage({ _tag: "BusPong", self, nonce: 0xffff_ffff, sections: [], uptime: 0xffff_ffff })
   return Math.max(0, Math.min(maxMetadataSize, node.maxMessageSize - (largest.length - maxMetadataSize)))
 }

@@ -106,6 +106,8 @@ const mailPerTurn = 32
 export class Node extends Context.Service<Node, {
   /** The name of the node. */
   readonly id: string
+  /** The name of the cluster. */
+  readonly cluster: string
   /** The address that the node advertises. */
   readonly address: Address
   /** Maximum size of a message in a datagram, in bytes. */
@@ -387,6 +389,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
 
   return Node.of({
     id: options.id,
+    cluster: options.cluster,
     address: transport.address,
     maxMessageSize: actor.room,
     members: actor.members,

@@ -13,7 +13,7 @@
  */
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
-import { Incarnation, Uint32 } from "./internal/fields.ts"
+import { Incarnation, Signature, Uint32 } from "./internal/fields.ts"
 
 // -----------------------------------------------------------------------------
 // digests
@@ -139,7 +139,9 @@ export const KeyValue = Schema.Struct({
   value: Value.pipe(fieldId(2)),
   version: Uint32.pipe(fieldId(3)),
   /** Whether the member has removed the key. */
-  removed: Schema.optionalKey(Schema.Boolean).pipe(fieldId(4))
+  removed: Schema.optionalKey(Schema.Boolean).pipe(fieldId(4)),
+  /** With identities: the signature of the member. */
+  signature: Schema.optionalKey(Signature).pipe(fieldId(5))
 })
 
 /** @since 0.1.0 */

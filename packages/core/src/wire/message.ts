@@ -30,6 +30,7 @@ import { Alive, Dead, Left, maxMemberUpdates, MemberUpdate, Suspect } from "./in
 import { LeaseMismatch, LeaseRequest, LeaseResponse } from "./leaseMessage.ts"
 import { PathAck, PathProbe, Tunnel } from "./pathMessage.ts"
 import * as ReplicationMessage from "./replicationMessage.ts"
+import { RevocationDigest, Revocations } from "./revocationMessage.ts"
 
 // -----------------------------------------------------------------------------
 // fields
@@ -77,7 +78,7 @@ const tableField = {
 export const Ping = Schema.TaggedStruct("Ping", {
   /** A random number that identifies the probe. The ack repeats it. */
   nonce: Uint32.pipe(fieldId(1)),
-  /** Name of the target, because another node may now have its address. */
+  /** Name of the target, because another node may now have its address. With identities: a hash of name and key. */
   target: NodeId.pipe(fieldId(2)),
   table: tableField.table.pipe(fieldId(3))
 })
@@ -184,6 +185,8 @@ export const Message = Schema.Union([
   LeaseRequest,
   LeaseResponse,
   LeaseMismatch,
+  RevocationDigest,
+  Revocations,
   ...ReplicationMessage.members,
   ...ChannelMessage.members
 ])

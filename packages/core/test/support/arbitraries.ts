@@ -288,6 +288,8 @@ export const message: Arbitrary.Arbitrary<Message.Message> = oneOf<Message.Messa
     { refused: some, holder: name, token: incarnation }
   ),
   struct("LeaseMismatch", { sender: name, voters: Arbitrary.array(name, { maxLength: 15 }), duration: uint32 }),
+  struct("RevocationDigest", { hash: uint32 }),
+  struct("Revocations", { revocations: Arbitrary.array(Arbitrary.Constant(new Uint8Array(96)), { maxLength: 3 }) }),
   replicationMessage,
   struct("ChannelOpen", { sender: uint32, member: name, endpoint: name }),
   struct("ChannelAccept", { channel: uint32, sender: uint32 }),

@@ -70,6 +70,8 @@ describe("Message", () => {
         "ReconcileRequest",
         "ReconcileResponse",
         "ReplicaSummary",
+        "RevocationDigest",
+        "Revocations",
         "Rumor",
         "RumorDigest",
         "SessionClose",

@@ -75,6 +75,8 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
         return this.rules.receive(message, "gossip", encoded)
       case "Dead": {
         this.rules.receive(message, "gossip", encoded)
+        // with identities, no other node can end the time to refute
+        if (this.state.identity !== undefined) return
         const entry = this.state.table.get(keyOf(message))
         const isSuspect = entry?.state.status === "Suspect" && entry.state.incarnation === message.incarnation
         // another node has declared the suspect dead, but this node follows only if the suspect does not respond here
@@ -140,9 +142,9 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
    */
   override interpret(update: MemberUpdate, source: Source, entry: Entry | undefined): MemberUpdate {
     if (update._tag !== "Dead" || entry === undefined || entry.isGone) return update
-    if (source === "gossip" && this.#suspicions.isSilent(entry)) return update
-    const { address, from, id, incarnation } = update
-    return { _tag: "Suspect", id, address, incarnation, from }
+    if (source === "gossip" && this.state.identity === undefined && this.#suspicions.isSilent(entry)) return update
+    const { address, from, id, incarnation, signature } = update
+    return { _tag: "Suspect", id, address, incarnation, from, ...(signature && { signature }) }
   }
 
   override onAlive(entry: Entry): void {
@@ -212,7 +214,7 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
 
   suspect(entry: Entry, incarnation: number): void {
     const { address, id } = entry.state
-    this.rules.apply({ _tag: "Suspect", id, address, incarnation, from: this.context.id })
+    this.rules.apply(this.state.sign({ _tag: "Suspect", id, address, incarnation, from: this.context.id }))
   }
 
   responds(entry: Entry): void {
@@ -236,8 +238,7 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
     this.probeResults.complete(entry, false)
     if (!this.#isAwake || entry.isGone || !this.state.isUnconfirmed(entry)) return
     // other nodes have forgotten the member during the sleep, so none of them can confirm a suspicion
-    const { address, id, incarnation } = entry.state
-    this.rules.apply({ _tag: "Dead", id, address, incarnation, from: this.context.id })
+    this.rules.declareDead(entry)
   }
 
   compareTables(from: Address, hash: number, peer?: Entry): void {

@@ -7,6 +7,7 @@ import type { Address } from "../../Address.ts"
 import type { Machine, ProtocolContext } from "../../node/Protocol.ts"
 import { maxMemberUpdates, type MemberUpdate, type Message } from "../../wire/message.ts"
 import { type ForgetResult, Forgetting } from "./forgetting.ts"
+import type { NodeIdentity } from "./identity/signedContent.ts"
 import { Joining, type OnJoined, type SeedQuery } from "./joining.ts"
 import { Lifecycle, type Participation } from "./lifecycle.ts"
 import { isLive, type Member } from "./member.ts"
@@ -22,6 +23,7 @@ import { UpdateRules } from "./updateRules.ts"
 export interface NodeOptions {
   readonly seeds: ReadonlyArray<Address>
   readonly metadata: Uint8Array
+  readonly identity?: NodeIdentity | undefined
   /** Called with each event, after the step in which it happened. */
   readonly onEvent: (event: MembershipEvent) => void
 }
@@ -48,6 +50,10 @@ export interface MembershipMachine extends Machine {
   readonly probeNow: (id: string, onProbed: OnProbed) => boolean
   /** Removes a dead member at all nodes. */
   readonly forget: (id: string) => ForgetResult
+  /** Returns the key of a member, if nodes have identities. */
+  readonly publicKeyOf: (id: string) => Uint8Array | undefined
+  /** Declares all members with a revoked key dead. */
+  readonly expelRevoked: () => void
   /** Looks for members that an earlier process of this node knew. */
   readonly recall: (members: ReadonlyArray<Pick<Member, "id" | "address">>) => void
   /** Returns the member table. After a defect, the node passes it to the state machine that replaces this one. */
@@ -218,6 +224,17 @@ export abstract class BaseMachine implements MembershipMachine, Handlers, Partic
 
   forget(id: string): ForgetResult {
     return this.#forgetting.forget(id)
+  }
+
+  publicKeyOf(id: string): Uint8Array | undefined {
+    const { self, table } = this.state
+    return (id === self.state.id ? self : table.ownerOf(id))?.publicKey
+  }
+
+  expelRevoked(): void {
+    const { identity, self, table } = this.state
+    const revoked = table.live.filter(({ publicKey }) => publicKey && identity?.signer.isRevoked(publicKey))
+    for (const entry of revoked) if (entry !== self) this.rules.declareDead(entry)
   }
 
   recall(members: ReadonlyArray<Pick<Member, "id" | "address">>): void {

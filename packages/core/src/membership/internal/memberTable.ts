@@ -1,5 +1,7 @@
 /** The member table: the state of each member that a node knows, indexed by name and by address. */
+import * as Base64 from "effect/encoding/Base64"
 import type { Address } from "../../Address.ts"
+import { toText } from "../../internal/bytes.ts"
 import { fnv1a, fnv1aBytes, mix } from "../../internal/hash.ts"
 import { bucketsSize, type MemberUpdate } from "../../wire/message.ts"
 import type { Member } from "./member.ts"
@@ -59,6 +61,19 @@ export class Entry {
     return isGone(this.state.status)
   }
 
+  /** With identities: the key of the member, after its own `Alive` has arrived. */
+  get publicKey(): Uint8Array | undefined {
+    return this.state.profile?.proof?.publicKey
+  }
+
+  /**
+   * The name by which probes address the member. With identities this is a hash of name and key. Otherwise a new process
+   * with the same name and address but another key would answer for the old one, and the name would never become free.
+   */
+  get probeName(): string {
+    return this.publicKey === undefined ? this.state.id : fnv1a(this.state.id + toText(this.publicKey)).toString(36)
+  }
+
   /** The last time at which `isDoubted` became true. */
   doubtedAt = -Infinity
 
@@ -85,7 +100,8 @@ export class Entry {
       status: this.#isDoubted && state.status === "Alive" ? "Suspect" : state.status,
       incarnation: state.incarnation,
       metadata: state.profile.metadata,
-      protocolVersion: state.profile.protocolVersion
+      protocolVersion: state.profile.protocolVersion,
+      ...(this.publicKey && { publicKey: Base64.encode(this.publicKey) })
     }
   }
 
@@ -116,14 +132,15 @@ export class MemberTable {
   readonly #live: Array<Entry> = []
   readonly #gone = new Set<Entry>()
   readonly #capacity: number
-  readonly #evict: (entry: Entry) => void
+  /** Removes a member from the table and from all other state of the node. */
+  readonly evict: (entry: Entry) => void
   #hash = 0
   readonly #buckets = new Uint32Array(bucketCount)
 
   /** @param evict removes a member, because the table needs its place */
   constructor(capacity: number, evict: (entry: Entry) => void = (entry) => this.remove(entry)) {
     this.#capacity = capacity
-    this.#evict = evict
+    this.evict = evict
   }
 
   // ---------------------------------------------------------------------------
@@ -339,7 +356,7 @@ export class MemberTable {
   #evictOne(candidates: Iterable<Entry>): boolean {
     for (const entry of candidates) {
       if (entry.isPinned || !entry.isGone) continue
-      this.#evict(entry)
+      this.evict(entry)
       return true
     }
     return false

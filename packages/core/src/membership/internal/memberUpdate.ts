@@ -10,9 +10,16 @@
  * - The profile with the highest incarnation wins. Only the member itself announces its profile.
  */
 import type { Address } from "../../Address.ts"
-import type { MemberUpdate } from "../../wire/message.ts"
+import type { Alive, MemberUpdate } from "../../wire/message.ts"
 import type { Status } from "./member.ts"
 import type { Entry } from "./memberTable.ts"
+
+/** With identities: the fields that prove the author of an `Alive`. */
+export interface Proof {
+  readonly publicKey: Uint8Array
+  readonly signature: Uint8Array
+  readonly certificate?: Uint8Array
+}
 
 /** Properties that a member announces about itself. */
 export interface Profile {
@@ -22,6 +29,7 @@ export interface Profile {
   readonly protocolVersion: number
   /** Whether the member counts for a quorum. */
   readonly votes: boolean
+  readonly proof?: Proof
 }
 
 /**
@@ -38,6 +46,8 @@ export interface MemberState {
   readonly abstains: boolean
   /** Whether an operator has removed the member. A removed member has the status `Left`, and users no longer see it. */
   readonly forgotten: boolean
+  /** With identities: the signature of the update that has set the status. */
+  readonly signature?: Uint8Array
 }
 
 // -----------------------------------------------------------------------------
@@ -47,6 +57,11 @@ export interface MemberState {
 const noMetadata = new Uint8Array(0)
 
 const rank: { readonly [S in Status]: number } = { Alive: 0, Suspect: 1, Dead: 2, Left: 3 }
+
+const proofOf = ({ certificate, publicKey, signature }: typeof Alive.Type) =>
+  publicKey && signature && { proof: { publicKey, signature, ...(certificate && { certificate }) } }
+
+const signatureOf = ({ signature }: MemberUpdate | MemberState) => signature && { signature }
 
 /** Returns the state of a member from a single update. */
 export const fromUpdate = (update: MemberUpdate): MemberState => ({
@@ -59,11 +74,13 @@ export const fromUpdate = (update: MemberUpdate): MemberState => ({
       incarnation: update.incarnation,
       metadata: update.metadata ?? noMetadata,
       protocolVersion: update.protocolVersion,
-      votes: update.votes ?? true
+      votes: update.votes ?? true,
+      ...proofOf(update)
     }
     : undefined,
   abstains: update._tag === "Dead" && update.votes === false,
-  forgotten: update._tag === "Left" && update.forgotten === true
+  forgotten: update._tag === "Left" && update.forgotten === true,
+  ...signatureOf(update)
 })
 
 /**
@@ -88,7 +105,7 @@ export const merge = (a: MemberState, b: MemberState): MemberState => {
   const abstains = a.incarnation === b.incarnation ? a.abstains || b.abstains : winner.abstains
   if (winner === a && profile === a.profile && abstains === a.abstains) return a
   const { forgotten, incarnation, status } = winner
-  return { id: a.id, address: a.address, incarnation, status, profile, abstains, forgotten }
+  return { id: a.id, address: a.address, incarnation, status, profile, abstains, forgotten, ...signatureOf(winner) }
 }
 
 // A single process never announces two profiles in one incarnation. But two processes with the same name and address
@@ -124,12 +141,15 @@ export const isGone = (status: Status): boolean => status === "Dead" || status =
 /** Upper bound for the size of an update without its name, address and metadata. */
 export const updateOverhead = 40
 
+/** Upper bound for the size of a signature, a public key and a certificate in an update. */
+export const proofOverhead = 176
+
 /** Upper bound for the size of an encoded update. */
 export const sizeOf = (update: MemberUpdate): number => {
   const metadata = update._tag === "Alive" ? update.metadata?.length ?? 0 : 0
   // a name has at most 4 bytes for each character
   return updateOverhead + 4 * update.id.length + update.address.length + metadata +
-    ("from" in update ? 4 * update.from.length : 0)
+    ("from" in update ? 4 * update.from.length : 0) + (update.signature === undefined ? 0 : proofOverhead)
 }
 
 /**
@@ -156,24 +176,27 @@ export const updatesOf = (entry: Entry, from: string, now: number, deadRetention
   const { address, id, incarnation, profile, status } = entry.state
   const age = now - entry.changedAt
   const updates: Array<MemberUpdate> = []
+  // this node has not signed the death of a member that it has never seen alive
+  const signed = status === "Dead" && profile === undefined ? undefined : signatureOf(entry.state)
   if (profile !== undefined && !entry.isGone) {
     updates.push(aliveOf({ id, address }, profile))
   }
   switch (status) {
     case "Suspect": {
       // name the node that started the suspicion, so that this message does not count as a confirmation
-      updates.push({ _tag: "Suspect", id, address, incarnation, from: entry.suspectedBy ?? from })
+      updates.push({ _tag: "Suspect", id, address, incarnation, from: entry.suspectedBy ?? from, ...signed })
       break
     }
     case "Dead": {
       if (age >= deadRetention) break
       const vote = votes(entry.state) ? undefined : { votes: false }
-      updates.push(withAge({ _tag: "Dead", id, address, incarnation, from, ...vote }, age))
+      updates.push(withAge({ _tag: "Dead", id, address, incarnation, from, ...vote, ...signed }, age))
       break
     }
     case "Left": {
       const forgotten = entry.state.forgotten ? { forgotten: true } : undefined
-      if (age < deadRetention) updates.push(withAge({ _tag: "Left", id, address, incarnation, ...forgotten }, age))
+      if (age >= deadRetention) break
+      updates.push(withAge({ _tag: "Left", id, address, incarnation, ...forgotten, ...signed }, age))
       break
     }
   }
@@ -183,7 +206,7 @@ export const updatesOf = (entry: Entry, from: string, now: number, deadRetention
 /** Returns the `Alive` message that announces a profile. */
 export const aliveOf = (
   { address, id }: Pick<MemberState, "id" | "address">,
-  { incarnation, metadata, protocolVersion, votes }: Profile
+  { incarnation, metadata, proof, protocolVersion, votes }: Profile
 ) => ({
   _tag: "Alive" as const,
   id,
@@ -191,5 +214,6 @@ export const aliveOf = (
   incarnation,
   protocolVersion,
   ...(metadata.length === 0 ? undefined : { metadata }),
-  ...(votes ? undefined : { votes })
+  ...(votes ? undefined : { votes }),
+  ...proof
 })

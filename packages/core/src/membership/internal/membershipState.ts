@@ -2,7 +2,8 @@
 import type { Address } from "../../Address.ts"
 import { wireVersion } from "../../internal/formatVersion.ts"
 import type { ProtocolContext, Recipient, Timer } from "../../node/Protocol.ts"
-import type { MemberUpdate, Message } from "../../wire/message.ts"
+import type { Alive, MemberUpdate, Message } from "../../wire/message.ts"
+import { type NodeIdentity, signUpdate } from "./identity/signedContent.ts"
 import type { Member } from "./member.ts"
 import type { MembershipEvent } from "./membershipEvent.ts"
 import { type Entry, MemberTable } from "./memberTable.ts"
@@ -56,6 +57,7 @@ export interface Handlers {
 
 export interface StateOptions {
   readonly metadata: Uint8Array
+  readonly identity?: NodeIdentity | undefined
   /** Whether this node counts for a quorum. */
   readonly votes: boolean
   /** If a timer is late by more than this number of milliseconds, the process counts as paused. */
@@ -71,6 +73,7 @@ export class MembershipState {
   readonly table: MemberTable
   readonly self: Entry
   readonly votes: boolean
+  readonly identity: NodeIdentity | undefined
   readonly pauseDetector: PauseDetector
   phase: Phase = "running"
   /** Metadata that this node announces, or will announce when it joins again. */
@@ -82,6 +85,8 @@ export class MembershipState {
   /** Number of times that the node has joined again after it had left. */
   #joins = 0
   #lastStepAt: number
+  /** The last result of {@link alive}. `ClusterBus` sends it with each ping, and signing is slow. */
+  #lastAlive: { readonly metadata: Uint8Array; readonly update: typeof Alive.Type } | undefined
   /**
    * Live members that nobody has confirmed since the computer of this node slept for a long time. Such a member may
    * have left during the sleep, and other nodes may have removed it from their tables since. So this node does not send
@@ -92,7 +97,7 @@ export class MembershipState {
   constructor(
     context: ProtocolContext,
     settings: Settings,
-    { metadata, onEvent, pauseTolerance, previous, votes }: StateOptions,
+    { identity, metadata, onEvent, pauseTolerance, previous, votes }: StateOptions,
     handlers: Handlers,
     evict: (entry: Entry) => void
   ) {
@@ -100,6 +105,7 @@ export class MembershipState {
     this.settings = settings
     this.metadata = previous?.self.metadata ?? metadata
     this.votes = votes
+    this.identity = identity
     this.pauseDetector = new PauseDetector(pauseTolerance)
     this.#onEvent = onEvent
     this.#handlers = handlers
@@ -126,9 +132,18 @@ export class MembershipState {
   }
 
   /** The `Alive` of this node. */
-  alive(incarnation: number = this.self.state.incarnation) {
+  alive(incarnation: number = this.self.state.incarnation): typeof Alive.Type {
     const { metadata, votes } = this
-    return aliveOf(this.context, { incarnation, metadata, protocolVersion: wireVersion.written, votes })
+    if (this.#lastAlive?.metadata !== metadata || this.#lastAlive.update.incarnation !== incarnation) {
+      const update = aliveOf(this.context, { incarnation, metadata, protocolVersion: wireVersion.written, votes })
+      this.#lastAlive = { metadata, update: this.sign(update) }
+    }
+    return this.#lastAlive.update
+  }
+
+  /** Signs an update that this node has created, if the node has an identity. */
+  sign<U extends MemberUpdate>(update: U): U {
+    return this.identity === undefined ? update : signUpdate(this.identity, update)
   }
 
   /** Publishes an event after the current step. */

@@ -40,7 +40,7 @@ export class Refutation {
   /** Announces that this node leaves. */
   announceLeave(incarnation: number = this.state.self.state.incarnation): void {
     const { address, id } = this.state.context
-    this.#announce({ _tag: "Left", id, address, incarnation })
+    this.#announce(this.state.sign({ _tag: "Left", id, address, incarnation }))
     this.state.emit({ _tag: "Left", member: this.state.self.member! })
   }
 

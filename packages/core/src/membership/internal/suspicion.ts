@@ -172,17 +172,22 @@ export class Suspicions {
   condemn(entry: Entry): void {
     const suspicion = this.#suspicions.get(entry)
     if (suspicion === undefined) return
-    if (suspicion.isSilent) return this.#declareDead(entry)
+    if (suspicion.isSilent) return this.#declareDead(entry, suspicion)
     suspicion.isExpired = true
     this.#check(entry)
   }
 
-  #declareDead(entry: Entry): void {
-    const { context } = this.#state
+  #declareDead(entry: Entry, suspicion: Suspicion): void {
+    const { context, now } = this.#state
+    if (this.rules.authentication?.accusers.areEnough(entry) === false) {
+      // wait for a second accuser, and then check the suspect again
+      suspicion.isSilent = suspicion.isExpired = false
+      suspicion.deadline = now + this.#settings.probeInterval
+      return this.#setTimer(entry, suspicion)
+    }
     this.#suspicions.delete(entry)
     context.count("suspicions", "confirmed")
-    const { address, id, incarnation } = entry.state
-    this.rules.apply({ _tag: "Dead", id, address, incarnation, from: context.id })
+    this.rules.declareDead(entry)
   }
 
   /** Returns whether a member is suspected and has not answered this node. */
@@ -192,10 +197,11 @@ export class Suspicions {
 
   /** Called when a member has not answered this node. */
   silent(entry: Entry): void {
+    this.rules.authentication?.accusers.silent(entry)
     const suspicion = this.#suspicions.get(entry)
     if (suspicion === undefined) return
     suspicion.isSilent = true
-    if (suspicion.isExpired) this.#declareDead(entry)
+    if (suspicion.isExpired) this.#declareDead(entry, suspicion)
   }
 
   /**
@@ -203,6 +209,7 @@ export class Suspicions {
    * because it may not have received the suspicion yet.
    */
   responds(entry: Entry): void {
+    this.rules.authentication?.accusers.responds(entry)
     const suspicion = this.#suspicions.get(entry)
     if (suspicion === undefined) return
     suspicion.isSilent = false

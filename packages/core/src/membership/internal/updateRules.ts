@@ -5,6 +5,7 @@
  */
 import type { MemberUpdate } from "../../wire/message.ts"
 import { ClockCheck } from "./clockCheck.ts"
+import { Authentication } from "./identity/authentication.ts"
 import type { Member } from "./member.ts"
 import { eventsOf } from "./memberEvents.ts"
 import { MemberLog } from "./memberLog.ts"
@@ -15,6 +16,8 @@ import { NameConflicts } from "./nameConflicts.ts"
 import { Refutation } from "./refutation.ts"
 
 export class UpdateRules {
+  /** Undefined without identities. */
+  readonly authentication: Authentication | undefined
   readonly clock: ClockCheck
   readonly names: NameConflicts
   readonly refutation: Refutation
@@ -32,6 +35,10 @@ export class UpdateRules {
     this.clock = new ClockCheck(state.context)
     this.names = new NameConflicts(state, handlers, (entry) => this.setDoubt(entry, true))
     this.refutation = new Refutation(state, handlers, this.names)
+    this.authentication = state.identity && new Authentication(state, state.identity, (entry) => {
+      if (!entry.isGone) this.declareDead(entry)
+      state.table.evict(entry)
+    })
   }
 
   /**
@@ -41,7 +48,7 @@ export class UpdateRules {
    */
   receive(update: MemberUpdate, source: Source, encoded?: Uint8Array): void {
     const { settings, table, self } = this.state
-    if (this.clock.refuses(update)) return
+    if (this.clock.refuses(update) || !this.isAuthentic(update)) return
     const entry = table.get(keyOf(update))
     if (entry === self) return this.refutation.receive(update)
     const age = ageOf(update)
@@ -53,6 +60,22 @@ export class UpdateRules {
     const interpreted = this.#handlers.interpret(update, source, entry)
     if (interpreted === update) this.apply(update, age, encoded)
     else this.apply(interpreted, ageOf(interpreted))
+  }
+
+  /** Returns whether this node may trust the author of an update. */
+  isAuthentic(update: MemberUpdate): boolean {
+    if (this.authentication !== undefined) return this.authentication.accepts(update)
+    if (update.signature === undefined) return true
+    // this node cannot verify the key in the update, so it must not show the key to the application
+    const { context } = this.state
+    context.count("drops", "Unexpected")
+    context.warn("identity", `refused a signed update about ${update.id}. Provide \`Identity.layer\` to all nodes`)
+    return false
+  }
+
+  /** Declares a member dead in the name of this node. */
+  declareDead({ state: { address, id, incarnation } }: Entry): void {
+    this.apply(this.state.sign({ _tag: "Dead", id, address, incarnation, from: this.state.context.id }))
   }
 
   /**
@@ -114,6 +137,7 @@ export class UpdateRules {
 
   /** Called when a member has answered this node. */
   onAnswer(entry: Entry): void {
+    this.authentication?.accusers.responds(entry)
     this.state.confirm(entry)
     this.setDoubt(entry, false)
     this.names.answered(entry)

@@ -1,5 +1,6 @@
 /** Fields that several kinds of messages have. */
 import * as Schema from "effect/Schema"
+import { keySize, signatureSize } from "../../security/internal/signer.ts"
 
 /** Maximum size of the name of a node, in bytes of UTF-8. */
 export const maxNodeIdSize = 128
@@ -52,6 +53,13 @@ export const Incarnation = Schema.Int.check(Schema.isBetween({ minimum: 0, maxim
  * its incarnation is too far ahead of the sender's clock. The field then contains the time of the sender's clock.
  */
 export const refusingClock = Schema.optionalKey(Incarnation)
+
+export const bytesOfSize = (size: number) =>
+  Schema.Uint8Array.check(Schema.makeFilter((bytes: Uint8Array) => bytes.length === size || `${size} bytes`))
+
+export const PublicKey = bytesOfSize(keySize)
+
+export const Signature = bytesOfSize(signatureSize)
 
 /** Opaque metadata of a member, at most 512 bytes. */
 export const Metadata = Schema.Uint8Array.check(

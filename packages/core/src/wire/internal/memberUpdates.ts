@@ -2,7 +2,7 @@
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
 import { Address } from "../../Address.ts"
-import { Incarnation, Metadata, NodeId, Uint32 } from "./fields.ts"
+import { Incarnation, Metadata, NodeId, PublicKey, Signature, Uint32 } from "./fields.ts"
 
 /** Maximum number of updates in one message. Larger tables need several syncs. */
 export const maxMemberUpdates = 65_536
@@ -10,7 +10,9 @@ export const maxMemberUpdates = 65_536
 const memberFields = {
   id: NodeId.pipe(fieldId(1)),
   address: Address.pipe(fieldId(2)),
-  incarnation: Incarnation.pipe(fieldId(3))
+  incarnation: Incarnation.pipe(fieldId(3)),
+  /** With identities: the signature of the member for `Alive` and `Left`, and of the accuser for other updates. */
+  signature: Schema.optionalKey(Signature).pipe(fieldId(10))
 }
 
 const ageField = {
@@ -25,7 +27,11 @@ export const Alive = Schema.TaggedStruct("Alive", {
   /** Version of the wire protocol that the member uses. */
   protocolVersion: Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: 255 })).pipe(fieldId(6)),
   /** Whether the member is a voter of `ClusterBus`. Absent for a voter. */
-  votes: Schema.optionalKey(Schema.Boolean).pipe(fieldId(7))
+  votes: Schema.optionalKey(Schema.Boolean).pipe(fieldId(7)),
+  /** With identities: the key of the member. */
+  publicKey: Schema.optionalKey(PublicKey).pipe(fieldId(11)),
+  /** The signature with which an authority binds the name to the key. */
+  certificate: Schema.optionalKey(Signature).pipe(fieldId(12))
 })
 
 /** A member has not answered a probe. */

@@ -22,6 +22,7 @@ import type { Message } from "../../../wire/message.ts"
 import { maxAhead } from "../clockCheck.ts"
 import type { FailureDetector, Verdicts } from "../failureDetector.ts"
 import { GossipMachine, gossipProtocol } from "../gossipMachine.ts"
+import { isSignedDelta, signKeyValues } from "../identity/signedKeyValues.ts"
 import type { NodeOptions } from "../machine.ts"
 import type { MembershipState } from "../membershipState.ts"
 import type { Entry } from "../memberTable.ts"
@@ -40,11 +41,12 @@ const examinationRounds = 2
 /** Upper bounds for the size of a delta and of a key-value in bytes, without the keys and values themselves. */
 const deltaOverhead = 40
 const keyValueOverhead = 16
+const signatureOverhead = 68
 
 /** The heartbeats and key-values of a member. */
 interface Peer {
   readonly entry: Entry
-  readonly fingerprint: number
+  fingerprint: number
   readonly window: ArrivalWindow
   readonly keyValues: KeyValueState
   generation: number
@@ -52,8 +54,8 @@ interface Peer {
 }
 
 /** Returns the number that identifies a member in digests: 48 bits from two hashes. */
-export const fingerprintOf = ({ state: { address, id } }: Entry): number =>
-  fnv1a(`${id} ${address}`) * 0x1_0000 + (mix(fnv1a(`${address} ${id}`), 0) & 0xffff)
+export const fingerprintOf = ({ probeName, state: { address } }: Entry): number =>
+  fnv1a(`${probeName} ${address}`) * 0x1_0000 + (mix(fnv1a(`${address} ${probeName}`), 0) & 0xffff)
 
 /** A member whose newest key-values the other node does not have. */
 interface Missing {
@@ -140,7 +142,13 @@ export class AccrualDetector implements FailureDetector {
 
   onAlive(entry: Entry): void {
     const known = this.#peers.get(entry)
-    if (known !== undefined) return known.window.restart(this.#clock)
+    if (known !== undefined) {
+      // the member may have returned with another key
+      this.#byFingerprint.delete(known.fingerprint)
+      known.fingerprint = fingerprintOf(entry)
+      this.#byFingerprint.set(known.fingerprint, known)
+      return known.window.restart(this.#clock)
+    }
     const peer: Peer = {
       entry,
       fingerprint: fingerprintOf(entry),
@@ -464,6 +472,7 @@ export class AccrualDetector implements FailureDetector {
     for (const delta of deltas) {
       const peer = this.#byFingerprint.get(delta.fingerprint)
       if (peer === undefined || delta.generation !== peer.generation) continue
+      if (!isSignedDelta(this.#state, peer.entry, peer.keyValues, delta)) continue
       const { id } = peer.entry.state
       const changes = peer.keyValues.merge(delta)
       if (changes.length > 0) {
@@ -487,12 +496,13 @@ export class AccrualDetector implements FailureDetector {
     let hasMore = false
     const start = this.#state.draw(Math.max(1, missing.length))
     for (const { peer: { fingerprint, keyValues }, since } of [...missing.slice(start), ...missing.slice(0, start)]) {
+      if (keyValues === this.#own.state) signKeyValues(this.#state, keyValues)
       const waiting = keyValues.after(since)
       let count = 0
       left -= deltaOverhead
       while (left >= 0 && count < waiting.length) {
-        const { key, value } = waiting[count]!
-        left -= keyValueOverhead + utf8Size(key) + utf8Size(value)
+        const { key, signature, value } = waiting[count]!
+        left -= keyValueOverhead + utf8Size(key) + utf8Size(value) + (signature === undefined ? 0 : signatureOverhead)
         if (left >= 0) count++
       }
       const isWhole = left >= 0

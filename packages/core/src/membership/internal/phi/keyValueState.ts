@@ -14,6 +14,7 @@ interface Versioned {
   readonly value: string
   readonly version: number
   readonly removed?: true
+  readonly signature?: Uint8Array
 }
 
 /** The key-values of one member in one generation. All changes up to `version` are included. */
@@ -58,8 +59,9 @@ export class KeyValueState {
     const before = isNew ? this.values : undefined
     if (isNew) this.#begin(generation)
     const changed = keyValues.filter((each) => each.version > this.version)
-    for (const { key, removed, value, version } of changed) {
-      this.entries.set(key, removed === true ? { value: "", version, removed } : { value, version })
+    for (const { key, removed, signature, value, version } of changed) {
+      const entry: Versioned = removed === true ? { value: "", version, removed } : { value, version }
+      this.entries.set(key, signature === undefined ? entry : { ...entry, signature })
     }
     this.version = Math.max(this.version, version)
     this.#dropOldest()

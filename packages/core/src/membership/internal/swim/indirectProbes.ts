@@ -27,7 +27,7 @@ interface IndirectProbe {
 export const sendPing = (state: MembershipState, settings: SwimSettings, entry: Entry, nonce: number): void => {
   const { context, table } = state
   const { state: { address, id, incarnation, status }, suspectedBy = context.id } = entry
-  context.send(address, { _tag: "Ping", nonce, target: id, table: table.hash }, id)
+  context.send(address, { _tag: "Ping", nonce, target: entry.probeName, table: table.hash }, id)
   if (status !== "Suspect" || !settings.buddySystem) return
   context.send(address, { _tag: "Suspect", id, address, incarnation, from: suspectedBy }, id)
 }
@@ -62,7 +62,7 @@ export class IndirectProbes {
   /** Returns the answer to a ping. Returns undefined if the ping is for another node that had this address before. */
   ackOf({ nonce, target }: typeof Ping.Type): typeof Ack.Type | undefined {
     const { context, table } = this.state
-    if (target === context.id) return { _tag: "Ack", nonce, table: table.hash }
+    if (target === this.state.self.probeName) return { _tag: "Ack", nonce, table: table.hash }
     context.count("drops", "Misdirected")
     return undefined
   }
@@ -70,7 +70,9 @@ export class IndirectProbes {
   onPingRequest(from: Address, { address, nonce, target }: typeof PingRequest.Type): void {
     const { context, now, self, table } = this.state
     // probe only known members: otherwise an attacker could make this node send datagrams to any address
-    const entry = table.get(keyOf({ id: target, address }))
+    const entry = this.state.identity === undefined
+      ? table.get(keyOf({ id: target, address }))
+      : [...table.entries()].find((each) => each.state.address === address && each.probeName === target)
     if (entry === undefined || entry === self) return context.count("drops", "Misdirected")
     this.#removeExpired()
     if (this.#probes.size >= maxProbes) return context.count("drops", "RelaysFull")

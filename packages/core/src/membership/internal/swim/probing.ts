@@ -194,11 +194,11 @@ export class Probing {
   /** Called when no ack has arrived in time: asks other members to probe the target, and tries a stream at the same time. */
   #askOthers(probe: Probe): void {
     const { nonce, target } = probe
-    const { address, id } = target.state
+    const { probeName, state: { address } } = target
     const relays = this.#chooseRelays(target)
     probe.asked = relays.length
     for (const relay of relays) {
-      this.#state.context.send(relay.state.address, { _tag: "PingRequest", nonce, target: id, address })
+      this.#state.context.send(relay.state.address, { _tag: "PingRequest", nonce, target: probeName, address })
     }
     this.#probeOverStream(probe)
   }
@@ -228,8 +228,8 @@ export class Probing {
     const isReserved = probe.isCheck && !probe.isExamination
     if (isReserved && [...this.#streams].filter(({ isCheck }) => isCheck).length >= maxCheckStreams) return
     this.#streams.add(probe)
-    const { nonce, target, target: { state: { address, id } } } = probe
-    this.#state.request(address, { _tag: "Ping", nonce, target: id, table: table.hash }, (response) => {
+    const { nonce, target, target: { probeName, state: { address } } } = probe
+    this.#state.request(address, { _tag: "Ping", nonce, target: probeName, table: table.hash }, (response) => {
       this.#streams.delete(probe)
       if (response?._tag !== "Ack" || response.nonce !== nonce) return
       probe.isAckedByStream = true
