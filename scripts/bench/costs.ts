@@ -5,9 +5,9 @@
  * machine, the targets are multiplied by a factor: the CPU time of a UDP echo on that machine, divided by
  * {@link referenceEcho}.
  */
-import { Gossip, GossipMetrics, ReplicatedMap, Topic } from "@effect-gossip/core"
+import { Gossip, GossipMetrics, Identity, ReplicatedMap, Topic } from "@effect-gossip/core"
 import { Membership, Swim } from "@effect-gossip/core/membership"
-import { UdpTransport } from "@effect-gossip/transport-udp"
+import { NodeSignatures, UdpTransport } from "@effect-gossip/transport-udp"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -39,10 +39,11 @@ class Entries extends ReplicatedMap.Service<Entries>()("bench/Entries", {
 type Node = Context.Context<Messages | Entries | Membership.Membership>
 
 /** Starts a node with a topic and a map on a free port of loopback. `GOSSIP_KEYS` makes it a sealed node. */
-const start = (scope: Scope.Scope, name: string, seeds?: ReadonlyArray<string>) =>
+const start = (scope: Scope.Scope, name: string, seeds?: ReadonlyArray<string>, isSigned = false) =>
   Layer.mergeAll(Messages.layer, Entries.layer).pipe(
     Layer.provideMerge(Gossip.layerFromEnv({ name, seeds })),
     Layer.provide(Swim.layer()),
+    Layer.provide(isSigned ? Layer.provide(Identity.layer(), NodeSignatures.layer) : Layer.empty),
     Layer.provide(UdpTransport.layer({ host: "127.0.0.1", port: 0 })),
     (layer) => Effect.flatMap(Scope.fork(scope, "sequential"), (scope) => Layer.buildWithScope(layer, scope))
   )
@@ -67,13 +68,13 @@ const complete = (nodes: ReadonlyArray<Node>) =>
   )
 
 /** Starts one node, and then all others at the same time. */
-const cluster = Effect.fnUntraced(function*(size: number) {
+const cluster = Effect.fnUntraced(function*(size: number, isSigned: boolean = false) {
   const scope = yield* clusterScope
-  const first = yield* start(scope, "n0")
+  const first = yield* start(scope, "n0", [], isSigned)
   const { address } = yield* Context.get(first, Membership.Membership).self
   const others = yield* Effect.forEach(
     Array.from({ length: size - 1 }, (_, index) => `n${index + 1}`),
-    (name) => start(scope, name, [address]),
+    (name) => start(scope, name, [address], isSigned),
     { concurrency: "unbounded" }
   )
   const nodes: ReadonlyArray<Node> = [first, ...others]
@@ -180,10 +181,10 @@ const delivering = Effect.gen(function*() {
 /**
  * The first cluster only warms up the process and is not measured, because the start of a process has its own figure.
  */
-const joining = Effect.gen(function*() {
+const joining = Effect.fnUntraced(function*(isSigned: boolean) {
   const nodes = 64
-  yield* Effect.scoped(cluster(nodes))
-  return (yield* cpuOf(cluster(nodes))) / nodes
+  yield* Effect.scoped(cluster(nodes, isSigned))
+  return (yield* cpuOf(cluster(nodes, isSigned))) / nodes
 })
 
 const newReplica = Effect.gen(function*() {
@@ -258,7 +259,14 @@ export const figures = {
     unit: "ms",
     target: 8,
     isCpu: true,
-    measure: Effect.orDie(joining)
+    measure: Effect.orDie(joining(false))
+  },
+  cpuPerJoiningSignedNode: {
+    title: "node that joins, with signatures",
+    unit: "ms",
+    target: 25,
+    isCpu: true,
+    measure: Effect.orDie(joining(true))
   },
   startupCpu: {
     title: "start of the quickstart",

@@ -29,10 +29,10 @@
  *
  * @since 0.1.0
  */
-import * as SecureRandom from "effect/crypto/SecureRandom"
 import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
+import * as SecureRandom from "effect/crypto/SecureRandom"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -276,7 +276,7 @@ const runGuarded = <A, E>(
   const seed = String(options?.seed ?? defaults.seed)
   const context = contextOf(fromLoop(loop, options, undefined)).pipe(
     Context.add(Random.Random, SplitRandom.make(seed)),
-Context.add(SecureRandom.SecureRandom, SplitRandom.makeSecure(`${seed}/secrets`)),
+    Context.add(SecureRandom.SecureRandom, SplitRandom.makeSecure(`${seed}/secrets`)),
     Context.add(Tracer.Tracer, SeededTracer.make(seed))
   )
   let fiber: Fiber.Fiber<A, E> | undefined

@@ -20,16 +20,15 @@
  */
 import * as Config from "effect/Config"
 import * as Context from "effect/Context"
-import * as SecureRandom from "effect/crypto/SecureRandom"
 import * as Effect from "effect/Effect"
 import * as Base64 from "effect/encoding/Base64"
 import * as Layer from "effect/Layer"
-import * as Option from "effect/Option"
 import * as Redacted from "effect/Redacted"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import { fail, type GossipError, InvalidOption } from "../GossipError.ts"
 import { boolean, decode, text, withDefault } from "../internal/optionSchema.ts"
+import { secretBytes } from "./internal/secretBytes.ts"
 import {
   keySize,
   makeCertificate,
@@ -156,16 +155,10 @@ export const layerConfig = (
  * @category keys
  * @since 0.1.0
  */
-export const generateKey: Effect.Effect<Redacted.Redacted<string>> = Effect.gen(function*() {
-  const random = yield* Effect.serviceOption(SecureRandom.SecureRandom)
-  const bytes = Option.isSome(random)
-    ? yield* random.value.randomBytes(keySize)
-    : yield* Effect.provide(
-      SecureRandom.SecureRandom.use((web) => web.randomBytes(keySize)),
-      SecureRandom.layerWebCrypto
-    )
-  return Redacted.make(Base64.encode(bytes))
-})
+export const generateKey: Effect.Effect<Redacted.Redacted<string>> = Effect.map(
+  secretBytes(keySize),
+  (bytes) => Redacted.make(Base64.encode(bytes))
+)
 
 const keyPairOf = (privateKey: Redacted.Redacted<string>) =>
   Signatures.useSync((signatures) => signatures.keyPair(bytesOf(Redacted.value(privateKey))))
