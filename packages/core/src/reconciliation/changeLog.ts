@@ -1,5 +1,5 @@
 /**
- * A numbered list of the latest changes of a set of items. The strategy `rateless` uses this list to correct coded
+ * A numbered list of the latest changes to a set of items. The `rateless` strategy uses this list to correct coded
  * symbols that were received before a change.
  */
 import { keyOf } from "./items.ts"
@@ -26,14 +26,14 @@ export class ChangeLog {
     this.#signs[at] = sign
   }
 
-  /** Returns whether the log still contains all changes after the change with this number. */
+  /** Returns whether the log still contains every change made after the given sequence number. */
   has(sequence: number): boolean {
     return sequence <= this.sequence && sequence >= this.sequence - this.#capacity
   }
 
   /**
-   * Calls `f` for each item that was added or removed since the change with this number. Leaves out items that were
-   * added and removed again. The log must still contain all these changes.
+   * Calls `f` for each item that was added or removed since the given sequence number. Leaves out items that were added
+   * and removed again. The log must still contain all these changes.
    */
   forEachSince(sequence: number, f: (high: number, low: number, sign: number) => void): void {
     const net = new Map<number, { readonly high: number; readonly low: number; sign: number }>()

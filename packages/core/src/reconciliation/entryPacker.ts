@@ -1,7 +1,7 @@
 /** Collects entries for one message, up to its maximum size. */
 import { maxEntries, packedEntrySize, packEntries } from "../wire/reconciliationMessage.ts"
 
-/** Number of bytes in a message that are reserved for other fields than the entries. */
+/** Number of bytes in a message that are reserved for fields other than the entries. */
 const reserved = 4096
 
 /** Returns the maximum size of an entry in a message of at most `maxBytes` bytes. */
@@ -9,10 +9,10 @@ export const maxEntrySize = (maxBytes: number): number => maxBytes - reserved
 
 export class EntryPacker {
   readonly #maxEntrySize: number
-  /** Number of bytes that only the first entry may use, because the link is slow. */
+  /** Number of bytes that only the first entry may use. This reserve keeps messages small on a slow link. */
   readonly #reserve: number
   readonly #entries: Array<Uint8Array> = []
-  /** Number of bytes that are left. */
+  /** Number of bytes still available for entries. */
   room: number
 
   /**

@@ -3,25 +3,25 @@
  * path to its leaf. The hash of a node is the XOR of all items below it, so a write changes only one node on
  * each level.
  *
- * The first levels are stored in arrays, down to leaves that have 1 to 16 items on average. Deeper nodes are calculated
- * from the items of their leaf.
+ * The top levels of the tree are stored in arrays. The leaves on the last stored level hold 1 to 16 items on average.
+ * Deeper nodes are calculated from the items of their leaf.
  */
 import { children, empty, type Hashes, nibble, type Path, several, single } from "../wire/reconciliationMessage.ts"
 
 const none = -1
 
 /**
- * Maximum depth of the levels that are stored in arrays. The level of depth 5 needs 16 MiB, and only exists if the set
- * has more than a million items.
+ * Maximum depth of the levels that are stored in arrays. Level 5 needs 16 MiB, and only exists if the set has more than
+ * a million items.
  */
 const maxLevel = 5
 
-/** The items in columns. Each item has a slot, which is its index in each of these arrays. */
+/** The items, stored as parallel arrays. The slot of an item is its index in these arrays. */
 export interface Slots {
   readonly positions: Uint32Array
   readonly highs: Uint32Array
   readonly lows: Uint32Array
-  /** The next slot of the same leaf, or -1. */
+  /** For each slot, the next slot in the same leaf, or -1 if there is none. */
   readonly nexts: Int32Array
 }
 
@@ -38,7 +38,7 @@ const level = (depth: number): Level => ({
   sums: new Uint32Array(2 * width(depth))
 })
 
-/** Returns the index of the node in a level to which a position belongs. */
+/** Returns the index of the tree node that covers `position` at the given depth. */
 const nodeAt = (position: number, depth: number): number => depth === 0 ? 0 : position >>> (32 - 4 * depth)
 
 export class HashTree {
@@ -60,12 +60,12 @@ export class HashTree {
     return this.#levels[0]!.counts[0]!
   }
 
-  /** The higher half of the XOR of all items. */
+  /** The upper 32 bits of the XOR of all items. */
   get high(): number {
     return this.#levels[0]!.sums[0]!
   }
 
-  /** The lower half of the XOR of all items. */
+  /** The lower 32 bits of the XOR of all items. */
   get low(): number {
     return this.#levels[0]!.sums[1]!
   }

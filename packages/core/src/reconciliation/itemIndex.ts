@@ -8,7 +8,7 @@ import { check, type Item } from "./items.ts"
 import { ItemTable } from "./itemTable.ts"
 import { Prefix } from "./symbols.ts"
 
-/** Default number of changes that an index remembers. 2048 writes cause this number of changes, which need 36 kB. */
+/** Default number of changes that an index remembers. The default is enough for 2048 writes, and takes 36 kB. */
 export const logCapacity = 4096
 
 /**
@@ -27,7 +27,7 @@ export interface Checksum {
 
 /** The index of a set. A write takes constant time on average. The index needs about 50 bytes for each item. */
 export class ItemIndex<Key> {
-  /** Distinguishes this index from earlier indexes of the same node. */
+  /** Distinguishes this index from earlier indexes on the same node. */
   readonly instance: number
   readonly #log: ChangeLog | undefined
   readonly #prefix: Prefix | undefined
@@ -36,7 +36,7 @@ export class ItemIndex<Key> {
   #checked = 0
   #slots = columns(16)
   readonly #keys: Array<Key | undefined> = []
-  /** The first free slot, or -1. `nexts` contains the next free slot. */
+  /** The first free slot, or -1 if there is none. Free slots are linked through `nexts`. */
   #free = -1
 
   /**
@@ -65,7 +65,7 @@ export class ItemIndex<Key> {
   }
 
   /**
-   * Adds the item of an entry. Returns its slot, or -1 if the set already has the item.
+   * Adds the item that represents an entry. Returns its slot, or -1 if the set already has the item.
    *
    * @param position a 32-bit hash of the entry's key. It is the same for all versions of the entry
    * @param key identifies the entry in its set
@@ -111,7 +111,7 @@ export class ItemIndex<Key> {
     return this.#table.find(high, low) >= 0
   }
 
-  /** Returns the key of the entry that belongs to an item. */
+  /** Returns the key of the entry that an item represents. */
   get(high: number, low: number): Key | undefined {
     const slot = this.#table.find(high, low)
     return slot < 0 ? undefined : this.#keys[slot]
@@ -164,14 +164,14 @@ export class ItemIndex<Key> {
     return this.#log?.sequence ?? 0
   }
 
-  /** Returns whether the index still knows all changes after the change with this number. */
+  /** Returns whether the index still remembers every change made after the given sequence number. */
   remembers(sequence: number): boolean {
     return this.#log?.has(sequence) === true
   }
 
   /**
-   * Calls `f` for each item that was added (`sign` is 1) or removed (`sign` is -1) since the change with this number.
-   * The index must still know all these changes.
+   * Calls `f` for each item that was added (`sign` is 1) or removed (`sign` is -1) since the given sequence number. The
+   * index must still know all these changes.
    */
   forEachSince(sequence: number, f: (high: number, low: number, sign: number) => void): void {
     this.#log?.forEachSince(sequence, f)
@@ -183,8 +183,7 @@ export class ItemIndex<Key> {
 
   /**
    * Returns the first coded symbols of the set, at least `size` of them. From then on, the index updates them with each
-   * write. Each symbol needs 16 bytes. A write changes about 12 symbols if there are 256, and about 22 if there are
-   * 65,536.
+   * write. Each symbol needs 16 bytes. A write changes about 12 out of 256 symbols, or about 22 out of 65,536.
    */
   symbols(size: number): Prefix | undefined {
     const prefix = this.#prefix

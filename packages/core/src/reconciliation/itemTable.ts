@@ -2,7 +2,7 @@
 
 const none = -1
 
-/** The items in columns. Each item has a slot, which is its index in each of these arrays. */
+/** The items, stored as parallel arrays. The slot of an item is its index in these arrays. */
 export interface Slots {
   readonly highs: Uint32Array
   readonly lows: Uint32Array
@@ -11,8 +11,8 @@ export interface Slots {
 const minBits = 4
 
 /**
- * The table uses open addressing with linear probing: the first bits of an item select its place. If this place is
- * taken, the item is stored at the next free place.
+ * The table uses open addressing with linear probing: the first bits of an item select its bucket. If that bucket is
+ * taken, the item goes into the next free one.
  */
 export class ItemTable {
   readonly #slots: () => Slots

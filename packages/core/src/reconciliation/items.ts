@@ -14,7 +14,7 @@ export interface Item {
   readonly low: number
 }
 
-/** The key of a hash: two numbers of 32 bits. */
+/** The key for the hash function: two 32-bit numbers. */
 export type HashKey = readonly [low: number, high: number]
 
 const rotate = (x: number, bits: number): number => (x << bits) | (x >>> (32 - bits))
@@ -72,7 +72,7 @@ export const check = (high: number, low: number): number => mixWords(0x9e3779b9,
  */
 export const keyOf = (high: number, low: number): number => (high & 0x1fffff) * 0x1_0000_0000 + low
 
-/** Calls `f` with the items of a list. */
+/** Calls `f` for each item in a list. */
 export const forEachItem = (items: Uint32Array, f: (high: number, low: number) => void): void => {
   for (let i = 0; i < items.length; i += 2) f(items[i]!, items[i + 1]!)
 }
@@ -100,8 +100,8 @@ export class ItemQueue {
   }
 
   /**
-   * Returns the first items, at most `count` of them, without removing them. The result is a view, and the next `push`
-   * can overwrite it.
+   * Returns up to `count` items from the front of the queue, without removing them. The result is a view, and the next
+   * `push` can overwrite it.
    */
   peek(count = this.size): Uint32Array {
     return this.#items.subarray(this.#start, Math.min(this.#end, this.#start + 2 * count))

@@ -1,7 +1,7 @@
 /**
- * Range-based set reconciliation (Meyer 2023). A node describes a range of its set by the hashes of the range's 16
- * parts, or by a list of items if there are only a few. The other node compares this description with its own set. The
- * other node answers with descriptions of the parts that differ, and so on.
+ * Range-based set reconciliation (Meyer 2023). A node splits a range of its set into 16 parts, and describes the range
+ * by their hashes. If the range holds only a few items, the node lists the items instead. The other node compares this
+ * description with its own set. The other node answers with descriptions of the parts that differ, and so on.
  *
  * Both nodes use the function {@link compare}, which stores no state.
  */
@@ -38,8 +38,8 @@ export const childOf = ({ depth, high, low, position }: Path, child: number): Pa
 }
 
 /**
- * If a range has at most this number of items, a node describes it by a list of items. Such a list is not larger than
- * the hashes of 16 parts.
+ * A node lists the items in a range if there are at most this many. Such a list is no larger than the 16 hashes that it
+ * replaces.
  */
 export const few = 16
 
@@ -51,7 +51,10 @@ const itemsIn = <Key>(index: ItemIndex<Key>, path: Path): Uint32Array => {
   return Uint32Array.from(items)
 }
 
-/** Describes a range: by its items if there are at most `maxItems`, and otherwise by the hashes of its parts. */
+/**
+ * Describes a range for a peer. The description lists the items if there are at most `maxItems`; otherwise it contains
+ * a hash for each part of the range.
+ */
 export const describe = <Key>(index: ItemIndex<Key>, path: Path, maxItems = few): Hashes | ItemList =>
   index.count(path) <= maxItems ? { _tag: "Items", path, items: itemsIn(index, path) } : index.hashes(path)
 
@@ -60,18 +63,18 @@ export interface Differences {
   /** Called for an item that the peer has and this node lacks. */
   readonly lacking: (high: number, low: number) => void
   /**
-   * Called for a range in which the peer lacks items. The peer has only the items in `theirs`, a set of results of
-   * `keyOf`.
+   * Called for a range in which the peer lacks items. `theirs` identifies the items that the peer does have (see
+   * `keyOf`).
    */
   readonly surplus: (path: Path, theirs: ReadonlySet<number>) => void
   /**
-   * Called for a part of the range in which the sets differ, and the peer has several items. The nodes must compare
-   * this part next.
+   * Called when the sets differ in a part of the range where the peer has several items. The nodes must compare this
+   * part next.
    */
   readonly unknown: (path: Path) => void
 }
 
-/** Compares a range of a peer with the same range of this node. */
+/** Compares a peer's description of a range with this node's items in that range. */
 export const compare = <Key>(index: ItemIndex<Key>, theirs: Hashes | ItemList, found: Differences): void => {
   if (theirs._tag === "Items") return compareItems(index, theirs.path, theirs.items, found)
   const { kinds, path, sums } = theirs
@@ -122,10 +125,10 @@ export interface Found {
 /** Maximum number of ranges in a request. */
 const maxAsked = 256
 
-/** Maximum number of ranges that wait to be compared. With a correct peer, there are always far fewer. */
+/** Maximum number of ranges waiting to be compared. A session with a well-behaved peer stays far below this limit. */
 const maxUnknown = 65_536
 
-/** Maximum number of items in a range if the strategy sends all items (`full`). */
+/** Maximum number of items listed per range by the `full` strategy, which sends all items. */
 const maxListed = 128
 
 export class RangeComparison<Key> implements Comparison {
@@ -137,8 +140,8 @@ export class RangeComparison<Key> implements Comparison {
   /** The ranges that this node must still compare. The last element is compared next. */
   readonly #unknown: Array<Path> = []
   /**
-   * The ranges in which the peer has more entries for this node, which did not fit into its response. This node has
-   * already found the entries that the peer lacks in these ranges.
+   * The ranges whose entries did not all fit into the peer's response. This node has already found the entries that the
+   * peer lacks in these ranges.
    */
   readonly #unsent: Array<Path> = []
   /** Whether the last request asked for entries that did not fit into an earlier response. */
@@ -159,7 +162,7 @@ export class RangeComparison<Key> implements Comparison {
     this.#maxBytes = maxBytes
   }
 
-  /** Starts again with the whole set. */
+  /** Restarts the comparison from the range that covers the whole set. */
   restart(): this {
     this.#unknown.push(root)
     return this

@@ -2,7 +2,7 @@
  * Rateless reconciliation (Yang et al. 2024). The peer sends coded symbols of its set until this node can decode the
  * differences. The peer must send about 1.35 symbols of 14 bytes for each difference, however large the sets are.
  *
- * Both sets may change between two responses. Each response contains the latest changes of the peer's set. This node
+ * Both sets may change between two responses. Each response contains the latest changes to the peer's set. This node
  * can then correct the symbols that it received before these changes, because symbols are linear.
  */
 import {
@@ -20,15 +20,15 @@ import { headSize } from "./reconcilable.ts"
 import { SymbolDecoder } from "./symbolDecoder.ts"
 
 /**
- * A node first requests this number of symbols for each expected difference. The node requests the remaining symbols in
+ * Number of symbols that a node initially requests per expected difference. The node requests the remaining symbols in
  * small batches.
  */
 const symbolsPerItem = 1.2
 
 /**
- * The size of the next batch. `found` is the share of the differences that were already decoded, and `share` is the
- * size of the batch as a share of the received symbols. At first many symbols are missing, so batches are large. Near
- * the end batches are small, so that the peer sends few unnecessary symbols.
+ * The size of the next batch. `found` is the fraction of the differences decoded so far. `share` is the batch size
+ * relative to the number of symbols received. At first many symbols are missing, so batches are large. Near the end
+ * batches are small, so that the peer sends few unnecessary symbols.
  */
 const batches = [
   { found: 0.15, share: 0.1 },
@@ -45,7 +45,7 @@ const minBatch = 3
  */
 const maxGrowth = 16
 
-/** Maximum size of the list of changes in a response, because a peer does not remember more changes. */
+/** Maximum size of the list of changes in a response. A peer's change log cannot hold more than this. */
 const maxChangesSize = logCapacity * itemSize
 
 const none = new Uint8Array(0)
@@ -140,13 +140,13 @@ export class Rateless<Key> implements Comparison {
   /** Returns whether there are almost certainly too many differences to decode. */
   #isHopeless(): boolean {
     const { estimate, found, size } = this.#decoder
-    // check `found` as well, because it also grows with changes that the peer reports, and an attacker can report many
+    // also limit `found`: it grows with each change that the peer reports, and an attacker can report many changes
     return found.size > this.#maxSymbols ||
       size >= 64 && symbolsPerItem * estimate * (1 - 3 * Math.sqrt(2 / size)) > this.#maxSymbols
   }
 
   /**
-   * Corrects the symbols after changes of this node's own set. Returns `false` if the index no longer knows all of
+   * Corrects the symbols after this node's own set has changed. Returns `false` if the index no longer knows all of
    * these changes.
    */
   #applyOwnChanges(): boolean {

@@ -10,8 +10,8 @@ export interface Reconcilable<Key> {
   /** Returns the encoded entry of a key, or `undefined` if the entry must not be sent now. */
   readonly read: (key: Key) => Uint8Array | undefined
   /**
-   * Merges an encoded entry of a peer, and updates the index. The bytes are a view of a larger buffer, so copy them if
-   * you keep them. Returns `false` for a malformed entry. The session then ends.
+   * Merges an encoded entry from a peer, and updates the index. The bytes are a view of a larger buffer, so copy them
+   * if you keep them. Returns `false` for a malformed entry, which ends the session.
    */
   readonly write: (entry: Uint8Array) => unknown
 }
@@ -31,7 +31,7 @@ export type Strategy = typeof Strategy.Type
 export const Mode = Schema.Literals(["push", "pull", "pushPull"])
 export type Mode = typeof Mode.Type
 
-/** The strategies in the order of their numbers in messages. */
+/** All strategies. A message identifies a strategy by its position in this list. */
 export const strategies = Strategy.literals
 
 /** Upper bound for the size of a message without its lists, in bytes. */

@@ -33,8 +33,8 @@ import { hasChecksum, headSize, type Reconcilable, strategies } from "./reconcil
 export const maxSymbolsServed = 65_536
 
 /**
- * Minimum number of coded symbols in the first response. This number is usually enough to decode four differences. With
- * `maxFirstSymbols`, the response has the size of a datagram.
+ * Minimum number of coded symbols in the first response. This number is usually enough to decode four differences. A
+ * response with `maxFirstSymbols` symbols is about as large as a datagram.
  */
 const minFirstSymbols = 9
 const maxFirstSymbols = Math.floor((1400 - headSize) / maxSymbolSize)
@@ -100,7 +100,7 @@ const compareSets = <Key>(
 /** Number of bytes that are reserved for a list of unsent ranges. */
 const unsentSize = 1024
 
-/** Compares the ranges of a request until the response is full. Postpones the other ranges. */
+/** Compares the ranges in a request until the response is full, and postpones the remaining ranges. */
 class RangeResponse<Key> {
   readonly #set: Reconcilable<Key>
   readonly #mode: number | undefined

@@ -4,7 +4,7 @@
  *
  * The caller sends each request that `next` returns to the peer, and passes the response to `receive`. The caller can
  * abandon a session at any time, because the next session finds the remaining differences. A session first requests the
- * missing entries, and then sends its own. So a session does not send entries for which the peer has newer versions.
+ * missing entries, and then sends its own. This order avoids sending entries for which the peer has newer versions.
  */
 import {
   forEachEntry,
@@ -30,14 +30,14 @@ export interface Options {
   readonly limit?: (() => number) | undefined
   /** Maximum number of coded symbols. If `rateless` needs more, the session compares ranges instead. */
   readonly maxSymbols: number
-  /** Maximum number of requests. After this number, a session ends, even if it is not complete. */
+  /** Maximum number of requests in a session. At this limit the session ends, even if it is incomplete. */
   readonly maxRequests: number
 }
 
 /**
- * Default options. 32,768 symbols are enough for 24,000 differences, and need 0.5 MB at each node. For more than 24,000
- * differences the session compares ranges, which then costs no more data. To compare all items of a set of two million
- * takes about 4000 requests.
+ * Default options. 32,768 symbols are enough for 24,000 differences, and need 0.5 MB at each node. Above 24,000
+ * differences the session compares ranges, which at that scale causes no more traffic than symbols. Comparing two
+ * million items takes about 4000 requests.
  */
 export const defaults: Options = {
   strategy: "rateless",
@@ -48,8 +48,8 @@ export const defaults: Options = {
 }
 
 /**
- * If a session has found this number of differences, it first transfers the entries, and then continues to compare. The
- * items of these differences need 0.5 MB.
+ * Once a session has found this many differences, it pauses the comparison to transfer the entries. At this limit, the
+ * list of differences takes 0.5 MB.
  */
 const maxFound = 65_536
 
@@ -70,7 +70,7 @@ export interface Report {
   readonly sent: number
   /** Number of received coded symbols. */
   readonly symbols: number
-  /** Whether `rateless` has failed, so that the session compared ranges instead. */
+  /** Whether the session fell back to comparing ranges because `rateless` failed. */
   readonly hasFallenBack: boolean
 }
 
@@ -84,7 +84,7 @@ export class Session<Key> {
   #comparison: Comparison | undefined
   readonly #lacking = new ItemQueue()
   readonly #surplus = new ItemQueue()
-  /** The items of the entries that this node has requested last. */
+  /** The items that identify the most recently requested entries. */
   #wanted: Uint32Array = none
   #last: SessionRequest["_tag"] | undefined
   #requests = 0
@@ -201,8 +201,8 @@ export class Session<Key> {
   }
 
   /**
-   * Returns the items of the next missing entries. The number of items is chosen so that the entries fit into one
-   * response.
+   * Returns the items that identify the next entries to request. The number of items is chosen so that the entries fit
+   * into one response.
    */
   #nextWants(): Uint8Array | undefined {
     const { index } = this.#set

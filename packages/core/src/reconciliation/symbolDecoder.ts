@@ -42,7 +42,8 @@ export class SymbolDecoder {
   readonly #pure: Array<number> = []
 
   /**
-   * Whether all differences were found. The first symbol is the sum of all remaining differences, so it is then zero.
+   * Whether all differences were found. The first symbol is the sum of all remaining differences, so it is zero when
+   * none remain.
    */
   get isDecoded(): boolean {
     return this.size > 0 && this.#sums[0] === 0 && this.#sums[1] === 0 && this.#checks[0] === 0 && this.#counts[0] === 0
@@ -68,8 +69,8 @@ export class SymbolDecoder {
   }
 
   /**
-   * Corrects the symbols after one of the sets has changed. `side` is 1 for the peer's set, and -1 for the set of this
-   * node. `sign` is 1 if an item was added, and -1 if it was removed.
+   * Corrects the symbols after one of the sets has changed. `side` is 1 for the peer's set, and -1 for this node's set.
+   * `sign` is 1 if an item was added, and -1 if it was removed.
    */
   change(high: number, low: number, side: number, sign: number): void {
     const known = this.found.get(keyOf(high, low))

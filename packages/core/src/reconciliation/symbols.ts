@@ -2,9 +2,9 @@
  * Coded symbols of Rateless IBLT (Yang, Gilad, Alizadeh 2024, "Practical Rateless Set Reconciliation", arXiv
  * 2402.02668).
  *
- * A set has an infinite list of symbols. Each symbol is the sum of some items of the set. If a node subtracts the
- * symbols of two sets, the result is the list of symbols for the differences between the sets. About 1.35 symbols for
- * each difference are enough to decode all differences (§4.2).
+ * A set has an infinite list of symbols. Each symbol is the sum of some items of the set. Subtracting one set's symbols
+ * from another's gives the symbols that encode the differences between the sets. About 1.35 symbols for each difference
+ * are enough to decode all differences (§4.2).
  *
  * Each item belongs to the first symbol, and to the symbol at index i with a probability of 1 / (1 + i/2) (§4.1).
  */
@@ -18,7 +18,8 @@ const twoTo16 = 0x1_0000
  *
  * Draws the gap to the next symbol by inverse transform sampling (Yang et al. 2024, §4.3). The gap is (i + 1.5) · (1 /
  * √u - 1), rounded up. u is a random number in (0, 1). The random numbers come from the generator xoroshiro64*
- * (Blackman, Vigna 2018), and the item is its initial state. So all nodes calculate the same indices for an item.
+ * (Blackman, Vigna 2018), and the item is its initial state. Because the item seeds the generator, all nodes calculate
+ * the same indices for it.
  */
 export class Mapping {
   index = 0
@@ -44,7 +45,7 @@ export class Mapping {
 
 const mapping = new Mapping()
 
-/** The first coded symbols of a set, which are updated with each change of the set. Each symbol needs 16 bytes. */
+/** The first coded symbols of a set, which are updated whenever the set changes. Each symbol needs 16 bytes. */
 export class Prefix implements Symbols {
   sums = new Uint32Array(0)
   checks = new Uint32Array(0)
@@ -66,8 +67,8 @@ export class Prefix implements Symbols {
   }
 
   /**
-   * Calculates more symbols. The function is slow, because it visits all items of the set. So at least double the size
-   * with each call.
+   * Calculates more symbols. The function is slow, because it visits all items of the set. To keep calls rare, at least
+   * double the size each time.
    */
   grow(size: number, forEach: (f: (high: number, low: number) => void) => void): void {
     this.size = size
