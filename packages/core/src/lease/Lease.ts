@@ -8,9 +8,9 @@
  *
  * **Gotchas**
  *
- * A process that was frozen can continue for a moment before it notices that its lease has expired. If two writers
- * would damage external data, send the fencing token with each write, and let the receiver refuse lower tokens than the
- * highest one it has seen.
+ * A process that was frozen can continue for a moment before it notices that its lease has expired. If two concurrent
+ * writers could damage external data, send the fencing token with each write. The receiver should reject any token
+ * lower than the highest one it has seen.
  *
  * The voters cannot be changed while the cluster runs. The guide "Leases" explains how to replace them.
  *
@@ -62,25 +62,24 @@ import { type Acquired, type Change, type Holding, makeProtocol, type Refreshed 
 // -----------------------------------------------------------------------------
 
 /**
- * Options of leases. All nodes must have the same options, because a voter refuses the requests of nodes with other
- * options.
+ * Options for leases. All nodes must use the same options, because a voter refuses requests from nodes whose options
+ * differ from its own.
  *
  * @category options
  * @since 0.1.0
  */
 export const Options = Schema.Struct({
   /**
-   * Names of the nodes that grant leases: 1 to 15 voters. Nodes can get leases only while a majority of the voters
-   * runs. With 3 voters one of them can fail, and with 5 voters two can fail.
+   * Names of the nodes that grant leases: 1 to 15 voters. Nodes can get leases only while a majority of the voters is
+   * running. With 3 voters one of them can fail, and with 5 voters two can fail.
    */
   voters: Texts.check(
     Schema.isBetweenLength(1, maxVoters, { expected: `1 to ${maxVoters} names of nodes` }),
     Schema.isUnique({ expected: "names without duplicates" })
   ).pipe(Schema.decodeTo(Schema.Array(NodeId))),
   /**
-   * Time for which a lease is valid without contact to the voters, 300 ms to 10 min. Default: 3 s. With a longer
-   * duration, leases survive longer failures of the network, but it takes longer until another node can replace a
-   * crashed one.
+   * How long a lease stays valid without contact with the voters, 300 ms to 10 min. Default: 3 s. A longer duration
+   * lets leases survive longer network outages, but delays the takeover when a holder crashes.
    */
   duration: duration("3 seconds", { minimum: "300 millis", maximum: "10 minutes" })
 })
@@ -105,7 +104,7 @@ export interface HeldLease {
   readonly name: string
   /** The fencing token. Each new holder of a lease gets a higher token than all earlier holders. */
   readonly token: number
-  /** The time at which the lease ends if it is not extended, by the wall clock of this node. */
+  /** The time at which the lease ends if it is not extended, according to this node's wall clock. */
   readonly expiresAt: DateTime.Utc
 }
 
@@ -123,8 +122,8 @@ export interface HeldLease {
  *
  * **Details**
  *
- * The name of a lease has 1 to 128 bytes without white space. Names of the form `prefix:number` take the least space in
- * messages.
+ * A lease name is 1 to 128 bytes long and contains no white space. Names of the form `prefix:number` take the least
+ * space in messages.
  *
  * @category services
  * @since 0.1.0
@@ -137,37 +136,38 @@ export class Lease extends Context.Service<Lease, {
   ) => Effect.Effect<A, E | GossipError, R>
 
   /**
-   * Asks the voters once for some leases. Returns the names of the leases that this node now holds. The leases expire
-   * unless `refresh` extends them.
+   * Makes one attempt to get the given leases from the voters. Returns the names of the leases that this node now
+   * holds. The leases expire unless `refresh` extends them.
    *
-   * Returns an empty list if no majority of the voters answers. Wait for a random time before you try again, so that
-   * nodes do not always ask at the same moment.
+   * Returns an empty list if too few voters answer to form a majority. Wait for a random time before you try again, so
+   * that nodes do not always ask at the same moment.
    */
   readonly acquire: (names: ReadonlyArray<string>) => Effect.Effect<ReadonlyArray<string>, GossipError>
 
   /**
-   * Extends some leases. Returns the names of the leases that a majority of the voters has extended. The call takes at
-   * most a third of `duration`. Start a new call at least this often.
+   * Extends the given leases. Returns the names of the leases that a majority of the voters has extended. The call
+   * takes at most a third of `duration`. Call `refresh` at least three times per `duration`.
    *
-   * Fails with `NoMajority` if no majority of the voters has answered. The leases then remain valid until they expire.
+   * Fails with `NoMajority` if too few voters answer. In that case, the leases remain valid until they expire.
    */
   readonly refresh: (names: ReadonlyArray<string>) => Effect.Effect<ReadonlyArray<string>, GossipError>
 
   /**
-   * Ends some leases. This node immediately stops to hold them. Completes when other nodes can get the leases, or after
-   * a third of `duration` if no majority of the voters answers.
+   * Releases the given leases. This node stops holding them immediately. The call completes when other nodes can get
+   * the leases, or after a third of `duration` if too few voters answer.
    */
   readonly release: (names: ReadonlyArray<string>) => Effect.Effect<void, GossipError>
 
-  /** Returns whether this node holds a lease now, by its own clock. */
+  /** Returns whether this node currently holds a lease, according to its own clock. */
   readonly holds: (name: string) => boolean
 
   /** The leases that this node holds now. */
   readonly held: Effect.Effect<ReadonlyArray<HeldLease>>
 
   /**
-   * Starts with the list of leases that this node holds, and continues with the new list after each change. A slow
-   * subscriber gets only the latest list. Ends when the node is closed, and fails when the node gives up.
+   * Emits the list of leases that this node holds, first on subscription and then after each change. A slow subscriber
+   * gets only the latest list. The stream ends when the node is closed, and fails if the node gives up restarting after
+   * defects.
    */
   readonly changes: Stream.Stream<ReadonlyArray<HeldLease>, GossipError>
 }>()("@effect-gossip/core/lease/Lease") {}
@@ -176,13 +176,13 @@ export class Lease extends Context.Service<Lease, {
 // constructors
 // -----------------------------------------------------------------------------
 
-/** Minimum and maximum of the random time between two attempts to get a lease, as parts of the lease's duration. */
+/** Bounds for the random delay between two attempts to get a lease, as fractions of the lease duration. */
 const retryDelay = [0.2, 0.4] as const
 
-/** A lease is extended after this part of its duration. */
+/** A lease is extended after this fraction of its duration. */
 const refreshInterval = 0.25
 
-/** Part of the duration after which `withLease` checks whether the node still holds the lease. */
+/** How often `withLease` checks that the node still holds the lease, as a fraction of the lease duration. */
 const checkInterval = 0.1
 
 const Names = Schema.Struct({ names: Schema.Array(LeaseName) })
@@ -261,15 +261,14 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   })
 
   /**
-   * Fails when this node no longer holds the lease. This function works even if the fiber of the node is busy or
-   * restarts.
+   * Fails when this node no longer holds the lease. This function works even if the node's fiber is busy or restarting.
    */
   const lost = Effect.fnUntraced(function*({ name, token }: Holding) {
     while (true) {
       const holding = machine().holding(name, now())
       if (holding?.token !== token) return yield* fail(new LeaseLost({ lease: name }))
-      // A timer stands still while the machine is suspended, and would then expire after the end of the lease. So check
-      // the lease at shorter intervals.
+      // Check the lease at short intervals. Timers pause while the computer is suspended, so a single long timer could
+      // fire after the lease has ended.
       yield* Effect.sleep(
         Math.min(Math.max(1, Math.ceil(holding.expiresAt - now())), checkInterval * settings.duration)
       )
@@ -288,7 +287,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
       kept.delete(name)
       return Effect.ignore(release([name]))
     })
-    // effects of this node that need the same lease run one after another
+    // effects on this node that need the same lease run one after another
     return yield* locks.hold(name)(Effect.ensuring(use, end))
   })
 
@@ -317,7 +316,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
 export const layer = (options: Options): Layer.Layer<Lease, GossipError, Node> => Layer.effect(Lease, make(options))
 
 /**
- * Reads the options from `Config`, where they have the same names. Commas separate voters.
+ * Reads the options from `Config`, using the option names as keys. `voters` is a comma-separated list.
  *
  * @category options
  * @since 0.1.0
@@ -350,8 +349,8 @@ export const layerConfig = (
  *
  * **Gotchas**
  *
- * The interruption waits for finalizers and uninterruptible regions of the effect. In this time, another node may
- * already run its own effect.
+ * The interruption waits for finalizers and uninterruptible regions of the effect. While they finish, another node may
+ * already be running its own effect.
  *
  * **Example** (Sending the fencing token to a database)
  *

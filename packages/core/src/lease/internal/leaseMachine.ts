@@ -4,10 +4,10 @@
  * A node holds a lease if a majority of the voters has granted it. Two rules make sure that no other node holds it at
  * the same time:
  *
- * - For the holder, the duration begins before it sends the request. For a voter, the duration begins when it receives
- *   the request. The voter also adds a margin, because the two clocks may run at different rates.
- * - A node can only extend a lease that has not ended. After the end, the node needs a new lease with a new fencing
- *   token.
+ * - The holder measures the lease duration from just before it sends the request. A voter measures the duration from
+ *   when it receives the request. The voter also adds a margin, because the two clocks may run at different rates.
+ * - A node can only extend a lease that has not ended. Once a lease has ended, the node must acquire it again, with a
+ *   new fencing token.
  */
 import type { Address } from "../../Address.ts"
 import { fnv1a } from "../../internal/hash.ts"
@@ -29,16 +29,16 @@ export interface Holding {
   readonly name: string
   /** The fencing token, which is higher than the tokens of all former holders. */
   readonly token: number
-  /** The end of the lease, in milliseconds of the node's monotonic clock. */
+  /** The time at which the lease ends, in milliseconds on the node's monotonic clock. */
   readonly expiresAt: number
   /**
-   * The end of the lease as Unix time. Some systems stop the monotonic clock while the machine is suspended, but set
-   * the wall clock afterwards.
+   * The end of the lease as Unix time. Some systems stop the monotonic clock while the computer is suspended, whereas
+   * the wall clock is corrected on wake-up.
    */
   readonly expiresAtUnix: number
 }
 
-/** A change of the leases that this node holds. */
+/** A change to the leases that this node holds. */
 export interface Change {
   readonly _tag: "Granted" | "Lost" | "Released"
   readonly names: ReadonlyArray<string>
@@ -63,12 +63,12 @@ export interface Acquired {
 
 export type Refreshed =
   | { readonly _tag: "Refreshed"; readonly names: ReadonlyArray<string> }
-  /** `answered` contains the voters that have answered. They are not a majority. */
+  /** Too few voters answered to form a majority. `answered` lists those that did. */
   | { readonly _tag: "NoMajority"; readonly answered: ReadonlyArray<string> }
 
 /**
- * A round ends at the latest after this part of the duration of a lease. So a node can try to extend a lease several
- * times before it expires.
+ * Maximum length of a voting round, as a fraction of the lease duration. Short rounds give a node several chances to
+ * extend a lease before it expires.
  */
 const roundTime = 1 / 3
 
@@ -81,19 +81,22 @@ const maxTransmissions = 5
  */
 const maxAttempts = 2
 
-/** Space for all fields of a message except the names of leases, in bytes. Two of these fields are names of nodes. */
+/**
+ * Number of bytes reserved in a message for everything except the lease names. The reserve includes space for two node
+ * names.
+ */
 const overhead = 320
 
-/** Largest accepted difference between a fencing token and the clock, in milliseconds. Incarnations have the same limit. */
+/** How far a fencing token may be ahead of the clock, in milliseconds. Incarnations have the same limit. */
 const maxTokenAhead = 365 * 24 * 60 * 60 * 1000
 
-/** Maximum number of log lines about leases in one period. */
+/** Maximum number of log lines about leases per `logPeriod`. */
 const maxLines = 20
 
-/** Length of a period, in milliseconds. */
+/** The period over which log lines are counted for the rate limit, in milliseconds. */
 const logPeriod = 60_000
 
-/** The state that a new machine takes over after a defect. */
+/** The state that is kept when the state machine restarts after a defect. */
 interface State {
   readonly holdings: Map<string, Holding>
   readonly voter: Voter
@@ -115,14 +118,14 @@ export class LeaseMachine implements Machine {
    * ends.
    */
   readonly #rounds = new Map<number, { readonly round: Round; readonly end: () => void }>()
-  /** The leases for which this node is asking. */
+  /** The leases that this node is currently trying to acquire. */
   readonly #acquiring = new Set<string>()
-  /** The leases that the former machine held, and that this machine has not taken over. */
+  /** The leases that this node held before a restart and did not keep. */
   readonly #abandoned: ReadonlyArray<string>
   #hasTimer = false
   #lines = 0
   #loggingSince = -Infinity
-  /** The last time at which a majority of the voters has answered. */
+  /** The last time that a majority of the voters answered. */
   #lastMajorityAt: number
 
   constructor(context: ProtocolContext, options: Options, previous: LeaseMachine | undefined) {
@@ -173,8 +176,8 @@ export class LeaseMachine implements Machine {
   }
 
   /**
-   * Removes the leases that have ended. Each step begins with this function, so that no answer can extend an ended
-   * lease.
+   * Removes the leases that have ended. Every step calls this function first, so that a late answer cannot extend an
+   * expired lease.
    */
   #expire(): void {
     const { holdings } = this.state
@@ -214,7 +217,7 @@ export class LeaseMachine implements Machine {
     this.#context.defer(() => this.#options.onChange({ _tag, names }))
   }
 
-  /** Logs a line, unless there were many in this period. */
+  /** Logs a line, unless the rate limit for log lines has been reached. */
   #log(text: string): void {
     const { now } = this.#context
     if (now - this.#loggingSince >= logPeriod) {
@@ -246,7 +249,7 @@ export class LeaseMachine implements Machine {
   }
 
   #acquire(wanted: ReadonlyArray<string>, attempts: number, complete: (result: Acquired) => void): void {
-    // after the clock of this node was far ahead, start again with the right time
+    // if the last token is far in the future because the clock was wrong, start again from the current time
     const known = this.#isAhead(this.state.token) ? 0 : this.state.token
     this.state.token = Math.max(this.#options.unixTime(), known + 1)
     const { token } = this.state
@@ -273,7 +276,7 @@ export class LeaseMachine implements Machine {
     })
   }
 
-  /** Extends leases of this node. */
+  /** Extends leases that this node holds. */
   refresh(names: ReadonlyArray<string>, complete: (result: Refreshed) => void): void {
     this.#expire()
     const tokens = new Map<string, number>()
@@ -293,8 +296,8 @@ export class LeaseMachine implements Machine {
   }
 
   /**
-   * Ends leases of this node. Completes when other nodes can get these leases, or when the voters do not answer in
-   * time.
+   * Releases leases that this node holds. Completes when other nodes can get these leases, or when the voters do not
+   * answer in time.
    */
   release(names: ReadonlyArray<string>, complete: () => void): void {
     this.#expire()
@@ -314,7 +317,7 @@ export class LeaseMachine implements Machine {
       const holding = { name, token, ...end }
       if (!this.#isCurrent(holding, this.#context.now)) continue
       const before = this.state.holdings.get(name)
-      // keep the later end if the answers to a later request have arrived first
+      // answers can arrive out of order, so never replace an expiry time with an earlier one
       if (before === undefined || before.expiresAt < holding.expiresAt) this.state.holdings.set(name, holding)
       names.push(name)
     }
@@ -347,7 +350,7 @@ export class LeaseMachine implements Machine {
     )
     const end = (): void => {
       if (rounds.some((round) => round.isOpen)) return
-      // remove the rounds only now: until all of them have ended, `#end` must withdraw lost leases from each of them
+      // keep the rounds until all of them have ended, because `#end` must still withdraw lost leases from each round
       for (const { request } of rounds) this.#rounds.delete(request.sequence)
       onEnd(rounds)
     }
@@ -393,7 +396,7 @@ export class LeaseMachine implements Machine {
   }
 
   #warnAboutVoters(round: Round): void {
-    // voters do not answer at first, so do not warn before all of them could have answered
+    // a voter stays silent for a while after it starts, so do not warn until that time has passed
     if (this.#context.now - this.#lastMajorityAt < 2 * clockFactor * this.#options.duration) return
     const { voters } = this.#options
     this.#context.warn(
@@ -432,7 +435,9 @@ export class LeaseMachine implements Machine {
     }
   }
 
-  /** Whether a token is too high. Otherwise a single faulty member could use up all tokens. */
+  /**
+   * Whether a token is too far ahead of the clock. Without this check, a single faulty member could use up all tokens.
+   */
   #isAhead(token: number): boolean {
     return token > this.#options.unixTime() + maxTokenAhead
   }
@@ -440,7 +445,7 @@ export class LeaseMachine implements Machine {
   #receiveRequest(request: LeaseRequest): void {
     const { id, members, now } = this.#context
     const { duration, voters } = this.#options
-    // answer to the advertised address of the member, because a datagram can come from another address
+    // reply to the member's advertised address, which may differ from the source address of the datagram
     const sender = members.get(request.sender)
     if (sender === undefined) return this.#context.count("drops", "Stranger")
     if (request.settings !== this.#settings) {
@@ -466,14 +471,14 @@ export class LeaseMachine implements Machine {
     if (names === undefined) return this.#context.count("drops", "Malformed")
     if (token !== undefined && this.#isAhead(token)) return this.#context.count("drops", "FutureToken")
     const round = this.#rounds.get(sequence)?.round
-    // the round may have ended, or belong to a former process with the name of this node
+    // the round may have ended, or may belong to an earlier process that had the same node name
     if (round === undefined || session !== this.state.session || !this.#options.voters.includes(sender)) return
     this.#count(round, sender, { refused: names, holder, token })
     if (round.isDecided) this.#endRound(round)
   }
 }
 
-/** Packs names into as few messages as necessary. Returns one message if there are no names. */
+/** Packs names into as few messages as possible. Returns one message if there are no names. */
 const split = (
   names: ReadonlyArray<string>,
   room: number

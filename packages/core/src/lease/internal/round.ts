@@ -3,9 +3,9 @@ import { leaseActions, type LeaseRequest } from "../../wire/leaseMessage.ts"
 
 export class Round {
   readonly request: LeaseRequest
-  /** The leases of the request with their fencing tokens. If a lease ends during the round, it is removed here. */
+  /** The requested leases with their fencing tokens. A lease that ends during the round is removed from this map. */
   readonly #tokens: Map<string, number>
-  /** The names that each voter has refused. */
+  /** The lease names that each voter has refused. */
   readonly #answers = new Map<string, ReadonlySet<string>>()
   readonly #voters: ReadonlyArray<string>
   readonly #startedAt: number
@@ -18,7 +18,7 @@ export class Round {
 
   /**
    * @param startedAt the time of the step in which the request is sent
-   * @param startedAtUnix the same as Unix time
+   * @param startedAtUnix `startedAt`, expressed as Unix time
    */
   constructor(
     request: LeaseRequest,
@@ -35,14 +35,14 @@ export class Round {
   }
 
   /**
-   * Returns the end of the leases that the voters grant in this round. The duration begins when this node sends the
-   * request.
+   * Returns the expiry time of the leases that the voters grant in this round. The duration begins when this node sends
+   * the request.
    */
   end(duration: number): { readonly expiresAt: number; readonly expiresAtUnix: number } {
     return { expiresAt: this.#startedAt + duration, expiresAtUnix: this.#startedAtUnix + duration }
   }
 
-  /** Removes leases that were released or lost, so that the answers of this round cannot extend them. */
+  /** Removes leases that were released or lost, so that the answers in this round cannot extend them. */
   withdraw(names: Iterable<string>): void {
     for (const name of names) this.#tokens.delete(name)
   }
@@ -81,7 +81,10 @@ export class Round {
     return [...this.#tokens].filter(([name]) => this.isMajority(this.#accepting(name)))
   }
 
-  /** Whether the round can end with its next answer: a majority has accepted all names, or all voters have decided. */
+  /**
+   * Whether the round can end now: either a majority has accepted all leases, or every voter has answered a request to
+   * acquire them.
+   */
   get isDecided(): boolean {
     const areAccepted = this.names.every((name) => this.isMajority(this.#accepting(name)))
     if (areAccepted && this.isMajority(this.#answers.size)) return true
@@ -90,7 +93,7 @@ export class Round {
     return this.request.action === leaseActions.acquire && this.#answers.size === this.#voters.length
   }
 
-  /** Whether the voters that have not answered yet cannot change the result. */
+  /** Whether the result is already certain, no matter how the remaining voters answer. */
   get isHopeless(): boolean {
     if (this.request.action !== leaseActions.acquire) return false
     const silent = this.#voters.length - this.#answers.size

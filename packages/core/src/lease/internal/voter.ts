@@ -1,26 +1,26 @@
 /**
- * The votes of one voter. A vote contains the node that got a lease, and the time until which no other node can get the
- * lease from this voter.
+ * The votes of one voter. A vote records which node got a lease and until when. Before that time, the voter grants the
+ * lease to no other node.
  */
 import { leaseActions, type LeaseRequest } from "../../wire/leaseMessage.ts"
 
 /**
- * Leases are safe if the clocks of a voter and a holder run at rates that differ by at most this factor. A voter keeps
- * its promise for this factor times the duration of a lease.
+ * Leases are safe if the clocks of a voter and a holder run at rates that differ by at most this factor. A voter
+ * reserves a lease for its holder for `clockFactor * duration`.
  */
 export const clockFactor = 1.1
 
 /**
- * Maximum number of leases that a voter remembers. A full voter forgets leases that have ended. If none has ended, the
- * voter refuses requests for new leases.
+ * Maximum number of leases that a voter remembers. At this limit, the voter forgets leases that have ended. If none has
+ * ended, the voter refuses requests for new leases.
  */
 export const maxLeases = 65_536
 
-/** The last vote of a voter for a lease. */
+/** A voter's most recent vote on a lease. */
 interface Vote {
   readonly holder: string
   readonly session: number
-  /** The last request of this session that the voter has accepted. */
+  /** The sequence number of the last request that the voter accepted from this session. */
   readonly sequence: number
   /** The highest token that the voter knows for this lease. */
   readonly token: number
@@ -33,30 +33,35 @@ export interface Ballot {
   readonly refused: ReadonlyArray<string>
   /** The node that holds the first refused lease. */
   readonly holder: string | undefined
-  /** The highest known token of the refused names, if the token of the request was too low. */
+  /**
+   * The highest token that the voter knows for the refused leases. Set only if the token in the request was too low.
+   */
   readonly token: number | undefined
 }
 
 export class Voter {
   readonly #votes = new Map<string, Vote>()
-  /** The highest token that a forgotten lease can have. This number is at least the start time of this voter. */
+  /**
+   * Upper bound for the tokens of all leases that this voter has forgotten. This number is at least the start time of
+   * this voter.
+   */
   #forgottenToken: number
   /**
-   * The time at which the next vote ends, calculated in the last clean-up. The next clean-up is useless before this
-   * time.
+   * The earliest expiry time of any vote, as of the last clean-up. Another clean-up before this time would remove
+   * nothing.
    */
   #nextEndAt = -Infinity
-  /** Time for which a promise lasts, in milliseconds of this voter's clock. */
+  /** How long the voter reserves a lease for its holder, in milliseconds on the voter's clock. */
   readonly #promise: number
   /**
-   * A voter that has restarted does not know its former promises. So the voter does not answer until these promises
-   * have expired, as in PaxosLease.
+   * A restarted voter does not remember its earlier votes. As in PaxosLease, it stays silent until all those votes must
+   * have expired.
    */
   readonly #silentUntil: number
 
   /**
    * @param duration the duration of a lease, in milliseconds
-   * @param unixTime the same time as `now`, as Unix time
+   * @param unixTime `now`, expressed as Unix time
    */
   constructor(duration: number, now: number, unixTime: number) {
     this.#forgottenToken = unixTime
@@ -101,7 +106,7 @@ export class Voter {
     return { refused, holder, token: highest }
   }
 
-  /** If there is no space, forgets votes that have ended. Returns whether there is space for another vote. */
+  /** Removes expired votes if the table is full. Returns whether there is space for another vote. */
   #makeRoom(now: number): boolean {
     if (this.#votes.size < maxLeases) return true
     if (now < this.#nextEndAt) return false
