@@ -2,7 +2,7 @@
  * Channels between members: reliable, ordered streams of bytes. `MemberRpc` uses them for requests.
  *
  * A channel ends when one side closes it, or when the other member dies or leaves. A channel does not need an open
- * connection. Lost messages, short partitions and refuted suspicions only delay the bytes.
+ * connection. Lost messages, short partitions and refuted suspicions only delay delivery.
  *
  * @since 0.1.0
  */
@@ -27,7 +27,7 @@ export class Channels extends Context.Service<Channels, {
   /** The name of this node. */
   readonly id: string
 
-  /** Returns a channel to an endpoint of a member. The first call of `write` opens the channel. */
+  /** Returns a channel to an endpoint on a member. The first call to `write` opens the channel. */
   readonly connect: (member: string, endpoint: string, handlers: Handlers) => Channel
 
   /**
@@ -35,13 +35,13 @@ export class Channels extends Context.Service<Channels, {
    */
   readonly write: (channel: Channel, bytes: Uint8Array) => Effect.Effect<boolean>
 
-  /** Closes a channel after the member has received all bytes. The effect does not wait until then. */
+  /** Closes a channel after the member has received all bytes. The effect returns without waiting for delivery. */
   readonly close: (channel: Channel) => Effect.Effect<void>
 
   /**
-   * Serves an endpoint until the scope closes.
-   * `accept` is called for each channel that a member opens. This function runs in the loop of the node, so it must return quickly. Fails with `EndpointTaken`
-   * if this node already serves the endpoint.
+   * Serves an endpoint until the scope closes. `accept` is called for each channel that a member opens. `accept` runs
+   * in the node's main loop, so it must return quickly. Fails with `EndpointTaken` if this node already serves the
+   * endpoint.
    */
   readonly serve: (
     endpoint: string,

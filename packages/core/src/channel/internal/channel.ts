@@ -8,7 +8,7 @@ import type { ChannelData } from "../../wire/channelMessage.ts"
 /**
  * The reason why a channel has ended:
  *
- * - `NotMember`: the cluster has no live member of this name;
+ * - `NotMember`: the cluster has no live member with this name;
  * - `NoAnswer`: the member has not answered in time;
  * - `NotServed`: the member does not serve the endpoint;
  * - `TooMany`: this node has too many channels to the member;
@@ -18,7 +18,7 @@ import type { ChannelData } from "../../wire/channelMessage.ts"
  */
 export type EndReason = "NotMember" | "NoAnswer" | "NotServed" | "TooMany" | "MemberGone" | "Closed" | "NodeEnded"
 
-/** The functions that a channel calls. The functions run in the loop of the node, so they must return quickly. */
+/** The callbacks of a channel. They run in the node's main loop, so they must return quickly. */
 export interface Handlers {
   /** Called with the received bytes, in the order in which the member has written them. */
   readonly onBytes: (bytes: Uint8Array) => void
@@ -31,11 +31,11 @@ export interface Piece {
   readonly message: typeof ChannelData.Type
   /** Whether the piece is sent in a request over a stream, and not in a datagram. */
   readonly isRequest: boolean
-  /** The time of the last attempt, in milliseconds. */
+  /** The time at which the piece was last sent, in milliseconds. */
   sentAt: number
 }
 
-/** Maximum number of pieces that are sent before the first of them is acknowledged. */
+/** Maximum number of unacknowledged pieces in flight. */
 export const maxPieces = 16
 
 /**
@@ -55,7 +55,7 @@ export class Channel {
   state: State = "New"
   /** Whether the member may have received bytes. */
   wasOpen = false
-  /** The number that this node has chosen for the channel. `remoteId` is the number that the member has chosen. */
+  /** The id that this node chose for the channel. `remoteId` is the id that the other member chose. */
   id = 0
   remoteId = 0
 
@@ -64,7 +64,7 @@ export class Channel {
    * read.
    */
   unread = 0
-  /** The number of the last piece that was received in order. */
+  /** The sequence number of the last piece that was received in order. */
   received = 0
   /**
    * Number of received pieces that this node has not acknowledged yet. `isAckTimed` is true while a timer for the ack
@@ -74,13 +74,13 @@ export class Channel {
   isAckTimed = false
   /** The time of the last message about this channel, in milliseconds. */
   heardAt = 0
-  /** Pieces that have arrived too early. They wait until all pieces before them have arrived. */
+  /** Pieces that arrived out of order. They are buffered until all earlier pieces have arrived. */
   readonly early = new Map<number, typeof ChannelData.Type>()
 
-  /** Bytes that wait to be sent. */
+  /** Bytes waiting to be sent. */
   queue: Array<Uint8Array> = []
   queued = 0
-  /** The number of the last piece that was sent. */
+  /** The sequence number of the last piece that was sent. */
   sent = 0
   unacked: Array<Piece> = []
   /** Callers of `write` that wait until the queue has room. */
@@ -88,9 +88,9 @@ export class Channel {
 
   /** The time of the last request to open the channel, in milliseconds. */
   openedAt = 0
-  /** Number of times that datagrams were repeated since the last answer. */
+  /** Number of times that datagrams were retransmitted since the last answer. */
   repeats = 0
-  /** Whether the timer is set that repeats unanswered datagrams. */
+  /** Whether the retransmission timer is running. */
   isTimed = false
   /** The average round-trip time in milliseconds. Undefined before the first answer. */
   roundTrip: number | undefined
@@ -101,7 +101,7 @@ export class Channel {
     this.handlers = handlers
   }
 
-  /** Removes and returns at most `size` bytes of the queue. */
+  /** Removes and returns at most `size` bytes from the queue. */
   take(size: number): Uint8Array {
     const parts: Array<Uint8Array> = []
     let left = size
@@ -123,7 +123,7 @@ export class Channel {
     return parts.length === 1 ? parts[0]! : Bytes.concat(parts)
   }
 
-  /** Records that an answer has arrived `millis` milliseconds after its datagram. */
+  /** Records a measured round-trip time of `millis` milliseconds. */
   measure(millis: number): void {
     this.roundTrip = this.roundTrip === undefined ? millis : this.roundTrip + (millis - this.roundTrip) / 8
   }

@@ -3,11 +3,11 @@
  *
  * The opener sends `ChannelOpen`, and the other member answers with `ChannelAccept`. After that, each side cuts its
  * bytes into numbered pieces. Small pieces are sent in datagrams, and large pieces in requests over streams. The sender
- * repeats a piece until the receiver acknowledges it, or until the receiver dies or leaves. The receiver delivers each
- * piece only once, because it remembers the number of the last delivered piece.
+ * retransmits a piece until the receiver acknowledges it, or until the receiver dies or leaves. The receiver delivers
+ * each piece only once, because it remembers the number of the last delivered piece.
  *
- * Each of the two members chooses a random number for the channel, and each piece contains both numbers. So a late copy
- * of a message never opens a channel a second time.
+ * Each of the two members chooses a random number for the channel, and each piece contains both numbers. These numbers
+ * prevent a delayed duplicate of a message from opening the channel again.
  */
 import type { Address } from "../../Address.ts"
 import type { Machine, MemberChange, Protocol, ProtocolContext } from "../../node/Protocol.ts"
@@ -34,13 +34,13 @@ const openTimeout = 10_000
 const firstPieceTimeout = 30_000
 
 /**
- * Bounds of the time after which an unanswered datagram is repeated. This time is twice the round-trip time, and
- * doubles after each repetition.
+ * Bounds for the retransmission timeout. The timeout starts at twice the round-trip time, and doubles after each
+ * retransmission.
  */
 const minimumTimeout = 100
 const maximumTimeout = 2000
 
-/** The time after which an unanswered datagram is repeated, as long as the round-trip time is unknown. */
+/** The retransmission timeout that applies until the round-trip time has been measured. */
 const initialTimeout = 250
 
 /**
@@ -49,31 +49,31 @@ const initialTimeout = 250
  */
 const ackDelay = 10
 
-/** Maximum number of received pieces without an ack. */
+/** Maximum number of pieces that the node receives before it sends an ack. */
 const maxOwedAcks = 4
 
 /**
- * If nothing has arrived for this time, the node checks with an empty piece whether the member still has the channel. A
- * member that wrongly considers this node dead ends the channel without a message.
+ * After a channel has been idle for this long, the node sends an empty piece to check that the other end is still open.
+ * A member that wrongly considers this node dead ends the channel without telling it.
  */
 const checkInterval = 10_000
 
 /** Maximum size of a `ChannelData` without `bytes`. */
 const headerSize = 40
 
-/** If more than this number of datagrams would be necessary, the node sends the bytes in one request. */
+/** If the queued bytes would need more than this many datagrams, the node sends them in one request over a stream. */
 const maxDatagrams = 8
 
-/** If more than this number of bytes wait to be sent, writers must wait. */
+/** Writers must wait while the send queue holds more than this many bytes. */
 const maxQueued = 256 * 1024
 
 /**
- * If the application has not read more than this number of bytes yet, the node does not accept further pieces. The
- * sender repeats these pieces later.
+ * The node refuses new pieces while more than this many bytes are waiting for the application to read them. The sender
+ * retransmits refused pieces later.
  */
 const maxUnread = 4 * 1024 * 1024
 
-/** Maximum number of channels that one member can open at this node. */
+/** Maximum number of channels that one member can open to this node. */
 const maxChannels = 256
 
 export interface Options {
@@ -87,7 +87,10 @@ export class ChannelMachine implements Machine {
   readonly #context: ProtocolContext
   readonly #options: Options
   readonly #channels = new Map<number, Channel>()
-  /** The channels that members have opened. The key consists of the opener's name and its number for the channel. */
+  /**
+   * The channels that members have opened. The key consists of the opener's name and the id that the opener chose for
+   * the channel.
+   */
   readonly #accepted = new Map<string, Channel>()
   /** The last known incarnation of each live member. */
   readonly #incarnations = new Map<string, number>()
@@ -140,7 +143,7 @@ export class ChannelMachine implements Machine {
     for (const channel of [...this.#accepted.values()]) if (channel.endpoint === endpoint) this.close(channel)
   }
 
-  /** Ends all channels without a message to the other members. */
+  /** Ends all channels without notifying the other members. */
   endAll(): void {
     for (const channel of [...this.#channels.values()]) this.#end(channel, "NodeEnded")
   }
@@ -260,16 +263,16 @@ export class ChannelMachine implements Machine {
   }
 
   /**
-   * Sets a timer for a point in time, at least 1 ms from now. A shorter delay can get lost in rounding. The timer would
-   * then expire too early, and be set again without end.
+   * Sets a timer for a point in time, at least 1 ms from now. A shorter delay could be rounded down to zero, so that
+   * the timer would fire early and be set again in an endless loop.
    */
   #setTimerAt(time: number, onTimer: () => void): void {
     this.#context.setTimer(Math.max(1, time - this.#context.now), onTimer)
   }
 
   /**
-   * Checks with an empty piece whether the member still has the channel. If other pieces still wait for an ack, their
-   * ack already shows this.
+   * Sends an empty piece to check that the other end of the channel is still open. The check is unnecessary while other
+   * pieces are waiting for an ack.
    */
   #check(channel: Channel): void {
     if (channel.state === "Open" && channel.unacked.length === 0) this.#sendPiece(channel, new Uint8Array(0), false)
@@ -279,13 +282,13 @@ export class ChannelMachine implements Machine {
   // sending
   // ---------------------------------------------------------------------------
 
-  /** Sends bytes of the queue, until {@link maxPieces} pieces wait for an acknowledgement. */
+  /** Sends queued bytes until {@link maxPieces} pieces are waiting for an ack. */
   #transmit(channel: Channel): void {
     if (channel.state !== "Open" && channel.state !== "Closing") return
     const room = this.#context.maxDatagramSize - headerSize
     while (channel.queued > 0 && channel.unacked.length < maxPieces) {
       const isRequest = channel.queued > maxDatagrams * room && channel.member !== this.#context.id
-      // wait for the earlier pieces, so that the receiver never has to store a large piece that arrives too early
+      // wait for the earlier pieces, so that the receiver never has to store a large piece that arrives out of order
       if (isRequest && channel.unacked.length > 0) break
       const size = channel.member === this.#context.id
         ? maxPieceSize
@@ -360,8 +363,8 @@ export class ChannelMachine implements Machine {
   }
 
   /**
-   * Sets the timer that repeats unanswered datagrams. Each channel has at most one timer, because a timer costs more
-   * than a message.
+   * Sets the timer that retransmits unanswered datagrams. Each channel has at most one timer, because a timer costs
+   * more than a message.
    */
   #setTimer(channel: Channel): void {
     if (channel.isTimed) return
@@ -490,7 +493,7 @@ export class ChannelMachine implements Machine {
 
   #add(channel: Channel): void {
     do {
-      // 0 is not a valid number for a channel
+      // 0 is not a valid channel id
       channel.id = 1 + Math.floor(this.#context.random.nextDoubleUnsafe() * 0xffff_ffff)
     } while (this.#channels.has(channel.id))
     this.#channels.set(channel.id, channel)
@@ -521,7 +524,7 @@ const unknown = (channel: number, sender: number): typeof ChannelReset.Type => (
   reason: "Unknown"
 })
 
-/** Returns the number of the piece that follows the given one. */
+/** Returns the next sequence number, wrapping around at 2^32. */
 const next = (number: number): number => (number + 1) >>> 0
 
 /** Returns the number of pieces from `from` to `to`. The result is negative if `to` comes first. */
