@@ -1,12 +1,15 @@
-/** Encodes values of the application's schemas with `SchemaBinary` in its evolvable mode. */
+/** Encodes application values according to their schemas, using the evolvable mode of `SchemaBinary`. */
 import { toCodec } from "effect/encoding/SchemaBinary"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 
-/** Maximum length of an error text from a schema, in characters. Such a text can contain the whole rejected value. */
+/**
+ * Maximum length of a schema error message, in characters. Without a limit, the message could contain the whole
+ * rejected value.
+ */
 const maxProblemSize = 200
 
-/** Shortens a text and removes its line breaks. */
+/** Shortens a string and removes its line breaks. */
 export const shorten = (text: string, size = maxProblemSize): string => {
   const line = text.replaceAll(/\s*\n\s*/gu, " ")
   return line.length > size ? `${line.slice(0, size)}…` : line

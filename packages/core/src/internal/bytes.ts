@@ -26,12 +26,12 @@ export const fromUtf8 = (bytes: Uint8Array): string | undefined => {
 /** Maximum number of arguments in one function call. */
 const maxArguments = 4096
 
-// this is three times faster than a spread
+// `apply` is three times faster than spread syntax
 const textOf = (bytes: Uint8Array): string => String.fromCharCode.apply(undefined, bytes as unknown as Array<number>)
 
 /**
- * Returns a string with one character for each byte. Two such strings have the same order as their bytes. A string
- * needs less memory than a byte array.
+ * Returns a string with one character for each byte. These strings sort in the same order as the original byte arrays.
+ * A string needs less memory than a byte array.
  */
 export const toText = (bytes: Uint8Array): string => {
   if (bytes.length <= maxArguments) return textOf(bytes)
@@ -58,10 +58,10 @@ export const numberSize = (value: number): number => {
   return size
 }
 
-/** Returns the encoded size of a byte array together with its length, in bytes. */
+/** Returns the encoded size of a byte array including its length prefix, in bytes. */
 export const sizeOf = (bytes: Uint8Array): number => numberSize(bytes.length) + bytes.length
 
-/** A time of a hybrid logical clock. */
+/** A timestamp from a hybrid logical clock. */
 interface Time {
   readonly millis: number
   readonly counter: number
@@ -204,7 +204,7 @@ export class Reader {
     return this.#bytes.subarray(this.#at - size, this.#at)
   }
 
-  /** Reads a byte array that comes after its length. Returns a view of it. */
+  /** Reads a length-prefixed byte array. Returns a view, not a copy. */
   bytes(): Uint8Array {
     return this.raw(this.number())
   }

@@ -1,6 +1,6 @@
 /**
- * Finds the original cause of an error. Errors of file systems, key-value stores and databases often contain the error
- * of the operating system as a nested cause.
+ * Finds the original cause of an error. Errors from file systems, key-value stores and databases often wrap an
+ * operating system error.
  */
 
 /** Maximum number of nested errors to look at. */

@@ -1,5 +1,5 @@
 /**
- * Remembers the last ids that were added. The ids are divided into two generations. When the newer generation is full,
+ * Remembers the most recently added ids. The ids are divided into two generations. When the newer generation is full,
  * the filter forgets the older one.
  */
 export class DuplicateFilter {

@@ -8,7 +8,7 @@ interface Waiting<A, E> {
 
 /**
  * Stores only one value at a time, for example the handler of a transport. Other values wait for their turn.
- * {@link Exclusive.close} ends the waiting with an error.
+ * {@link Exclusive.close} makes all waiting callers fail.
  */
 export class Exclusive<A, E> {
   readonly #closed: Effect.Effect<never, E>
@@ -22,7 +22,7 @@ export class Exclusive<A, E> {
     this.#closed = closed
   }
 
-  /** Waits until it is the turn of this value, and then stores it until the scope closes. */
+  /** Waits until no other value is held, and then holds `value` until the scope closes. */
   hold(value: A): Effect.Effect<void, E, Scope.Scope> {
     const acquire = Effect.callback<void, E>((resume) => {
       if (this.#isClosed) return resume(this.#closed)
@@ -46,7 +46,7 @@ export class Exclusive<A, E> {
     first.resume(Effect.void)
   }
 
-  /** Removes the value. All waiting and all later calls of {@link hold} fail. */
+  /** Removes the value. Pending and future calls to {@link hold} fail. */
   close(): void {
     this.#isClosed = true
     this.current = undefined

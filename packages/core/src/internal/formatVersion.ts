@@ -1,10 +1,10 @@
 /**
  * Versions of the formats that different releases of this library must understand: the frames on the network, and the
- * files of stores.
+ * files on disk.
  *
- * Each release understands the formats of the previous and the next release. So you can upgrade a cluster node by node,
- * and also return to the previous release. New kinds of messages and new optional fields need no new version, because
- * older releases skip them. All other changes need two releases:
+ * Each release understands the formats of the previous and the next release. This compatibility lets you upgrade a
+ * cluster node by node, or roll it back by one release. New kinds of messages and new optional fields need no new
+ * version, because older releases skip them. All other changes need two releases:
  *
  * 1. The first release can read the new version, but still writes the old one. Raise only `newest`.
  * 2. The second release writes the new version. Raise `written`.
@@ -30,6 +30,6 @@ export const storeVersion: FormatVersion = { written: 1, oldest: 1, newest: 1 }
 export const isReadable = ({ newest, oldest }: FormatVersion, version: number): boolean =>
   version >= oldest && version <= newest
 
-/** Returns a text with the versions that this release can read, for example `version 1` or `versions 1 to 2`. */
+/** Describes the versions that this release can read, for example `version 1` or `versions 1 to 2`. */
 export const describeReadable = ({ newest, oldest }: FormatVersion): string =>
   oldest === newest ? `version ${oldest}` : `versions ${oldest} to ${newest}`

@@ -1,8 +1,8 @@
 /** Hash functions that give the same results on every computer, so that nodes can compare hashes. */
 
 /**
- * Returns the 32-bit FNV-1a hash of a text. The input bytes are the UTF-16 code units of the text, low byte first. Do
- * not use it for security, because an attacker can find texts with the same hash.
+ * Returns the 32-bit FNV-1a hash of a string. The input bytes are the string's UTF-16 code units, low byte first. Do
+ * not use this hash for security, because an attacker can find collisions.
  */
 export const fnv1a = (text: string): number => {
   let hash = 0x811c9dc5
@@ -21,7 +21,7 @@ export const fnv1aBytes = (bytes: Uint8Array): number => {
   return hash >>> 0
 }
 
-/** Combines a 32-bit hash with two 32-bit numbers, by the finalizer of MurmurHash3. */
+/** Combines a 32-bit hash with two 32-bit numbers, using the finalizer of MurmurHash3. */
 export const mixWords = (hash: number, first: number, second: number): number => {
   let h = hash ^ first
   h = Math.imul(h ^ (h >>> 16), 0x85ebca6b)
@@ -37,8 +37,8 @@ export const mix = (hash: number, value: number): number =>
   mixWords(hash, value >>> 0, Math.floor(value / 0x1_0000_0000))
 
 /**
- * Calculates 52-bit fingerprints with a random key. A fingerprint is not a cryptographic hash. But a peer does not know
- * the key, so it cannot find two messages with the same fingerprint.
+ * Calculates 52-bit fingerprints with a random key. A fingerprint is not a cryptographic hash. However, a peer that
+ * does not know the key cannot find two messages with the same fingerprint.
  */
 export class Fingerprint {
   readonly #low: number

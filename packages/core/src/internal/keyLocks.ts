@@ -10,7 +10,7 @@ export class KeyLocks {
   /** The fibers that wait for each locked key. */
   readonly #held = new Map<string, Array<() => void>>()
 
-  /** Runs an effect while it holds the lock of a key. */
+  /** Runs an effect while holding the lock for a key. */
   readonly hold = (key: string) => <A, E, R>(effect: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> =>
     Effect.uninterruptibleMask((restore) => {
       const guarded = Effect.onExit(restore(effect), () => this.#release(key))
@@ -19,9 +19,9 @@ export class KeyLocks {
       return guarded
     })
 
-  /** Runs an effect while it holds the locks of several keys. */
+  /** Runs an effect while holding the locks for several keys. */
   readonly holdAll = (keys: Iterable<string>) => <A, E, R>(effect: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> => {
-    // all writers acquire locks in the same order, so that they cannot block each other
+    // all writers acquire locks in the same order, so that they cannot deadlock
     const sorted = [...new Set(keys)].sort()
     return Effect.uninterruptibleMask((restore) =>
       Effect.suspend(() => {
@@ -40,8 +40,8 @@ export class KeyLocks {
   }
 
   /**
-   * Waits for the lock of a key. The fiber can be interrupted only while it waits. Otherwise an interruption after that
-   * could leave the key locked forever.
+   * Waits for the lock on a key. Only the wait is interruptible: an interruption just after the lock is acquired could
+   * leave the key locked forever.
    */
   #acquire(key: string, restore: Restore): Effect.Effect<void> {
     return Effect.suspend(() => {
@@ -58,8 +58,8 @@ export class KeyLocks {
           if (at >= 0) waiting.splice(at, 1)
         })
       })
-      // `release` resumes this fiber within its own call. Yield, because the call stack would otherwise grow with each
-      // fiber that releases the lock immediately.
+      // `release` resumes this fiber synchronously. Yield, because the call stack would otherwise grow with each fiber
+      // that releases the lock immediately.
       return Effect.andThen(restore(turn), Effect.yieldNow)
     })
   }

@@ -1,6 +1,6 @@
 /**
- * Logarithms with the same result on every JavaScript engine. The last bit of `Math.log` can differ between engines.
- * The same seed would then give different simulations.
+ * Logarithms with the same result on every JavaScript engine. The last bit of `Math.log` can differ between engines, so
+ * one seed could produce different simulation runs.
  */
 
 const bits = new DataView(new ArrayBuffer(8))
@@ -27,10 +27,10 @@ export const ln = (x: number): number => {
   return exponent * Math.LN2 + 2 * s * sum
 }
 
-/** Returns the decimal logarithm, rounded to nine decimals. So the logarithm of a power of ten is a whole number. */
+/** Returns the base-10 logarithm, rounded to nine decimal places so that powers of ten give whole numbers. */
 export const log10 = (x: number): number => Math.round(ln(x) / Math.LN10 * 1e9) / 1e9
 
-/** Returns the logarithm to a whole base, rounded up: the lowest `k >= 0` with `base^k >= x`. */
+/** Returns the logarithm to an integer base, rounded up: the lowest `k >= 0` with `base^k >= x`. */
 export const ceilLog = (x: number, base: number): number => {
   let exponent = 0
   for (let power = 1; power < x; power *= base) exponent++

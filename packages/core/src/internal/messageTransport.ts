@@ -25,8 +25,8 @@ import {
  * A message has a header of 11 bytes: one byte for its kind, and ten bytes for the id of a request. In a datagram, the
  * id is zero.
  *
- * The id begins with 6 random bytes, which are different for each transport. So a restarted node ignores responses to
- * its earlier process.
+ * The id begins with 6 random bytes, which are different for each transport. This prefix lets a restarted node ignore
+ * responses that were meant for its previous process.
  */
 const headerSize = 11
 const kinds = { datagram: 0, request: 1, response: 2, refusal: 3, tooLarge: 4, cancel: 5 } as const
@@ -42,11 +42,11 @@ const maxHandled = 1024
 interface Outgoing {
   readonly to: Address
   readonly message: Uint8Array
-  /** Called with the error of the channel. */
+  /** Called with the error if the underlying channel fails. */
   readonly onFailure?: ((cause: unknown) => void) | undefined
 }
 
-/** A request of a peer that this transport is handling. */
+/** An incoming request that this transport is handling. */
 interface Handled {
   readonly from: Address
   readonly id: Uint8Array
@@ -77,7 +77,7 @@ export const make = Effect.fnUntraced(function*<E>(options: Required<MessageChan
   const outgoing = yield* Queue.dropping<Outgoing>(maxWaiting)
   const receiver = new Exclusive<DatagramReceiver, TransportError>(closed)
   const server = new Exclusive<(from: Address, id: Uint8Array, request: Uint8Array) => void, TransportError>(closed)
-  /** Open requests of this node. The key contains the peer and the id of the request. */
+  /** Outgoing requests that are waiting for a response. The key contains the peer and the id of the request. */
   const requests = new Map<string, Deferred.Deferred<Uint8Array, TransportError>>()
   /** Requests from peers that this transport is handling. The key contains the peer and the id of the request. */
   const handled = new Map<string, Handled>()

@@ -37,7 +37,7 @@ import { shorten } from "./binary.ts"
 // -----------------------------------------------------------------------------
 
 /**
- * Makes an option optional. An option that is missing or undefined gets the default.
+ * Gives an option a default value. An option that is missing or undefined gets the default.
  *
  * @category fields
  * @since 0.1.0
@@ -46,7 +46,7 @@ export const withDefault = <S extends Schema.Constraint>(schema: S, value: S["En
   Schema.withDecodingDefault<S>(Effect.succeed(value))(schema)
 
 /**
- * Makes an option that is a whole number. `value` is the default. Both bounds are valid values.
+ * Defines an integer option. `value` is the default. The bounds are inclusive.
  *
  * @category fields
  * @since 0.1.0
@@ -76,7 +76,7 @@ export const number = (isValid: (value: number) => boolean, expected: string) =>
   Schema.Number.annotate({ expected }).check(Schema.makeFilter(isValid, { expected }))
 
 /**
- * A text that satisfies a condition. `expected` describes the valid texts in error messages.
+ * A string that satisfies a condition. `expected` describes the valid strings in error messages.
  *
  * @category fields
  * @since 0.1.0
@@ -85,7 +85,7 @@ export const text = (isValid: (value: string) => boolean, expected: string) =>
   Schema.String.annotate({ expected }).check(Schema.makeFilter(isValid, { expected }))
 
 /**
- * Makes an option that is true or false. `value` is the default.
+ * Defines a boolean option. `value` is the default.
  *
  * @category fields
  * @since 0.1.0
@@ -93,7 +93,7 @@ export const text = (isValid: (value: string) => boolean, expected: string) =>
 export const boolean = (value: boolean) => withDefault(Schema.Boolean.annotate({ expected: "true or false" }), value)
 
 /**
- * Makes an option that is one of several texts. `value` is the default.
+ * Defines an option that accepts one of the given strings. `value` is the default.
  *
  * @category fields
  * @since 0.1.0
@@ -101,7 +101,7 @@ export const boolean = (value: boolean) => withDefault(Schema.Boolean.annotate({
 export const literals = <const L extends ReadonlyArray<string>>(values: L, value: L[number]) =>
   withDefault(Schema.Literals(values), value)
 
-/** A duration in any form of `Duration.Input`. In a `Config`, it is a text. */
+/** A duration in any form of `Duration.Input`. In a `Config`, the duration is written as a string. */
 const DurationInput = Schema.declare(
   (input: unknown): input is Duration.Input =>
     !Number.isNaN(input) && Option.isSome(Duration.fromInput(input as Duration.Input)),
@@ -115,7 +115,7 @@ const DurationInput = Schema.declare(
 )
 
 /**
- * The bounds of a duration. Both bounds are valid values.
+ * The inclusive bounds of a duration.
  *
  * @category models
  * @since 0.1.0
@@ -128,8 +128,8 @@ export interface DurationBounds {
 }
 
 /**
- * Makes an option that is a duration. `value` is the default. Users can write any `Duration.Input`, and the decoded
- * value is a number of milliseconds.
+ * Defines a duration option. `value` is the default. Users can write any `Duration.Input`, and the decoded value is a
+ * number of milliseconds.
  *
  * @category fields
  * @since 0.1.0
@@ -158,8 +158,8 @@ export const requiredDuration = ({ maximum, minimum, orInfinity = false }: Durat
 }
 
 /**
- * A list of texts. Combine it with another schema that checks the items. In a `Config`, the list can be a single text
- * with commas.
+ * A list of strings. Combine this schema with another one that checks the items. In a `Config`, the list can be written
+ * as one comma-separated string.
  */
 export const Texts = Schema.declare(
   (input: unknown): input is ReadonlyArray<string> => Array.isArray(input),
@@ -197,14 +197,13 @@ const parse = <S extends Schema.ConstraintDecoder<unknown>>(
     const expected = `expected ${message.replace(/^Expected /, "")}`
     return new InvalidOption({
       option: String(keys[0]),
-      // `undefined` means that the option has its default, which is not valid together with the value of another option
+      // `undefined` means that the option was left at its default, and that this default conflicts with another option
       problem: value === undefined ? expected : `got ${shorten(format(value))}, ${expected}`
     })
   })
 
 /**
- * Checks options, and adds the defaults of missing ones. If an option is invalid, fails with an error about the first
- * such option.
+ * Validates options and fills in the defaults. Fails with an error that describes the first invalid option.
  *
  * @category decoding
  * @since 0.1.0
@@ -227,15 +226,15 @@ export const decodeForTransport = <S extends Schema.ConstraintDecoder<unknown>>(
 ): Effect.Effect<S["Type"], TransportError> =>
   Effect.mapError(parse(schema, input), (reason) => new TransportError({ reason }))
 
-/** Returns the defaults of a set of options. No option may be required. */
+/** Returns the defaults of a set of options. Every option in the set must have a default. */
 export const defaultsOf = <S extends Schema.ConstraintDecoder<unknown>>(schema: S): S["Type"] =>
   Schema.decodeUnknownSync(schema)({})
 
 /**
- * Reads options from `Config`. In `Config`, each option has the same name, unless `nameOf` returns another one. Missing
+ * Reads options from `Config`. The key is the name of the option, unless `nameOf` returns a different key. Missing
  * options get their defaults.
  *
- * The schemas are compiled when the `Config` is first used. To compile them earlier would more than double the time to
+ * The schemas are compiled when the `Config` is first used. Compiling them earlier would more than double the time to
  * load the modules.
  *
  * @category config

@@ -4,10 +4,10 @@ const leastCapacity = 16
 const allocate = <A>(capacity: number): Array<A | undefined> => new Array<A | undefined>(capacity).fill(undefined)
 
 /**
- * A queue that uses the same array again and again.
+ * A queue that reuses its backing array.
  *
- * Otherwise each burst of items would create a new array, which V8 moves to its old generation. The items would then
- * stay in memory until the next full garbage collection.
+ * Without reuse, each burst of items would create a new array, which V8 moves to its old generation. The items would
+ * then stay in memory until the next full garbage collection.
  */
 export class RingBuffer<A extends object> {
   #items = allocate<A>(leastCapacity)
@@ -19,7 +19,7 @@ export class RingBuffer<A extends object> {
     return this.#size
   }
 
-  /** The largest size so far. */
+  /** The largest number of items that the buffer has held at once. */
   get peak(): number {
     return this.#peak
   }

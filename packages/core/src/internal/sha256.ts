@@ -1,6 +1,6 @@
 /**
- * SHA-256 (FIPS 180-4) in plain TypeScript. State machines need a synchronous function, and cannot wait for the
- * asynchronous ones of a cryptography library.
+ * SHA-256 (FIPS 180-4) in plain TypeScript. State machines are synchronous, so they cannot use an asynchronous
+ * cryptography API.
  */
 
 /** The first 32 bits of the fractional parts of the cube roots of the first 64 primes. */

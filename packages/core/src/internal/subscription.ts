@@ -1,6 +1,6 @@
 /**
  * Streams of events that never slow down the node. Each subscriber has a buffer. If the subscriber is too slow, the
- * buffer decides which events it misses.
+ * buffer decides which events to drop.
  */
 import type { NonEmptyReadonlyArray } from "effect/Array"
 import * as Cause from "effect/Cause"
@@ -11,7 +11,7 @@ import type * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 
 /**
- * The events that wait for one subscriber. There are several kinds of buffers, which drop different events when a
+ * The events queued for one subscriber. There are several kinds of buffers, which drop different events when a
  * subscriber falls behind.
  */
 export interface Buffer<A> {
@@ -69,7 +69,8 @@ export class Subscriptions<A, E extends { readonly reason: { readonly _tag: stri
   }
 
   /**
-   * Ends all streams after their waiting events, either normally or with an error. Only the first call has an effect.
+   * Ends all streams, normally or with an error, once they have emitted their buffered events. Only the first call has
+   * an effect.
    */
   end(error?: { readonly error: E }): void {
     this.#end ??= error === undefined ? Cause.done() : Effect.fail(error.error)

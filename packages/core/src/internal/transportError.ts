@@ -1,4 +1,4 @@
-/** The errors of `Transport.ts`, which exports them. */
+/** The transport errors. `Transport.ts` re-exports them. */
 import * as Schema from "effect/Schema"
 
 /**
@@ -64,7 +64,7 @@ export class OpenFailed extends Schema.TaggedError<OpenFailed>()("OpenFailed", {
 }
 
 /**
- * A host name has no address. The transport stays usable.
+ * A host name could not be resolved. The transport stays usable.
  *
  * @category errors
  * @since 0.1.0
@@ -184,7 +184,7 @@ export class Closed extends Schema.TaggedError<Closed>()("Closed", {
 }
 
 /**
- * The reason of a {@link TransportError}.
+ * The reason for a {@link TransportError}.
  *
  * @category errors
  * @since 0.1.0
