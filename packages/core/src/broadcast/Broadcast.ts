@@ -33,18 +33,18 @@ export type { SpreadReport }
  */
 export interface Subscription {
   /**
-   * Called once with each rumor of the topic, including rumors that this node has published.
+   * Called once with each rumor on the topic, including rumors that this node has published.
    *
-   * The function runs in the loop of the node, within the step in which the rumor arrived, so it must return quickly.
-   * The function may call `tell` of other protocols of the node. If the function throws, the node logs the error, and
+   * The function runs in the node's main loop, within the step in which the rumor arrived, so it must return quickly.
+   * The function may call `tell` on the node's other protocols. If the function throws, the node logs the error, and
    * counts it as `SubscriberDefect`.
    */
   readonly onRumor: (rumor: Rumor) => void
-  /** The strategy for rumors of this topic that this node publishes. Default: the strategy of the node. */
+  /** The strategy for the rumors that this node publishes on this topic. Default: the strategy of the node. */
   readonly strategy?: Strategy | undefined
 }
 
-/** Maximum total size of the payloads from other protocols that wait to be published, in bytes. */
+/** Maximum total size of the payloads that other protocols have queued for publishing, in bytes. */
 const maxWaitingBytes = 16 * 1024 * 1024
 
 /**
@@ -52,8 +52,8 @@ const maxWaitingBytes = 16 * 1024 * 1024
  *
  * **Details**
  *
- * A node relays the rumors of all topics, even if it does not subscribe to them. Subscriptions continue after a restart
- * of the node.
+ * A node relays rumors on all topics, even if it does not subscribe to them. Subscriptions continue after a restart of
+ * the node.
  *
  * @category services
  * @since 0.1.0
@@ -66,11 +66,12 @@ export class Broadcast extends Context.Service<Broadcast, {
   readonly publish: (topic: string, payload: Uint8Array) => Effect.Effect<number, GossipError>
 
   /**
-   * Publishes a payload for another protocol of this node. The node sends the rumor immediately after the current step.
+   * Publishes a payload on behalf of another protocol on this node. The node sends the rumor immediately after the
+   * current step.
    *
-   * Call it only within a step: in a state machine, or in a callback that a state machine has deferred. If rumors are
-   * published too fast, payloads wait. If more than 16 MiB are waiting, the node drops the payload, and counts it as
-   * `PublishQueueFull`.
+   * Call this function only within a step: in a state machine, or in a callback that a state machine has deferred. If
+   * rumors are published too fast, payloads are queued. If more than 16 MiB are waiting, the node drops the payload,
+   * and counts it as `PublishQueueFull`.
    */
   readonly publishInStep: (topic: string, payload: Uint8Array) => void
 
@@ -89,7 +90,10 @@ export class Broadcast extends Context.Service<Broadcast, {
   /** Counts a dropped message in the metric `gossip_drops`, with the given reason. */
   readonly drop: (reason: string) => void
 
-  /** Never succeeds. Fails with `GaveUp` when the node gives up, and with `Stopped` when it is closed. */
+  /**
+   * Never succeeds. Fails with `GaveUp` when the node gives up restarting after defects, and with `Stopped` when it is
+   * closed.
+   */
   readonly failure: Effect.Effect<never, GossipError>
 }>()("@effect-gossip/core/broadcast/Broadcast") {}
 
@@ -115,7 +119,7 @@ export const make: Effect.Effect<Broadcast["Service"], never, Node | Scope.Scope
   let waitingBytes = 0
 
   const onRumor = (rumor: Rumor): void => {
-    // a defect of one subscriber must not restart the node
+    // a defect in one subscriber must not restart the node
     try {
       subscriptions.get(rumor.topic)?.onRumor(rumor)
     } catch (defect) {
@@ -132,7 +136,7 @@ export const make: Effect.Effect<Broadcast["Service"], never, Node | Scope.Scope
     }),
     {
       onRestart: () => {
-        // the new machine does not know the payloads that were waiting
+        // queued payloads are lost when the state machine restarts
         waitingBytes = 0
       }
     }

@@ -42,19 +42,19 @@ const count = { minimum: 1, maximum: maxRumorIds }
  */
 export const Options = Schema.Struct({
   /**
-   * Time for which a node keeps a rumor for peers that have not received it, 1 s to 24 h. Default: 1 min. A node that
-   * is unreachable for a longer time misses rumors.
+   * How long a node keeps a rumor for peers that have not received it, 1 s to 24 h. Default: 1 min. A node that is
+   * unreachable for longer than this misses rumors.
    */
   retention: duration("1 minute", { minimum: "1 second", maximum: "1 day" }),
   /**
-   * Maximum number of rumors that a node keeps, 1 to 65,536. Default: 16,384. If one more rumor arrives, the node drops
-   * the oldest one, and counts it as `RumorsFull`. The option also limits how fast all nodes together can publish: at
-   * most this number of rumors in 8 seconds.
+   * Maximum number of rumors that a node keeps, 1 to 65,536. Default: 16,384. When a new rumor exceeds the limit, the
+   * node drops the oldest one, and counts it as `RumorsFull`. The option also limits how fast all nodes together can
+   * publish: at most this number of rumors in 8 seconds.
    */
   maxRumors: integer(16_384, count),
   /**
-   * Maximum size of all kept payloads in bytes, 1 KiB to 1 GiB. Default: 16 MiB. If a new payload would exceed this
-   * limit, the node also drops the oldest rumors.
+   * Maximum total size of the stored payloads in bytes, 1 KiB to 1 GiB. Default: 16 MiB. If a new payload would exceed
+   * this limit, the node drops the oldest rumors.
    */
   maxBytes: integer(16 * mebibyte, { minimum: 1024, maximum: 1024 * mebibyte }),
   /**
@@ -63,26 +63,26 @@ export const Options = Schema.Struct({
    */
   maxPayloadSize: integer(mebibyte, { minimum: 1, maximum: 64 * mebibyte }),
   /**
-   * Time for which a node recognizes duplicates of a rumor, 1 s to 24 h. Default: 5 min. The node refuses rumors that
-   * are older than this.
+   * How long a node recognizes duplicates of a rumor, 1 s to 24 h. Default: 5 min. The node refuses rumors that are
+   * older than this.
    */
   dedupWindow: duration("5 minutes", { minimum: "1 second", maximum: "1 day" }),
   /**
-   * Maximum number of rumors that a node recognizes as duplicates, 1 to 65,536. Default: 65,536. If more rumors arrive
-   * within the `dedupWindow`, the node recognizes duplicates only for a shorter time.
+   * Maximum number of rumor ids that a node remembers to detect duplicates, 1 to 65,536. Default: 65,536. If more
+   * rumors than this arrive within `dedupWindow`, the node forgets the oldest ids early.
    */
   maxSeen: integer(maxRumorIds, count),
   /**
    * Minimum time that a node waits for a requested rumor before it asks again, 10 ms to 1 min. Default: 250 ms. The
-   * node waits longer for peers that respond slowly, up to 2 s. Then the node asks the next peer that has announced the
-   * rumor, or the same peer if there is no other. The node asks at most four times, and doubles the waiting time after
-   * each attempt.
+   * node waits longer for peers that respond slowly, up to 2 s. After a timeout, the node asks the next peer that has
+   * announced the rumor, or the same peer if there is no other. The node asks at most four times, and doubles the
+   * waiting time after each attempt.
    */
   requestTimeout: duration("250 millis", { minimum: "10 millis", maximum: "1 minute" }),
   /** Maximum number of requested rumors that have not arrived, 1 to 65,536. Default: 4096. */
   maxPendingRequests: integer(4096, count),
   /**
-   * Minimum time between two announcements of a node, 0 to 1 s. Rumors that arrive in the meantime are announced
+   * Minimum time between two announcements from a node, 0 to 1 s. Rumors that arrive in the meantime are announced
    * together. Default: 8 ms.
    */
   lazyPushInterval: duration("8 millis", { minimum: 0, maximum: "1 second" }),
@@ -92,11 +92,11 @@ export const Options = Schema.Struct({
    * (`pushPull`, the default). With `off` there are no comparisons, and lost rumors stay lost.
    */
   antiEntropy: literals(["push", "pull", "pushPull", "off"], "pushPull"),
-  /** Time between two comparisons, 10 ms to 1 h. Default: 1 s. */
+  /** Time between two anti-entropy comparisons, 10 ms to 1 h. Default: 1 s. */
   antiEntropyInterval: duration("1 second", { minimum: "10 millis", maximum: "1 hour" }),
   /**
-   * Minimum age of the rumors that a node compares, 0 to 1 h. Default: 1 s. Younger rumors may still be on their way to
-   * all nodes.
+   * Age that a rumor must reach before anti-entropy includes it, 0 to 1 h. Default: 1 s. Younger rumors may still be
+   * spreading.
    */
   antiEntropySettling: duration("1 second", { minimum: 0, maximum: "1 hour" })
 }).check(
@@ -124,7 +124,7 @@ export const Options = Schema.Struct({
 export type Options = typeof Options.Encoded
 
 /**
- * Complete options, with times in milliseconds.
+ * The options with all defaults filled in. Times are in milliseconds.
  *
  * @category options
  * @since 0.1.0
@@ -156,7 +156,7 @@ export const layer = (options: Options = {}): Layer.Layer<never, GossipError> =>
   Layer.effect(BroadcastOptions, decode(Options, options))
 
 /**
- * Like {@link layer}, but reads the options from `Config`, where they have the same names.
+ * Like {@link layer}, but reads the options from `Config`, using the option names as keys.
  *
  * @category layers
  * @since 0.1.0

@@ -56,7 +56,7 @@ export const make = (options: Options = {}): Effect.Effect<Strategy, GossipError
 export const layer = (options: Options = {}): Layer.Layer<never, GossipError> => Layer.effect(Strategy, make(options))
 
 /**
- * Reads the options from `Config`, where they have the same names.
+ * Reads the options from `Config`, using the option names as keys.
  *
  * @category config
  * @since 0.1.0

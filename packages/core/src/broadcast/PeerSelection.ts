@@ -1,7 +1,8 @@
 /**
  * Decides how a node chooses the peers that it contacts. Broadcast and replication use the same service.
  *
- * - {@link uniform} chooses each peer with the same probability. The analyses of epidemic algorithms assume this.
+ * - {@link uniform} chooses each peer with the same probability. The analyses of epidemic algorithms assume a uniform
+ *   choice.
  * - {@link shuffledRoundRobin} chooses each peer once in a random order, and then starts again in a new random order
  *   (SWIM §4.3).
  * - {@link ring} always chooses the node with the next name in alphabetical order.
@@ -29,7 +30,7 @@ export type {
    */
   Peer,
   /**
-   * The random numbers of a node. In a simulation they depend only on the seed.
+   * A node's random number generator. In a simulation, its output depends only on the seed.
    *
    * @category models
    * @since 0.1.0
@@ -42,7 +43,7 @@ export type {
 // -----------------------------------------------------------------------------
 
 /**
- * Chooses peers for one purpose of one node.
+ * Chooses the peers to contact. A node has a separate selector for each purpose.
  *
  * @category models
  * @since 0.1.0
@@ -51,8 +52,8 @@ export interface Selector {
   /** Returns `count` different peers, or all peers if there are fewer. */
   readonly next: (count: number) => ReadonlyArray<Peer>
   /**
-   * Whether it does not matter which live member gets a message. If true, the node adds periodic messages to datagrams
-   * that it sends for other reasons. Default: false.
+   * Whether any live member is an acceptable recipient. If true, the node adds periodic messages to datagrams that it
+   * sends for other reasons. Default: false.
    */
   readonly acceptsAnyPeer?: boolean
 }
@@ -92,8 +93,8 @@ export const PeerSelection = Context.Reference<PeerSelection>(
 export const uniform: PeerSelection = selection.uniform
 
 /**
- * Chooses each peer once in a random order (a pass), and then starts a new pass in a new random order. A new peer gets
- * a random place in the rest of the current pass.
+ * Chooses each peer once in a random order (a pass), and then starts a new pass in a new random order. A new peer is
+ * inserted at a random position in the remainder of the current pass.
  *
  * @category constructors
  * @since 0.1.0
@@ -101,7 +102,8 @@ export const uniform: PeerSelection = selection.uniform
 export const shuffledRoundRobin: PeerSelection = selection.shuffledRoundRobin
 
 /**
- * Sorts the nodes by name, and chooses the nodes that follow this node. After the last node, the first one follows.
+ * Sorts the nodes by name, and chooses the nodes that follow this node. The list wraps around from the last node to the
+ * first.
  *
  * **Gotchas**
  *

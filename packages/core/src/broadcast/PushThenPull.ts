@@ -1,6 +1,6 @@
 /**
  * Push-then-pull is the default strategy. At first nodes push a rumor to others. Later they only announce it, and nodes
- * that lack the rumor request it. So nearly every node gets each payload only once.
+ * that lack the rumor request it. As a result, nearly every node gets each payload only once.
  *
  * **Details**
  *
@@ -37,9 +37,9 @@ export const Options = Schema.Struct({
    */
   fanOut: integer(64, { minimum: 0, maximum: 1000 }),
   /**
-   * Controls to how many peers each node announces a rumor: to `ceil(ln n) + extra` peers, or to 3 peers if the rumor
-   * was already pushed to all nodes. 0 to 100. Default: 2. With a higher value, fewer nodes miss a rumor when datagrams
-   * are lost.
+   * Number of additional peers to which each node announces a rumor, 0 to 100. Default: 2. The total is
+   * `ceil(ln n) + extra` peers, or just 3 if the rumor was already pushed to all nodes. With a higher value, fewer
+   * nodes miss a rumor when datagrams are lost.
    */
   extra: integer(2, { minimum: 0, maximum: 100 }),
   /**
@@ -54,9 +54,9 @@ export const Options = Schema.Struct({
    */
   roundInterval: duration("200 millis", { minimum: "10 millis", maximum: "1 hour" }),
   /**
-   * Minimum time between two pushes of a node, 0 to 1 min. Default: 0. Rumors that arrive in the meantime are pushed
-   * together. A higher value saves datagrams if many nodes publish continuously, but each hop of a rumor can take
-   * longer by this time.
+   * Minimum time between two pushes from a node, 0 to 1 min. Default: 0. Rumors that arrive in the meantime are pushed
+   * together. A higher value saves datagrams if many nodes publish continuously, but can delay a rumor by up to this
+   * interval on each hop.
    */
   batchInterval: duration(0, { minimum: 0, maximum: "1 minute" }),
   /**
@@ -90,7 +90,7 @@ export const make = (options: Options = {}): Effect.Effect<Strategy, GossipError
 export const layer = (options: Options = {}): Layer.Layer<never, GossipError> => Layer.effect(Strategy, make(options))
 
 /**
- * Reads the options from `Config`, where they have the same names.
+ * Reads the options from `Config`, using the option names as keys.
  *
  * @category config
  * @since 0.1.0

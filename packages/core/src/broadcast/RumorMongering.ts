@@ -1,11 +1,12 @@
 /**
- * Rumor mongering (Demers et al. 1987 §1.4): a node sends a rumor to one peer after another, and stops when too many of
- * them already have it.
+ * Rumor mongering (Demers et al. 1987 §1.4): a node sends a rumor to one peer after another, and stops when too many
+ * peers turn out to know the rumor already.
  *
  * **When to use**
  *
- * Use rumor mongering with feedback for urgent messages in a network that loses 20% of the datagrams or more. A node sends
- * a rumor until it gets feedback, so it sends more when datagrams are lost. `PushThenPull` suits most other clusters.
+ * Use rumor mongering with feedback for urgent messages in a network that loses 20% of the datagrams or more. A node
+ * keeps sending a rumor until it gets feedback, so it sends more when datagrams are lost. `PushThenPull` suits most
+ * other clusters.
  *
  * **Details**
  *
@@ -15,8 +16,8 @@
  * - **mode**: in each round, infective nodes push to one peer, or all nodes pull from one peer, or both.
  * - **interest**: with feedback, a node counts only the contacts in which the peer already had the rumor. Blind nodes
  *   count all contacts.
- * - **stop**: a node stops after `k` such contacts in a row (counter), or it stops after each such contact with a
- *   probability of 1/k (coin).
+ * - **stop**: a node stops spreading a rumor after `k` counted contacts in a row (counter), or with probability 1/k
+ *   after each counted contact (coin).
  * - **connectionLimit** and **hunting**: a node accepts only a limited number of contacts in a round. A node that was
  *   refused tries other peers.
  *
@@ -66,16 +67,18 @@ export const Options = Schema.Struct({
    */
   mode: literals(["push", "pull", "pushPull"], "push"),
   /**
-   * The contacts that a node counts until it stops. With
-   * `feedback` (the default) it counts only contacts with peers that already had the rumor. With `blind` it counts all
-   * contacts.
+   * Which contacts count towards the `stop` rule. With `feedback` (the default), only contacts with peers that already
+   * had the rumor count. With `blind`, all contacts count.
    */
   interest: literals(["feedback", "blind"], "feedback"),
-  /** Whether a node stops after `k` contacts in a row (`counter`, the default) or with probability 1/k (`coin`). */
+  /**
+   * Whether a node stops spreading a rumor after `k` contacts in a row (`counter`, the default) or with probability 1/k
+   * (`coin`).
+   */
   stop: literals(["counter", "coin"], "counter"),
   /**
-   * The number `k` in `stop`, 1 to 100. Default: 4. With a higher value, a rumor misses fewer nodes, but nodes send
-   * more payloads.
+   * The parameter of the `stop` rule, 1 to 100. Default: 4. With a higher value, a rumor misses fewer nodes, but nodes
+   * send more payloads.
    */
   k: integer(4, { minimum: 1, maximum: 100 }),
   /**
@@ -120,7 +123,7 @@ export const make = (options: Options = {}): Effect.Effect<Strategy, GossipError
 export const layer = (options: Options = {}): Layer.Layer<never, GossipError> => Layer.effect(Strategy, make(options))
 
 /**
- * Reads the options from `Config`, where they have the same names.
+ * Reads the options from `Config`, using the option names as keys.
  *
  * @category config
  * @since 0.1.0

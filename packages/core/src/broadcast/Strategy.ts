@@ -1,7 +1,7 @@
 /**
  * The interface of broadcast strategies.
  *
- * A strategy decides which peers get a rumor, and when a node stops to spread it. The node does the rest for all
+ * A strategy decides which peers get a rumor, and when a node stops spreading it. The node does the rest for all
  * strategies:
  *
  * - it stores each rumor before it relays it, and delivers it once;
@@ -31,11 +31,11 @@ export interface Rumor {
   readonly topic: string
   /** The name of the node that published the rumor. */
   readonly origin: string
-  /** The time of publication as Unix time in milliseconds, by the clock of `origin`. */
+  /** The time of publication as Unix time in milliseconds, according to the clock of `origin`. */
   readonly publishedAt: number
-  /** The time of publication by the monotonic clock of this node, calculated from the age of the rumor. */
+  /** The time of publication on this node's monotonic clock, calculated from the age of the rumor. */
   readonly bornAt: number
-  /** Number of hops from the origin: 0 at the origin, 1 at a node that got the rumor from there. */
+  /** Number of hops from the origin: 0 at the origin, 1 at a node that got the rumor directly from the origin. */
   readonly hops: number
   /** The kind of the strategy that spreads the rumor. */
   readonly strategy: number
@@ -74,11 +74,11 @@ export interface PushOptions {
 export interface Host {
   /** The name of this node. */
   readonly id: string
-  /** The current time in milliseconds, by a clock that never goes back. */
+  /** The current time in milliseconds, on a monotonic clock. */
   readonly now: number
   readonly random: RandomSource
   readonly members: LiveMembers
-  /** Chooses peers by the {@link PeerSelection} of the node. */
+  /** Chooses peers according to the node's {@link PeerSelection}. */
   readonly selector: Selector
   /** Number of rounds that have begun. With this number, a strategy can tell in which round a rumor arrived. */
   readonly round: number
@@ -91,8 +91,8 @@ export interface Host {
   readonly announce: (to: Address, rumors: ReadonlyArray<Rumor>) => void
   /**
    * Announces a rumor to the given number of peers. One of them is always the node with the next name in alphabetical
-   * order. So each node has one peer that announces every rumor to it. Rumors that arrive within a short time are
-   * announced together.
+   * order. This guarantees that every node has a predecessor that announces every rumor to it. Rumors that arrive
+   * within a short time are announced together.
    */
   readonly lazyPush: (rumor: Rumor, peers: number) => void
   readonly send: (to: Address, message: StrategyMessage) => void
@@ -104,8 +104,8 @@ export interface Host {
   /** Encodes a rumor for {@link StrategyInstance.piggyback}. */
   readonly encode: (rumor: Rumor) => Uint8Array
   /**
-   * Requests a call of {@link StrategyInstance.onRound} at the start of the next round. The calls continue in each
-   * round as long as this function returns true.
+   * Schedules a call to {@link StrategyInstance.onRound} at the start of the next round. The call is repeated every
+   * round for as long as `onRound` returns true.
    */
   readonly requestRounds: () => void
   /** Runs `onTimer` after a delay in milliseconds. */
@@ -117,7 +117,7 @@ export interface Host {
 }
 
 /**
- * A strategy that spreads rumors in one node.
+ * An instance of a strategy, running on one node.
  *
  * @category models
  * @since 0.1.0
@@ -134,9 +134,9 @@ export interface StrategyInstance {
   /** Handles a rumor that a peer has pushed although this node already has it. */
   readonly onDuplicate: (rumor: Rumor, from: Address, counter: number | undefined) => void
   readonly receive: (message: StrategyMessage, from: Address) => void
-  /** Called at the start of a round. Returns whether to call it again in the next round. */
+  /** Called at the start of a round. Returns true to be called again in the next round. */
   readonly onRound: () => boolean
-  /** Called when the node no longer stores some rumors. The strategy must stop to spread them. */
+  /** Called when the node removes rumors from its store. The strategy must stop spreading these rumors. */
   readonly forget: (ids: ReadonlyArray<number>) => void
   /**
    * Returns encoded rumors to add to a datagram that the node is about to send. The total size of these rumors is at
@@ -153,8 +153,8 @@ export interface StrategyInstance {
  */
 export interface Strategy {
   /**
-   * A number that each rumor contains. Other nodes relay the rumor with their own strategy of the same kind. This
-   * library uses the kinds 0 to 127, and applications can use 128 to 255.
+   * The number that identifies this kind of strategy. Every rumor carries it. Other nodes relay the rumor with their
+   * own strategy of the same kind. This library uses the kinds 0 to 127, and applications can use 128 to 255.
    */
   readonly kind: number
   /** The name of the strategy in metrics. */
@@ -170,8 +170,8 @@ export interface Strategy {
  * **Details**
  *
  * To choose the strategy of a node, provide the layer of a strategy to `Gossip.layer`. To choose the strategy of a
- * topic, provide it to the layer of the topic. The default of a node is `PushThenPull`. The default of a topic is the
- * strategy of its node.
+ * topic, provide it to the layer of the topic. By default, a node uses `PushThenPull`, and a topic uses its node's
+ * strategy.
  *
  * @category services
  * @since 0.1.0

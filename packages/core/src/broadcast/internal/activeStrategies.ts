@@ -5,14 +5,14 @@ import type { LazyPush } from "./lazyPush.ts"
 import type { HeldRumor } from "./rumorStore.ts"
 
 /**
- * Chooses the strategy with which this node spreads a rumor. For its own rumors, this is the strategy of the topic or
- * of the node. For a rumor of another node, the strategy has the same kind as at the origin.
+ * Chooses the strategy with which this node spreads a rumor. The node's own rumors use the topic's strategy, or else
+ * the node's. A rumor from another node is relayed with the same kind of strategy that its origin used.
  */
 export class ActiveStrategies {
   readonly #environment: Environment
   readonly #lazyPush: LazyPush
   readonly #active = new Map<Strategy, ActiveStrategy>()
-  /** Active strategies that add rumors to other datagrams. */
+  /** Active strategies that piggyback rumors on outgoing datagrams. */
   piggybacking: ReadonlyArray<ActiveStrategy> = []
 
   constructor(environment: Environment, lazyPush: LazyPush) {
@@ -32,8 +32,8 @@ export class ActiveStrategies {
   }
 
   /**
-   * Returns the strategy for a rumor of another node. Returns `undefined` if this node does not know a strategy of this
-   * kind.
+   * Returns the strategy for a rumor from another node. Returns `undefined` if this node does not know a strategy of
+   * this kind.
    */
   ofRumor(topic: string, kind: number): ActiveStrategy | undefined {
     const { strategies = none, strategy, topics } = this.#environment.options
@@ -55,7 +55,7 @@ export class ActiveStrategies {
   }
 
   /**
-   * Activates the strategies of the node and of its topics. Ends any other strategy if the node stores no rumor that
+   * Activates the strategies of the node and of its topics. Stops every other strategy, unless a stored rumor still
    * uses it.
    */
   refresh(held: Iterable<HeldRumor>): void {

@@ -8,7 +8,7 @@ import type { LazyPush } from "./lazyPush.ts"
 import { Rounds } from "./rounds.ts"
 import type { Counts } from "./spreadCounts.ts"
 
-/** A strategy that currently spreads rumors of this node, with its instance, its rounds and its counts. */
+/** A strategy that is currently running on this node, together with its round timer and statistics. */
 export class ActiveStrategy implements Host {
   readonly strategy: Strategy
   readonly instance: StrategyInstance

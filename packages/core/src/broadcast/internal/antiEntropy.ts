@@ -13,8 +13,8 @@ import type { Counts } from "./spreadCounts.ts"
 type RumorDigest = typeof Wire.RumorDigest.Type
 
 /**
- * If a node has at most this number of rumors, its digest contains a list of their ids. The peer can then immediately
- * answer with rumors.
+ * A digest lists the rumor ids directly if there are at most this many. The peer can then immediately answer with
+ * rumors.
  */
 const maxInlineIds = 32
 
@@ -32,22 +32,22 @@ const maxAnswersPerPeer = 64
 const maxRanges = 64
 
 /**
- * Maximum number of additional comparisons in an interval. A node makes such a comparison when a dead member has
- * returned.
+ * Maximum number of additional comparisons in an interval. A node starts an additional comparison when a member that it
+ * considered dead comes back.
  */
 const maxReunions = 4
 
-/** The age of a rumor can differ between two nodes by up to this number of milliseconds. */
+/** Two nodes can disagree about the age of a rumor by up to this many milliseconds. */
 const maxAgeDifference = 500
 
 /**
  * Anti-entropy of recent rumors (Demers et al. 1987 §1.3): in each interval a node compares its rumors with those of
- * one peer. Each of the two nodes sends the rumors that the other one lacks. So anti-entropy repairs the losses of
- * every strategy.
+ * one peer. Each of the two nodes sends the rumors that the other one lacks. In this way, anti-entropy recovers lost
+ * rumors regardless of their strategy.
  *
  * Anti-entropy ignores rumors that are younger than `antiEntropySettling`, because their strategy may still be
- * spreading them. A digest contains the number and a hash of the other rumors. If these differ, the two nodes compare
- * ranges.
+ * spreading them. A digest contains the count and a hash of the remaining rumors. If their digests differ, the two
+ * nodes compare ranges.
  */
 export class AntiEntropy {
   readonly #environment: Environment
@@ -184,9 +184,9 @@ export class AntiEntropy {
   }
 
   /**
-   * Returns whether all nodes that have a rumor also include it in their digests. A rumor that is just old enough for
-   * this node may still be too young at another node, because the age does not include the time in transit. The other
-   * node then has the rumor, although it is missing in the digest.
+   * Returns whether all nodes that have a rumor also include it in their digests. Ages do not include the time in
+   * transit, so a rumor that is just old enough here may still be too young on a peer. Such a peer has the rumor but
+   * leaves it out of its digest.
    */
   #isSettledAtPeers(id: number): boolean {
     const { clock, options: { antiEntropySettling, retention }, store } = this.#environment
@@ -206,5 +206,5 @@ export class AntiEntropy {
   }
 }
 
-// ignore numbers that are too high for the id of a rumor, because a faulty peer can send them
+// a faulty peer can send numbers that are too large to be rumor ids, so ignore those
 const isId = (id: number): boolean => id <= Number.MAX_SAFE_INTEGER

@@ -1,8 +1,8 @@
 /**
  * The broadcast protocol of a node, as a state machine without I/O. Real nodes and simulations use the same code.
  *
- * One state machine handles all topics and strategies. The state machine relays the rumors of all topics, even if the
- * node does not subscribe to them.
+ * One state machine handles all topics and strategies. The state machine relays rumors on all topics, even if the node
+ * does not subscribe to them.
  *
  * @since 0.1.0
  */
@@ -35,17 +35,17 @@ export type PublishResult =
  */
 export interface BroadcastMachine extends Machine {
   /**
-   * Publishes a payload. Do not change the bytes afterwards. If rumors are published too fast, the payload waits.
+   * Publishes a payload. Do not change the bytes afterwards. If rumors are published too fast, the payload is queued.
    *
    * @param onPublished called when the node has begun to spread the rumor
    */
   readonly publish: (topic: string, payload: Uint8Array, onPublished: (result: PublishResult) => void) => void
-  /** Call it after a change of {@link Options.topics}. */
+  /** Call this function after changing {@link Options.topics}. */
   readonly updateTopics: () => void
   /**
    * Returns statistics for each strategy. The key is the name of the strategy, or `anti-entropy`. Requests for
-   * announced rumors are part of the statistics of the node's own strategy, because the requester does not know the
-   * strategy of the rumor.
+   * announced rumors are counted under the node's own strategy, because the requester does not know the strategy of the
+   * rumor.
    */
   readonly reports: () => ReadonlyMap<string, SpreadReport>
   /** The number of rumors that this node stores, and the total size of their payloads in bytes. */
@@ -66,11 +66,11 @@ export interface BroadcastMachine extends Machine {
  */
 export interface Pacing {
   /**
-   * The time within an interval at which rounds start, from 0 to 1. Default: a random time, which is different for each
-   * node.
+   * The offset at which rounds start, as a fraction of the interval (0 to 1). Default: a random time, which is
+   * different for each node.
    */
   readonly phase?: number | undefined
-  /** Maximum random delay of a round as a part of the interval, from 0 to 1. Default: 0. */
+  /** Maximum random delay of a round as a fraction of the interval, from 0 to 1. Default: 0. */
   readonly jitter?: number | undefined
   /** Whether nodes without rumors also send digests. Default: true if `antiEntropy` is `pull`, and false otherwise. */
   readonly isAntiEntropyConstant?: boolean | undefined
@@ -94,9 +94,7 @@ export interface Options extends Settings {
   /** Topics that have their own strategy. Call `updateTopics` after a change. */
   readonly topics?: ReadonlyMap<string, Strategy> | undefined
   readonly pacing?: Pacing | undefined
-  /**
-   * Called once with each rumor, including rumors of this node. The function runs after the step of this state machine.
-   */
+  /** Called once with each rumor, including this node's own. The function runs after the step of this state machine. */
   readonly onRumor: (rumor: Rumor) => void
   /** Called when the first message of a strategy is counted. */
   readonly onStrategy?: ((name: string) => void) | undefined

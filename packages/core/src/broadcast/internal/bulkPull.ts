@@ -8,21 +8,19 @@ import type { Counts } from "./spreadCounts.ts"
 
 type PullResponse = Extract<Message, { readonly _tag: "PullResponse" }>
 
-/** Maximum number of open requests. Each peer gets only one request at a time. */
+/** Maximum number of requests in flight. Each peer gets only one request at a time. */
 const maxRequests = 8
 
 /** Maximum number of ids in the field `later` of a request. */
 const maxLater = 128
 
 /**
- * If a request for the rest of a payload has failed, the node does not ask the same peer again for this number of
+ * How long the node waits before it asks a peer again after a request for the rest of a payload has failed, in
  * milliseconds.
  */
 const retryDelay = 1000
 
-/**
- * After one peer has sent pieces of a payload for this number of milliseconds, the node asks another peer for the rest.
- */
+/** How long the node downloads a payload from one peer before it asks another peer for the rest, in milliseconds. */
 const turnTime = 10_000
 
 /** Minimum size of a piece in bytes, except for the last piece. The node does not accept smaller pieces. */
@@ -41,8 +39,8 @@ export interface Transfer {
   /** Peers that have sent a complete payload with a wrong hash. */
   readonly liars: Set<Address>
   /**
-   * Whether a single peer must send all pieces, because the pieces of several peers did not have the right hash
-   * together.
+   * Whether all pieces must come from a single peer. Set after a payload assembled from several peers has failed the
+   * hash check.
    */
   isSingleSource: boolean
   /**
@@ -64,16 +62,16 @@ export interface Callbacks {
  * Requests large rumors over streams, because they do not fit into a datagram.
  *
  * On a slow link, a peer sends a payload in pieces. If a request fails, the node keeps the received pieces, and
- * continues with the same peer or another one. The id of a large rumor is a hash of its content, so it shows whether
- * the pieces of several peers belong together (`contentId.ts`). If they do not, a single peer must send the whole
- * payload.
+ * continues with the same peer or another one. The id of a large rumor is a hash of its content, so the node can verify
+ * a payload assembled from several peers (`contentId.ts`). If that check fails, the node requests the whole payload
+ * from a single peer.
  */
 export class BulkPull {
   readonly #environment: Environment
   readonly #counts: Counts
   readonly #callbacks: Callbacks
   readonly #rumors = new Set<PendingRumor>()
-  /** Peers with an open request. */
+  /** Peers to which a request is in flight. */
   readonly #busy = new Set<Address>()
   /** Peers that have not answered a request. The value is the time at which the node asks them again. */
   readonly #retryAt = new Map<Address, number>()
@@ -124,7 +122,7 @@ export class BulkPull {
   // ---------------------------------------------------------------------------
 
   /**
-   * Sends requests until the limit of open requests is reached.
+   * Sends as many requests as the concurrency limit allows.
    *
    * @param last the peer that has just answered a request. The node first asks other peers, unless `last` is still
    *   sending the pieces of a payload
@@ -209,7 +207,7 @@ export class BulkPull {
 
   #onFailure(peer: Address, rumors: ReadonlyArray<PendingRumor>): void {
     for (const rumor of this.#missing(rumors)) {
-      // do not try again if no piece has arrived, because anti-entropy announces the rumor again
+      // do not try again if no piece has arrived, because anti-entropy will announce the rumor again
       if (rumor.transfer!.received === 0) {
         this.#removeSource(rumor, peer)
         continue
@@ -288,7 +286,7 @@ export class BulkPull {
     return true
   }
 
-  /** Called when a complete payload does not have the hash in the id of the rumor. The last piece came from `peer`. */
+  /** Called when a complete payload does not match the hash in the rumor's id. The last piece came from `peer`. */
   refute(rumor: PendingRumor, peer: Address): void {
     const transfer = rumor.transfer!
     transfer.senders.add(peer)

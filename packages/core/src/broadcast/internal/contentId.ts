@@ -1,13 +1,13 @@
 /**
  * Calculates the ids of rumors that have large payloads.
  *
- * Such an id is a hash of the content. A node receives a large payload in pieces, possibly from several peers. The id
- * shows whether one of the pieces was wrong.
+ * The id of a large rumor is a hash of its content. A node receives a large payload in pieces, possibly from several
+ * peers. The id shows whether one of the pieces was wrong.
  */
 import { sha256 } from "../../internal/sha256.ts"
 import type { Rumor } from "../Strategy.ts"
 
-/** Rumors with payloads up to this size in bytes have random ids. Such a payload is never sent in pieces. */
+/** A rumor has a random id if its payload has at most this many bytes. Payloads this small are never sent in pieces. */
 export const maxWholeSize = 8 * 1024
 
 type Content = Pick<Rumor, "origin" | "payload" | "publishedAt" | "strategy" | "topic">
@@ -18,7 +18,7 @@ type Content = Pick<Rumor, "origin" | "payload" | "publishedAt" | "strategy" | "
  */
 export const contentId = ({ origin, payload, publishedAt, strategy, topic }: Content): number | undefined => {
   if (payload.length <= maxWholeSize) return undefined
-  // the spaces make the text unique, because the names of topics and nodes contain no white space
+  // spaces are unambiguous separators, because topic names and node names contain no white space
   const text = `${topic} ${origin} ${publishedAt} ${strategy} ${sha256(payload).join(" ")}`
   const [high, low] = sha256(new TextEncoder().encode(text))
   return (high! >>> 11) * 0x1_0000_0000 + low!

@@ -24,7 +24,7 @@ interface Mailing {
 class DirectMail implements StrategyInstance {
   readonly #settings: Settings
   readonly #host: Host
-  /** The rumors that this node is sending. The first published rumor comes first. */
+  /** The rumors that this node is sending, in order of publication. */
   readonly #mailings = new Map<number, Mailing>()
   #members: ReadonlyArray<Peer> = []
   #membersVersion = NaN
@@ -74,7 +74,7 @@ class DirectMail implements StrategyInstance {
     for (const id of ids) this.#mailings.delete(id)
   }
 
-  // nothing to do for rumors and messages of other nodes, because only the origin sends a rumor
+  // ignore rumors and messages from other nodes, because only the origin sends a rumor
   onDuplicate(): void {}
   receive(): void {}
 }

@@ -17,9 +17,9 @@ export interface Environment {
 /**
  * The clock that measures the ages of rumors, in milliseconds.
  *
- * The monotonic clock can stop while the computer sleeps. In this time, other nodes forget rumors. After the sleep,
- * this node would send them old rumors, which they would accept as new. So when the wall clock jumps forward, this
- * clock moves forward by the same time.
+ * The monotonic clock can stop while the computer sleeps. Meanwhile, other nodes forget old rumors, and would accept
+ * them as new if this node sent them after waking up. To prevent this, the rumor clock follows every forward jump of
+ * the wall clock.
  */
 export class RumorClock {
   readonly #context: ProtocolContext

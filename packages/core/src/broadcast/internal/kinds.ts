@@ -1,6 +1,6 @@
 /**
- * The numbers that identify this library's strategies in messages. Never use a number for another strategy. 4 and 5
- * belonged to strategies that were removed.
+ * The numbers that identify this library's strategies in messages. Never reuse a number for a different strategy. 4 and
+ * 5 belonged to strategies that were removed.
  */
 export const directMail = 1
 export const rumorMongering = 2

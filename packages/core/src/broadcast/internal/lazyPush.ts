@@ -49,7 +49,7 @@ export class LazyPush {
       this.#send()
     }
     if (delay > 0) context.setTimer(delay, send)
-    // wait until the end of the step, which may announce more rumors
+    // wait until the end of the step, so that further rumors from this step are announced together
     else context.defer(send)
   }
 
@@ -66,9 +66,9 @@ export class LazyPush {
   }
 
   /**
-   * Chooses random peers and the successor of this node, which is the node with the next name in alphabetical order. So
-   * each node has one peer that announces every rumor to it. With only random peers, one of e^`count` nodes would get
-   * no announcement.
+   * Chooses random peers and the successor of this node, which is the node with the next name in alphabetical order.
+   * This guarantees that every node has a predecessor that announces every rumor to it. With random peers alone, one in
+   * e^`count` nodes would get no announcement.
    */
   #choose({ selector }: ActiveStrategy, count: number): ReadonlyArray<Peer> {
     const { id, members } = this.#environment.context

@@ -36,9 +36,8 @@ const handles: ReadonlyArray<Tag> = [
 ]
 
 /**
- * Messages that this node accepts only from members. The node answers these messages with much data, and the sender
- * address of a datagram can be forged. `IWant` is not in this list, because a node answers it only with announcements
- * if the sender is not a member.
+ * Messages that this node accepts only from members. These messages trigger large responses, and the sender address of
+ * a datagram can be forged. `IWant` is not in this list, because non-members get only announcements in response to it.
  */
 const onlyFromMembers: ReadonlySet<Tag> = new Set<Tag>(["IHave", "Offer", "Pull", "RumorDigest"])
 
@@ -49,13 +48,13 @@ const none: ReadonlyArray<never> = []
 const maxHeadSize = 512
 
 /**
- * When a node stops, it pushes its latest own rumors again: at most `maxLastRumors`, which are not older than
- * `maxLastAge` milliseconds.
+ * When a node stops, it pushes its own recent rumors once more. It pushes at most `maxLastRumors` rumors, none older
+ * than `maxLastAge` milliseconds.
  */
 const maxLastRumors = 64
 const maxLastAge = 2000
 
-/** The name that metrics use for rumors of unknown strategies. */
+/** The name that metrics use for rumors with an unknown strategy. */
 const unknownStrategy = "unknown"
 
 /** A rumor that waits to be published. */
@@ -152,14 +151,14 @@ class BroadcastMachine implements Public.BroadcastMachine {
   #inherit(previous: RumorStore): void {
     const { context, store } = this.#environment
     store.inherit(previous)
-    // after the second defect in a row, do not take over the rumors, because one of them may have caused it
+    // discard the stored rumors after a second consecutive defect, because one of them may be the cause
     if (context.restarts > 1) return
     for (const { rumor } of previous.held()) {
       store.restore({ rumor, strategy: this.#strategies.ofRumor(rumor.topic, rumor.strategy) })
     }
   }
 
-  /** Pushes the latest rumors of this node again, because it is possible that no other node has them yet. */
+  /** Pushes this node's latest rumors once more, in case no other node has received them yet. */
   onStop(): void {
     const { clock, store } = this.#environment
     let left = maxLastRumors
@@ -221,7 +220,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
 
   piggyback(room: number, to: Address): ReadonlyArray<Uint8Array> {
     const { piggybacking } = this.#strategies
-    // add rumors only for members, because a returned rumor counts as sent
+    // piggyback only on datagrams to members, because a strategy counts every rumor that it returns as sent
     if (piggybacking.length === 0 || !this.#environment.context.members.hasAddress(to)) return none
     const messages: Array<Uint8Array> = []
     let left = room
@@ -313,7 +312,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
   #withId(content: Omit<Rumor, "id" | "bornAt" | "hops" | "isLarge">): Omit<Rumor, "bornAt" | "hops" | "isLarge"> {
     const id = contentId(content)
     if (id === undefined) return { ...content, id: this.#randomId() }
-    // the same payload was already published in the same millisecond, so use another time to get another id
+    // the same payload was already published in the same millisecond, so change the timestamp to get a different id
     if (this.#environment.store.has(id)) return this.#withId({ ...content, publishedAt: content.publishedAt + 1 })
     return { ...content, id }
   }
@@ -333,7 +332,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
   }
 
   // ---------------------------------------------------------------------------
-  // rumors of other nodes
+  // rumors from other nodes
   // ---------------------------------------------------------------------------
 
   #receiveRumor(message: Wire.Rumor, from: Address): void {
@@ -364,7 +363,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
       payload: payload.length === payload.buffer.byteLength ? payload : payload.slice()
     })
     this.#add({ rumor, strategy })
-    // most nodes already have a rumor that arrives by anti-entropy, so this node does not spread it
+    // do not spread a rumor that arrived through anti-entropy, because most nodes already have it
     const isRepair = request === undefined ? message.repair === true : request.isRepair
     if (isRepair) return
     strategy?.instance.onRumor(rumor, from, counter, request !== undefined || message.requested === true)
@@ -502,7 +501,7 @@ const countFitting = (room: number, rumors: ReadonlyArray<HeldRumor>): number =>
 /** Returns the maximum size of a payload that fits into one response, in bytes. */
 const maxPayloadSize = ({ id, maxExchangeSize }: ProtocolContext, topic: string): number => {
   const head = { id: Number.MAX_SAFE_INTEGER, topic, origin: id, publishedAt: 2 ** 48, hops: 0, strategy: 255 }
-  // the length of the payload uses up to four bytes more
+  // the payload's length prefix takes up to four more bytes
   const overhead = maxRumorSize({ ...head, payload: nothing }) + 8
   return Math.max(0, maxExchangeSize - pullResponseSize - pulledRumorOverhead - overhead)
 }

@@ -21,7 +21,10 @@ const integer = (value: number | undefined): number => value === undefined ? 0 :
 const flag = (value: boolean | undefined): number => value === undefined ? 0 : 1
 const bytes = (length: number | undefined): number => length === undefined ? 0 : 1 + varint(length) + length
 
-/** Size of a message without its length and fields: the envelope, and the kind of the message in four bytes. */
+/**
+ * Fixed overhead of a message: the envelope, plus four bytes for the message kind. The length prefix and the fields are
+ * not included.
+ */
 const headSize = 6
 const framed = (fields: number): number => varint(headSize + fields) + headSize + fields
 
@@ -31,7 +34,7 @@ export const utf8Size = (text: string): number => {
   for (let i = 0; i < text.length; i++) {
     const unit = text.charCodeAt(i)
     if (unit < 0x80) continue
-    // two surrogates form a character of four bytes in UTF-8, so each of them counts as two
+    // a surrogate pair takes four bytes in UTF-8, so count two bytes for each surrogate
     size += unit < 0x800 || unit >= 0xd800 && unit < 0xe000 ? 1 : 2
   }
   return size
@@ -42,7 +45,7 @@ const rumorFields = (rumor: Wire.Rumor): number =>
   integer(rumor.age) + integer(rumor.hops) + integer(rumor.strategy) + bytes(rumor.payload.length) +
   integer(rumor.counter) + flag(rumor.requested) + flag(rumor.repair)
 
-/** Maximum size of a field with a number of 32 bits. */
+/** Maximum size of a field that holds a 32-bit number. */
 const maxIntegerSize = 6
 
 /** Returns the maximum size of a message with a rumor, including all optional fields. */

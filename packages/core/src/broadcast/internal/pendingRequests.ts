@@ -10,7 +10,7 @@ import type { Counts } from "./spreadCounts.ts"
 /** A rumor that peers have announced and that this node has requested. */
 export interface PendingRumor {
   readonly id: number
-  /** The peer that has announced the rumor first. Each peer can cause only a limited number of pending requests. */
+  /** The peer that first announced the rumor. Each peer can cause only a limited number of pending requests. */
   readonly announcer: Address
   /**
    * The peers that have announced the rumor. The node asks the first of them. If the request times out, the node moves
@@ -20,11 +20,11 @@ export interface PendingRumor {
   /** Number of `IWant` messages that have timed out. */
   timeouts: number
   /**
-   * Whether only anti-entropy has announced the rumor. Most nodes then already have it, so this node does not spread
-   * it.
+   * Whether only anti-entropy has announced the rumor. This node does not spread such a rumor, because most nodes
+   * already have it.
    */
   isRepair: boolean
-  /** The time at which the last `IWant` times out. `Infinity` if no `IWant` is open. */
+  /** The time at which the last `IWant` times out. `Infinity` if no `IWant` is pending. */
   timeoutAt: number
   /** The state of the transfer. Only defined for a rumor that does not fit into a datagram. */
   transfer: Transfer | undefined
@@ -34,13 +34,13 @@ export interface PendingRumor {
 const maxSources = 4
 
 /**
- * The node gives up after this number of `IWant` messages for a rumor. Often only one peer has announced the rumor. The
- * node then asks this peer again, because the request or the reply can get lost. The node doubles the timeout after
+ * The node gives up after this number of `IWant` messages for a rumor. If only one peer has announced the rumor, the
+ * node asks that peer again, because the request or the reply may have been lost. The node doubles the timeout after
  * each attempt, because the reply may only be slow.
  */
 const maxAttempts = 4
 
-/** Maximum share of the pending requests that the announcements of a single peer can cause. */
+/** Maximum fraction of the pending requests that a single peer can take up with its announcements. */
 const shareOfAnnouncer = 1 / 4
 
 /**
@@ -99,7 +99,7 @@ export class PendingRequests {
     return rumor
   }
 
-  /** Called when a payload from a peer does not have the hash in the id of the rumor. */
+  /** Called when a payload from a peer does not match the hash in the rumor's id. */
   refute(id: number, from: Address): void {
     const rumor = this.#pending.get(id)
     if (rumor?.transfer !== undefined) this.#bulkPull.refute(rumor, from)
@@ -165,8 +165,8 @@ export class PendingRequests {
   }
 
   /**
-   * Sets one timer for all requests. The timer expires after at most `requestTimeout`, so it is also early enough for
-   * requests that are sent later.
+   * Sets one timer for all requests. The timer expires after at most `requestTimeout`, so it never fires too late for a
+   * request that is sent in the meantime.
    */
   #setTimer(at: number): void {
     const { clock, context, options } = this.#environment

@@ -1,31 +1,31 @@
 import type { Settings } from "../BroadcastOptions.ts"
 
 /**
- * At the maximum publish rate, each rumor stays in the store for this number of milliseconds. In this time,
- * anti-entropy compares the rumor several times.
+ * How long a rumor stays in the store at the maximum publish rate, in milliseconds. This is long enough for several
+ * rounds of anti-entropy.
  */
 const holdTime = 8000
 
-/** The share of the store that publishers can fill without a delay. */
+/** The fraction of the store that publishers can fill without a delay. */
 const burst = 1 / 16
 
 /**
- * Waiting publishers continue when the bucket has drained to this share of `burst`. The share is below 1, so that
- * several publishers can continue after one timer.
+ * Waiting publishers resume when the leaky bucket has drained to this fraction of `burst`. The fraction is below 1, so
+ * that a single timer can resume several publishers.
  */
 const resumeAt = 31 / 32
 
 /**
  * Slows down publishers. Without this limit, the store could become full, and drop rumors that some peers still lack.
  *
- * The rate limit is a leaky bucket. Each new rumor fills the bucket by the share of the store that the rumor uses. A
- * full bucket drains within `holdTime`. Publishers wait while the bucket is full. Rumors of all nodes fill the bucket,
- * because each node stores all rumors. A second bucket contains only the rumors of this node. The second bucket
- * guarantees each node its share of the rate, so that a node that publishes little does not have to wait.
+ * The rate limit is a leaky bucket. Each new rumor adds to the bucket in proportion to the space that it takes in the
+ * store. A full bucket drains within `holdTime`. Publishers wait while the bucket is full. Rumors from all nodes fill
+ * the bucket, because each node stores all rumors. A second bucket counts only this node's own rumors. The second
+ * bucket guarantees each node its share of the rate, so that a node that publishes little does not have to wait.
  */
 export class PublishRate {
   readonly #settings: Settings
-  // the levels of the buckets are shares of the store
+  // bucket levels are measured as fractions of the store's capacity
   #all = 0
   #own = 0
   #drainedAt: number
@@ -35,7 +35,7 @@ export class PublishRate {
     this.#drainedAt = now
   }
 
-  /** Records a new rumor of this node or of another one. */
+  /** Records a new rumor, whether it was published locally or received from a peer. */
   add(bytes: number, isOwn: boolean): void {
     const { maxBytes, maxRumors } = this.#settings
     const part = Math.max(1 / maxRumors, bytes / maxBytes)

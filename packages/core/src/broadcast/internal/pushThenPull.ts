@@ -20,8 +20,8 @@ export const makeStrategy = (settings: Settings): Strategy => ({
 // -----------------------------------------------------------------------------
 
 /**
- * If nodes push to random peers, they stop when this number of nodes have the rumor. Until then, few payloads are
- * redundant.
+ * Pushing to random peers stops once this many nodes have the rumor. Below this limit, few pushes reach a node that
+ * already has it.
  */
 export const pushLimit = (nodes: number): number => nodes <= 2 ? nodes : nodes / ln(nodes)
 
@@ -80,11 +80,11 @@ interface ActiveRumor {
 class PushThenPull implements StrategyInstance {
   readonly #settings: Settings
   readonly #host: Host
-  /** The rumors that this node spreads. The first that arrived comes first. */
+  /** The rumors that this node is spreading, in order of arrival. */
   readonly #active = new Map<number, ActiveRumor>()
   readonly #pulls = pullQuota()
   #pullsIn = NaN
-  /** The results of the formulas for the current size of the cluster (`#nodes`). */
+  /** Cached results of the formulas above for the current cluster size (`#nodes`). */
   #nodes = 0
   #pushRounds = 0
   #lazyPushes = 0
@@ -134,13 +134,13 @@ class PushThenPull implements StrategyInstance {
   /**
    * Pushes a rumor to the `count` nodes that follow this node in alphabetical order. If `count` is higher than
    * `fanOut`, the function divides these nodes into `fanOut` groups. The function pushes the rumor only to the first
-   * node of each group. The message tells this node how many other nodes are in its group, and the node pushes the
-   * rumor to them.
+   * node of each group. The message tells the recipient how many other nodes are in its group, and the recipient
+   * forwards the rumor to them.
    */
   #pushToNext(rumor: Rumor, count: number): void {
     const { fanOut } = this.#settings
     const { id, members } = this.#host
-    // a wrong number from a peer must not cause many messages
+    // cap the count, so that a wrong value from a peer cannot cause a flood of messages
     const left = Math.min(count, groupSize(members.size, fanOut, rumor.hops))
     const groups = Math.min(left, fanOut)
     let options: PushOptions | undefined
@@ -171,7 +171,7 @@ class PushThenPull implements StrategyInstance {
     if (this.#settings.pull === "always") this.#pull()
     const { now, round, selector } = this.#host
     for (const { announceAt, arrivedIn, lazyPushes, rounds, rumor } of this.#active.values()) {
-      // spread a rumor only from the round after its arrival
+      // do not spread a rumor in the round in which it arrived
       if (arrivedIn >= round || now < announceAt) continue
       const age = rounds + round - arrivedIn
       if (age <= this.#pushRounds) {
@@ -191,8 +191,8 @@ class PushThenPull implements StrategyInstance {
   // ---------------------------------------------------------------------------
 
   /**
-   * Number of rounds for which a node answers pulls with a rumor. After fewer rounds, all nodes normally have the
-   * rumor.
+   * Number of rounds during which a node includes a rumor in its answers to pulls. The rumor normally reaches all nodes
+   * sooner than that.
    */
   get #pullRounds(): number {
     return 2 * this.#pushRounds + 8
@@ -233,8 +233,8 @@ class PushThenPull implements StrategyInstance {
   }
 
   /**
-   * Returns the publication time of the oldest rumor in a full list of ids. The peer may also have older rumors, which
-   * did not fit into the list.
+   * Returns the publication time of the oldest rumor in a list of ids that has reached its size limit. The peer may
+   * also have older rumors, which did not fit into the list.
    */
   #earliest(have: ReadonlySet<number>): number {
     let earliest = Infinity

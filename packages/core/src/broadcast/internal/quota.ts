@@ -33,7 +33,7 @@ export class Quota {
 }
 
 /**
- * Returns the quota for `Pull` messages. A peer can send several of them in one round of this node, because rounds
- * start at different times on each node.
+ * Returns the quota for `Pull` messages. Several pulls from one peer can arrive in the same round, because rounds start
+ * at different times on each node.
  */
 export const pullQuota = (): Quota => new Quota(256, 4)

@@ -3,10 +3,7 @@ import type { Address } from "../../Address.ts"
 /** Maximum number of peers whose response times are kept. */
 const maxPeers = 1024
 
-/**
- * Upper bound for a request timeout in milliseconds. If the option `requestTimeout` is higher, this option is the upper
- * bound.
- */
+/** Upper bound for a request timeout in milliseconds. A higher `requestTimeout` option overrides this bound. */
 const maxTimeout = 2000
 
 /** Weight of a new sample in the average. */

@@ -1,8 +1,8 @@
 import type { Environment } from "./environment.ts"
 
 /**
- * Calls a function at the start of each round. Rounds have a fixed interval. The function is called only if somebody
- * has requested the round.
+ * Calls a function at the start of each round. Rounds have a fixed interval. The function is called only in rounds that
+ * were requested.
  */
 export class Rounds {
   readonly #environment: Environment

@@ -15,7 +15,7 @@ export const makeStrategy = (settings: Settings): Strategy => ({
 })
 
 /**
- * Maximum number of rumors that a node spreads at the same time. If more rumors arrive, the node stops to spread the
+ * Maximum number of rumors that a node spreads at the same time. If more rumors arrive, the node stops spreading the
  * oldest one.
  */
 const maxHot = 1024
@@ -23,7 +23,7 @@ const maxHot = 1024
 /** Maximum number of rumors that a node sends in one contact. The others wait until the next contact. */
 const maxPerContact = 64
 
-/** Maximum number of peers with an open offer. */
+/** Maximum number of peers with an unanswered offer from this node. */
 const maxOffers = 256
 
 type Of<Tag extends StrategyMessage["_tag"]> = Extract<StrategyMessage, { readonly _tag: Tag }>
@@ -36,7 +36,7 @@ interface HotRumor {
   /** Number of consecutive contacts that counted towards `k`. */
   counter: number
   /**
-   * Whether the node has sent the rumor in this round. `wasNew` and `wasKnown` show the feedback of peers in this
+   * Whether the node has sent the rumor in this round. `wasNew` and `wasKnown` record the feedback from peers in this
    * round.
    */
   isSent: boolean
@@ -50,8 +50,8 @@ class RumorMongering implements StrategyInstance {
   readonly #pushes: boolean
   readonly #pulls: boolean
   /**
-   * The rumors that this node spreads. The first that arrived comes first. If one contact cannot contain all of them,
-   * the rumors that were sent move to the end.
+   * The rumors that this node is spreading, in order of arrival. If they do not all fit into one contact, the rumors
+   * that were sent move to the end.
    */
   readonly #hot = new Map<number, HotRumor>()
 
@@ -68,7 +68,7 @@ class RumorMongering implements StrategyInstance {
     this.#host = host
     this.#pushes = settings.mode !== "pull"
     this.#pulls = settings.mode !== "push"
-    // a node that pulls must do so in each round, even if it does not know any rumor
+    // in pull mode, a node pulls in every round, even if it has no rumors
     if (this.#pulls) host.requestRounds()
   }
 
@@ -93,8 +93,8 @@ class RumorMongering implements StrategyInstance {
     }
   }
 
-  // If the rumor arrived in this round, it also counts as new for this sender, because the contacts of a round count as
-  // simultaneous.
+  // All contacts in a round count as simultaneous, so a rumor that first arrived in this round is reported as new to
+  // every sender.
   onDuplicate(rumor: Rumor, from: Address): void {
     this.#updateRound()
     this.#sendFeedback(from, rumor.id, this.#arrived.has(rumor.id))
@@ -186,7 +186,7 @@ class RumorMongering implements StrategyInstance {
     return this.#pulls || this.#hot.size > 0
   }
 
-  /** Ends the last round if a new one has begun. */
+  /** Ends the previous round if a new one has begun. */
   #updateRound(): void {
     const { round } = this.#host
     if (round === this.#round) return
@@ -197,7 +197,7 @@ class RumorMongering implements StrategyInstance {
     for (const [id, hot] of this.#hot) if (this.#losesInterest(hot)) this.#hot.delete(id)
   }
 
-  /** Returns whether the node now stops to spread a rumor, because of the contacts in the last round. */
+  /** Returns whether the node should stop spreading a rumor, based on the contacts in the previous round. */
   #losesInterest(hot: HotRumor): boolean {
     const { interest, k, stop } = this.#settings
     const { isSent, rumor, wasKnown, wasNew } = hot

@@ -9,9 +9,9 @@ import { idsThatFit, maxRumorSize, sizeOf } from "./messageSizes.ts"
 import { countControl, countPayload, type Counts } from "./spreadCounts.ts"
 
 /**
- * Within `burstInterval` milliseconds, a node answers the messages of a peer with at most this number of payload bytes
- * in datagrams. The peer must request more rumors over a stream. The reason is that an attacker can forge the sender
- * address of a datagram, but not of a stream.
+ * Maximum number of payload bytes that a node sends to one peer in response datagrams per `burstInterval`. Beyond this
+ * limit, the peer must request rumors over a stream. The limit exists because an attacker can forge the sender address
+ * of a datagram, but not of a stream.
  */
 const maxBurst = 64 * 1024
 const burstInterval = 100
@@ -32,8 +32,8 @@ export class RumorSender {
   #bursts = new Map<Address, number>()
   #burstsSince = -Infinity
   /**
-   * The last message. If the next peer gets the same rumor, the node uses the same message again, and does not encode
-   * it twice.
+   * The most recently built message. It is reused when the next peer gets the same rumor, so that the rumor is encoded
+   * only once.
    */
   #last: {
     readonly rumor: Rumor
@@ -83,8 +83,8 @@ export class RumorSender {
   }
 
   /**
-   * Sends rumors to a peer that lacks them. Only announces rumors that do not fit into a datagram, or that exceed the
-   * burst limit. If the peer is not a member, it gets only announcements.
+   * Sends rumors to a peer that lacks them. A rumor that does not fit into a datagram, or that exceeds the burst limit,
+   * is announced instead. If the peer is not a member, it gets only announcements.
    */
   respond(
     to: Address,

@@ -7,7 +7,7 @@ import { SeenRumors } from "./seenRumors.ts"
 /** A rumor that this node has received recently. The store may no longer have its payload. */
 export interface RecentRumor {
   readonly id: number
-  /** The time of publication, by the clock of this node. */
+  /** The time of publication, on this node's clock. */
   readonly bornAt: number
   /** Whether the index of settled rumors contains this rumor. */
   isSettled?: boolean
@@ -18,31 +18,31 @@ export interface HeldRumor {
   readonly rumor: Rumor
   /** The strategy with which this node spreads the rumor. `undefined` if this node does not know the strategy. */
   readonly strategy: ActiveStrategy | undefined
-  /** The last time at which a peer has requested the rumor over a stream, or has announced such a request. */
+  /** The last time that a peer requested the rumor over a stream, or said that it would request it later. */
   pulledAt?: number
 }
 
 /**
- * The prefix of the topics of replicated collections. Replicas compare their entries themselves, so these rumors need
- * no anti-entropy. Without this exception, a new replica would get each recent write twice.
+ * The topic prefix that replicated collections use. Replicas compare their entries themselves, so these rumors need no
+ * anti-entropy. Without this exception, a new replica would get each recent write twice.
  */
 export const replicaTopicPrefix = "replica:"
 
 /**
- * Number of recent ids that the node remembers for each rumor that it can store. An id is small, and prevents the
- * transfer of a redundant payload.
+ * Ratio of remembered rumor ids to stored rumors. Remembering an id is cheap, and avoids transferring the payload
+ * again.
  */
 const idsPerRumor = 4
 
 /**
- * Rumors are kept for this number of milliseconds longer than the retention, because the clocks of two nodes may
- * differ.
+ * Extra time for which rumors are kept after the retention period, in milliseconds. It allows for clock differences
+ * between nodes.
  */
 const slack = 2000
 
 /**
- * After a request over a stream, the store keeps the rumor for at least this number of milliseconds. No request takes
- * longer.
+ * Minimum time that the store keeps a rumor after a peer has requested it over a stream, in milliseconds. Every request
+ * ends within this time.
  */
 const pullTime = 15_000
 
@@ -53,7 +53,7 @@ export class RumorStore {
   readonly #settings: Settings
   readonly #keep: number
   readonly #seen: SeenRumors
-  // in both maps, the rumor that arrived first comes first
+  // both maps are ordered by arrival time
   readonly #held = new Map<number, HeldRumor>()
   readonly #recent = new Map<number, RecentRumor>()
   #bytes = 0
@@ -100,10 +100,10 @@ export class RumorStore {
 
   /**
    * Returns an index of the settled rumors, which anti-entropy compares with a peer. A rumor is settled if its age is
-   * between `settling` and the retention.
+   * between `settling` and the retention period.
    */
   settled(settling: number, now: number): ItemIndex<number> {
-    // use the last result for a short time, because a busy node would otherwise spend most of its CPU time here
+    // reuse the last result for a short time, because a busy node would otherwise spend most of its CPU time here
     if (this.#settled !== undefined && now - this.#settledAt < settling / 4) return this.#settled
     this.#settledAt = now
     this.#settled ??= new ItemIndex(0, 0)
@@ -131,7 +131,7 @@ export class RumorStore {
   /**
    * Adds a new rumor. Returns the rumors that the store has dropped to make space.
    *
-   * @param reserved number of bytes of `maxBytes` that other data already use
+   * @param reserved number of bytes that are used elsewhere but count towards `maxBytes`
    */
   add(held: HeldRumor, now: number, reserved = 0): ReadonlyArray<HeldRumor> {
     const { payload } = held.rumor
@@ -150,8 +150,8 @@ export class RumorStore {
   }
 
   /**
-   * Records a duplicate. The sender may think that this node lacks the rumor. So the rumor must be in the list of
-   * recent rumors, which this node compares with others.
+   * Records a duplicate. The sender may think that this node lacks the rumor. To correct that, the rumor is added to
+   * the recent rumors that anti-entropy compares.
    */
   addDuplicate(rumor: RecentRumor & { readonly topic: string }, now: number): void {
     if (!this.#recent.has(rumor.id) && now - rumor.bornAt < this.#settings.retention) this.#addRecent(rumor)
@@ -163,7 +163,7 @@ export class RumorStore {
   }
 
   #addRecent({ bornAt, id, topic }: RecentRumor & { readonly topic: string }): void {
-    // calculate the settled rumors again if this rumor is so old that it is already settled
+    // invalidate the cached index if this rumor may already be old enough to belong in it
     if (bornAt < this.#settledAt) this.#settledAt = -Infinity
     if (topic.startsWith(replicaTopicPrefix)) return
     this.#recent.set(id, { id, bornAt })
@@ -175,7 +175,7 @@ export class RumorStore {
     this.#settled?.remove(itemOf(id))
   }
 
-  /** Removes rumors after the retention. Returns the removed rumors that still had a payload. */
+  /** Removes rumors that are older than the retention period. Returns the removed rumors that still had a payload. */
   sweep(now: number): ReadonlyArray<HeldRumor> {
     for (const { bornAt, id } of this.#recent.values()) if (now - bornAt >= this.#keep) this.#forget(id)
     const expired = [...this.#held.values()].filter((held) =>
@@ -185,7 +185,7 @@ export class RumorStore {
     return expired
   }
 
-  // do not keep a rumor after the `dedupWindow`, because peers refuse it then
+  // do not keep a rumor beyond `dedupWindow`, because peers refuse rumors that old
   #isPulled({ pulledAt = -Infinity, rumor }: HeldRumor, now: number): boolean {
     return now - pulledAt < pullTime && now - rumor.bornAt < this.#settings.dedupWindow
   }
@@ -200,13 +200,13 @@ export class RumorStore {
     this.#bytes -= rumor.payload.length
   }
 
-  /** Takes over the ids of another store, but not the payloads. */
+  /** Copies the rumor ids from another store, without the payloads. */
   inherit(other: RumorStore): void {
     this.#seen.inherit(other.#seen)
     for (const { bornAt, id } of other.#recent.values()) this.#recent.set(id, { id, bornAt })
   }
 
-  /** Takes over a rumor of another store together with its payload. */
+  /** Restores a rumor from another store, including its payload. */
   restore(held: HeldRumor): void {
     if (!this.#held.has(held.rumor.id)) this.#hold(held)
   }

@@ -1,8 +1,8 @@
 import { DuplicateFilter } from "../../internal/duplicateFilter.ts"
 
 /**
- * Upper bound for the time in transit of a rumor, in milliseconds. The age in a rumor does not include this time, so
- * the age can be too low by this number.
+ * Upper bound for the time that a rumor spends in transit, in milliseconds. A rumor's reported age excludes transit
+ * time, so it can be too low by this much.
  */
 const maxTransit = 2000
 
@@ -10,8 +10,8 @@ const maxTransit = 2000
  * Recognizes rumors that have arrived before.
  *
  * The filter remembers each id for the `dedupWindow`. If too many ids arrive, it forgets the oldest ones earlier. The
- * filter also knows the time before which it may have forgotten ids. The node refuses rumors that were published before
- * this time, because they could be duplicates.
+ * filter tracks a cutoff time: ids from before the cutoff may have been forgotten. The node refuses rumors published
+ * before the cutoff, because they could be duplicates.
  */
 export class SeenRumors {
   readonly #window: number
@@ -45,8 +45,8 @@ export class SeenRumors {
     const span = now - this.#since
     if (this.#ids.isFull || span >= this.#window + maxTransit) {
       // All rumors that are forgotten now were published before `#since`. A copy of such a rumor can seem younger,
-      // because its age does not include the time in transit. So add a safety margin. When many rumors arrive, the
-      // margin is shorter, so that the node still accepts new rumors.
+      // because its age does not include the time in transit. A safety margin covers this difference. When many rumors
+      // arrive, the margin is shorter, so that the node still accepts new rumors.
       if (this.#ids.startGeneration()) this.#forgottenUntil = this.#since + Math.min(maxTransit, span / 2)
       this.#since = now
     }

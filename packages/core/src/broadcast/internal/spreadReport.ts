@@ -35,13 +35,13 @@ export interface SpreadReport {
   readonly controlMessages: number
   readonly controlBytes: number
   /**
-   * Sum of the ages of all rumors from other nodes at their delivery, in milliseconds. The age of a rumor is the time
-   * for which nodes have stored it. The age does not include the time in transit.
+   * Total age at delivery of all rumors from other nodes, in milliseconds. The age of a rumor is the time that it has
+   * spent on nodes along its path. The age does not include the time in transit.
    */
   readonly delaySumMillis: number
-  /** The maximum of these ages. */
+  /** The highest age of a rumor at delivery, in milliseconds. */
   readonly delayMaxMillis: number
-  /** Maximum number of hops of a delivered rumor. */
+  /** The highest number of hops that a delivered rumor has travelled. */
   readonly hopsMax: number
 }
 
@@ -96,8 +96,8 @@ export const combine = (reports: Iterable<SpreadReport>): SpreadReport => {
 // -----------------------------------------------------------------------------
 
 /**
- * Returns the average share of nodes that a rumor did not reach. Demers et al. call it the residue. Returns 0 if there
- * are no rumors.
+ * Returns the residue (Demers et al.): the average fraction of nodes that a rumor did not reach. Returns 0 if there are
+ * no rumors.
  *
  * @category getters
  * @since 0.1.0
@@ -106,8 +106,8 @@ export const residue = (report: SpreadReport, nodes: number): number =>
   report.published === 0 ? 0 : 1 - report.delivered / (report.published * nodes)
 
 /**
- * Returns the average number of payloads that were sent for each rumor and each node. Demers et al. call it the
- * traffic. Returns 0 if there are no rumors.
+ * Returns the traffic (Demers et al.): the average number of payloads sent per rumor and node. Returns 0 if there are
+ * no rumors.
  *
  * @category getters
  * @since 0.1.0
@@ -116,8 +116,7 @@ export const traffic = (report: SpreadReport, nodes: number): number =>
   report.published === 0 ? 0 : report.payloadMessages / (report.published * nodes)
 
 /**
- * Returns the mean age of rumors at their delivery in milliseconds. Deliveries at the origins of the rumors do not
- * count.
+ * Returns the mean age of rumors at their delivery in milliseconds. Delivery on the publishing node does not count.
  *
  * @category getters
  * @since 0.1.0

@@ -4,7 +4,7 @@ import * as PushThenPull from "../../PushThenPull.ts"
 import * as RumorMongering from "../../RumorMongering.ts"
 
 /**
- * The strategies of this library with default options. A node uses them to relay rumors of other nodes. The first one
+ * The strategies of this library with default options. A node uses them to relay rumors from other nodes. The first one
  * is the default strategy.
  */
 export const builtIn = Effect.orDie(Effect.all([PushThenPull.make(), DirectMail.make(), RumorMongering.make()]))
