@@ -74,13 +74,12 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
       case "Left":
         return this.rules.receive(message, "gossip", encoded)
       case "Dead": {
+        if (!this.rules.isAuthentic(message)) return
         this.rules.receive(message, "gossip", encoded)
-        // with identities, no other node can end the time to refute
-        if (this.state.identity !== undefined) return
         const entry = this.state.table.get(keyOf(message))
         const isSuspect = entry?.state.status === "Suspect" && entry.state.incarnation === message.incarnation
         // another node has declared the suspect dead, but this node follows only if the suspect does not respond here
-        if (isSuspect) this.#suspicions.condemn(entry)
+        if (isSuspect) this.#suspicions.reportedDead(entry)
         return
       }
       // these messages are only valid over a stream

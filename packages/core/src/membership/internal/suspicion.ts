@@ -168,6 +168,14 @@ export class Suspicions {
     this.#setTimer(entry, suspicion)
   }
 
+  /** Called when another node has declared the suspect dead. With identities, the shortest time to refute remains. */
+  reportedDead(entry: Entry): void {
+    const suspicion = this.#suspicions.get(entry)
+    if (suspicion === undefined || this.#state.identity === undefined) return this.condemn(entry)
+    suspicion.deadline = Math.min(suspicion.deadline, suspicion.since + suspicion.min)
+    this.#setTimer(entry, suspicion)
+  }
+
   /** Ends the time to refute. The suspect is declared dead, unless it answers this node. */
   condemn(entry: Entry): void {
     const suspicion = this.#suspicions.get(entry)

@@ -182,10 +182,12 @@ export class AccrualDetector implements FailureDetector {
 
   /** Sends a request over a stream. */
   probe(entry: Entry): void {
+    const examination = this.#examined.get(entry)
     this.#state.request(entry.state.address, this.#request(), (response) => {
       if (response?._tag !== "HeartbeatResponse") return
       this.#merge(response)
-      this.#onAnswer(entry, response)
+      // this answer must not end a later examination, because the member may have crashed in between
+      if (!this.#examined.has(entry) || this.#examined.get(entry) === examination) this.#onAnswer(entry, response)
     })
   }
 
