@@ -128,7 +128,7 @@ describe("Address", () => {
     })
   }
 
-  it.prop("has the canonical form if it is made from valid parts", { parts: Arbitraries.parts }, ({ parts }) => {
+  it.prop("a valid host and port give a canonical address", { parts: Arbitraries.parts }, ({ parts }) => {
     const address = Address.makeUnsafe(parts)
     assert.isTrue(is(address))
     assert.strictEqual(read(address), address)
@@ -138,7 +138,7 @@ describe("Address", () => {
     assert.strictEqual(Address.makeUnsafe(again), address)
   })
 
-  it.prop("only the canonical form is accepted in messages of a peer", { text: Schema.String }, ({ text }) => {
+  it.prop("an address in a message from a peer must be in canonical form", { text: Schema.String }, ({ text }) => {
     for (const candidate of [text, `${text}:1`, `[${text}]:1`]) {
       const address = read(candidate)
       assert.strictEqual(address === candidate, is(candidate))
@@ -151,14 +151,14 @@ describe("Address", () => {
     assert.deepStrictEqual(Address.parts(Address.fromStringUnsafe("a.b:1")), { host: "a.b", port: 1 })
   })
 
-  it("cannot be made from invalid parts", () => {
+  it("an address cannot be built from an invalid host or port", () => {
     for (const port of [0, -1, 1.5, 65_536, Number.NaN, Infinity]) {
       assert.throws(() => Address.makeUnsafe({ host: "10.0.0.1", port }))
     }
     for (const host of ["", "[::1]", "10.0.0.1:1", "a b"]) assert.throws(() => Address.makeUnsafe({ host, port: 1 }))
   })
 
-  it("a very long invalid text is refused without delay", () => {
+  it("a very long invalid string is refused quickly", () => {
     const start = performance.now() // oxlint-disable-line no-restricted-globals -- measures wall time
     for (const text of ["a.".repeat(1e6), `[${":".repeat(1e6)}]:1`, `${"1".repeat(1e6)}:1`, `a:${"0".repeat(1e6)}`]) {
       assert.isFalse(is(text))

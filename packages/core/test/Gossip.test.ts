@@ -124,7 +124,7 @@ describe("Gossip.layer", () => {
       assert.lengthOf(yield* Context.get(context, Membership).members, 1)
     }))
 
-  // metadata of this size, as one section
+  // returns metadata of the given size, in a single section
   const metadata = (size: number) => ({ a: new Uint8Array(size - (size > 130 ? 4 : 3)) })
 
   it.effect("refuses metadata of 513 bytes, and accepts 512", () =>
@@ -136,7 +136,7 @@ describe("Gossip.layer", () => {
       assert.strictEqual((yield* Context.get(context, Membership).self).metadata.length, 512)
     }))
 
-  it.effect("on a transport with small datagrams, metadata can be as large as fits into one datagram", () =>
+  it.effect("if the transport has small datagrams, metadata is limited to the size that fits into one datagram", () =>
     Effect.gen(function*() {
       const transport = { maxDatagramSize: 120 }
       const reason = yield* failure({ metadata: metadata(512) }, transport)
@@ -226,7 +226,7 @@ describe("Gossip.layerFromEnv", () => {
   const withEnv = <A, E, R>(env: Record<string, string>, effect: Effect.Effect<A, E, R>) =>
     Effect.acquireUseRelease(
       Effect.sync(() => {
-        const environment = process.env // oxlint-disable-line no-restricted-globals -- what is tested reads it
+        const environment = process.env // oxlint-disable-line no-restricted-globals -- the tested code reads it
         const before = { ...environment }
         for (const name of Object.keys(environment)) if (name.startsWith("GOSSIP_")) delete environment[name]
         Object.assign(environment, env)
@@ -266,7 +266,7 @@ describe("Gossip.layerFromEnv", () => {
       assert.strictEqual((yield* withEnv(env, node())).id, "env")
     }))
 
-  it.effect("an option of the argument has precedence over the environment", () =>
+  it.effect("an option passed as an argument overrides the environment variable", () =>
     Effect.gen(function*() {
       assert.strictEqual((yield* withEnv({ GOSSIP_NAME: "env" }, node({ name: "given" }))).id, "given")
       assert.strictEqual((yield* withEnv({}, node({ name: "given" }))).id, "given")

@@ -5,7 +5,7 @@ const message = (count: number | undefined, lagging: ReadonlyArray<LaggingMember
   new NotStable({ collection: "flags", timeout: 500, count, lagging }).message.split("; ")[1]
 
 describe("GossipError", () => {
-  it("the message of the error is that of its reason", () => {
+  it("the error has the same message as its `reason`", () => {
     const reason = new NotStable({ collection: "flags", timeout: 500, count: undefined, lagging: [] })
     assert.strictEqual(new GossipError({ reason }).message, reason.message)
   })

@@ -20,8 +20,8 @@ import * as MemoryTransport from "../src/MemoryTransport.ts"
 const addressOf = (index: number) => Address.fromStringUnsafe(`10.0.0.${index}:7946`)
 
 /**
- * Returns a function that starts a node. All nodes use the same network. The `get` of a node requests a route of its
- * HTTP router.
+ * Returns a function that starts a node. All nodes use the same network. Each node has a `get` function that sends a
+ * request to its HTTP router.
  */
 const start = Effect.fnUntraced(function*(options?: GossipHttp.Options) {
   const network = yield* Layer.build(MemoryTransport.layerNetwork)
@@ -72,7 +72,7 @@ describe("GossipHttp", () => {
       assert.deepStrictEqual(member!.metadata, { "test/Role": { role: "web" }, other: "AQID" })
     }))
 
-  it.effect("`/ready` returns 200 from the join of the node until its leave", () =>
+  it.effect("`/ready` returns 200 after the node has joined and until it leaves", () =>
     Effect.gen(function*() {
       const node = yield* start()
       const { get, membership } = yield* node(2, [1])
@@ -98,7 +98,7 @@ describe("GossipHttp", () => {
       assert.strictEqual((yield* get("/ready")).status, 200)
     }))
 
-  it.effect("`/live` returns 200 until the node ends", () =>
+  it.effect("`/live` returns 200 until the node stops", () =>
     Effect.gen(function*() {
       const { close, get } = yield* (yield* start())(1)
       assert.deepStrictEqual(yield* get("/live"), { status: 200, body: "live\n" })

@@ -65,7 +65,7 @@ const test = (
       Effect.provideService(Metric.MetricRegistry, Metric.MetricRegistry.defaultValue())
     ))
 
-/** Advances time by some seconds, in steps of 100 ms, so that the nodes run their timers. */
+/** Advances time by the given number of seconds, in steps of 100 ms, so that the nodes run their timers. */
 const seconds = (count: number) =>
   Effect.forEach(Array.from({ length: 10 * count }), () => TestClock.adjust("100 millis"), { discard: true })
 

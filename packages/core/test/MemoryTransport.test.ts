@@ -13,8 +13,8 @@ import * as Address from "../src/Address.ts"
 import * as MemoryTransport from "../src/MemoryTransport.ts"
 import { Transport, type TransportError } from "../src/Transport.ts"
 
-// These tests cover only what is special about this transport. The conformance suite of the testkit covers the rules
-// for all transports.
+// These tests cover only behaviour that is specific to this transport. The conformance suite of the testkit covers the
+// rules for all transports.
 
 const addressOf = (index: number) => Address.makeUnsafe({ host: `10.0.${index >> 8}.${index & 0xff}`, port: 7946 })
 const here = addressOf(1)
@@ -84,7 +84,7 @@ describe("MemoryTransport", () => {
       assert.deepStrictEqual(network.addresses(), [])
     }))
 
-  it.effect("loses a datagram to an address without a transport", () =>
+  it.effect("drops a datagram if no transport is open at its destination", () =>
     Effect.gen(function*() {
       const a = peer(yield* MemoryTransport.makeNetwork().open({ address: here }))
       yield* a.send(there, bytes(1))
@@ -139,7 +139,7 @@ describe("MemoryTransport", () => {
       assert.deepStrictEqual(yield* Fiber.joinAll([second, third]), [bytes(7), bytes(7)])
     }))
 
-  it.effect("a handler of requests can use the services that were available when `serve` was called", () =>
+  it.effect("a request handler can use the services that were available when `serve` was called", () =>
     Effect.gen(function*() {
       const Name = Context.Reference<string>("Name", { defaultValue: () => "nobody" })
       const network = MemoryTransport.makeNetwork()

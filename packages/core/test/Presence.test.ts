@@ -54,7 +54,7 @@ describe("Presence", () => {
       }))
   })
 
-  it("shows a key once for each owner, and a member's entries by its name", () => {
+  it("lists a key once for each owner, and looks up entries by member name", () => {
     run(3, (sim) =>
       Effect.gen(function*() {
         yield* documents(sim, "n0", (documents) => documents.setAll([["a.md", at(0)], ["b.md", at(5)]]))
@@ -87,7 +87,7 @@ describe("Presence", () => {
       }))
   })
 
-  it("changes start with the current entries, and a slow subscriber gets the last state of each entry", () => {
+  it("the stream of changes starts with the current entries, and a slow subscriber gets the last state of each entry", () => {
     run(1, (sim) =>
       documents(sim, "n0", (documents) =>
         Effect.gen(function*() {
@@ -129,7 +129,7 @@ describe("Presence", () => {
         })))
   })
 
-  it("the entries of a node end when its layer closes, although the node continues", () => {
+  it("a node's entries are removed when its presence layer closes, even if the node keeps running", () => {
     class Other extends Presence.Service<Other>()("test/Other", { key: Schema.String, value: Schema.Int }) {}
     Simulation.runUnsafe({ nodes: 2, seed: 1 }, (sim) =>
       Effect.gen(function*() {
@@ -196,7 +196,7 @@ describe("Presence", () => {
       }))
   })
 
-  it("after a defect of its node, a presence still has its entries, and can write new ones", () => {
+  it("presence entries survive a defect in the node, and new entries can still be written", () => {
     Simulation.runUnsafe(
       { nodes: 3, seed: 1, layer: Layer.merge(Documents.layer, Breaking.layer) },
       (sim) =>
@@ -224,7 +224,7 @@ describe("Presence", () => {
     )
   })
 
-  it("the name of a presence must differ from the names of maps", () => {
+  it("a presence service cannot have the same name as a replicated map", () => {
     class Flags extends ReplicatedMap.Service<Flags>()("test/Documents", { key: Schema.String, value: Schema.Int }) {}
     run(1, (sim) =>
       Effect.gen(function*() {

@@ -24,7 +24,7 @@ class Evict extends Topic.Service<Evict>()("test/Evict", {
 
 const failed = (reason: GossipError["reason"]) => new GossipError({ reason })
 
-/** A broadcast service under the control of the test, which delivers messages and ends streams. */
+/** A fake broadcast service. The test uses it to deliver messages and to end streams. */
 const makeFake = (limit = 1000) => {
   const subscriptions = new Map<string, Subscription>()
   const drops: Array<string> = []
@@ -260,7 +260,7 @@ describe("Topic", () => {
     }).pipe(Effect.provide(Layer.provide(Large.layer, fake.layer)))
   })
 
-  it.effect("subscribers run after the step of the node, and not within it", () => {
+  it.effect("subscribers run only after the node has finished handling the message", () => {
     const fake = makeFake()
     return Effect.gen(function*() {
       const evict = yield* Evict
@@ -286,7 +286,7 @@ describe("Topic", () => {
     }).pipe(Effect.provide(Layer.provide(Evict.layer, fake.layer)))
   })
 
-  it.effect("the streams fail when the node does not restart any more after defects", () => {
+  it.effect("the streams fail when the node stops for good after repeated defects", () => {
     const fake = makeFake()
     return Effect.gen(function*() {
       const evict = yield* Evict

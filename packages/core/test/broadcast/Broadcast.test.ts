@@ -50,7 +50,7 @@ const silent: StrategyInstance = {
   forget: () => {}
 }
 
-/** Makes a strategy that does nothing, except in the given functions. */
+/** Makes a strategy from the given callbacks. All other callbacks do nothing. */
 const strategy = (make: (host: Parameters<Strategy["make"]>[0]) => Partial<StrategyInstance>): Strategy => ({
   kind: 200,
   name: "own",
@@ -112,7 +112,7 @@ describe("Broadcast", () => {
     }
   })
 
-  it("uses the own strategy of a topic for its messages, and the strategy of the node for all other topics", () => {
+  it("uses a topic's own strategy if it has one, and the node's default strategy otherwise", () => {
     const layer = Layer.mergeAll(Numbers.layer.pipe(Layer.provide(DirectMail.layer())), Others.layer)
     Simulation.runUnsafe({ nodes: 3, layer }, (sim) =>
       Effect.gen(function*() {
@@ -127,7 +127,7 @@ describe("Broadcast", () => {
       }))
   })
 
-  it("a strategy gets live members in the order of the provided peer selection", () => {
+  it("a strategy gets live members in the order chosen by the provided peer selection", () => {
     const asked: Array<ReadonlyArray<string>> = []
     const own = Layer.succeed(
       Strategy,
@@ -272,12 +272,12 @@ describe("Broadcast", () => {
           yield* sim.advance("1 second")
           assert.sameMembers(own.told.filter((n) => n !== 60), [1, 2, 3])
           assert.sameMembers(other.told.filter((n) => n !== 60), [1, 2, 3])
-          // the restarted machine knows the strategy of the topic
+          // the restarted state machine knows the strategy of the topic
           assert.isAtLeast((yield* reports(sim, "n0")).get("own")!.published, 2)
         }))
     })
 
-    it("when the node does not restart any more, its streams and publishers fail", () => {
+    it("when the node stops for good, its streams and publishers fail", () => {
       Simulation.runUnsafe(
         { nodes: 2, protocol: breaking, layer: topics, gossip: { defectRetryPolicy: Schedule.recurs(0) } },
         (sim) =>

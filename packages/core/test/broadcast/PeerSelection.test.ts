@@ -29,7 +29,7 @@ for (const selection of all) {
     })
 
     it.prop(
-      "returns the given number of different live members, or all of them",
+      "returns the requested number of distinct live members, or all of them if there are fewer",
       { steps: Arbitrary.array(step, { maxLength: 30 }), seed: Arbitrary.schema(between(0, 1000)) },
       ({ seed, steps }) => {
         const peers = new MemberList()
@@ -137,7 +137,7 @@ describe("shuffled round-robin", () => {
 })
 
 describe("ring", () => {
-  it("chooses the members whose names follow the node's own name", () => {
+  it("chooses the members that come after this node when sorted by name", () => {
     const peers = listOf(["a", "e", "c", "g"])
     const next = (self: string, count: number) =>
       ids(PeerSelection.ring.make(self, peers, generator("ring")).next(count))

@@ -149,8 +149,8 @@ const tables: ReadonlyArray<{
 ]
 
 /**
- * Returns the possible error of a number in the paper: its rounding error and an estimate of its statistical error. The
- * statistical error is not known, because the paper does not state the number of runs.
+ * Returns the uncertainty of a number printed in the paper: its rounding error plus its statistical error. The
+ * statistical error is an estimate, because the paper does not state the number of runs.
  */
 const printedError = (text: string, share: number): number => {
   const [digits = "", exponent = "0"] = text.split("e")

@@ -13,8 +13,8 @@ for (const [name, options] of Object.entries({ ...strategies, ...variants })) {
         bounds: { spread: "20 seconds", repaired: "2 minutes" },
         timeout: "10 minutes"
       }
-      // `pnpm test` runs only a part of the suite: the default strategy with 8 nodes, on the calm network and with
-      // little loss
+      // `pnpm test` runs only a part of the suite: the default strategy with 8 nodes, on the fault-free network and
+      // with low packet loss
       : name === "PushThenPull"
       ? undefined
       : { nodes: [5], links: { "a network that duplicates and reorders": harsh }, loss: [0.2] })

@@ -19,7 +19,7 @@ const texts = ["small", "x".repeat(5000)]
 
 const outside = Address.fromStringUnsafe("100.64.0.1:7946")
 
-/** Each node publishes all texts, and must receive the messages of all nodes. */
+/** Publishes the test messages on every node, and checks that every node receives all of them. */
 const messagesArrive = Effect.fnUntraced(function*(sim: Simulation.Simulation<Alerts>, texts: ReadonlyArray<string>) {
   const names = sim.running()
   const heard = new Map(names.map((name) => [name, new Set<string>()]))

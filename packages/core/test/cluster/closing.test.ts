@@ -23,7 +23,7 @@ const activeFibers = Effect.map(Metric.snapshot, (metrics) => {
 })
 
 describe("closing", () => {
-  // times before the join, during joins and probes, after a death, and long afterwards
+  // close the node before it joins, while it joins or probes, after a member has died, and much later
   for (const millis of [0, 0.5, 1, 1.5, 2, 3, 7, 150, 600, 999.5, 1000, 1500, 2500, 8000, 30_000]) {
     it(`a node that closes after ${millis} ms leaves no fiber, timer or open transport behind`, () => {
       VirtualTime.runUnsafe(
@@ -38,7 +38,7 @@ describe("closing", () => {
               yield* Layer.buildWithScope(
                 Gossip.layer({
                   name: `n${index}`,
-                  // a live node and an address without a node
+                  // one seed is a live node, and nothing listens at the other address
                   seeds: [addressOf(1), addressOf(9)]
                 }).pipe(
                   Layer.provide(Swim.layer()),

@@ -50,7 +50,7 @@ describe("ClusterBus", () => {
     assert.isAtLeast(Math.min(...times), nodeTimeout)
   })
 
-  it("declares no node FAIL in the minority of a partition", () => {
+  it("the minority side of a partition never declares a node FAIL", () => {
     for (let seed = 0; seed < runs; seed++) {
       const { int } = generator(`partition ${seed}`)
       Simulation.runUnsafe({ nodes: 7, seed, protocol }, (sim) =>
@@ -80,7 +80,7 @@ describe("ClusterBus", () => {
     }
   })
 
-  it("holds the membership invariants when a minority of the nodes fails", () => {
+  it("satisfies the membership invariants when a minority of the nodes fails", () => {
     const found = Simulation.explore({
       nodes: 5,
       protocol,
@@ -93,7 +93,7 @@ describe("ClusterBus", () => {
     assert.strictEqual(found._tag, "Held", Simulation.format(found))
   })
 
-  it("holds the membership invariants when a majority fails and returns", () => {
+  it("satisfies the membership invariants when a majority fails and returns", () => {
     const found = Simulation.explore({
       nodes: 5,
       protocol,

@@ -6,7 +6,7 @@ import { scaled } from "../support/scale.ts"
 const nodes = scaled(100, 1000)
 
 describe(`${nodes} nodes in one process`, () => {
-  it("all nodes form one cluster, and when a tenth of them crashes, the others declare exactly these dead", () => {
+  it("all nodes form one cluster, and when a tenth of them crashes, the others declare exactly those nodes dead", () => {
     Simulation.runUnsafe({ nodes, seed: "a tenth", atMost: "1 hour" }, (sim) =>
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "10 seconds", every: "1 second" })

@@ -23,7 +23,7 @@ class Settings
 const nodes = ["n0", "n1", "n2", "n3"]
 const others = ["n0", "n1", "n2"]
 
-/** A text that fits into every datagram, and one that is too large for datagrams in some network tunnels. */
+/** Two payloads: the first fits into any datagram, and the second is too large for some network tunnels. */
 const texts = ["small", "x".repeat(1000)]
 
 const blocked = {
@@ -97,7 +97,7 @@ describe("when datagrams are lost, messages and keys reach every node over strea
     }
   }
 
-  it("when datagrams arrive again, nodes return from streams to datagrams", () => {
+  it("nodes switch back from streams to datagrams once datagrams get through again", () => {
     Simulation.runUnsafe({ nodes, seed: 1, layer }, (sim) =>
       Effect.gen(function*() {
         yield* sim.inject([Fault.link(nodes, { loss: 1 }, { to: nodes, for: "10 seconds" })])

@@ -18,8 +18,8 @@ const attacker = Address.fromStringUnsafe("10.255.255.1:7946")
 const frames = scaled(20_000, 100_000)
 
 /**
- * Returns a function that makes random frames as an attacker could send them: noise, truncated frames, frames with
- * changed bytes, and valid frames.
+ * Returns a generator of frames that an attacker might send: random bytes, truncated frames, mutated frames and valid
+ * frames.
  */
 const makeFrames = (
   random: { readonly nextDoubleUnsafe: () => number },

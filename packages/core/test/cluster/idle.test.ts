@@ -34,7 +34,7 @@ describe("an idle node", { timeout: 120_000 }, () => {
   for (const nodes of [2, 16, scaled(64, 128)]) {
     it(`sends at most 2 datagrams and 91 bytes per second in a cluster of ${nodes} nodes`, () => {
       const { bytes, datagrams } = traffic(nodes)
-      // the measured minute can contain one probe more
+      // one extra probe can fall within the measured minute
       assert.isAtMost(datagrams, 2 + 2 / 60)
       assert.isAtMost(bytes, 91)
     })

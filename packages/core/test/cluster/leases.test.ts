@@ -5,7 +5,7 @@ import { scaled } from "../support/scale.ts"
 
 const seeds = scaled(30, 1000)
 
-describe("a lease has one holder, with a higher fencing token than all before it", () => {
+describe("a lease has one holder at a time, and each new holder gets a higher fencing token", () => {
   it(`in ${seeds} runs with crashes, pauses, partitions, bad links and clock drift`, { timeout: 3_600_000 }, () => {
     const found = Simulation.explore({ ...search(), seeds })
     assert(found._tag === "Held", Simulation.format(found))

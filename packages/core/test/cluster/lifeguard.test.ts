@@ -94,7 +94,7 @@ describe("16 nodes", { timeout: 120_000 }, () => {
             assert(after?.type === "Gauge")
             assert.strictEqual(Number(after.state.value), 0)
           }
-          // only the paused node is declared dead, by each other node in each pause
+          // only the paused node is declared dead: every other node does so during every pause
           assert.isAtLeast(declared.length, pauses * 15)
           assert.deepStrictEqual([...new Set(declared.map((death) => death.of))], ["n5"])
         }).pipe(Effect.scoped)
@@ -139,8 +139,8 @@ describe.runIf(isScale)("32 nodes, 4 of which stall for 16 s repeatedly", { time
           }
           yield* sim.advance(4 * cycle)
           const wrong = declared.filter(({ of }) => !slow.includes(of)).length
-          // measure only the first stall, because the next one may start before the stalled nodes are alive again for
-          // all others
+          // measure only the first stall, because the next one may start before all nodes see the stalled nodes as
+          // alive again
           const found = slow.map((node) => declared.find(({ by, of }) => of === node && !slow.includes(by)))
             .map((death) => death === undefined ? Infinity : death.at - began)
           yield* sim.until(sim.isAgreed, { atMost: "5 minutes", every: "1 second" })

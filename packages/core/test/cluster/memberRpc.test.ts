@@ -30,7 +30,7 @@ class Calls extends RpcGroup.make(
   Rpc.make("Fill", { success: Schema.String })
 ) {}
 
-/** Records the calls that the handlers of all nodes get. */
+/** Records the calls that the handlers receive on all nodes. */
 class Log {
   started: Array<number> = []
   interrupted = 0
@@ -108,7 +108,7 @@ const start = <A, E>(
     >
   )
 
-/** Returns the tag of the reason of an `RpcClientError`. */
+/** Returns `reason._tag` of an `RpcClientError`. */
 const reasonOf = <A, E>(exit: Exit.Exit<A, E | RpcClientError>): string => {
   assert(Exit.isFailure(exit))
   const error = Cause.squash(exit.cause)

@@ -20,7 +20,7 @@ describe("nodes with a durable store", () => {
       ["ClusterBus", ClusterBus.layer()]
     ] as const
   ) {
-    it(`nodes find each other after a power loss of all nodes, although their seed is gone, with ${protocol}`, () => {
+    it(`nodes find each other after they all lose power, even if their seed is gone, with ${protocol}`, () => {
       Simulation.runUnsafe({
         nodes: 5,
         protocol: layer,

@@ -18,7 +18,7 @@ const players = <A, E>(sim: Sim, name: string, use: (players: Players["Service"]
 
 const show = ({ key, owner, value }: Presence.Entry<string, number>) => `${owner}/${key}=${value}`
 
-/** Returns the entries that a node sees, as sorted texts. */
+/** Returns the entries that a node sees, as sorted strings. */
 const seen = (sim: Sim, name: string) =>
   Effect.map(players(sim, name, (players) => players.entries), (entries) => entries.map(show).sort())
 
@@ -36,8 +36,8 @@ const until = (sim: Sim, names: ReadonlyArray<string>, expected: ReadonlyArray<s
   )
 
 /**
- * Starts a cluster in which each node publishes its number under its own name and under `common`. `entries` are the
- * entries of some of these nodes.
+ * Starts a cluster in which each node publishes its index under two keys: its own name and `common`. `entries` returns
+ * the expected entries for the given nodes.
  */
 const cluster = <E>(
   nodes: number,
@@ -82,7 +82,7 @@ const statusOf = (sim: Sim, observer: string, id: string) =>
   Effect.map(sim.members(observer), (members) => members.find((member) => member.id === id)?.status)
 
 describe("presence", () => {
-  it("lists 10,000 entries of 10 nodes at all nodes within a second, and sends an update without the other entries", () => {
+  it("all 10 nodes list 10,000 entries within a second, and an update does not resend unchanged entries", () => {
     Simulation.runUnsafe({ nodes: 10, seed: 1, layer: Players.layer }, (sim: Sim) =>
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
@@ -110,7 +110,7 @@ describe("presence", () => {
       }))
   })
 
-  it("the entries of a crashed node stay while it is suspected, and end everywhere within a second after its death", () => {
+  it("a crashed node's entries remain while it is suspected, and disappear within a second once it is declared dead", () => {
     cluster(5, (sim, entries) =>
       Effect.gen(function*() {
         const changes = yield* watch(sim, "n0")
@@ -128,7 +128,7 @@ describe("presence", () => {
       }))
   })
 
-  it("a node that leaves takes its entries with it, and its next process has none of them", () => {
+  it("a node's entries are removed when it leaves, and do not return when it restarts", () => {
     cluster(4, (sim, entries) =>
       Effect.gen(function*() {
         yield* sim.stop("n3")
@@ -155,7 +155,7 @@ describe("presence", () => {
   })
 
   for (const duration of ["1 minute", "20 minutes"] as const) {
-    it(`after a partition of ${duration}, both sides see all entries again, and no entry of the own side has ended`, () => {
+    it(`after a partition of ${duration}, both sides see all entries again, and neither side has lost its own entries`, () => {
       cluster(5, (sim, entries) =>
         Effect.gen(function*() {
           const changes = yield* watch(sim, "n1")
@@ -179,7 +179,7 @@ describe("presence", () => {
     assert(found._tag === "Held", Simulation.format(found))
   })
 
-  it("one node deletes the entries of a dead owner after some minutes", () => {
+  it("one node deletes the entries of a dead owner after a few minutes", () => {
     cluster(3, (sim) =>
       Effect.gen(function*() {
         yield* sim.crash("n2")

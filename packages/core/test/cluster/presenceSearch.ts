@@ -16,15 +16,15 @@ class Jobs extends Presence.Service<Jobs>()("test/Jobs", { key: Schema.Int, valu
 
 type Sim = Simulation.Simulation<Jobs>
 
-/** The entries of each process, with the name of the node and the number of the process as key. */
+/** The entries that each process has published, keyed by node name and process number. */
 type Published = Map<string, Map<number, number | "unknown">>
 
-// with this variable, the invariants of a run can read the entries that its program has published
+// lets the invariants read the entries that the test program has published in the same run
 const published = new WeakMap<Sim["network"], Published>()
 
 const processOf = (sim: Sim, name: string) => `${name} ${sim.lifeOf(name)}`
 
-/** Sets, changes and deletes entries, each time at another node. */
+/** Sets, changes and deletes entries, on a different node each time. */
 const program = (sim: Sim) =>
   Effect.gen(function*() {
     const all: Published = new Map()
@@ -38,7 +38,7 @@ const program = (sim: Sim) =>
       const entries = all.get(process) ?? new Map<number, number | "unknown">()
       all.set(process, entries)
       const key = step % 4
-      // expect no certain entries until the write has completed, because the process may end earlier
+      // the outcome is unknown until the write completes, because the process may stop before then
       const isDelete = step % 7 === 0
       entries.set(key, "unknown")
       const write = Jobs.use((jobs) => isDelete ? jobs.delete(key) : jobs.set(key, step))
@@ -76,7 +76,7 @@ const presence = Invariant.eventually<Jobs>(
     })
 )
 
-// replace corruption by loss, because a flipped bit can turn an entry into another valid one
+// replace corruption with loss, because a flipped bit can turn an entry into another valid one
 const withoutCorruption = (fault: Fault.Fault): Fault.Fault =>
   fault._tag === "Link" && fault.link.corruption !== undefined
     ? { ...fault, link: { loss: fault.link.corruption } }
@@ -95,7 +95,7 @@ export const presenceSearch = (bounds: Fault.Bounds): Omit<Simulation.ExploreOpt
   layer: Jobs.layer,
   title: "presence",
   faults: Arbitrary.map(
-    // keep the difference of clocks below the limit that nodes accept
+    // keep the clock skew below the limit that nodes accept
     Fault.arbitraryUnsafe(nodes, {
       clockJumps: ["-10 seconds", "10 seconds"],
       driftRates: [0.9, 1.1],

@@ -49,7 +49,7 @@ describe("leaving", { timeout: 120_000 }, () => {
 
 /**
  * Adds a defect to a protocol. On the nodes that `isToBreak` selects, the state machine throws an exception after
- * `after` milliseconds. The machine throws this exception only once, and not again after the restart.
+ * `after` milliseconds. The state machine throws this exception only once, and not again after the restart.
  */
 const breaking = (after: number, isToBreak: (id: string) => boolean) =>
   Layer.effect(

@@ -23,7 +23,7 @@ describe("two clusters with the same name", () => {
   ) {
     // the node `z` starts before or after the crashed node is declared dead
     for (const pause of ["200 millis", "1 minute"] as const) {
-      it(`stay separate if a node of one cluster starts at the address of a crashed node of the other after ${pause}, with ${protocol}`, () => {
+      it(`stay separate if a node reuses the address of a crashed node from the other cluster after ${pause}, with ${protocol}`, () => {
         Simulation.runUnsafe({
           nodes: ["a", "b", "c", "x", "y", "z"],
           protocol: layer,
@@ -73,7 +73,7 @@ describe("the address of a dead seed", () => {
       }))
   }
 
-  it("a node that gets the address of a dead seed does not connect its own cluster with that of the seed", () => {
+  it("reusing the address of a dead seed in another cluster does not merge the two clusters", () => {
     scenario("z", "x", (sim) =>
       Effect.gen(function*() {
         yield* sim.advance("1 minute")
@@ -82,7 +82,7 @@ describe("the address of a dead seed", () => {
       }))
   })
 
-  it("a node that gets the address of a dead seed joins that cluster if it belongs to no other one", () => {
+  it("a node that reuses the address of a dead seed joins the seed's cluster if it has no cluster of its own", () => {
     scenario(
       "a2",
       "a",
@@ -91,7 +91,7 @@ describe("the address of a dead seed", () => {
   })
 })
 
-describe("two members that restart with exchanged addresses", () => {
+describe("two members that restart with swapped addresses", () => {
   const protocols = { Swim: Swim.layer(), Heartbeat: Heartbeat.layer(), ClusterBus: ClusterBus.layer() }
   for (const [title, protocol] of Object.entries(protocols)) {
     it(`are known at their new addresses within 3 s, with ${title}`, () => {

@@ -14,11 +14,12 @@ const protocols = [
 
 const service = "gossip.local"
 
-/** Answers of a name service that can prevent nodes from finding each other. */
+/** DNS behaviours that can prevent nodes from finding each other. */
 const hosts: { readonly [behaviour: string]: Simulation.Host } = {
   "is unknown for 5 s": ({ now, running }) => now < 5000 ? [] : running,
   "resolves to the node itself for 5 s": ({ node, now, running }) => now < 5000 ? [node] : running,
-  // each answer is one address: first that of a partner, and every third time an address without a node
+  // each lookup returns one address: at first the nodes find each other in pairs, and a third of the time the address
+  // is unused
   "resolves to one address at a time": ({ node, now, running }) => {
     const turn = Math.floor(now / 3000)
     return [turn % 3 === 2 ? "10.9.9.9:7946" : running[((running.indexOf(node) ^ 1) + 2 * turn) % running.length]!]
@@ -57,7 +58,7 @@ describe("nodes whose only seed is a host name", () => {
 
 describe("a partition", () => {
   for (const nodes of [2, 5]) {
-    it(`of 10 s heals within 5 s among ${nodes} nodes`, () => {
+    it(`heals within 5 s after it has split ${nodes} nodes for 10 s`, () => {
       for (let seed = 0; seed < 10; seed++) {
         Simulation.runUnsafe({ nodes, seed }, (sim) =>
           Effect.gen(function*() {

@@ -49,7 +49,7 @@ describe("nodes under TestClock", { timeout: 10_000 }, () => {
         assert.deepStrictEqual(yield* Context.get(b, Prices).get("tea"), Option.some(250))
       }).pipe(Effect.provide(MemoryTransport.layerNetwork)))
 
-    it.effect(`receive the last message and the leave of a node, with ${protocol}`, () =>
+    it.effect(`receive a node's last message and learn that it has left, with ${protocol}`, () =>
       Effect.gen(function*() {
         const a = yield* Layer.build(node(1, protocol))
         const scope = yield* Scope.make()

@@ -43,7 +43,7 @@ describe("a topic", () => {
     )
   })
 
-  it("large messages pass a slow link only once, even if its streams break and the publisher crashes", () => {
+  it("large messages cross a slow link only once, even if its streams break and the publisher crashes", () => {
     const nodes = ["n0", "n1", "n2", "branch"]
     const bandwidth = 62_500
     Simulation.runUnsafe(

@@ -5,7 +5,7 @@ import { between } from "../support/arbitraries.ts"
 
 describe("DuplicateFilter", () => {
   it.prop(
-    "knows at least the last `capacity` ids, and at most twice as many",
+    "remembers at least the last `capacity` ids, and at most twice that many",
     { added: Schema.Array(between(0, 40)), capacity: between(1, 8) },
     ({ added, capacity }) => {
       const filter = new DuplicateFilter(capacity)

@@ -14,7 +14,7 @@ describe("math", () => {
     assert.strictEqual(log10(128), 2.10720997)
   })
 
-  it("ceilLog returns the smallest exponent for which the power is at least the number", () => {
+  it("ceilLog returns the logarithm rounded up to a whole number", () => {
     assert.deepStrictEqual([1, 2, 9, 10, 11, 100, 101].map((n) => ceilLog(n, 10)), [0, 1, 1, 1, 2, 2, 3])
     assert.deepStrictEqual([0, 0.5, 1].map((n) => ceilLog(n, 4)), [0, 0, 0])
     // for these numbers, a division of two rounded logarithms gives slightly more than the exact whole number

@@ -2,7 +2,7 @@ import { assert, describe, it } from "@effect/vitest"
 import { RingBuffer } from "../../src/internal/ringBuffer.ts"
 
 describe("RingBuffer", () => {
-  it("returns items in their order while it grows and wraps around", () => {
+  it("returns items in insertion order while it grows and wraps around", () => {
     const buffer = new RingBuffer<{ readonly n: number }>()
     let pushed = 0
     let shifted = 0

@@ -4,7 +4,7 @@ import { sha256 } from "../../src/internal/sha256.ts"
 const hex = (words: Uint32Array) => Array.from(words, (word) => word.toString(16).padStart(8, "0")).join("")
 
 describe("sha256", () => {
-  it("returns the same hashes as the examples of the standard", () => {
+  it("matches the test vectors in the SHA-256 standard", () => {
     const examples = {
       "": "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855",
       abc: "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad",
@@ -20,7 +20,7 @@ describe("sha256", () => {
     )
   })
 
-  it("is correct for every input from 0 to two blocks", () => {
+  it("is correct for every input length up to two blocks", () => {
     const sum = new Uint32Array(8)
     for (let size = 0; size < 130; size++) {
       const hash = sha256(Uint8Array.from({ length: size }, (_, index) => index * 7 + size))

@@ -34,7 +34,7 @@ const collect = <E>(stream: Stream.Stream<number, E>) =>
   Effect.forkChild(Effect.exit(Stream.runCollect(stream)), { startImmediately: true })
 
 describe("Subscriptions", () => {
-  it.effect("each stream gets the events since its start, without those that it does not select", () =>
+  it.effect("each stream gets only the events that match its filter and occur after it starts", () =>
     Effect.gen(function*() {
       const { add, even } = setup()
       const first = yield* collect(Stream.take(even, 2))
@@ -79,7 +79,7 @@ describe("Subscriptions", () => {
       }
     }))
 
-  it.effect("after `end`, streams deliver the waiting events and then end or fail; a second call of `end` has no effect", () =>
+  it.effect("after `end`, streams deliver the waiting events and then end or fail; a second call to `end` has no effect", () =>
     Effect.gen(function*() {
       const stopped = setup()
       const ended = yield* collect(stopped.even)

@@ -13,7 +13,7 @@ const Operation = Schema.Union([
 
 describe("Timers", () => {
   it.prop(
-    "timers expire in the order of their times, and equal ones in the order in which they were set",
+    "timers fire in deadline order, and timers with the same deadline fire in the order they were set",
     { operations: Schema.Array(Operation) },
     ({ operations }) => {
       const timers = new Timers<number>()
@@ -50,7 +50,7 @@ describe("Timers", () => {
     { arbitrary: { runs: 500, size: 60 } }
   )
 
-  it("a timer that another timer sets with no delay fires in the same run", () => {
+  it("a zero-delay timer that is set from a timer callback fires in the same pass", () => {
     const timers = new Timers<string>()
     timers.set(1, "a")
     timers.set(2, "c")

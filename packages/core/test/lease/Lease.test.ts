@@ -15,7 +15,7 @@ const simulate = <A, E>(program: (sim: Sim) => Effect.Effect<A, E>): A =>
   Simulation.runUnsafe({ nodes: 5, layer: Lease.layer({ voters }) }, (sim) =>
     Effect.gen(function*() {
       yield* sim.until(sim.isAgreed, { atMost: "3 seconds" })
-      // after their start, the voters do not vote for some time
+      // voters do not vote for a while after they start
       yield* sim.advance("4 seconds")
       return yield* program(sim)
     }))
@@ -85,7 +85,7 @@ describe("Lease", () => {
     )
   })
 
-  it("runs the effects of one node one after the other", () => {
+  it("runs effects on the same node one at a time", () => {
     simulate((sim) =>
       Effect.gen(function*() {
         let running = 0

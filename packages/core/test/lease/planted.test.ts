@@ -6,12 +6,12 @@ import { clockFactor, Voter } from "../../src/lease/internal/voter.ts"
 import * as Plant from "../planted/plant.ts"
 import { search } from "./search.ts"
 
-/** A planted bug. The search must find it within this number of seeds. */
+/** A planted bug, and the number of seeds within which the search must find it. */
 interface Bug {
   readonly mistake: string
   readonly plant: Plant.Plant
   readonly seeds: number
-  /** Bounds of the random faults. Default: those of the search. Some bugs need other faults to be found quickly. */
+  /** Overrides the search's default bounds for random faults, so that the bug is found sooner. */
   readonly faults?: Fault.Bounds
 }
 
@@ -33,7 +33,7 @@ const bugs: ReadonlyArray<Bug> = [
     mistake: "a restarted voter votes at once",
     plant: Plant.method(Voter.prototype, "vote", (vote) =>
       function(this: Voter, request, names, now) {
-        // with this time, the voter assumes that it has already run for long enough to vote
+        // pass a later time, so that the voter believes its waiting period after startup is over
         return vote.call(this, request, names, now + 1_000_000)
       }),
     faults: { kinds: ["Crash"], minFaults: 10, maxFaults: 20, longest: "500 millis", spare: ["n3", "n4"] },

@@ -19,7 +19,7 @@ const jobs = Effect.gen(function*() {
   }
 })
 
-/** Replaces corruption on links by latency, because a corrupted message can contain a false vote. */
+/** Replaces corruption on links with latency, because a corrupted message can contain a false vote. */
 const withoutCorruption = (fault: Fault.Fault): Fault.Fault =>
   fault._tag === "Link" && fault.link.corruption !== undefined
     ? { ...fault, link: { latency: { _tag: "Uniform", min: 1, max: 800 } } }

@@ -76,8 +76,8 @@ describe("Heartbeat", () => {
   it.effect("`bounds` returns the longest time to detect a crash and to heal a partition", () =>
     Effect.gen(function*() {
       const { detection, healing } = yield* Heartbeat.bounds(5)
-      // the sum of 8 * ln 10 intervals of 2 s, 8 rounds to spread the last heartbeat, one round until the next check, 4
-      // s for a refutation, and 3 gossip rounds
+      // the detection time is the sum of 8 * ln 10 intervals of 2 s, 8 rounds to spread the last heartbeat, one round
+      // until the next check, 4 s for a refutation, and 3 gossip rounds
       assert.strictEqual(Duration.toMillis(detection), Math.ceil(8 * Math.LN10 * 2000 + 8000 + 1000 + 4000 + 600))
       assert.strictEqual(Duration.toMillis(healing), Duration.toMillis(detection) + 120_000)
       // the digests of a large cluster need several datagrams
@@ -142,7 +142,7 @@ describe("a cluster with Heartbeat", () => {
     })
   }
 
-  it("holds the membership invariants under random faults", () => {
+  it("satisfies the membership invariants under random faults", () => {
     const exploration = Simulation.explore({
       nodes: 5,
       seeds: 4,

@@ -235,7 +235,7 @@ describe("Membership", () => {
       assert.isDefined(conflict)
       assert.sameMembers([...conflict.addresses], [sim.nodes[1]!.address, sim.nodes[2]!.address])
       assert.strictEqual((yield* find(sim, "a", "b"))!.address, sim.nodes[1]!.address)
-      // each of the two nodes sees its own address under the disputed name
+      // the two nodes have the same name, and each lists its own address for that name
       assert.strictEqual((yield* find(sim, "c", "b"))!.address, sim.nodes[2]!.address)
       // when the first node is gone, the name belongs to the second node
       yield* sim.crash("b")
@@ -249,7 +249,7 @@ describe("Membership", () => {
     schema: Schema.Struct({ role: Schema.Literals(["web", "worker"]), zone: Schema.String })
   }) {}
 
-  behaviour("the typed metadata of a node reach all other nodes", {
+  behaviour("the typed metadata of a node reaches all other nodes", {
     nodes: 4,
     gossip: (node) => ({ metadata: Role.encodeUnsafe({ role: "web", zone: node.name }) })
   }, (sim) =>

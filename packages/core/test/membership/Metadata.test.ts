@@ -173,7 +173,7 @@ describe("Metadata", () => {
       assert.deepStrictEqual(sections.get("other"), Uint8Array.of(1))
     }))
 
-  it.effect("a section that fits only without the other sections is refused", () =>
+  it.effect("a metadata section is refused if all sections together would exceed the limit", () =>
     Effect.gen(function*() {
       const layer = Layer.merge(Role.layerWith({ ...web, zone: "z".repeat(300) }), Zone.layer)
       const context = yield* build(layer)
@@ -189,7 +189,7 @@ describe("Metadata", () => {
       assert.isBelow(limit, 100)
       const reason = yield* reasonOf(Context.get(context, Role).set({ ...web, zone: "z".repeat(limit) }))
       assert.strictEqual(reason._tag, "MetadataTooLarge")
-      // the limit must leave enough space for a whole pong of ClusterBus, which contains the metadata
+      // the limit must leave enough space for a complete ClusterBus pong, which contains the metadata
       const pong = Frame.encodeMessage({
         _tag: "BusPong",
         self: {

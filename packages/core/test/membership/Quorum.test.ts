@@ -24,7 +24,7 @@ describe("Quorum", () => {
           { startImmediately: true }
         )
         const cut = yield* sim.partition(["n3", "n4"])
-        // this time is one and a half timeouts, and some ticks
+        // wait for one and a half timeouts, plus a few ticks
         yield* sim.advance("3200 millis")
         for (const name of ["n3", "n4"]) {
           assert.deepStrictEqual(yield* stateOf(sim, name), { status: "Lost", voters: 5, reachable: 2 })

@@ -41,8 +41,8 @@ describe("Swim", () => {
   it.effect("`bounds` returns the longest time to detect a crash and to heal a partition", () =>
     Effect.gen(function*() {
       const { detection, healing } = yield* Swim.bounds(5)
-      // detection takes two rounds of 5 probes with 8 s each, a suspicion of 24 s and 3 gossip rounds; healing adds
-      // four reconnect attempts
+      // detection takes two rounds of 5 probes of 8 s each, a suspicion of 24 s and 3 gossip rounds; healing adds four
+      // reconnect attempts
       assert.strictEqual(Duration.toMillis(detection), 80_000 + 24_000 + 600)
       assert.strictEqual(Duration.toMillis(healing), 104_600 + 120_000)
       const plain = yield* Swim.bounds(5, { localHealthMax: 1, suspicionMaxMultiplier: 1 })

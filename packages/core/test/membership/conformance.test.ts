@@ -10,7 +10,7 @@ for (const [name, optionsFor] of Object.entries(protocols)) {
       ...optionsFor(nodes).options,
       nodes: [nodes],
       timeout: scaled("1 minute", "20 minutes"),
-      // in `pnpm test`, only the default protocol also runs on a calm network and with little loss
+      // in `pnpm test`, only the default protocol also runs on a fault-free network and with low packet loss
       ...(isScale || name === "Swim"
         ? undefined
         : { links: { "a network that duplicates and reorders": harsh }, loss: [0.2] })

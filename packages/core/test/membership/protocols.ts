@@ -41,7 +41,7 @@ const swim = (nodes: number): Tested => {
     options: { protocol: Swim.layer(), bounds: { crashed } },
     searched: {
       protocol: Swim.layer({ reconnectInterval }),
-      // add time for probes of a node with bad local health
+      // allow extra time, because probes take longer on a node with bad local health
       within: Duration.millis(crashed + tries * reconnectInterval + Swim.defaults.localHealthMax * probeInterval)
     }
   }
@@ -69,11 +69,11 @@ const clusterBus = (nodes: number): Tested => {
       bounds: {
         // add the latency of four datagrams, at most 120 ms each: a missed ping, the next ping, a report and a FAIL
         crashed: Duration.sum(detection, Duration.millis(500)),
-        // two nodes that join at the same time learn of each other from a section, at the latest when all members are
-        // pinged after half a timeout
+        // two nodes that join at the same time learn of each other through gossip within half a timeout, because every
+        // member is pinged by then
         joined: Duration.millis(Math.max(5000, nodeTimeout / 2 + 500))
       },
-      // longer than failure reports are valid (two timeouts), and longer than handshakes last (three timeouts)
+      // the outage must outlast failure reports (two timeouts) and handshakes (three timeouts)
       outage: Math.max(40_000, 4 * nodeTimeout),
       minorityDeclaresDeath: false
     },

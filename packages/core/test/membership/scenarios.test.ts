@@ -45,7 +45,7 @@ describe("nodes that only one other node can reach", () => {
   const healthy = Array.from({ length: 10 }, (_, index) => `n${index}`)
 
   it.simulation(
-    "a node that only one other node can reach is the only one declared dead, and at most once per node",
+    "if only one peer can reach a node, each member declares that node dead at most once, and declares no others dead",
     { nodes: [...healthy, "isolated"], seed: 1 },
     (sim) =>
       Effect.gen(function*() {
@@ -65,7 +65,7 @@ describe("dead members that an operator forgets", () => {
     sim.on(sim.running()[0]!, Membership.Membership.use((membership) => membership.forget(id)))
 
   const roles = ["a", "b", "c"]
-  it.simulation("a forgotten member does not count for the quorum: three nodes are replaced one after another", {
+  it.simulation("a forgotten member does not count towards the quorum: three nodes are replaced one after another", {
     nodes: ["a1", "b1", "c1", "a2", "b2", "c2"],
     start: false,
     protocol: ClusterBus.layer({ nodeTimeout: "2 seconds" }),
@@ -89,7 +89,7 @@ describe("dead members that an operator forgets", () => {
       }
     }))
 
-  it.simulation("a forgotten member does not count for the quorum: two of three nodes are lost at the same time", {
+  it.simulation("a forgotten member does not count towards the quorum: two of three nodes are lost at the same time", {
     nodes: ["a", "b", "c"],
     protocol: ClusterBus.layer({ nodeTimeout: "2 seconds" })
   }, (sim) =>

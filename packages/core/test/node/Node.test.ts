@@ -23,7 +23,9 @@ const here = Address.fromStringUnsafe("10.0.0.1:7946")
 const peer = Address.fromStringUnsafe("10.0.0.2:7946")
 const cluster = Frame.clusterHash("default")
 
-/** A machine that records its inputs and responds to each sync request. An ack with the nonce 13 causes a defect. */
+/**
+ * A state machine that records its inputs and responds to each sync request. An ack with the nonce 13 causes a defect.
+ */
 class Probe implements Machine {
   static breakOnNever = false
   readonly inputs: Array<string> = []
@@ -97,7 +99,7 @@ const broken = (_probe: Probe, _complete: (result: never) => void) => {
   throw new Error("asked to")
 }
 
-/** Returns a function that opens transports of the same network in memory. */
+/** Returns a function that opens transports on a shared in-memory network. */
 const network = Effect.map(
   Layer.build(MemoryTransport.layerNetwork),
   (context) => (address: Address.Address) =>
@@ -171,7 +173,7 @@ describe("Node", () => {
       assert.strictEqual(fixture.count("gossip_datagrams", "out"), 1)
     }))
 
-  it.effect("fills the free space of a datagram with updates of all protocols", () =>
+  it.effect("fills the free space of a datagram with updates from all protocols", () =>
     Effect.gen(function*() {
       const fixture = yield* setup()
       const rooms: Array<number> = []
@@ -203,7 +205,7 @@ describe("Node", () => {
       assert.deepStrictEqual([first, second, third], [rooms[0], rooms[0]! - size, rooms[0]! - size])
     }))
 
-  it.effect("runs each timer at its time", () =>
+  it.effect("runs each timer when it is due", () =>
     Effect.gen(function*() {
       const fixture = yield* setup()
       yield* fixture.send({ _tag: "Ack", nonce: 7 })
@@ -216,7 +218,7 @@ describe("Node", () => {
       assert.deepStrictEqual(fixture.events, ["started", "due early", "due late"])
     }))
 
-  it.effect("responds to requests of peers, and refuses requests that it cannot decode", () =>
+  it.effect("responds to requests from peers, and refuses requests that it cannot decode", () =>
     Effect.gen(function*() {
       const fixture = yield* setup()
       const ask = (bytes: Uint8Array) =>
@@ -253,7 +255,7 @@ describe("Node", () => {
       assert.strictEqual(fixture.count("gossip_exchanges", "answered"), 1)
     }))
 
-  it.effect("tells its own version to a peer whose version it cannot read", () =>
+  it.effect("replies with its own version if a peer uses an unsupported version", () =>
     Effect.gen(function*() {
       const fixture = yield* setup()
       const request = Frame.encode(cluster, { _tag: "SyncRequest", id: "b", address: peer, table: 1 }).with(1, 2)
@@ -263,7 +265,7 @@ describe("Node", () => {
       assert.strictEqual(fixture.count("gossip_drops", "ForeignVersion"), 1)
     }))
 
-  it.effect("explains why a peer of another version does not answer", () =>
+  it.effect("explains why a peer with a different version does not answer", () =>
     Effect.gen(function*() {
       const fixture = yield* setup()
       yield* Effect.forkScoped(fixture.remote.serve(() => Effect.succeed(Frame.assemble(cluster, []).with(1, 2))))
@@ -309,7 +311,7 @@ describe("Node", () => {
       yield* Effect.andThen(fixture.remote.send(here, frame), fixture.settle)
       assert.deepStrictEqual(fixture.events, ["started", "got Ack"])
       yield* TestClock.adjust("1 second")
-      // the restarted machine continues with the message after the one that caused the defect
+      // the restarted state machine continues with the message after the one that caused the defect
       assert.deepStrictEqual(fixture.events, ["started", "got Ack", "started", "got Ack"])
       assert.strictEqual(fixture.restarts.length, 1)
       assert.strictEqual(fixture.restarts[0]![0], first)
@@ -320,7 +322,7 @@ describe("Node", () => {
       assert.strictEqual(fixture.count("gossip_drops", "Defect"), 1)
     }))
 
-  it.effect("after a restart, runs open commands again, except for the command that caused the defect, which fails", () =>
+  it.effect("after a restart, retries pending commands and fails the one that caused the defect", () =>
     Effect.gen(function*() {
       const fixture = yield* setup()
       const waiting = yield* Effect.forkChild(fixture.run(never))
@@ -388,7 +390,7 @@ describe("Node", () => {
       assert.strictEqual(fixture.count("gossip_duplicates"), 16)
     }))
 
-  it.effect("every open command gets a result, even if the commands cause further defects after a restart", () =>
+  it.effect("every pending command gets a result, even if the commands cause further defects after a restart", () =>
     Effect.gen(function*() {
       const fixture = yield* setup({ defectRetryPolicy: Schedule.recurs(3) })
       const waiting = yield* Effect.forEach(
@@ -407,7 +409,7 @@ describe("Node", () => {
       assert.deepStrictEqual(reasons, ["Broken", "Broken", "Broken"])
     }))
 
-  it.effect("the retry policy starts again when the node has run without a defect for some time", () =>
+  it.effect("the retry policy is reset when the node has run without a defect for some time", () =>
     Effect.gen(function*() {
       const fixture = yield* setup({ defectRetryPolicy: Schedule.recurs(2) })
       for (let life = 0; life < 4; life++) {
@@ -449,7 +451,7 @@ describe("Node", () => {
       assert.deepStrictEqual(attached.machine().inputs, ["never"])
     }))
 
-  it.effect("continues to send after a defect of the transport", () =>
+  it.effect("continues to send after a defect in the transport", () =>
     Effect.gen(function*() {
       let sends = 0
       const fixture = yield* setup({}, [], (transport) => ({
@@ -496,7 +498,7 @@ describe("Node", () => {
       assert.strictEqual(begun.attributes.get("kind"), "SyncRequest")
       assert.strictEqual(begun.status._tag, "Ended")
       const served = spans.find((span) => span.name === "gossip.serve")!
-      // the address of the stream, which has another port than the peer's own address
+      // compare only the hosts, because the source port of the stream differs from the peer's advertised port
       assert.strictEqual(Address.parts(served.attributes.get("from") as Address.Address).host, Address.parts(peer).host)
       assert.strictEqual(served.attributes.get("node"), "a")
       // the peer answers with a copy of the request, which also counts as a response

@@ -88,10 +88,7 @@ const fast: Partial<Swim.Options> = {
   streamProbe: false
 }
 
-/**
- * Options with longer suspicions of 2 s. During this time, a node that has missed a message can still have outdated
- * updates.
- */
+/** Options that extend suspicions to 2 s. A node that has missed a message can hold outdated updates for that long. */
 const patient: Partial<Swim.Options> = { ...fast, suspicionMultiplier: 10 }
 
 /** Options with Lifeguard. A suspicion lasts 800 ms with two confirmations, and 4.8 s without. */
@@ -104,7 +101,8 @@ const lifeguard: Partial<Swim.Options> = {
 }
 
 /**
- * Options with slow probes. If gossip omits an update, the nodes notice this only late, by the table hash in a probe.
+ * Options with slow probes. If gossip misses an update, nodes do not notice until a later probe shows that their table
+ * hashes differ.
  */
 const slowProbes: Partial<Swim.Options> = { ...fast, probeInterval: "1 second", probeTimeout: "500 millis" }
 
@@ -133,7 +131,7 @@ const membership = Invariant.membership({ within: "6 seconds" })
 const madeOf = (bounds: Fault.Bounds, make: (fault: Fault.Fault) => Fault.Fault): Arbitrary.Arbitrary<Fault.Schedule> =>
   Arbitrary.map(Fault.arbitraryUnsafe(nodes, bounds), (schedule): Fault.Schedule => schedule.map(make))
 
-/** Schedules in which only connections between two single nodes fail. */
+/** Schedules that only break links between pairs of nodes. */
 const brokenPairs = madeOf(faults(["Partition"], { maxFaults: 2 }), (fault) => {
   if (fault._tag !== "Partition") return fault
   const one = fault.group[0]!
@@ -157,7 +155,7 @@ const setBack = madeOf(
   faults(["ClockJump", "Crash"], {
     maxFaults: 5,
     stayAway: false,
-    // a node with a new address has no earlier incarnation
+    // keep the address, because a node at a new address would have no earlier incarnation to conflict with
     moves: false,
     longest: "1 second",
     spare: ["n2", "n3"]
@@ -165,9 +163,7 @@ const setBack = madeOf(
   (fault) => fault._tag === "ClockJump" ? { ...fault, by: -3_600_000 } : fault
 )
 
-/**
- * Schedules in which one node is separated from all others, for less time than a suspicion without confirmations lasts.
- */
+/** Schedules that isolate one node, and reconnect it before an unconfirmed suspicion would expire. */
 const lonely = madeOf(
   faults(["Partition"], { minFaults: 1, maxFaults: 1, shortest: "2 seconds", longest: "4 seconds" }),
   (fault) => fault._tag === "Partition" ? { ...fault, group: [fault.group[0]!] } : fault
@@ -734,7 +730,7 @@ export const bugs: ReadonlyArray<Bug> = [
     faults: 0
   },
 
-  // the end
+  // shutdown
   {
     name: "a fiber outlives its node",
     mistake: "The protocol's layer starts a fiber in the global scope instead of its own.",

@@ -21,8 +21,8 @@ export const noSuspicion = Invariant.ofEvents(
 )
 
 /**
- * No node declares a member dead that it could reach all the time. Use it only with schedules that contain no faults
- * other than partitions. For `millis` after the end of a partition, deaths are ignored, because updates may still be in
+ * A node never declares a member dead if the member was always reachable. Use this invariant only with schedules that
+ * consist of partitions. For `millis` after the end of a partition, deaths are ignored, because updates may still be in
  * transit.
  */
 export const onlyTheCutOffDie = (millis: number) =>
@@ -46,7 +46,9 @@ export const onlyTheCutOffDie = (millis: number) =>
     }
   })
 
-/** No node in a minority declares a member dead. Use it only with schedules that contain a single partition. */
+/**
+ * No node in a minority declares a member dead. Use this invariant only with schedules that contain a single partition.
+ */
 export const minoritiesDeclareNobody = Invariant.ofEvents("a minority declares nobody dead", ({ nodes }) => {
   let cutOff: ReadonlySet<string> | undefined
   return (event) => {
@@ -114,7 +116,7 @@ const utf8 = new TextEncoder()
 /** Returns the metadata that a node must have for {@link metadataIsKept}. */
 export const metadataOf = (name: string): Uint8Array => utf8.encode(`I am ${name}`)
 
-/** The section with this metadata. */
+/** Name of the metadata section that these tests use. */
 export const section = "test"
 
 /** All nodes see the original metadata of each member. */
@@ -130,7 +132,7 @@ export const metadataIsKept = Invariant.always(
     )
 )
 
-/** All nodes that know a member that has left see it as `Left`, and not as `Dead`. */
+/** After a member leaves, every node that still lists it sees it as `Left`, not as `Dead`. */
 export const leaversHaveLeft = (within: string & `${number} seconds`) =>
   Invariant.eventually(
     "a leave is not seen as a death",

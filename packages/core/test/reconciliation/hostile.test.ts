@@ -1,6 +1,6 @@
 /**
- * Reconciliation with a hostile peer. The peer must cause no exception and no endless session, and the node must not
- * use more memory than the peer has sent.
+ * Reconciliation with a hostile peer. The peer must not be able to cause an exception or an endless session. The node's
+ * memory use must be bounded by the amount of data that the peer sends.
  */
 import { assert, describe, it } from "@effect/vitest"
 import { toCodec } from "effect/encoding/SchemaBinary"
@@ -183,7 +183,7 @@ describe("the node that opened a session", () => {
     assert.deepStrictEqual([session.report.received, session.report.sent, b.entries.size], [250, 200, 650])
   })
 
-  it("ends the session if the peer postpones ranges again and again", () => {
+  it("ends the session if the peer postpones ranges repeatedly", () => {
     const { session } = run((sound, request) =>
       request._tag === "CompareRanges"
         ? { _tag: "RangesCompared", ranges: packRanges([{ _tag: "Postponed", path: root }]) }
@@ -253,7 +253,7 @@ describe("the node that opened a session", () => {
     assert.strictEqual(session.outcome, "Malformed")
   })
 
-  it("changes to comparing ranges if it cannot decode the coded symbols", () => {
+  it("falls back to comparing ranges if it cannot decode the coded symbols", () => {
     const falls = (
       change: (response: SessionResponse) => SessionResponse,
       given: Partial<Options> = {},
@@ -279,11 +279,11 @@ describe("the node that opened a session", () => {
     let requests = 0
     falls((sound) => sound._tag === "CodedSymbols" && ++requests > 1 ? { _tag: "SymbolsExpired" } : sound)
     falls((sound) => sound, { maxSymbols: 100 })
-    // with too many differences, the session notices this early from an estimate
+    // if there are too many differences, an estimate reveals this early in the session
     assert.isBelow(falls((sound) => sound, { maxSymbols: 2000 }, 5000).symbols, 600)
   })
 
-  it("changes to comparing ranges if its own set has changed too often during the session", () => {
+  it("falls back to comparing ranges if its own set has changed too often during the session", () => {
     const [a, b] = [new TestReplica(1, { logSize: 16 }), filled(2, 200, "b", 100)]
     for (let i = 0; i < 200; i++) a.set(`common ${i}`, 1, "value")
     let version = 1

@@ -108,7 +108,7 @@ describe("an index of items", () => {
     expectHashes(index, held, root)
   })
 
-  it("the coded symbols of an index are correct after changes of the set", () => {
+  it("the coded symbols of an index are correct after the set changes", () => {
     const random = generator("symbols")
     const { held, index } = run(random, 300, 20, (item) => item.high)
     index.symbols(2000)

@@ -39,7 +39,7 @@ describe("hash", () => {
 })
 
 describe("check", () => {
-  it("the check is not linear: check(a ^ b) differs from check(a) ^ check(b)", () => {
+  it("the checksum is not linear: check(a ^ b) differs from check(a) ^ check(b)", () => {
     const random = generator("check")
     for (let i = 0; i < 1000; i++) {
       const [a, b, c, d] = [0, 0, 0, 0].map(() => random.int(0x1_0000_0000)) as [number, number, number, number]
@@ -47,7 +47,7 @@ describe("check", () => {
     }
   })
 
-  it("if one bit of the item changes, half of the bits of its check change", () => {
+  it("flipping one bit of an item flips about half of the bits of its checksum", () => {
     const random = generator("bits")
     for (let bit = 0; bit < 64; bit++) {
       let changed = 0

@@ -18,7 +18,7 @@ interface Entry {
   readonly value: string
 }
 
-/** A simple map. If two nodes have written a key, the later version wins, and with equal versions the greater value. */
+/** A simple map. If two nodes have written a key, the later version wins, and the greater value breaks a tie. */
 export class TestReplica implements Reconcilable<string> {
   readonly index: ItemIndex<string>
   readonly entries = new Map<string, Entry>()

@@ -31,7 +31,7 @@ describe("rateless", () => {
     })
   }
 
-  it("rateless needs on average less than 32 bytes and 1.5 symbols for each difference", () => {
+  it("rateless reconciliation needs on average less than 32 bytes and 1.5 symbols for each difference", () => {
     for (const [different, runs] of [[100, 30], [1000, 3]] as const) {
       let [bytes, symbols] = [0, 0]
       for (let run = 0; run < runs; run++) {
@@ -49,7 +49,7 @@ describe("rateless", () => {
 })
 
 describe("ranges", () => {
-  it("ranges find a single difference among 5000 entries with less than 700 bytes in at most 4 round trips", () => {
+  it("range comparison finds a single difference among 5000 entries with less than 700 bytes in at most 4 round trips", () => {
     const { metadataBytes, turns } = reconcile(filled(1, 5000, "a", 1), filled(2, 5000, "b", 0), {
       strategy: "ranges"
     })
@@ -69,7 +69,7 @@ describe("a session", () => {
     assert.deepStrictEqual(a.content, b.content)
   })
 
-  it("sends all entries to a new node, and other data are less than 5% of the traffic", () => {
+  it("sends all entries to a new node with less than 5% overhead", () => {
     for (const strategy of strategies) {
       const [a, b] = [filled(1, 0, "a", 0), filled(2, 5000, "b", 0)]
       const { metadataBytes, turns, valueBytes } = reconcile(a, b, { strategy })

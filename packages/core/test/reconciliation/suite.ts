@@ -68,7 +68,7 @@ const assertEqual = (a: TestReplica, b: TestReplica) => {
 export const reconciles = (strategy: Strategy): void => {
   describe(strategy, () => {
     for (const size of [0, 1, 1000]) {
-      it(`finds in one round trip and 40 bytes that two sets of ${size} entries are equal`, () => {
+      it(`confirms that two sets of ${size} entries are equal in one round trip and 40 bytes`, () => {
         const { a, b } = replicas(size, 0, 0)
         const watched = reconcile(a, b, { strategy })
         assert.strictEqual(watched.session.outcome, "Reconciled")
@@ -224,7 +224,7 @@ export const reconciles = (strategy: Strategy): void => {
       }
     })
 
-    it("transfers all entries from before the session, even if both replicas change during the session", () => {
+    it("transfers all entries that existed when the session started, even if both replicas change during the session", () => {
       for (let run = 0; run < 20; run++) {
         const random = generator(`meanwhile ${strategy} ${run}`)
         const { a, b } = replicas(300, random.int(100), random.int(100))

@@ -60,7 +60,7 @@ describe("the decoder", () => {
       }))
     assert.isBelow(overhead(100, 60), 1.5)
     assert.isBelow(overhead(1000, 8), 1.4)
-    // very few differences need more symbols each: the paper reports at most 1.72 (§5)
+    // small sets of differences need more symbols per difference: the paper reports at most 1.72 (§5)
     assert.isBelow(overhead(4, 200), 2)
   }, 60_000)
 
@@ -95,7 +95,7 @@ describe("the decoder", () => {
             const [item] = set.splice(random.int(set.length), 1)
             decoder.change(item!.high, item!.low, side, -1)
           } else {
-            // sometimes add an item of the other set, as when its entry arrives as a rumor
+            // sometimes add an item from the other set, as if its entry had arrived as a rumor
             const item = other.length > 0 && random.int(2) === 0 ? random.pick(other) : anItem(random)
             if (has(set, item)) continue
             set.push(item)
@@ -116,7 +116,7 @@ describe("the decoder", () => {
     }
   })
 
-  it("ends for every input, and never finds more items than it has symbols", () => {
+  it("terminates for every input, and never finds more items than it has symbols", () => {
     const random = generator("hostile")
     const own = prefixOf(someItems(random, 20), 512)
     for (let run = 0; run < 300; run++) {

@@ -27,7 +27,7 @@ describe("mappings", () => {
     }
   })
 
-  it("the probability that an item maps to a symbol does not depend on the other symbols of the item", () => {
+  it("an item maps to each symbol independently of the other symbols", () => {
     const random = generator("pairs")
     const count = 40_000
     const both = new Map<string, number>()
@@ -90,7 +90,7 @@ describe("prefixes of coded symbols", () => {
     assert.deepStrictEqual(columns(prefix), columns(prefixOf(items, 200)))
   })
 
-  it("every longer prefix starts with the same symbols", () => {
+  it("extending a prefix does not change its existing symbols", () => {
     const items = someItems(generator("longer"), 100)
     const longer = columns(prefixOf(items, 300))
     assert.deepStrictEqual(columns(prefixOf(items, 20)), {

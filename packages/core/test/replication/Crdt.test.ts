@@ -106,7 +106,7 @@ describe("states", () => {
     assert.isAtMost(sizeOf(GCounter, state), 100 * 24)
   })
 
-  it("a state keeps nothing of removed data except its dots", () => {
+  it("removed data leaves only its dots in the state", () => {
     const small = sizeOf(strings, strings.merge(strings.add(strings.empty, a, "x"), strings.remove(strings.empty, "x")))
     const state = after(
       strings,
@@ -151,7 +151,7 @@ describe("states", () => {
     ]
   ]
   for (const [name, crdt, write] of restarted) {
-    it(`the state of ${name} does not grow with retired incarnations`, () => {
+    it(`the state of ${name} does not grow with restarts if old incarnations are retired`, () => {
       const grow = (lives: number, retires: boolean) => {
         let state = crdt.empty
         for (let life = 0; life < lives; life++) {
@@ -192,7 +192,7 @@ describe("retiring", () => {
   const counter = GCounter
   const former = { node: "node-a", incarnation: started - 1 }
 
-  it("retiring gives an empty delta if there is nothing to retire", () => {
+  it("`retire` returns an empty delta if there are no old incarnations", () => {
     const state = counter.increment(counter.empty, former)
     assert.strictEqual(counter.retire(state, "node-b", started), counter.empty)
     const retired = counter.merge(state, counter.retire(state, "node-a", started))
@@ -201,7 +201,7 @@ describe("retiring", () => {
     assert.strictEqual(counter.retire(retired, "node-a", started - 1), counter.empty)
   })
 
-  it("retiring keeps the sum of the retired incarnations, but not the total of each", () => {
+  it("`retire` combines the counts of old incarnations into a single sum", () => {
     const state = counter.merge(
       after(counter, 5, (state, i) => counter.increment(state, { node: "node-a", incarnation: i }, 10)),
       counter.increment(counter.empty, a, 1)
@@ -222,7 +222,7 @@ describe("retiring", () => {
     assert.strictEqual(counter.value(counter.merge(retired, counter.increment(retired, a))), 2)
   })
 
-  it("if an incarnation is retired too early, writes that are not known yet are lost, but replicas stay equal", () => {
+  it("retiring an incarnation too early loses its undelivered writes, but replicas still converge", () => {
     const known = counter.increment(counter.empty, former)
     const unknown = counter.merge(known, counter.increment(known, former))
     const retired = counter.merge(known, counter.retire(known, "node-a", started))
@@ -231,7 +231,7 @@ describe("retiring", () => {
     assert.isAtMost(counter.value(left), 1)
   })
 
-  it("retiring gives an empty delta for an invalid incarnation", () => {
+  it("`retire` returns an empty delta for an invalid incarnation", () => {
     const state = counter.increment(counter.empty, { node: "node-a", incarnation: 0 })
     for (const wrong of [-1, 0.5, Number.NaN, 2 ** 48]) {
       assert.strictEqual(counter.retire(state, "node-a", wrong), counter.empty)
@@ -253,7 +253,7 @@ describe("replicas", () => {
     assert.isTrue(Schema.is(Crdt.Replica)(a))
   })
 
-  it("a replica can detect writes under its own name that it has not made", () => {
+  it("a replica can detect that another process has written under its name", () => {
     const mine = counter.increment(counter.empty, a)
     // such writes exist if two processes have the same name and incarnation, or if a process has lost its state
     const theirs = after(counter, 3, (state) => counter.increment(state, a))
@@ -261,7 +261,7 @@ describe("replicas", () => {
     assert.strictEqual(counter.lastWrite(counter.merge(mine, theirs), a), 3)
   })
 
-  it("a replica cannot write any more when all numbers for writes are used", () => {
+  it("a replica cannot write once it has run out of sequence numbers", () => {
     const full = Schema.decodeSync(counter.schema)(
       // in this state, `a` has made all writes up to number 2^53 - 1
       Uint8Array.from([1, 1, 1, 0x61, 0, 1, 1, 1, 0, 0xfe, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x0f, 0])

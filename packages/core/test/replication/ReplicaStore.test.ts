@@ -65,14 +65,14 @@ ReplicaStoreSuite.suite("a replica store over a KeyValueStore", {
   storage: Effect.sync(() => makeKeyValues().layer())
 })
 
-ReplicaStoreSuite.suite("a replica store over the KeyValueStore in memory", {
+ReplicaStoreSuite.suite("a replica store over the in-memory KeyValueStore", {
   storage: Effect.map(
     Layer.build(layerMemory),
     (context) => ReplicaStore.layerKeyValueStore().pipe(Layer.provide(Layer.succeedContext(context)))
   )
 })
 
-ReplicaStoreSuite.suite("a replica store over a simulated disk that takes its time", {
+ReplicaStoreSuite.suite("a replica store over a slow simulated disk", {
   storage: Effect.gen(function*() {
     const disk = yield* SimulatedDisk.make()
     return ReplicaStore.layerKeyValueStore({ prefix: "app/" }).pipe(Layer.provide(disk.layer))
@@ -126,7 +126,7 @@ describe("ReplicaStore", () => {
       assert.strictEqual(Object.keys(entries).length, 400)
     }))
 
-  it.effect("a commit fails if another process has written the same keys, and the data of that process stay", () =>
+  it.effect("a commit fails if another process has written the same keys, and leaves that process's data intact", () =>
     Effect.gen(function*() {
       const { layer } = makeKeyValues()
       yield* open(layer(), (first) =>
@@ -143,7 +143,7 @@ describe("ReplicaStore", () => {
       assert.deepStrictEqual((yield* recovered(layer())).entries, { a: "1", b: "2", c: "3" })
     }))
 
-  it.effect("writes all data again if they were removed, or replaced by an older copy", () =>
+  it.effect("rewrites all data if it was removed or replaced by an older copy", () =>
     Effect.gen(function*() {
       for (const isReplaced of [false, true]) {
         const { layer, values } = makeKeyValues()
@@ -164,7 +164,7 @@ describe("ReplicaStore", () => {
       }
     }))
 
-  it.effect("if a key is damaged, opening fails without changes, or recovers the other data if `onDamage` is `recover`", () =>
+  it.effect("if a key is damaged, opening fails and changes nothing, unless `onDamage` is `recover`, which recovers the rest", () =>
     Effect.gen(function*() {
       const { layer, values } = makeKeyValues()
       yield* commit(layer(), batch("a", "1"), batch("b", "2"), batch("c", "3"))
@@ -192,13 +192,13 @@ describe("ReplicaStore", () => {
       assert.deepStrictEqual(yield* recovered(layer()), { ...again, meta: "honest", isConsistent: true })
     }))
 
-  it.effect("refuses data in a version that it cannot read, changes nothing, and names the remedy", () =>
+  it.effect("refuses data in an unsupported format version, leaves it unchanged, and explains what to do", () =>
     Effect.gen(function*() {
       for (const onDamage of ["fail", "recover"] as const) {
         const { layer, values } = makeKeyValues()
         yield* commit(layer(), batch("a", "1"), batch("b", "2"))
         const last = [...values.keys()].at(-1)!
-        // the fourth byte of a record is the digit of its version
+        // the fourth byte of a record is its format version, as a digit
         values.get(last)![3] = "2".charCodeAt(0)
         const before = new Map(values)
         const error = yield* Effect.flip(recovered(layer({ onDamage })))
@@ -247,7 +247,7 @@ describe("ReplicaStore", () => {
     flip: Schema.Union([between(1, 255), Schema.Literal("cut"), Schema.Literal("grow")])
   })
 
-  // runs the generator `recover` to its end
+  // runs the generator `recover` to completion
   const restored = (...of: Parameters<typeof recover>) => {
     const restoring = recover(...of)
     for (let next = restoring.next();; next = restoring.next()) if (next.done === true) return next.value
@@ -314,7 +314,7 @@ describe("ReplicaStore", () => {
           for (const [key, value] of outcome.contents.entries) assert.strictEqual(text(value), `v${key}`)
           assert.isAtLeast(outcome.contents.entries.size, flip === "cut" ? 0 : commits - 1)
           if (outcome.losses.every(({ isTail }) => isTail)) {
-            // only the end is missing, so the entries are those after an earlier commit
+            // only the end of the log is missing, so the entries match an earlier commit
             const count = outcome.contents.entries.size
             for (let number = 1; number <= count; number++) assert.isTrue(outcome.contents.entries.has(`${number}`))
           }
@@ -379,7 +379,7 @@ describe("ReplicaStore", () => {
     )
   })
 
-  it("rejects data that belong to another collection", () => {
+  it("rejects data that belongs to another collection", () => {
     const found = makePieces(3, 0, true)
     const other = restored(collectionId("other"), found, true)
     assert.strictEqual(other.contents.entries.size, 0)
@@ -387,7 +387,7 @@ describe("ReplicaStore", () => {
   })
 
   it.effect.prop(
-    "the store has the same entries as a map after any commits",
+    "after any sequence of commits, the store has the same entries as a plain map",
     {
       steps: Arbitrary.array(
         Arbitrary.schema(

@@ -71,7 +71,7 @@ describe("ReplicatedCrdt", () => {
       }))
   })
 
-  it("counts increments of a node with a wrong clock, and reports when they are stable", () => {
+  it("counts increments from a node with a wrong clock, and reports when they are stable", () => {
     Simulation.runUnsafe({ nodes: 3, layer: all }, (sim) =>
       Effect.gen(function*() {
         yield* agree(sim)

@@ -96,7 +96,7 @@ const brief = (changes: ReadonlyArray<ReplicatedMap.Change<number, number>>) =>
   )
 
 describe("ReplicatedMap", () => {
-  it("a write is visible at its node immediately, and at all others within a second", () => {
+  it("a write is visible locally at once, and on all other nodes within a second", () => {
     Simulation.runUnsafe({ nodes: 3, layer: maps }, (sim) =>
       Effect.gen(function*() {
         yield* agree(sim)
@@ -113,7 +113,7 @@ describe("ReplicatedMap", () => {
       }))
   })
 
-  it("deletes a key on all nodes, and a missing key can be deleted as well", () => {
+  it("deletes a key on all nodes, and allows deleting a key that does not exist", () => {
     Simulation.runUnsafe({ nodes: 3, layer: maps }, (sim) =>
       Effect.gen(function*() {
         yield* agree(sim)
@@ -128,7 +128,7 @@ describe("ReplicatedMap", () => {
       }))
   })
 
-  it("tombstones that are kept for a dead member do not count towards the limit of keys", () => {
+  it("tombstones that are kept for a dead member do not count towards the key limit", () => {
     Simulation.runUnsafe({ nodes: 3, layer: maps }, (sim) =>
       Effect.gen(function*() {
         yield* agree(sim)
@@ -147,7 +147,7 @@ describe("ReplicatedMap", () => {
       }))
   })
 
-  it("all other nodes have all data, even if a member reports false versions", () => {
+  it("honest nodes get all data even if one member reports false versions", () => {
     Simulation.runUnsafe({ nodes: 4, layer: maps }, (sim) =>
       Effect.gen(function*() {
         yield* agree(sim)
@@ -254,7 +254,7 @@ describe("ReplicatedMap", () => {
       }))
   })
 
-  it("a node that returns after the retention drops entries that were deleted in the meantime, and reports them", () => {
+  it("a node that returns after the retention period drops entries that were deleted in the meantime, and reports them", () => {
     Simulation.runUnsafe({
       nodes: 3,
       layer: durable,
@@ -324,7 +324,7 @@ describe("ReplicatedMap", () => {
     }
 
     it.each(["1 hour", "180 days"] as const)(
-      "orders a write after the replaced one if a node starts %s behind",
+      "a new write still replaces the old value if the node restarts with its clock %s behind",
       (behind) => {
         for (const layer of [maps, durable]) {
           Simulation.runUnsafe({ nodes: 3, layer }, (sim) =>
@@ -387,7 +387,7 @@ describe("ReplicatedMap", () => {
       }))
   })
 
-  it("removes entries when the time to live of the write or of the map has passed", () => {
+  it("removes entries when their time to live has passed, whether it was set per write or per map", () => {
     class Sessions extends ReplicatedMap.Service<Sessions>()("test/Sessions", {
       key: Schema.String,
       value: Schema.Int,
@@ -563,7 +563,7 @@ describe("ReplicatedMap", () => {
       )
     })
 
-    it("an update starts again if another write arrives first, and then checks the new entry", () =>
+    it("an update retries if another write arrives first, and validates the new entry", () =>
       Effect.runPromise(Effect.scoped(Effect.gen(function*() {
         const bytes = (value: string) => Schema.encodeSync(toCodec(Schema.String))(value).slice()
         const version = (millis: number) => ({ timestamp: { millis, counter: 0, node: "b" }, incarnation: 1 })
@@ -741,7 +741,7 @@ describe("ReplicatedMap", () => {
     )
   })
 
-  it("a write fails if the store is full, and its data are stored as soon as there is space", () => {
+  it("a write fails if the store is full, and its data is stored as soon as there is space", () => {
     Simulation.runUnsafe({ nodes: 1, layer: durable }, (sim) =>
       Effect.gen(function*() {
         const disk = yield* sim.disk("n0")
@@ -819,7 +819,7 @@ describe("ReplicatedMap", () => {
       }))
   })
 
-  it("if a damaged store has lost writes of other nodes, the node gets them back, and does not count them as deleted", () => {
+  it("a node recovers writes from its peers if its damaged store has lost them, and does not treat them as deleted", () => {
     const layer = maps.pipe(Layer.provide(ReplicaStore.layerKeyValueStore({ onDamage: "recover" })), Layer.orDie)
     Simulation.runUnsafe({ nodes: 2, layer }, (sim) =>
       Effect.gen(function*() {
@@ -828,7 +828,8 @@ describe("ReplicatedMap", () => {
           yield* numbers(sim, "n0", (numbers) => numbers.set(key, key))
           yield* sim.advance("2 seconds")
         }
-        // create and collect a tombstone: an older entry that another node lacks could now be taken for a deleted one
+        // delete a key and wait for garbage collection; after that, an older entry that a node lacks could be mistaken
+        // for a deleted one
         yield* numbers(sim, "n0", (numbers) => numbers.delete(3))
         yield* sim.advance("1 minute")
         assert.strictEqual(yield* gauge(sim, "n0", GossipMetrics.replicaTombstones), 0)
@@ -876,7 +877,7 @@ describe("ReplicatedMap", () => {
       }))
   })
 
-  describe("after a defect of its node", () => {
+  describe("after a defect in its node", () => {
     const broken = (sim: Simulation.Simulation<Breaking.Break>, name: string) =>
       Effect.gen(function*() {
         const failing = yield* Effect.forkScoped(sim.on(name, Breaking.breakNode))
@@ -1001,7 +1002,7 @@ describe("ReplicatedMap", () => {
         }))
     })
 
-    it("when the node does not restart any more, streams and operations fail", () => {
+    it("when the node stops for good, its streams and operations fail", () => {
       Simulation.runUnsafe({
         nodes: 1,
         layer: Layer.merge(maps, Breaking.layer),

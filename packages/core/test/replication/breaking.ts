@@ -24,5 +24,5 @@ const breaking = Layer.succeed(Strategy, {
 
 export const layer = Layer.provide(Break.layer, breaking)
 
-/** Causes a defect of the node, which then restarts. */
+/** Causes a defect in the node, which then restarts. */
 export const breakNode = Effect.exit(Break.use((topic) => topic.publish(1)))

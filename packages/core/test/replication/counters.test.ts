@@ -8,7 +8,7 @@ const max = Number.MAX_SAFE_INTEGER
 describe("GCounter", () => {
   const counter = GCounter
 
-  it("the value of a GCounter is the sum of all replicas", () => {
+  it("the value of a GCounter is the sum of the increments on all replicas", () => {
     const atA = counter.increment(counter.empty, a, 3)
     const atB = counter.increment(counter.empty, b, 4)
     const both = counter.merge(atA, atB)
@@ -47,7 +47,7 @@ describe("GCounter", () => {
 describe("PNCounter", () => {
   const counter = PNCounter
 
-  it("the value of a PNCounter is the sum of all replicas, up and down", () => {
+  it("the value of a PNCounter is the sum of all increments minus the sum of all decrements", () => {
     const atA = counter.increment(counter.empty, a, 3)
     const atB = counter.decrement(counter.empty, b, 5)
     const both = counter.merge(atA, atB)
@@ -73,7 +73,7 @@ describe("PNCounter", () => {
     assert.strictEqual(counter.value(counter.merge(cleared, counter.increment(cleared, a, 2))), 2)
   })
 
-  it("if a replica counts while another one clears the counter, keeps the total of the counting replica", () => {
+  it("a replica keeps its total if it updates the counter while another replica clears it", () => {
     const before = counter.merge(counter.increment(counter.empty, a, 3), counter.increment(counter.empty, b, 100))
     const cleared = counter.merge(before, counter.clear(before))
     const counted = counter.merge(before, counter.increment(before, a, 2))

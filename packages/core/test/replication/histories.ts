@@ -40,7 +40,7 @@ const step: Arbitrary.Arbitrary<Step> = Arbitrary.all({
 export const steps = (options?: Arbitrary.ArrayOptions) =>
   Arbitrary.array(step, { minLength: 1, maxLength: 40, ...options })
 
-/** Generates random numbers, with which a test selects states and deltas of a history. */
+/** Generates random numbers that a test uses to pick states and deltas from a history. */
 export const choices = (length: number) => Arbitrary.array(number(0, 1000), { minLength: length, maxLength: length })
 
 export class Node {
@@ -131,7 +131,7 @@ export class History {
   }
 }
 
-/** Returns the operations that have a content and that no other operation cancels. */
+/** Returns the operations that write a value and have not been cancelled by another operation. */
 export const live = (operations: ReadonlySet<Operation>): ReadonlyArray<Operation> => {
   const cancelled = new Set([...operations].flatMap(({ cancels }) => [...cancels]))
   return [...operations].filter((operation) => operation.content !== undefined && !cancelled.has(operation))

@@ -101,7 +101,7 @@ for (const kind of kinds) {
 
 type Part = number | string | { readonly text: ReadonlyArray<number> }
 
-/** Encodes the parts of a state: numbers, names and texts. */
+/** Encodes the parts of a state: numbers, names and strings. */
 const written = (...parts: ReadonlyArray<Part>): Uint8Array => {
   const writer = new StateWriter()
   for (const part of parts) {
@@ -246,7 +246,7 @@ describe("decoding a state", () => {
     assert.deepStrictEqual(Schema.decodeUnknownOption(ORSet(trimmed).schema)(bytes), Option.none())
   })
 
-  it("refuses a timestamp that exceeds 48 or 16 bits", () => {
+  it("refuses a timestamp whose time exceeds 48 bits or whose counter exceeds 16 bits", () => {
     const register = LWWRegister(Schema.String)
     assert.strictEqual(problemOf(register, written(5, ...seen, 1, 0, 1, 2 ** 48 - 1, 0xffff, letter("x"))), "none")
     for (const time of [[2 ** 48, 0], [0, 0x10000]]) {
@@ -358,7 +358,7 @@ describe("states of the largest size", () => {
     assert.match(problemOf(register, new Uint8Array(limit + 1)), /at most 1048576 bytes/)
   })
 
-  it("a state of the largest size may be a map of sets", () => {
+  it("a map of sets can reach the maximum state size", () => {
     let state = sets.empty
     for (let i = 0; i < 300; i++) {
       const delta = sets.update(

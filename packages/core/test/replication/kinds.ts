@@ -2,9 +2,8 @@
  * All kinds of CRDTs, each with random writes and with a simple model. The model computes the expected value without
  * dots and causal contexts.
  *
- * In the model, a write is an operation that cancels other operations. A write cancels those operations that it removes
- * or replaces, if its writer has seen them. The value of a replica consists of the operations that it has seen and that
- * no other seen operation cancels.
+ * In the model, a write is an operation that cancels other operations. A write can cancel only operations that its
+ * writer has seen. A replica computes its value from the operations that it has seen, leaving out the cancelled ones.
  */
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
@@ -32,7 +31,7 @@ export interface Choice {
   readonly where: number
   /**
    * The time of the write, for an `LWWRegister`. By default it is computed from `what` and `where`, so that many writes
-   * have equal or late times.
+   * have equal or out-of-order timestamps.
    */
   readonly millis?: number
 }

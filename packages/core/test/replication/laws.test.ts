@@ -50,12 +50,12 @@ const laws = (kind: Kind) => {
     const both = merge(a, b)
     assert.strictEqual(merge(both, a), both)
     assert.strictEqual(merge(both, b), both)
-    // if something is new, the result is another object
+    // if something is new, the result is a new object
     assert.strictEqual(both === a, crdt.isEqual(both, a))
   }, runs)
 
   it.prop(
-    "deltas in any order, also repeated, give the same state as complete states",
+    "merging deltas in any order, even with duplicates, gives the same result as merging full states",
     { steps: steps(), by: choices(40) },
     ({ by, steps }) => {
       const history = new History(kind, steps)
@@ -114,7 +114,7 @@ const laws = (kind: Kind) => {
     }
   }, runs)
 
-  it.prop("states are equal if their encodings are equal, and only then", three, ({ by, steps }) => {
+  it.prop("two states are equal if and only if their encodings are equal", three, ({ by, steps }) => {
     const history = new History(kind, steps)
     const encode = bytesOf(crdt)
     for (const a of pick(history, by)) {
@@ -129,7 +129,7 @@ const laws = (kind: Kind) => {
     const delta = crdt.clear(a)
     assert.deepStrictEqual(crdt.value(merge(a, delta)), crdt.value(crdt.empty))
     assert.strictEqual(crdt.clear(merge(a, delta)), crdt.empty)
-    // a write that the state has not seen stays
+    // a write that the cleared state had not seen survives
     const after = kind.mutate(merge(a, delta), { node: "z", incarnation: 1 }, { what: 0, where: 1 })
     assert.deepStrictEqual(
       crdt.value(merge(merge(a, delta), after)),
@@ -139,7 +139,7 @@ const laws = (kind: Kind) => {
     if (delta === crdt.empty) assert.strictEqual(merge(b, delta), b)
   }, runs)
 
-  it.prop("lastWrite returns the number of the last write that the state has seen", { steps: steps() }, ({ steps }) => {
+  it.prop("lastWrite returns the sequence number of the last known write", { steps: steps() }, ({ steps }) => {
     const history = new History(kind)
     for (const step of steps) {
       const node = history.nodes[step.node]!
@@ -155,7 +155,7 @@ const laws = (kind: Kind) => {
   }, runs)
 
   it.prop(
-    "retire combines ended incarnations and keeps the value, whichever replica calls it",
+    "`retire` combines old incarnations without changing the value, whichever replica calls it",
     {
       before: steps({ maxLength: 25 }),
       after: steps({ maxLength: 25 }),
@@ -181,8 +181,8 @@ const laws = (kind: Kind) => {
         retired.deltas.push({ delta, operations: new Set() })
         retired.put(node, delta, [])
         kept.deltas.push({ delta: crdt.empty, operations: new Set() })
-        // Give each write a later time than the last: writes of retired incarnations can no longer be compared with
-        // late writes.
+        // Use increasing timestamps, because an out-of-order write cannot be compared with the writes of retired
+        // incarnations.
         const inTime = { ...step, choice: { ...step.choice, millis: 100 + i } }
         retired.step(inTime)
         kept.step(inTime)

@@ -24,7 +24,7 @@ describe("MVRegister", () => {
     assert.deepStrictEqual(register.value(both), ["one"])
   })
 
-  it("keeps a value that another replica writes while it is cleared", () => {
+  it("keeps a value that one replica writes while another replica clears the register", () => {
     const before = register.set(register.empty, a, "one")
     const cleared = register.merge(before, register.clear(before))
     assert.deepStrictEqual(register.value(cleared), [])
@@ -74,7 +74,7 @@ describe("LWWRegister", () => {
     assert.strictEqual(valueOf(register.merge(state, register.set(state, { ...a, time: at(2) }, "again"))), "again")
   })
 
-  it("keeps a value that another replica writes while it is cleared", () => {
+  it("keeps a value that one replica writes while another replica clears the register", () => {
     const before = register.set(register.empty, { ...a, time: at(1) }, "one")
     const cleared = register.merge(before, register.clear(before))
     const written = register.merge(before, register.set(before, { ...b, time: at(2) }, "two"))
@@ -85,7 +85,7 @@ describe("LWWRegister", () => {
     assert.strictEqual(valueOf(register.merge(cleared, lost)), "lost")
   })
 
-  it("with the times of a hybrid logical clock, a replica can always overwrite a value that it has seen", () => {
+  it("with timestamps from a hybrid logical clock, a replica can always overwrite a value that it has seen", () => {
     // the wall clock of `b` is ten seconds behind that of `a`
     let clockA = Clock.make("a")
     let clockB = Clock.make("b")

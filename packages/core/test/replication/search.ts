@@ -30,7 +30,7 @@ const entriesOf = (sim: Sim, name: string) =>
     (entries) => new Map(entries.filter(ReplicatedMap.isReadable))
   )
 
-/** Writes a new key and deletes an earlier one every second, each time at another node. */
+/** Writes a new key and deletes an earlier one every second, on a different node each time. */
 const program = (sim: Sim) =>
   Effect.gen(function*() {
     const writes: Writes = new Map()
@@ -89,8 +89,8 @@ const acknowledged = Invariant.eventually<Notes>(
     })
 )
 
-// replace corruption by loss: a flipped bit can turn an entry into another valid one, which only a sealed transport
-// detects
+// replace corruption with loss: a flipped bit can turn an entry into another valid one, which only an authenticated
+// transport detects
 const withoutCorruption = (fault: Fault.Fault): Fault.Fault =>
   fault._tag === "Link" && fault.link.corruption !== undefined
     ? { ...fault, link: { loss: fault.link.corruption } }
@@ -109,7 +109,7 @@ export const replicaSearch = (bounds: Fault.Bounds): Omit<Simulation.ExploreOpti
   layer: Notes.layer.pipe(Layer.provide(ReplicaStore.layerKeyValueStore())),
   title: "a replicated map",
   faults: Arbitrary.map(
-    // keep the difference of clocks below the limit that nodes accept
+    // keep the clock skew below the limit that nodes accept
     Fault.arbitraryUnsafe(nodes, {
       clockJumps: ["-10 seconds", "10 seconds"],
       driftRates: [0.9, 1.1],

@@ -36,7 +36,7 @@ describe("ORSet", () => {
     assert.deepStrictEqual(set.value(set.merge(again, once)), ["x"])
   })
 
-  it("does not grow if the same element is added again and again", () => {
+  it("does not grow if the same element is added repeatedly", () => {
     let state = set.empty
     for (let i = 0; i < 100; i++) state = set.merge(state, set.add(state, i % 2 === 0 ? a : b, "x"))
     assert.isAtMost(Schema.encodeSync(set.schema)(state).length, 28)
@@ -91,7 +91,7 @@ describe("ORMap", () => {
     assert.deepStrictEqual(map.get(both, "l"), Option.none())
   })
 
-  it("if one replica updates a key while another one removes it, only the new data stay", () => {
+  it("if one replica updates a key while another one removes it, only the new data remains", () => {
     const sets = ORSet(Schema.String)
     const map = ORMap({ key: Schema.String, value: sets })
     const before = map.update(map.empty, "k", (set) => sets.add(set, a, "old"))
@@ -124,23 +124,23 @@ describe("ORMap", () => {
     assert.isTrue(map.isEqual(whole, delta))
     assert.deepStrictEqual(map.value(map.merge(state, map.update(state, "l", (name) => name))), map.value(state))
     assert.strictEqual(map.update(state, "x", (name) => name), map.empty)
-    // a mutator that retires incarnations does not affect other keys
+    // calling `retire` on the value of one key does not change the values of other keys
     const retired = map.update(state, "l", (name) => names.retire(name, "a", 2))
     assert.deepStrictEqual(map.value(map.merge(state, retired)), map.value(state))
   })
 
-  it("if one replica increments a counter while another one removes its key, no count of the incrementing replica is lost", () => {
+  it("a replica keeps its whole count if it increments a counter while another replica removes the key", () => {
     const increment = (state: typeof counts.empty, replica: typeof a, by: number) =>
       counts.merge(state, counts.update(state, "k", (count) => counter.increment(count, replica, by)))
     const before = increment(increment(counts.empty, a, 10), b, 20)
     const removed = counts.merge(before, counts.remove(before, "k"))
     const counted = increment(before, a, 1)
-    // the total of `b` is removed; `a` has counted in the meantime, so its complete total stays
+    // the total of `b` is removed; `a` has incremented the counter in the meantime, so its complete total stays
     assert.deepStrictEqual(counts.value(counts.merge(removed, counted)), [["k", 11]])
     assert.deepStrictEqual(counts.value(increment(removed, a, 1)), [["k", 1]])
   })
 
-  it("numbers the writes of all keys in one sequence", () => {
+  it("writes to all keys share one series of sequence numbers", () => {
     let state = counts.empty
     for (const key of ["k", "l", "k"]) {
       state = counts.merge(state, counts.update(state, key, (count) => counter.increment(count, a)))

@@ -1,6 +1,6 @@
 /**
- * All kinds of CRDTs, but with mutators that throw errors instead of returning them. So tests with many deltas are
- * shorter.
+ * All kinds of CRDTs, but with mutators that throw errors instead of returning them. Throwing keeps tests with many
+ * deltas short.
  */
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"

@@ -198,7 +198,7 @@ const time = bytes(Arbitrary.Constant(8))
 const sum = bytes(Arbitrary.Constant(12))
 const count = Arbitrary.schema(between(0, 0x7fff_ffff))
 
-/** The requests of reconciliation sessions. The responses follow. */
+/** Generates the requests that are sent in reconciliation sessions. */
 const request = oneOf<ReconciliationMessage.SessionRequest>([
   struct("CompareSets", { count, sum, strategy: Arbitrary.schema(between(0, 2)) }),
   struct("CompareRanges", { ranges: some }, { mode: of([1, 2]) }),
@@ -213,7 +213,7 @@ const response = oneOf<ReconciliationMessage.SessionResponse>([
 const state = { instance: uint32, collected: uint32, missed: uint32, refused: uint32 }
 const yes = Arbitrary.Constant(true)
 
-/** The messages of replication. */
+/** The replication messages. */
 export const replicationMessage: Arbitrary.Arbitrary<Message.Message> = oneOf<Message.Message>([
   struct(
     "ReplicaSummary",

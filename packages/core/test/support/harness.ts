@@ -1,6 +1,6 @@
 /**
- * A {@link ProtocolContext} for tests. The context records everything that a machine does, and calls the machine's
- * callbacks.
+ * A {@link ProtocolContext} for tests. The context records everything that a state machine does, and calls the state
+ * machine's callbacks.
  */
 import type { Address } from "../../src/Address.ts"
 import * as Addresses from "../../src/Address.ts"
@@ -49,7 +49,7 @@ export class Harness implements ProtocolContext {
   logs: Array<string> = []
   readonly counts = new Map<string, number>()
   readonly timers = new Timers<() => void>()
-  /** Called after each step of the machine, for example to deliver its messages. */
+  /** Called after each step of the state machine, for example to deliver its messages. */
   onStep: () => void = () => {}
   #deferred: Array<() => void> = []
 
@@ -85,7 +85,7 @@ export class Harness implements ProtocolContext {
     this.counts.set(key, (this.counts.get(key) ?? 0) + 1)
   }
 
-  /** Runs a step of the machine, and then the actions that the step has deferred. */
+  /** Runs a step of the state machine, and then the actions that the step has deferred. */
   step<A>(action: () => A): A {
     const result = action()
     // a deferred action can defer further actions
@@ -121,7 +121,7 @@ export class Harness implements ProtocolContext {
     this.counts.clear()
   }
 
-  /** Advances time, and runs each timer at its time. */
+  /** Advances time, and runs each timer when it is due. */
   advance(millis: number): void {
     const end = this.now + millis
     while (this.timers.next <= end) {

@@ -83,7 +83,7 @@ describe("Frame", () => {
     }
   })
 
-  it("if the end of a frame is missing, all complete messages are decoded; the frame is malformed unless it ends between two messages", () => {
+  it("a truncated frame yields its complete messages, and counts as malformed unless it ends on a message boundary", () => {
     const messages: ReadonlyArray<Message> = [alive, ping, left, { _tag: "Ack", nonce: 1 }]
     const encoded = messages.map(Frame.encodeMessage)
     const frame = Frame.assemble(cluster, encoded)
@@ -243,7 +243,7 @@ describe("hostile frames", () => {
     })
   }
 
-  it("if a frame claims huge lengths for arrays, names or metadata, decoding still takes no longer than for other frames of its size", () => {
+  it("huge length fields for arrays, names or metadata do not slow down decoding", () => {
     const sync: Message = {
       _tag: "SyncRequest",
       id: "a",

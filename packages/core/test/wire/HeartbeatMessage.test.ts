@@ -10,7 +10,7 @@ const accepts = Schema.is(Message.Message)
 
 describe("digests", () => {
   it.prop(
-    "the size of packed digests is the sum of their sizes, and they unpack to the same digests",
+    "packed digests take exactly their calculated size, and unpack unchanged",
     { digests: Arbitrary.array(Arbitraries.digest, { maxLength: 20 }) },
     ({ digests }) => {
       const bytes = packDigests(digests)

@@ -13,19 +13,19 @@ const numbered = Arbitrary.map(
   ([prefix, number]) => `${["a", "a:b", "名"][prefix]}:${number}`
 )
 
-describe("packed names of leases", () => {
+describe("packed lease names", () => {
   it("packed names need 52 bytes for 300 shards", () => {
     assert.strictEqual(packLeaseNames(shards).length, 52)
     assert.deepStrictEqual(unpackLeaseNames(packLeaseNames(shards)), shards)
   })
 
-  it("packed names keep names that look like numbers", () => {
+  it("names that look like numbers survive packing", () => {
     const names = ["a:01", "a:-1", "a:1.5", "a:", ":", "a:1e3", "a:1000000000", "a:9007199254740993", ":7"]
     assert.sameMembers([...unpackLeaseNames(packLeaseNames(names))!], names)
   })
 
   it.prop(
-    "any names can be packed, and a part of the names takes no more space than all",
+    "any set of names can be packed, and a subset never takes more space than the whole set",
     { names: Arbitrary.array(oneOf([name, numbered]), { maxLength: 40 }), count: Arbitrary.schema(between(0, 40)) },
     ({ count, names }) => {
       const all = [...new Set(names)]
@@ -42,8 +42,8 @@ describe("packed names of leases", () => {
     }
   })
 
-  it("packed names are refused if they take less space than their shortest form", () => {
-    // bits for numbers of 10 digits, which are packed as text
+  it("packed names are refused if packing them again would take more space", () => {
+    // a bitmap of 10-digit numbers, which the encoder would pack as text instead
     const bits = [0, 1, 65, 0x3b, 0x9a, 0xc9, 0xff, 8, ...new Array<number>(8).fill(255)]
     assert.isUndefined(unpackLeaseNames(Uint8Array.from(bits)))
   })

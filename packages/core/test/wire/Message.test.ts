@@ -28,7 +28,7 @@ describe("Message", () => {
     { arbitrary: { runs: 1000 } }
   )
 
-  it("there are exactly these kinds of messages", () => {
+  it("the list of message kinds has not changed", () => {
     assert.deepStrictEqual(
       [...Message.tags].sort(),
       [
@@ -209,7 +209,7 @@ describe("Message", () => {
     ) assert.isTrue(Exit.isFailure(strict(send({ ...right, ...wrong }))), JSON.stringify(wrong))
   })
 
-  describe("of another version of the software", () => {
+  describe("from a different version of the software", () => {
     const Later = Schema.Union([
       Schema.TaggedStruct("Ping", { ...Message.Ping.fields, health: Schema.optionalKey(Schema.Int).pipe(fieldId(9)) }),
       Schema.TaggedStruct("Alive", {
@@ -248,7 +248,7 @@ describe("Message", () => {
     const sync = { _tag: "SyncRequest", id: "a", address, table: 3 } as const
     const known = { ...alive, metadata: Uint8Array.of(1, 2) } as typeof Message.Alive.Type
 
-    it("a message of a newer version is decoded without the new fields", () => {
+    it("a message from a newer version is decoded, and its unknown fields are ignored", () => {
       assert.deepStrictEqual(decodeNow(encodeLater({ ...ping, health: 7 })), ping)
       assert.deepStrictEqual(decodeNow(encodeLater({ ...known, zone: "b", tags: ["x", "y"] })), known)
       assert.deepStrictEqual(

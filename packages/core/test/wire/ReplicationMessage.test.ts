@@ -5,7 +5,7 @@ import * as Arbitraries from "../support/arbitraries.ts"
 
 const cluster = 0xc1a551c
 
-describe("messages of replication", () => {
+describe("replication messages", () => {
   it.prop(
     "a message is the same after encoding and decoding",
     { message: Arbitraries.replicationMessage },

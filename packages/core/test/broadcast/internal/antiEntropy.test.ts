@@ -109,7 +109,7 @@ describe("anti-entropy", () => {
     assert.deepStrictEqual(sentRumors(node), [1])
   })
 
-  it("push sends all rumors without a digest: one message for each", () => {
+  it("push sends every rumor in a separate message, without a digest", () => {
     const node = lab({ antiEntropy: "push" })
     know(node, [1, 2])
     node.advance(1000)
@@ -176,7 +176,7 @@ describe("anti-entropy", () => {
     assert.deepStrictEqual(idsIn(digest!.message), [1])
   })
 
-  it("sends nothing if the nodes differ only in a rumor that one of them still counts as spreading", () => {
+  it("sends nothing if the only difference is a rumor that one node considers to be still spreading", () => {
     for (const [mine, theirs] of [[900, 1100], [1100, 900]] as const) {
       const node = lab()
       know(node, [1, 2])
@@ -215,7 +215,7 @@ describe("anti-entropy", () => {
   })
 
   for (const count of [33, 500, 3000]) {
-    it(`finds the differences of two nodes with ${count} rumors`, () => {
+    it(`finds the differences between two nodes with ${count} rumors`, () => {
       const random = generator(`${count}`)
       const ids = range(0, count).map(() => Math.floor(random.nextDoubleUnsafe() * 2 ** 53))
       const cluster = new Cluster(2, { strategy: still(), pacing: { phase: 0.5 } })

@@ -33,7 +33,7 @@ const c = addressOf(3)
 
 const payload = (size: number) => Uint8Array.from({ length: size }, (_, index) => index * 7)
 
-describe("rumors that do not fit a datagram", () => {
+describe("rumors that do not fit into a datagram", () => {
   it("a large rumor is announced instead of pushed, and is sent over a stream on request", () => {
     const lab = new Lab()
     const id = lab.publish(payload(20_000))
@@ -79,7 +79,7 @@ describe("rumors that do not fit a datagram", () => {
     assert.deepStrictEqual(asker.sent, [])
   })
 
-  it("a rumor counts as large if its message with the largest possible age, hops and counter could exceed a datagram", () => {
+  it("a rumor counts as large if it might not fit into a datagram once its age, hop count and counter have grown", () => {
     const lab = new Lab({ nodes: 2 })
     let size = 1200
     while (true) {
@@ -123,7 +123,7 @@ describe("a node that gets announcements of large rumors", () => {
     assert.strictEqual(lab.dropped("NoAnswer"), 1)
   })
 
-  it("requests different rumors from different peers, and continues with a peer whose response was not complete", () => {
+  it("requests different rumors from different peers, and asks a peer again after a partial response", () => {
     const lab = new Lab()
     lab.receive(large(1, 2, 3), a)
     lab.receive(large(2, 3), b)
@@ -148,7 +148,7 @@ describe("a node that gets announcements of large rumors", () => {
     assert.strictEqual(lab.machine.pendingRequests, 0)
   })
 
-  it("requests rumors from a waiting peer before it continues with the previous one", () => {
+  it("gives other peers a turn before it requests more rumors from the same peer", () => {
     const lab = new Lab()
     for (let index = 1; index <= 8; index++) {
       lab.receive(large(...Array.from({ length: 100 }, (_, id) => 1000 * index + id)), addressOf(index))
@@ -295,7 +295,7 @@ describe("payloads that exceed the size of a response", () => {
       const lab = wanting(a, b, c)
       for (let i = 0; i < 60 && lab.requests.length > 0; i++) {
         const [request] = lab.requests as [Requested]
-        // two requests fail, so that the node changes peers and mixes right and wrong pieces
+        // two requests fail, so that the node switches peers and mixes correct and corrupt pieces
         if (i === 1 || i === 3) {
           lab.requests = []
           lab.answer(request, undefined)

@@ -146,7 +146,7 @@ export class Lab extends Support.Harness {
     return this.step(() => this.machine.respond!(from, message, limit))
   }
 
-  /** Ends a request of the machine with a response, or with a failure if the response is `undefined`. */
+  /** Completes a request that the state machine has sent. The request fails if the response is `undefined`. */
   answer(request: Support.Requested | undefined, response: Message | undefined): void {
     this.step(() => request!.onResponse(response, response === undefined ? "unreachable" : ""))
   }
@@ -249,7 +249,7 @@ export class Cluster {
     lab.onStep()
   }
 
-  /** Replaces the machine of a node, as after a defect. */
+  /** Replaces a node's state machine, as a restart after a defect does. */
   restart(index: number): void {
     const { machine, random } = this.labs[index]!
     this.#add(
@@ -262,7 +262,7 @@ export class Cluster {
     return this.labs[index]!.publish(payload, topic)
   }
 
-  /** @param onRestart runs instead of the action if a restart has replaced the machine */
+  /** @param onRestart runs instead of the action if a restart has replaced the state machine */
   #transmit(to: Lab, action: () => void, onRestart: () => void = () => {}): void {
     this.#events.set(this.now + this.latency(this.random), () => {
       if (!this.labs.includes(to)) return onRestart()
@@ -314,7 +314,7 @@ export class Cluster {
     for (const lab of this.labs) lab.now = end
   }
 
-  /** Whether no timer and no message is left. */
+  /** Whether there are no pending timers or messages. */
   get isQuiet(): boolean {
     return this.#events.size === 0 && this.labs.every(({ timers }) => timers.size === 0)
   }

@@ -33,7 +33,7 @@ const input = Arbitrary.all({
 
 describe("a node among hostile peers", () => {
   it.prop(
-    "survives any messages, and sends only messages that fit a datagram",
+    "survives any messages, and sends only messages that fit into a datagram",
     { inputs: Arbitrary.array(input, { maxLength: 80 }), pull: of(["announced", "always"]) },
     ({ inputs }) => {
       const lab = new Lab({ nodes: 6, strategies: [pushThenPull], maxPendingRequests: 16, maxRumors: 8 })
@@ -88,7 +88,7 @@ describe("a node among hostile peers", () => {
     }
   })
 
-  it("requests rumors of honest peers while a hostile peer announces rumors that do not exist", () => {
+  it("requests rumors from honest peers while a hostile peer announces rumors that do not exist", () => {
     const cluster = new Cluster(20)
     const random = generator("announcer")
     const attack = () => {
@@ -147,7 +147,7 @@ describe("a node among hostile peers", () => {
     assert.isAbove(lab.messages("Rumor").length, 50, "the next")
   })
 
-  it("never sends a stranger more bytes than it has received from that stranger", () => {
+  it("never sends more bytes to a non-member than it has received from that address", () => {
     for (const strategy of [pushThenPull, pulling]) {
       const lab = knowing({ strategy })
       const kind = strategy.kind
@@ -185,7 +185,7 @@ describe("a node among hostile peers", () => {
     }
   })
 
-  it("stops a strategy that polls when the last of its rumors is forgotten", () => {
+  it("stops a polling strategy once its last rumor is forgotten", () => {
     const lab = new Lab({ strategies: [pushThenPull, pulling] })
     for (let life = 0; life < 3; life++) {
       lab.receive(rumor(100 + life, { strategy: pulling.kind }))
@@ -197,7 +197,7 @@ describe("a node among hostile peers", () => {
     }
   })
 
-  it("adds no rumors to datagrams for strangers", () => {
+  it("does not piggyback rumors on datagrams to non-members", () => {
     const strategy = new Recorder(3)
     strategy.onPiggyback = () => [new Uint8Array(10)]
     const lab = knowing({ strategy })

@@ -20,7 +20,7 @@ describe("lazy push", () => {
     assert.deepStrictEqual(announced(lab).map(([, ...ids]) => ids), Array.from({ length: 5 }, () => [1]))
   })
 
-  it("always includes the node that follows in the order of names", () => {
+  it("always announces to the next node in name order", () => {
     for (const index of [0, 1, 7, 9]) {
       const lab = new Lab({ index, nodes: 10, strategy: announcer(2) })
       for (let id = 1; id <= 20; id++) {
@@ -92,7 +92,7 @@ describe("lazy push", () => {
     assert.deepStrictEqual(announced(lab).map(([, ...ids]) => ids), [[2], [2], [3], [3], [3]])
   })
 
-  it("splits a long list of ids into the necessary number of datagrams", () => {
+  it("splits a long list of ids across as many datagrams as needed", () => {
     const lab = new Lab({ nodes: 50, strategy: announcer(1), maxDatagramSize: 125 })
     lab.receive(rumor(0))
     lab.clear()

@@ -32,7 +32,7 @@ describe("published rumors", () => {
     assert.strictEqual(network.report().delivered, 1)
   })
 
-  it("a published rumor has the new time after the wall clock was set", () => {
+  it("a rumor published after a change of the wall clock carries the new time", () => {
     const { lab: network } = lab()
     network.advance(1000)
     network.setClock(wallClock + 5_000_000)
@@ -55,7 +55,7 @@ describe("published rumors", () => {
     assert.notStrictEqual(turns.publish(), turns.publish())
   })
 
-  it("rumors of different nodes or processes have different ids, even if the seed is the same", () => {
+  it("rumors from different nodes or processes have different ids, even if the seed is the same", () => {
     const ids = [
       {},
       { index: 1 },
@@ -190,7 +190,7 @@ describe("received rumors", () => {
       assert.strictEqual(network.messages("RumorDigest").length, 2)
       network.receive(rumor(3, { age: 10 }))
       assert.strictEqual(network.delivered.length, 1)
-      // after another 40 s of suspension, peers may have forgotten the rumor
+      // after the computer is suspended for another 40 s, peers may have forgotten the rumor
       network.setClock(wallClock + 5000 + 30_000 + 40_000)
       network.clear()
       network.advance(1000)
@@ -275,7 +275,7 @@ describe("the strategy of a rumor", () => {
     )
   })
 
-  it("a relayed rumor spreads with the strategy whose number it contains", () => {
+  it("a node relays a rumor with the strategy that the rumor specifies", () => {
     const network = make()
     let id = 0
     const heard = (topic: string, strategy: number) =>
@@ -301,7 +301,7 @@ describe("the strategy of a rumor", () => {
     assert.strictEqual(network.machine.held.rumors, 0)
   })
 
-  it("a strategy receives the messages that contain its number", () => {
+  it("a strategy receives the messages that are tagged with its strategy number", () => {
     const network = make()
     node.calls = []
     own.calls = []
@@ -383,7 +383,7 @@ describe("strategies", () => {
     assert.strictEqual(network.report(another.name).payloadMessages, 1)
   })
 
-  it("a strategy can encode a rumor in the form in which the node sends it", () => {
+  it("a strategy can encode a rumor exactly as the node would send it", () => {
     const { lab: network, strategy } = lab()
     strategy.onRumor = (rumor, host) => {
       host.push(a, rumor)
@@ -422,7 +422,7 @@ describe("a node that stops", () => {
     for (const id of ids) assert.strictEqual(new Set(words.filter(([of]) => of === id).map(([, to]) => to)).size, 2)
   })
 
-  it("pushes a limited number of last rumors, and no large ones", () => {
+  it("pushes a limited number of rumors when it stops, and skips large ones", () => {
     const { lab: network } = lab({ nodes: 5 })
     for (let i = 0; i < 100; i++) network.publish()
     network.publish(new Uint8Array(5000))
@@ -430,7 +430,7 @@ describe("a node that stops", () => {
   })
 })
 
-describe("messages in the wrong place", () => {
+describe("messages that arrive by the wrong route", () => {
   it("a message that arrives in a datagram instead of a stream is dropped and counted", () => {
     const { lab: network } = lab()
     const misplaced: ReadonlyArray<Message> = [
@@ -448,8 +448,8 @@ describe("messages in the wrong place", () => {
   })
 })
 
-describe("restarted machines", () => {
-  it("a restarted machine still has its rumors, and does not deliver them again", () => {
+describe("restarted state machines", () => {
+  it("a restarted state machine still has its rumors, and does not deliver them again", () => {
     const { lab: before } = lab()
     before.receive(rumor(1))
     before.receive(rumor(2, { strategy: 77 }))
@@ -469,7 +469,7 @@ describe("restarted machines", () => {
     assert.deepStrictEqual(after.delivered, [])
   })
 
-  it("a restarted machine delivers rumors that were published during the restart", () => {
+  it("a restarted state machine delivers rumors that were published during the restart", () => {
     const { lab: before } = lab()
     before.advance(1000)
     const { lab: after } = lab({ now: before.now, previous: before.machine, restarts: 1 })
@@ -488,7 +488,7 @@ describe("restarted machines", () => {
     assert.deepStrictEqual(after.delivered, [])
   })
 
-  it("a restarted machine keeps its strategies and reports, and continues anti-entropy", () => {
+  it("a restarted state machine keeps its strategies and reports, and continues anti-entropy", () => {
     const own = new Recorder(10)
     const { lab: before } = lab()
     before.setStrategy("own", own)
@@ -509,7 +509,7 @@ describe("restarted machines", () => {
     assert.strictEqual(after.timers.size, 0)
   })
 
-  it("a restarted machine sets no timers if the node has never had a rumor", () => {
+  it("a restarted state machine sets no timers if the node has never had a rumor", () => {
     const before = new Lab()
     const after = new Lab({ previous: before.machine, restarts: 1 })
     assert.strictEqual(after.timers.size, 0)

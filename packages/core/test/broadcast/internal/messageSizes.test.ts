@@ -15,7 +15,7 @@ const size = (message: Message) => encodeMessage(message).length
 
 describe("message sizes", () => {
   it.prop(
-    "the calculated size of a message is that of its encoded bytes",
+    "the calculated size of a message equals its encoded length",
     { message: Arbitraries.broadcastMessage },
     ({ message }) => {
       if (message._tag !== "PullResponse") assert.strictEqual(sizeOf(message), size(message))
@@ -63,7 +63,7 @@ describe("message sizes", () => {
     { arbitrary: { runs: 500 } }
   )
 
-  it("counts strings in UTF-8", () => {
+  it("measures strings in UTF-8 bytes", () => {
     for (const text of ["", "a", "é", "漢", "🦊", "aé漢🦊"]) {
       assert.strictEqual(utf8Size(text), new TextEncoder().encode(text).length, text)
     }

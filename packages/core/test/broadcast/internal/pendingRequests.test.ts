@@ -19,7 +19,7 @@ const [a, b, c, d, e, f] = [1, 2, 3, 4, 5, 6].map(addressOf) as [
 ]
 
 describe("a node that gets announcements", () => {
-  it("requests each rumor that it lacks once", () => {
+  it("requests each missing rumor once", () => {
     const lab = new Lab()
     lab.receive(rumor(1))
     lab.clear()
@@ -63,7 +63,7 @@ describe("a node that gets announcements", () => {
     assert.deepStrictEqual(asked(lab).at(-1), [d, 1])
   })
 
-  it("waits for a peer twice as long as its last response took, but at most two seconds", () => {
+  it("sets the timeout for a peer to twice its last response time, up to two seconds", () => {
     const lab = new Lab({ requestTimeout: 250, antiEntropy: "off" })
     /**
      * Two peers announce a rumor, and the first one sends it after `takes` ms. Returns the time at which the node
@@ -155,7 +155,7 @@ describe("a node that gets announcements", () => {
     assert.strictEqual(lab.machine.pendingRequests, 1)
   })
 
-  it("limits the number of its requests, and keeps at most a quarter of them for the same announcer", () => {
+  it("limits the number of pending requests, and lets one announcing peer use at most a quarter of that limit", () => {
     const lab = new Lab({ maxPendingRequests: 40 })
     const ids = (start: number, count: number) => Array.from({ length: count }, (_, index) => start + index)
     lab.receive(announce(...ids(0, 100)), a)
@@ -178,7 +178,7 @@ describe("a node that gets announcements", () => {
     assert.strictEqual(lab.timers.size, 0)
   })
 
-  it("splits a long list of ids into the necessary number of datagrams", () => {
+  it("splits a long list of ids across as many datagrams as needed", () => {
     const lab = new Lab({ maxDatagramSize: 120 })
     lab.receive(announce(...Array.from({ length: 30 }, (_, index) => index)), a)
     assert.deepStrictEqual(asked(lab).map((ids) => ids.length - 1), [10, 10, 10])
@@ -186,7 +186,7 @@ describe("a node that gets announcements", () => {
 })
 
 describe("a node that gets an IWant", () => {
-  it("sends each requested rumor that it has once", () => {
+  it("sends each requested rumor once, and skips rumors that it does not have", () => {
     const lab = new Lab()
     for (const id of [1, 2]) lab.receive(rumor(id))
     lab.clear()

@@ -41,7 +41,7 @@ describe("the rate of publishing", () => {
     }
   })
 
-  it("only the topic with the burst must wait, and not the other topics of the node", () => {
+  it("a burst on one topic does not delay publishing on the node's other topics", () => {
     const lab = new Lab({ maxRumors: 320 })
     publish(lab, 300)
     lab.tryPublish(new Uint8Array(1), "other")

@@ -15,7 +15,7 @@ const tags = (lab: Lab) => [...new Set(lab.sent.map(({ message }) => message._ta
 const a = addressOf(1)
 
 describe("push-then-pull", () => {
-  it("the number of rounds with pushes is enough for about n / ln n nodes to get the rumor", () => {
+  it("pushes a rumor for enough rounds to reach about n / ln n nodes", () => {
     assert.strictEqual(pushLimit(1000).toFixed(1), "144.8")
     assert.deepStrictEqual([2, 3, 64, 1000, 10_000].map(pushRounds), [1, 1, 3, 7, 10])
   })
@@ -62,7 +62,7 @@ describe("push-then-pull", () => {
     assert.deepStrictEqual(node.sent, [])
   })
 
-  it("announces a pushed rumor after a while to three peers, and its successor is one of them", () => {
+  it("announces a pushed rumor to three peers after a delay, including the next node in name order", () => {
     const node = lab(30)
     node.receive(rumor(1), addressOf(5))
     assert.deepStrictEqual(node.sent, [])
@@ -168,7 +168,7 @@ describe("push-then-pull", () => {
       assert.notStrictEqual(node.messages("Rumor")[0]!.message.id, 1)
     })
 
-    it("continues the count of rounds that a received rumor contains", () => {
+    it("continues counting rounds from the counter in a received rumor", () => {
       const node = lab(100, inRounds)
       node.receive(rumor(1, { counter: 3 }), a)
       node.advance(200)

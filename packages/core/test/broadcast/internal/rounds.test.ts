@@ -72,7 +72,7 @@ describe("the rounds of a strategy", () => {
     }
   })
 
-  it("rounds that fall into a pause of the node are skipped", () => {
+  it("rounds that are due while the node is paused are skipped", () => {
     const strategy = new Recorder(3)
     const lab = new Lab({ strategy, pacing: { phase: 0 } })
     strategy.onRound = () => true

@@ -63,7 +63,7 @@ describe("rumor mongering", () => {
     assert.deepStrictEqual(alone.sent, [])
   })
 
-  it("tells the sender of a rumor whether it arrived for the first time in this round", () => {
+  it("tells the sender whether the rumor was new in this round or already known", () => {
     const node = lab()
     node.receive(rumor(7, { strategy: kind }), a)
     node.receive(rumor(7, { strategy: kind }), b)
@@ -121,7 +121,7 @@ describe("rumor mongering", () => {
       return told
     }
     assert.strictEqual(round("known", "known", "known"), 3)
-    // a round is useful if one of its contacts is, and a round without contacts does not count
+    // a round is useful if at least one contact needed the rumor; rounds without contacts are ignored
     assert.strictEqual(round("known", "fresh", "known"), 3)
     assert.strictEqual(round("known"), 1)
     assert.strictEqual(round(), 0)
@@ -150,7 +150,7 @@ describe("rumor mongering", () => {
     assert.isAbove(Math.max(...told), 8)
   })
 
-  it("sends a pull message in each round, and answers those of others with rumors from earlier rounds", () => {
+  it("sends a pull message in each round, and answers incoming pull messages with rumors from earlier rounds", () => {
     const node = lab({ mode: "pull" })
     node.advance(second)
     node.advance(second)
@@ -166,7 +166,7 @@ describe("rumor mongering", () => {
     assert.deepStrictEqual(node.messages("Rumor").map(({ message, to }) => [message.id, to]), [[7, b]])
   })
 
-  it("push-pull sends rumors and a pull message to the same peer, which does not return the listed rumors", () => {
+  it("push-pull sends rumors and a pull message to the same peer, and the peer does not send those rumors back", () => {
     const node = lab({ mode: "pushPull" })
     const id = node.publish()
     node.advance(second)

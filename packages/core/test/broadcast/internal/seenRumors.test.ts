@@ -31,7 +31,7 @@ describe("SeenRumors", () => {
     assert.isFalse(seen.isTooOld(99, 100))
   })
 
-  it("refuses forgotten rumors even if their stated ages are too low by the time in transit", () => {
+  it("refuses forgotten rumors even if their reported age omits the time in transit", () => {
     const seen = new SeenRumors(300_000, 1000, 0)
     const late = (id: number) => id * 7 % 900
     for (let id = 0; id < 5000; id++) {

@@ -84,7 +84,7 @@ describe("spreading", () => {
         assert.deepStrictEqual([...rumors].sort(), [...ids].sort(), `at ${id}`)
       }
       const { payloadMessages, redundant } = cluster.report()
-      // each sent payload was new to its receiver, redundant or lost
+      // every payload that was sent counts as either new, redundant or lost
       const fresh = ids.length * (input.nodes - 1)
       assert.isAtLeast(payloadMessages, fresh + (input.restarts === 0 && input.loss === 0 ? redundant : 0))
       cluster.advance(60_000)

@@ -14,7 +14,7 @@ const addresses = {
 }
 type Name = keyof typeof addresses
 
-/** Collects the bytes that the application gets from a channel, and the reason of its end. */
+/** Collects the bytes that the application gets from a channel, and the reason why the channel ended. */
 class Reader {
   text = ""
   ended: EndReason | undefined
@@ -119,7 +119,7 @@ class Pair {
     }
   }
 
-  /** Writes a text from `a` to `b`. `isReady` becomes true when the application can write more. */
+  /** Writes a string from `a` to `b`. `isReady` becomes true when the application can write more. */
   write(text: string): { isReady: boolean } {
     const result = { isReady: false }
     this.nodes.a.step(() =>
@@ -132,7 +132,7 @@ class Pair {
 }
 
 describe("channels", () => {
-  it("a channel delivers all bytes once and in order although datagrams are lost and copied", () => {
+  it("a channel delivers all bytes once and in order even if datagrams are lost or duplicated", () => {
     for (let seed = 0; seed < 50; seed++) {
       const pair = new Pair()
       const random = generator(`${seed}`)
@@ -179,7 +179,7 @@ describe("channels", () => {
     assert.deepStrictEqual([pair.machines.a.size, pair.machines.b.size], [0, 0])
   })
 
-  it("a channel sends many bytes in requests, and repeats a request that has failed", () => {
+  it("a channel sends large amounts of data over streams, and retries failed requests", () => {
     const pair = new Pair()
     const text = "0123456789".repeat(300_000)
     pair.hasStreams = false
@@ -270,7 +270,7 @@ describe("channels", () => {
     assert.deepStrictEqual(reasons, ["NotServed", "NoAnswer", "NotMember"])
   })
 
-  it("a channel ignores bytes from a sender that does not know both numbers of the channel", () => {
+  it("a channel ignores data unless the sender knows the random ids of both ends", () => {
     const pair = new Pair()
     pair.write("x")
     pair.advance(10)
@@ -283,7 +283,7 @@ describe("channels", () => {
   })
 
   it.prop(
-    "a channel never throws because of a message",
+    "no incoming message can make a channel throw",
     { messages: Arbitrary.array(Arbitraries.message, { maxLength: 5 }) },
     ({ messages }) => {
       const pair = new Pair()

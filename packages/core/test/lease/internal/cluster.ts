@@ -48,7 +48,7 @@ export class Cluster {
   /**
    * Replaces a node by a new process with the same name.
    *
-   * @param previous the machine that had a defect, if the process continues
+   * @param previous the state machine that had a defect, if the process continues
    */
   restart(node: Node, voters = this.#voters, previous?: LeaseMachine): void {
     const members = new MemberList()

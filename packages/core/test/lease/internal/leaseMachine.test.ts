@@ -18,7 +18,7 @@ const settingsOf = (cluster: Cluster, node: Node): number => {
   return settings
 }
 
-/** Returns a cluster in which all voters already vote. After their start, they do not vote for some time. */
+/** Returns a cluster whose voters have finished their waiting period after startup and are ready to vote. */
 const start = () => {
   const cluster = new Cluster([...voters, "a", "b"], voters)
   cluster.advance(duration * clockFactor)
@@ -27,7 +27,7 @@ const start = () => {
 }
 
 describe("LeaseMachine", () => {
-  it("grants a lease to one node, and tells the others its holder", () => {
+  it("grants a lease to one node, and tells the others who holds it", () => {
     const { a, b, cluster } = start()
     assert.deepStrictEqual(cluster.acquire(a, "x", "y"), ["x", "y"])
     assert.deepStrictEqual(cluster.acquire(b, "x", "z"), ["z"])
@@ -35,13 +35,13 @@ describe("LeaseMachine", () => {
     assert.isUndefined(cluster.tokenOf(b, "x"))
   })
 
-  it("gives a single voter the leases that it asks for", () => {
+  it("a node that is the only voter can acquire leases", () => {
     const cluster = new Cluster(["v"], ["v"])
     cluster.advance(duration * clockFactor)
     assert.deepStrictEqual(cluster.acquire(cluster.nodes[0]!, "x"), ["x"])
   })
 
-  it("ends a lease after its duration, counted from before the request", () => {
+  it("measures the duration of a lease from the moment it was requested", () => {
     const { a, cluster } = start()
     const askedAt = a.harness.now
     cluster.loses = () => a.harness.now < askedAt + 500
@@ -60,7 +60,7 @@ describe("LeaseMachine", () => {
     assert.isUndefined(cluster.tokenOf(a, "x"))
   })
 
-  it("grants an expired lease only after a margin for clocks that run at different rates", () => {
+  it("waits for a safety margin before it grants an expired lease again, to allow for clock drift", () => {
     const { a, b, cluster } = start()
     cluster.acquire(a, "x")
     cluster.advance(duration * clockFactor - 10)
@@ -120,7 +120,7 @@ describe("LeaseMachine", () => {
     assert.deepStrictEqual(cluster.acquire(b, "x"), ["x"])
   })
 
-  it("does not revive a lease that is released while some answers of the voters are missing", () => {
+  it("does not revive a lease that is released before all voters have answered", () => {
     const { a, cluster } = start()
     const names = Array.from({ length: 20 }, (_, index) => `${index}-`.padEnd(128, "x"))
     cluster.acquire(a, ...names)
@@ -133,7 +133,7 @@ describe("LeaseMachine", () => {
     assert.deepStrictEqual(a.machine.held(a.harness.now), [])
   })
 
-  it("does not get a lease that is released while the voters answer", () => {
+  it("does not acquire a lease that is released while the vote is in progress", () => {
     const { a, b, cluster } = start()
     a.harness.step(() => a.machine.acquire(["x"], () => {}))
     cluster.release(a, "x")
@@ -142,7 +142,7 @@ describe("LeaseMachine", () => {
     assert.deepStrictEqual(cluster.acquire(b, "x"), ["x"])
   })
 
-  it("does not ask again for a released lease if its token was too low", () => {
+  it("does not retry with a higher token if the lease was released in the meantime", () => {
     const { a, b, cluster } = start()
     cluster.acquire(a, "x")
     cluster.release(a, "x")
@@ -154,7 +154,7 @@ describe("LeaseMachine", () => {
     assert.deepStrictEqual(cluster.acquire(a, "x"), ["x"])
   })
 
-  it("gives votes back if they are no majority, so that another node can get the lease", () => {
+  it("releases its votes if it fails to win a majority, so that another node can get the lease", () => {
     const { a, b, cluster } = start()
     cluster.loses = (from, to) => [from, to].includes("a") && ![from, to].includes("v0")
     assert.deepStrictEqual(cluster.acquire(a, "x"), [])
@@ -176,7 +176,7 @@ describe("LeaseMachine", () => {
     assert.deepStrictEqual(cluster.refresh(a, "x"), { _tag: "Refreshed", names: ["x"] })
   })
 
-  it("a restarted voter does not vote until the leases for which it has voted before have expired", () => {
+  it("a restarted voter does not vote until all leases that it granted earlier have expired", () => {
     const { a, b, cluster, v1, v2 } = start()
     cluster.acquire(a, "x")
     cluster.restart(v1)
@@ -186,7 +186,7 @@ describe("LeaseMachine", () => {
     assert.isDefined(cluster.tokenOf(a, "x"))
   })
 
-  it("a restarted holder gets its lease after the lease of the former process has expired", () => {
+  it("a restarted holder must wait for its old lease to expire before it gets the lease again", () => {
     const { a, cluster } = start()
     cluster.acquire(a, "x")
     cluster.restart(a)
@@ -217,7 +217,7 @@ describe("LeaseMachine", () => {
     assert.isAbove(cluster.tokenOf(b, "x")!, token)
   })
 
-  it("refuses a node with other voters, which logs both lists", () => {
+  it("refuses a node with a different list of voters, and that node logs both lists", () => {
     const { a, cluster } = start()
     cluster.restart(a, ["v0", "v1", "b"])
     assert.deepStrictEqual(cluster.acquire(a, "x"), [])
@@ -230,7 +230,7 @@ describe("LeaseMachine", () => {
     assert.sameMembers([...cluster.acquire(a, ...names)], names)
   })
 
-  it("answers any request of a member with a message that can be sent", () => {
+  it("answers any request from a member with a valid message", () => {
     const { a, cluster, v0 } = start()
     cluster.acquire(a, ...Array.from({ length: 100 }, (_, index) => `s:${index}`))
     const random = generator("requests")

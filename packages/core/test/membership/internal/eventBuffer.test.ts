@@ -65,7 +65,7 @@ describe("EventBuffer", () => {
     assert.include(take(buffer), "Reaped a")
   })
 
-  it("reports that a dead member was removed, even if it has returned for a short time in between", () => {
+  it("reports that a dead member was removed, even if it was briefly alive again", () => {
     const buffer = setup(2)
     buffer.add(event("Died", "a"))
     take(buffer)
@@ -76,7 +76,7 @@ describe("EventBuffer", () => {
     assert.deepStrictEqual(take(buffer), ["Reaped a", "Updated other"])
   })
 
-  it("the buffer is empty if all members in it have joined and disappeared before the subscriber read their events", () => {
+  it("the buffer is empty if every member came and went before the subscriber read any event", () => {
     const buffer = setup(2)
     for (const tag of ["Joined", "Died", "Reaped"] as const) buffer.add(event(tag, "passing"))
     assert.strictEqual(buffer.size, 0)

@@ -27,7 +27,8 @@ const resolve = (node: SwimNode, indices: ReadonlyArray<number>, problem = "") =
 }
 
 /**
- * Advances time by some seconds. Returns each address that the node has contacted, with the second in which it did so.
+ * Advances time by the given number of seconds. Returns each address that the node has contacted, with the second in
+ * which it did so.
  */
 const contacts = (node: SwimNode, seconds: number) => {
   const contacted: Array<readonly [second: number, to: Address]> = []
@@ -70,7 +71,7 @@ describe("joining", () => {
     assert.deepStrictEqual(silent.result, [{ seed: service, problem: "it cannot be reached" }])
   })
 
-  it("looks host names up again as long as the node runs, and contacts addresses at which it knows no live member", () => {
+  it("keeps resolving host names while the node runs, and contacts addresses that belong to no known live member", () => {
     const node = make([service])
     resolve(node, [1])
     node.answer(node.takeRequests()[0]!, syncResponse(1))

@@ -166,7 +166,7 @@ describe("the table hash", () => {
     }
   })
 
-  it("the hashes of two tables that suspect a member differ if only one table has received the member's own update", () => {
+  it("the hash of a suspected member depends on whether the table has received the member's own update", () => {
     assert.notStrictEqual(tableOf([suspect("a", 1, 2)]).hash, tableOf([alive("a", 1), suspect("a", 1, 2)]).hash)
   })
 
@@ -237,7 +237,7 @@ describe("the table hash", () => {
 describe("a full table", () => {
   it("makes space for a new member by removing the member that has been gone for the longest time", () => {
     const table = tableOf([alive("a", 1), gone("Dead", "b", 2), gone("Left", "c", 3), gone("Dead", "d", 4)], 4)
-    // `b` returns and dies again, so it is now the last of the gone members
+    // `b` returns and dies again, so it is now the member that died most recently
     table.apply(alive("b", 2, 2), 10)
     table.apply(gone("Dead", "b", 2, 2), 11)
     const names = () => [...table.entries()].map((entry) => entry.state.id).sort()
@@ -249,7 +249,7 @@ describe("a full table", () => {
     assert.deepStrictEqual(names(), ["a", "e", "f", "g"])
   })
 
-  it("calls `evict` for a member that must make space", () => {
+  it("calls `evict` for the member that is removed to make room", () => {
     const forgotten: Array<string> = []
     const table: MemberTable = new MemberTable(2, (entry) => {
       forgotten.push(entry.state.id)
@@ -274,7 +274,7 @@ describe("a full table", () => {
 })
 
 describe("names", () => {
-  it("a name that two live members claim belongs to the one with the lower incarnation, whichever update arrives first", () => {
+  it("if two live members claim a name, the one with the lower incarnation owns it, whichever update arrives first", () => {
     for (const updates of [[alive("a", 1, 5), alive("a", 2, 9)], [alive("a", 2, 9), alive("a", 1, 5)]]) {
       const table = tableOf(updates)
       assert.deepStrictEqual(table.members(), [aliveMember("a", 1, 5)])
@@ -282,14 +282,14 @@ describe("names", () => {
     }
   })
 
-  it("a name passes to the second member when the first is gone, and stays there when both are gone", () => {
+  it("a name passes to the second member when the first is gone, and stays with the second when both are gone", () => {
     const table = tableOf([alive("a", 1, 5), alive("a", 2, 9), gone("Dead", "a", 1, 5)])
     assert.deepStrictEqual(table.members(), [aliveMember("a", 2, 9)])
     table.apply(gone("Left", "a", 2, 9), 0)
     assert.deepStrictEqual(table.members(), [{ ...aliveMember("a", 2, 9), status: "Left" }])
   })
 
-  it("a name that two members claim with the same incarnation has the same owner on all nodes", () => {
+  it("if two members with the same incarnation claim a name, all nodes choose the same owner", () => {
     const updates = [alive("a", 1), alive("a", 2)]
     assert.deepStrictEqual(tableOf(updates).members(), tableOf([...updates].reverse()).members())
   })

@@ -2,7 +2,7 @@ import { assert, describe, it } from "@effect/vitest"
 import { PauseDetector } from "../../../src/membership/internal/pauseDetector.ts"
 
 describe("PauseDetector", () => {
-  it("reports once by how much an expected timer was late", () => {
+  it("reports the delay of a late timer only once", () => {
     const detector = new PauseDetector(100)
     assert.strictEqual(detector.step(1000), 0)
     detector.expect(2000)

@@ -16,7 +16,7 @@ export const startedAt = 5000
 export const addressOf = (index: number): Address =>
   Addresses.makeUnsafe({ host: `10.${index >> 16}.${index >> 8 & 255}.${index & 255}`, port: 7946 })
 
-/** Returns the member `n1`, `n2`, …, and updates about it. */
+/** Returns the test member with the given index (`n1`, `n2`, …), together with membership updates about it. */
 export const peer = (index: number, incarnation = wallClock) => {
   const id = `n${index}`
   const member = { id, address: addressOf(index), incarnation }
@@ -31,7 +31,7 @@ export const peer = (index: number, incarnation = wallClock) => {
 
 export type Of<Tag extends Message["_tag"]> = Extract<Message, { readonly _tag: Tag }>
 
-/** A command of the application, such as `join` or `leave`. */
+/** A command from the application, such as `join` or `leave`. */
 export interface Command {
   /** The seeds that failed, or undefined while the command is running. */
   result: ReadonlyArray<SeedFailure> | undefined
@@ -80,7 +80,7 @@ export class TestNode<M extends MembershipMachine> extends Support.Harness {
     return this.step(() => this.machine.respond?.(from, message, Infinity))
   }
 
-  /** Responds to a request of the node. */
+  /** Responds to a request from the node. */
   answer({ onResponse }: Support.Requested, response: Message | undefined, problem = ""): void {
     this.step(() => onResponse(response, problem))
   }

@@ -11,7 +11,7 @@ const Operation = Schema.Union([
 
 describe("TransmitQueue", () => {
   it.prop(
-    "returns the least sent updates first, and the oldest of them, like a sorted list",
+    "orders updates by transmit count and then by age, exactly as a sorted list would",
     { operations: Schema.Array(Operation) },
     ({ operations }) => {
       const queue = new TransmitQueue()
@@ -70,7 +70,7 @@ describe("TransmitQueue", () => {
     assert.strictEqual(queue.size, 0)
   })
 
-  it("a new update of the same member starts with the full transmit limit", () => {
+  it("a new update about the same member resets the transmit count", () => {
     const queue = new TransmitQueue()
     queue.add("a", Uint8Array.of(1))
     queue.take(10, 4)

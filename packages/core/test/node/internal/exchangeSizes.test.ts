@@ -6,8 +6,8 @@ const peer = Addresses.makeUnsafe({ host: "10.0.0.1", port: 7946 })
 const most = 4 * 1024 * 1024
 
 /**
- * Simulates requests whose responses are as large as allowed, over a link with a speed in bytes per second. Returns the
- * duration of the last one, in milliseconds.
+ * Simulates requests with responses of the maximum allowed size, over a link that carries `speed` bytes per second.
+ * Returns the duration of the last request, in milliseconds.
  */
 const use = (sizes: ExchangeSizes, speed: number, count: number, latency = 30) => {
   let took = 0

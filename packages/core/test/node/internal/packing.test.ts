@@ -35,7 +35,7 @@ describe("pack", () => {
         assert.isAtMost(datagram.reduce((sum, message) => sum + message.length, 0), room)
       }
       for (let i = 1; i < datagrams.length; i++) assert.isAbove(own[i - 1]! + datagrams[i]![0]!.length, room)
-      // updates are requested once for each datagram, for its remaining space
+      // for each datagram, the packer asks once for updates to fill the remaining space
       assert.deepStrictEqual(
         rooms.filter((left) => left < room),
         own.filter((size) => size > 0).map((size) => room - size)

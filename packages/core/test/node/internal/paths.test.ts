@@ -62,7 +62,7 @@ class Network {
     this.carry()
   }
 
-  /** Simulates a probe of a membership protocol that no node answers. */
+  /** Simulates a membership probe that gets no answer. */
   silence(): void {
     this.paths.probed(peer)
     this.advance(400)
@@ -72,7 +72,7 @@ class Network {
 }
 
 describe("Paths", () => {
-  it("sends no probes of its own while peers answer those of the membership protocol", () => {
+  it("sends no probes of its own as long as peers answer membership probes", () => {
     const network = new Network()
     network.paths.probed(peer)
     network.paths.received(peer, true)
@@ -83,7 +83,7 @@ describe("Paths", () => {
     assert.strictEqual(network.paths.limit(peer), Infinity)
   })
 
-  it("continues to use datagrams if the peer answers a probe of `Paths`", () => {
+  it("continues to use datagrams if the peer answers a probe from `Paths`", () => {
     const network = new Network()
     network.silence()
     assert.strictEqual(network.probes.length, 1)
@@ -164,7 +164,7 @@ describe("Paths", () => {
     assert.strictEqual(network.probes.length, length)
   })
 
-  it("after an answer to a probe, the datagrams of a peer are assigned to its advertised address, even if they come from another one", () => {
+  it("learns a peer's source address from its answer to a probe, and maps that address to the advertised one", () => {
     const network = new Network()
     assert.strictEqual(network.paths.senders.advertised(elsewhere), elsewhere)
     network.source = elsewhere
@@ -176,7 +176,7 @@ describe("Paths", () => {
     assert.strictEqual(network.paths.senders.ofStream(stranger, peer), stranger)
   })
 
-  it("limits the bytes that wait for each peer, and no protocol has to wait for another one", () => {
+  it("limits the bytes queued for each peer, and does not let one protocol block another", () => {
     const network = new Network()
     network.mtu = 0
     network.silence()

@@ -25,8 +25,8 @@ const cutOff = (cluster: Cluster, millis: number, meanwhile: () => void) => {
   return away
 }
 
-describe("nodes that were separated", () => {
-  it("a separated node does not bring back deleted entries, even after more than the retention", () => {
+describe("nodes that were cut off", () => {
+  it("a node that was cut off does not bring back deleted entries, even after the retention period", () => {
     const cluster = new Cluster(4, { retention }).open()
     for (const key of ["a", "b", "c"]) cluster.nodes[0]!.set(key, "1")
     cluster.advance(10_000)
@@ -38,7 +38,7 @@ describe("nodes that were separated", () => {
     assert.strictEqual(away.happened("Dropped")[0]!.count, 1)
   })
 
-  it("a node that returns after the retention keeps its own writes, even those from before the last delete of the others", () => {
+  it("a node that returns after the retention period keeps its own writes, even those older than the cluster's last delete", () => {
     const cluster = new Cluster(4, { retention }).open()
     cluster.nodes[0]!.set("a", "1")
     cluster.advance(20_000)
@@ -54,7 +54,7 @@ describe("nodes that were separated", () => {
     assert.strictEqual(away.happened("Dropped").reduce((sum, { count }) => sum + count, 0), 1)
   })
 
-  it("a separated node does not delete entries that the other nodes have written", () => {
+  it("a node that was cut off does not delete entries that the other nodes have written", () => {
     const cluster = new Cluster(4, { retention }).open()
     cluster.nodes[0]!.set("a", "1")
     cluster.nodes[0]!.set("b", "1")
@@ -69,7 +69,7 @@ describe("nodes that were separated", () => {
     assert.isTrue(cluster.nodes.slice(0, 3).every((node) => node.happened("Dropped").length <= 1))
   })
 
-  it("a separated node loses no entries if it returns before the retention has passed", () => {
+  it("a node that was cut off loses no entries if it returns before the retention period has passed", () => {
     const cluster = new Cluster(4, { retention }).open()
     cluster.nodes[0]!.set("a", "1")
     cluster.advance(2000)
@@ -85,7 +85,7 @@ describe("nodes that were separated", () => {
 })
 
 describe("new nodes", () => {
-  it("a new node keeps writes from before its join, even if the others have since collected later tombstones", () => {
+  it("a new node keeps the writes it made before joining, even if its peers have garbage-collected newer tombstones", () => {
     const cluster = new Cluster(4, { retention })
     const fresh = cluster.nodes[3]!
     cluster.separates = (from, to) => (from === 3) !== (to === 3)

@@ -11,7 +11,7 @@ export interface Bug {
   readonly name: string
   readonly plant: Plant
   readonly finds: RegExp
-  /** Whether the bug shows only if a node lies. */
+  /** Whether the bug appears only if a node sends false reports. */
   readonly hasLiar?: boolean
   /** First seed of the search. To save time, this seed is slightly lower than the first seed that finds the bug. */
   readonly from?: number

@@ -61,7 +61,7 @@ export interface Stored {
 
 export const emptyStore = (): Stored => ({ records: new Map(), metadata: undefined })
 
-/** An event of a node. Calls of the collection's callbacks are recorded as events, too. */
+/** An event that a node has emitted. Calls to the collection's callbacks are also recorded as events. */
 export type Event =
   | ReplicaEvent
   | { readonly _tag: "Changed"; readonly changes: ReadonlyArray<Change> }
@@ -81,11 +81,11 @@ export interface ClusterOptions extends Partial<Settings> {
   readonly maxDatagramSize?: number
   /** Whether rumors are delivered. If false, all rumors are lost. */
   readonly hasRumors?: boolean
-  /** Draws the error of a node's wall clock, in milliseconds. */
+  /** Returns a random offset for a node's wall clock, in milliseconds. */
   readonly skew?: (random: Generator) => number
 }
 
-/** The context of a machine. The context passes the machine's messages and timers to the cluster. */
+/** The context of a state machine. The context passes the state machine's messages and timers to the cluster. */
 class Context extends Harness {
   node!: Node
 
@@ -174,7 +174,7 @@ export class Node {
     return this.events.filter((event) => event._tag === tag) as never
   }
 
-  /** Sets the machine's wall clock to the time of the cluster, and tells the machine. */
+  /** Sets the state machine's wall clock to the time of the cluster, and tells the state machine. */
   setClock(): void {
     this.#context.wallClockAt0 = this.cluster.wallClockOf(this.index) - this.cluster.now
     this.step(() => this.machine.onClockSet())
@@ -222,7 +222,7 @@ export class Node {
   open(
     { isWhole = true, metadata, ...given }: Partial<CollectionLimits> & {
       readonly isWhole?: boolean
-      /** Stored metadata to open the collection with, even if it is not durable. */
+      /** Stored metadata to use when opening the collection, even if the collection is not durable. */
       readonly metadata?: Uint8Array
     } = {}
   ): OpenResult | undefined {
@@ -347,8 +347,8 @@ export class Cluster {
   readonly #events = new Timers<() => void>()
   now = 1000
   /**
-   * Returns the latency of a datagram, a request or a response, in milliseconds. The next two functions do so for a
-   * rumor and for a commit.
+   * Returns the latency of a datagram, a request or a response, in milliseconds. The next two functions return the
+   * latency of a rumor and of a commit.
    */
   latency = () => 1 + this.random.int(5)
   rumorLatency = () => 1 + this.random.int(20)
@@ -361,7 +361,7 @@ export class Cluster {
   falsify: (from: Node, message: Message) => Message = (_, message) => message
   onEvent: (node: Node, event: Event) => void = () => {}
   onCommitted: (node: Node, commit: Commit) => void = () => {}
-  /** The error of each node's wall clock, in milliseconds. */
+  /** The offset of each node's wall clock, in milliseconds. */
   skews: Array<number> = []
 
   constructor(count: number, options: ClusterOptions = {}) {
@@ -422,7 +422,7 @@ export class Cluster {
     return this.#add(index, incarnation, keepsStore ? former.stored : emptyStore())
   }
 
-  /** Replaces the machine of a node after a defect. */
+  /** Replaces the state machine of a node after a defect. */
   break(index: number): Node {
     const former = this.nodes[index]!
     former.isRunning = false

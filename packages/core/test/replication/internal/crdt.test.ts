@@ -90,7 +90,7 @@ describe("a replica of a CRDT", () => {
     })
   }
 
-  it("does not merge counts while a separated member may have newer ones", () => {
+  it("does not merge counts while an unreachable member may have newer ones", () => {
     const cluster = open(3)
     for (let life = 1; life <= 5; life++) {
       add(cluster.nodes[2]!, 1)
@@ -114,7 +114,7 @@ describe("a replica of a CRDT", () => {
     assert.isAtMost(livesOf(after, "n002"), 1)
   })
 
-  describe("that is a large set", () => {
+  describe("with a large set", () => {
     const Names = ORSet(Schema.String)
     type Set = typeof Names.empty
     const decode = Schema.decodeUnknownOption(Names.schema)
@@ -148,7 +148,7 @@ describe("a replica of a CRDT", () => {
       assert.isTrue(cluster.until(() => cluster.nodes.every((node) => countOf(node) === 62), 20_000))
     })
 
-    it("all nodes agree if both sides of a partition have filled the set; the set is then above its limit, and accepts only removals", () => {
+    it("if both sides of a partition fill the set, the merged set exceeds its limit on all nodes and accepts only removals", () => {
       const cluster = open(2, { kind: sets, limits })
       cluster.separates = () => true
       for (const [i, node] of cluster.nodes.entries()) addNames(node, `side ${i}`, 65)

@@ -30,7 +30,7 @@ describe("durable replicas", () => {
     node.step(() => commit.done(false))
     const after = [...node.results].filter(({ _tag }) => _tag === "NotStored").length
     assert.strictEqual(after - before, 2)
-    // nevertheless the next commit stores these entries
+    // the next commit stores these entries even though their writes failed
     cluster.advance(3000)
     assert.strictEqual(node.stored.records.size, 2)
   })
@@ -89,7 +89,7 @@ describe("durable replicas", () => {
       assert.strictEqual(node.happened("Changed").length, 0)
     })
 
-    it("after a defect, a replica takes many entries from the previous machine in several steps", () => {
+    it("after a defect, a replica takes over a large collection from the previous state machine in several steps", () => {
       const cluster = new Cluster(1).open()
       fill(cluster)
       const node = cluster.break(0)
@@ -131,7 +131,7 @@ describe("durable replicas", () => {
     assert.isTrue(cluster.until(() => after.get("k3") === "v" && after.get("k4") === "v"))
   })
 
-  it("opening fails if the stored metadata are damaged", () => {
+  it("opening fails if the stored metadata is damaged", () => {
     const cluster = new Cluster(1, { isDurable: true }).open()
     cluster.nodes[0]!.write("a", "1")
     cluster.advance(50)
@@ -141,7 +141,7 @@ describe("durable replicas", () => {
     assert.deepStrictEqual(after.open(), { _tag: "Refused", problem: "the stored metadata of flags is damaged" })
   })
 
-  it("without a store, the next machine after a defect has all entries", () => {
+  it("without a store, a node keeps all entries when it restarts after a defect", () => {
     const cluster = new Cluster(1).open()
     cluster.nodes[0]!.set("a", "1")
     const after = cluster.break(0)
@@ -152,7 +152,7 @@ describe("durable replicas", () => {
     assert.isAbove(after.set("a", "2").incarnation, 0)
   })
 
-  it("without a store, no entry is lost if another defect happens while they are restored", () => {
+  it("without a store, no entry is lost if a second defect occurs while the entries are being restored", () => {
     const cluster = new Cluster(1).open()
     for (let i = 0; i < 3000; i++) cluster.nodes[0]!.write(`k${i}`, "v")
     const between = cluster.break(0)

@@ -70,7 +70,7 @@ describe("batches", () => {
 })
 
 describe("metadata", () => {
-  it("metadata do not change when they are packed and unpacked, and are refused if they are incomplete", () => {
+  it("metadata survives packing and unpacking, and is refused if it is truncated", () => {
     const versions = new VersionVector()
     versions.raise(replica, time)
     const meta = { isMap: true, watermark: { millis: 3, counter: 4 }, clock: time, replica, versions }

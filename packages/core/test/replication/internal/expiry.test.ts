@@ -24,7 +24,7 @@ describe("entries with a time to live", () => {
     assert.isTrue(cluster.until(() => cluster.nodes.every(({ tombstones }) => tombstones === 0), 90_000))
   })
 
-  it("an entry stays if any node writes it again in time, and stays forever if the last write has no time to live", () => {
+  it("rewriting an entry on any node extends its life, and a write without a time to live makes it permanent", () => {
     const cluster = new Cluster(3, { isEncoded: true }).open()
     for (let i = 0; i < 10; i++) {
       cluster.nodes[i % 3]!.set("present", `${i}`, 1000)
@@ -45,7 +45,7 @@ describe("entries with a time to live", () => {
   })
 
   for (const isDurable of [false, true]) {
-    it(`an expired entry does not return from a node that was separated${isDurable ? " or restarted" : ""}`, () => {
+    it(`an expired entry does not return from a node that was cut off${isDurable ? " or restarted" : ""}`, () => {
       const cluster = new Cluster(4, { isDurable, isEncoded: true }).open()
       cluster.nodes[0]!.write("older", "1")
       cluster.advance(1000)
@@ -147,11 +147,11 @@ describe("entries with a time to live", () => {
     })
   }
 
-  it("all nodes forget an expired entry, even if one of them refuses some writes of the others", () => {
+  it("all nodes forget an expired entry, even if one of them refuses some writes from the other nodes", () => {
     const cluster = new Cluster(3, { isEncoded: true })
     for (const node of cluster.nodes) node.start()
     for (const node of cluster.nodes.slice(0, 2)) node.open()
-    // this node refuses large values, so its version vector does not cover all writes of the others
+    // this node refuses large values, so its version vector does not cover all writes from the other nodes
     cluster.nodes[2]!.open({ maxValueSize: 10 })
     cluster.nodes[0]!.set("large", "x".repeat(100))
     cluster.advance(3000)

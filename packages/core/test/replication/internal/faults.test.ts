@@ -8,11 +8,11 @@ const seeds = scaled(80, 1000)
 const seedsWithLiar = scaled(20, 1000)
 
 describe("replicas under faults", () => {
-  it(`keep deletes, keep writes, and report only stable writes as stable, with ${seeds} seeds`, () => {
+  it(`lose no deletes or writes, and never report a write as stable too early, with ${seeds} seeds`, () => {
     assert.deepStrictEqual(search(0, seeds), undefined)
   }, 300_000)
 
-  it(`do the same although one member lies, with ${seedsWithLiar} seeds`, () => {
+  it(`stay correct even if one member sends false reports, with ${seedsWithLiar} seeds`, () => {
     assert.deepStrictEqual(search(0, seedsWithLiar, true), undefined)
   }, 60_000)
 })

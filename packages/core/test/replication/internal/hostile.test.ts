@@ -106,7 +106,7 @@ describe("hostile members", () => {
     assert.deepStrictEqual(node.sent, { messages: 0, bytes: 0, exchanges: 0 })
   })
 
-  it("a hostile member cannot add more replicas to a version vector than its limit", () => {
+  it("a hostile member cannot make a version vector grow beyond its limit", () => {
     const cluster = new Cluster(2).open()
     const [node] = cluster.nodes
     for (let i = 0; i < maxReplicas + 100; i++) {
@@ -118,11 +118,11 @@ describe("hostile members", () => {
     if (opened?._tag === "SessionOpened") assert.strictEqual(VersionVector.unpack(opened.versions)!.size, maxReplicas)
   })
 
-  it("a hostile member causes one event `Refused` for each malformed message, even if it contains many malformed entries", () => {
+  it("each malformed message causes only one `Refused` event, even if it contains many malformed entries", () => {
     const [node] = new Cluster(2).open().nodes
     node!.set("a", "1")
     const basis = { sender: "n001", collection: collection }
-    // a list of zeros consists of thousands of empty entries
+    // a buffer of zeros decodes to thousands of empty entries
     const nothings = zeros(100_000)
     const request = { _tag: "TransferEntries", entries: nothings } as const
     assert.isUndefined(node!.respond({ _tag: "ReconcileRequest", ...basis, request }))
@@ -154,7 +154,7 @@ describe("hostile members", () => {
     }
   })
 
-  it("a hostile member cannot delete entries by a claim that no other member confirms, and receives these entries itself", () => {
+  it("if no other member confirms that entries were deleted, nodes keep them and send them to the hostile member", () => {
     const cluster = new Cluster(3).open()
     const [first, second, third] = cluster.nodes
     first!.set("a", "1")

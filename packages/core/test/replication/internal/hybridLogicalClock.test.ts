@@ -35,20 +35,20 @@ describe("hybrid logical clocks", () => {
     assert.deepStrictEqual(clock, at(1001, 0))
   })
 
-  it("after a message, the clock is later than the time in the message, in all four cases of figure 5", () => {
+  it("receiving a timestamp moves the clock past it, in all four cases of figure 5 in the paper", () => {
     const clock = at(1000, 5)
     // equal milliseconds
     assert.deepStrictEqual(received(clock, at(1000, 7, "b"), 900), at(1000, 8))
     assert.deepStrictEqual(received(clock, at(1000, 3, "b"), 900), at(1000, 6))
-    // the clock's own time is the latest of the three
+    // the logical clock is ahead of both the received time and the wall clock
     assert.deepStrictEqual(received(clock, at(999, 70, "b"), 900), at(1000, 6))
-    // the received time is the latest of the three
+    // the received time is ahead of both the logical clock and the wall clock
     assert.deepStrictEqual(received(clock, at(1001, 7, "b"), 900), at(1001, 8))
-    // the wall clock is the latest of the three
+    // the wall clock is ahead of both the logical clock and the received time
     assert.deepStrictEqual(received(clock, at(1001, 7, "b"), 1002), at(1002, 0))
   })
 
-  it("the clock advances by a millisecond when the counter is full", () => {
+  it("the clock advances by a millisecond when the counter overflows", () => {
     assert.deepStrictEqual(send(at(1000, maxCounter), 1000), at(1001, 0))
     assert.deepStrictEqual(received(at(1, 0), at(1000, maxCounter, "b"), 1000), at(1001, 0))
     // then the wall clock reaches the same millisecond
@@ -98,7 +98,7 @@ describe("hybrid logical clocks", () => {
   const steps = Arbitrary.array(
     Arbitrary.all({
       node: number(0, 2),
-      // 0 to 2: the node receives the latest timestamp of this node; 3 and 4: a local event
+      // 0 to 2 mean a message from the node with that index; 3 and 4 mean a local event
       from: number(0, 4),
       passes: of([0, 0, 0, 1, 1, 30, 1000]),
       jumps: of([0, 0, 0, 0, 0, 0, -5000, 5000])

@@ -19,7 +19,7 @@ describe("the limits of a collection", () => {
     assert.strictEqual(node.write("d", "v".repeat(12))?._tag, "Written")
   })
 
-  it("if one write of a call exceeds a limit, all writes of the call are refused", () => {
+  it("if one write in a batch exceeds a limit, the whole batch is refused", () => {
     const node = new Cluster(1, { limits: small }).open().nodes[0]!
     const writes = ["a", "b", "c", "d", "e"].map((key) => ({ key: bytesOf(key), value: bytesOf("v") }))
     assert.deepStrictEqual(node.writeAll(writes), {
@@ -30,7 +30,7 @@ describe("the limits of a collection", () => {
     assert.strictEqual(node.content, "")
   })
 
-  it("a write that expects a certain previous version is refused if the entry has another version", () => {
+  it("a conditional write is refused if the entry does not have the expected version", () => {
     const [one, other] = new Cluster(2).open().nodes
     const write = (expects: Write["expects"], value: string | undefined) =>
       one!.writeAll([
@@ -52,7 +52,7 @@ describe("the limits of a collection", () => {
     assert.strictEqual(write("None", "5"), "Written")
   })
 
-  it("a full node refuses entries of peers, and is reported as lagging", () => {
+  it("a full node refuses entries from peers, and is reported as lagging", () => {
     const cluster = new Cluster(3).open()
     const [first, second] = cluster.nodes
     // only the second node has a limit of four keys
@@ -69,13 +69,13 @@ describe("the limits of a collection", () => {
   })
 
   for (const index of [0, 1]) {
-    it(`prevent repeated transfers of refused entries, if node ${index} starts the comparisons`, () => {
+    it(`refused entries are not sent over and over when node ${index} starts the sessions`, () => {
       const cluster = new Cluster(2, { isEncoded: true }).open()
       const [first, second] = cluster.nodes
       second!.close()
       second!.open({ maxKeys: 20 })
       for (let i = 0; i < 2000; i++) first!.set(`k${i}`, "v".repeat(100))
-      // summaries of this node are lost, so that only one of the two nodes starts sessions
+      // summaries from this node are lost, so that only one of the two nodes starts sessions
       cluster.loses = (from, _, message) => message?._tag === "ReplicaSummary" && from === index
       cluster.advance(2000)
       for (const node of cluster.nodes) node.sent = { messages: 0, bytes: 0, exchanges: 0 }
@@ -85,7 +85,7 @@ describe("the limits of a collection", () => {
         cluster.advance(1000)
       }
       assert.strictEqual(second!.get(key), "59")
-      // the refused entries have about 250 kB, so they may have been sent at most four times
+      // the refused entries total about 250 kB, so this limit allows sending them four times
       assert.isAtMost(first!.sent.bytes + second!.sent.bytes, 4 * 250_000)
     })
   }
@@ -105,7 +105,7 @@ describe("the limits of a collection", () => {
     assert.strictEqual(cluster.nodes[0]!.get("a"), "v")
   })
 
-  it("an entry that one node refuses does not cause one session after another", () => {
+  it("an entry that one node refuses does not cause endless reconciliation sessions", () => {
     const cluster = new Cluster(2, { isEncoded: true, maxClockSkew: 100 })
     cluster.open()
     // the entry was written by a node that has left, and whose clock was a minute ahead

@@ -26,7 +26,7 @@ describe("observed writes", () => {
     }
   })
 
-  it("after a session with a peer, the vector includes the writes of the peer and later rumors that had waited for them", () => {
+  it("when a session with a peer fills a gap, the version vector also covers the rumors that came after the gap", () => {
     const versions = new ObservedWrites(false)
     versions.record(replica, at(5), at(7))
     const peer = new VersionVector()
@@ -35,7 +35,7 @@ describe("observed writes", () => {
     assert.strictEqual(upTo(versions), 7)
   })
 
-  it("only a limited number of rumors can wait for earlier writes", () => {
+  it("only a limited number of out-of-order rumors is tracked", () => {
     const versions = new ObservedWrites(false)
     for (let i = 1; i < 10_000; i++) versions.record(replica, at(2 * i), at(2 * i + 1))
     for (let i = 0; i < 64; i++) versions.record(replica, at(2 * i + 1), at(2 * i + 2))
@@ -44,7 +44,7 @@ describe("observed writes", () => {
     assert.isAbove(upTo(versions), 0)
   })
 
-  it("the earliest of the writes that have arrived out of order is reported", () => {
+  it("reports the earliest write that arrived out of order", () => {
     const versions = new ObservedWrites(false)
     assert.isUndefined(versions.outOfOrder(at(0)))
     versions.recordOutOfOrder(replica, at(7))

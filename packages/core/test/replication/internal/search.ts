@@ -1,7 +1,7 @@
 /**
- * A search for errors of replication with random runs. In each run, nodes write and delete a few keys. Messages are
- * lost, late or out of order. Nodes are separated, or crash and restart with or without their store, and some are away
- * for longer than the retention. Invariants are checked after each event, and again after all faults have ended.
+ * A randomized search for replication bugs. In each run, nodes write and delete a few keys. Messages are lost, late or
+ * out of order. Nodes are cut off, or crash and restart with or without their store, and some are away for longer than
+ * the retention period. Invariants are checked after each event, and again after all faults have ended.
  *
  * In some runs, an additional node lies all the time. This node writes nothing, and its false reports must not change
  * the data of the others.
@@ -12,7 +12,7 @@ import { Cluster, type ClusterOptions, collection, type Event, type Node, textOf
 
 const keys = ["a", "b", "c"]
 
-/** Both in milliseconds. */
+/** The retention period and the duration of a run, in milliseconds. */
 const retention = 2500
 const duration = 5000
 
@@ -21,9 +21,9 @@ interface Recorded {
   readonly version: Version
   readonly key: string
   readonly value: string | undefined
-  /** Names of earlier writes of the same key. The writing process had seen them. */
+  /** Names of the earlier writes to the same key that the writer had seen. */
   readonly seen: ReadonlySet<string>
-  /** The earlier name of the write, if the node has corrected the time of the write. */
+  /** The name that the write had before the node corrected its timestamp, if it did. */
   readonly former: string | undefined
 }
 
@@ -79,7 +79,7 @@ export class Search {
   #isWriting = false
   #watches = 0
   #values = 0
-  /** Whether any node was away for longer than the retention. */
+  /** Whether any node was away for longer than the retention period. */
   #hasLongAbsence = false
   readonly #away = new Map<number, number>()
   readonly #isDurable: boolean
@@ -92,7 +92,8 @@ export class Search {
       seed: `replicas ${seed}`,
       isDurable: seed % 3 === 0,
       retention,
-      // the clocks differ by up to 600 ms, so with the smaller value some nodes refuse writes of others for a while
+      // the clocks differ by up to 600 ms, so with the smaller value some nodes refuse writes from their peers for a
+      // while
       maxClockSkew: seed % 5 === 1 ? 250 : 1000,
       skew: (random) => random.int(600) - 300,
       stabilityInterval: seed % 2 === 0 ? 60 : 200,
@@ -102,7 +103,7 @@ export class Search {
     }
     this.#isDurable = options.isDurable === true
     this.#count = 3 + seed % 3 % 2 + (hasLiar ? 1 : 0)
-    // the lying node is the first or the last one, because the first node tracks stability
+    // alternate the lying node between first and last, because the first node has a special role: it tracks stability
     this.#liar = hasLiar ? seed % 2 * (this.#count - 1) : undefined
     this.cluster = new Cluster(this.#count, options)
     const { cluster } = this
@@ -157,7 +158,7 @@ export class Search {
           const seen = this.#seenBy(node, key)
           let write = this.#writes.get(name)
           if (write === undefined) {
-            // this node has just written it
+            // an unknown write must be one that this node has just made
             write = {
               name,
               version,
@@ -197,7 +198,7 @@ export class Search {
     return [...this.#writes.values()].findLast(isSame)?.name
   }
 
-  /** Checks that all live members have a write that a node reports as stable. */
+  /** When a node reports a write as stable, checks that all live members have the write. */
   #checkStable(node: Node, write: Recorded): void {
     for (const other of this.cluster.nodes) {
       const member = node.members.get(other.id)
@@ -211,8 +212,8 @@ export class Search {
   }
 
   /**
-   * Returns whether a node has a write or a later write of the same key, or has collected the tombstone of a later
-   * delete.
+   * Returns whether a node has seen a write. A later write to the same key also counts, as does a later delete whose
+   * tombstone was garbage-collected.
    */
   #has(node: Node, { key, name, version }: Recorded): boolean {
     if (this.#dropped.has(name)) return true
@@ -222,13 +223,14 @@ export class Search {
     }
     if ([...this.#seenBy(node, key).names].some(isAsLate)) return true
     const held = node.machine.read(collection, new TextEncoder().encode(key))
-    // a write of a node that was away for long stays, even if others have deleted the key in the meantime
+    // a write from a node that was away for a long time survives, even if other nodes have deleted the key in the
+    // meantime
     if (held?.value !== undefined) {
       const isConcurrent = ({ seen }: Recorded) => !seen.has(nameOfVersion(held.version!))
       const write = this.#writes.get(name)!
       if (write.value === undefined && this.#hasLongAbsence && isConcurrent(write)) return true
-      // the same applies to a write of a new process whose clock is behind, if all others have collected the tombstone
-      // of a later delete
+      // a write from a new process whose clock is behind also survives, if all other nodes have garbage-collected the
+      // tombstone of a later delete
       const others = this.cluster.nodes.filter((other) => other !== node && other.isRunning)
       return [...this.#writes.values()].some((deletion) =>
         deletion.key === key && deletion.value === undefined && isAsLate(deletion.name) && isConcurrent(deletion) &&
@@ -267,7 +269,7 @@ export class Search {
     if (random.int(3) === 0) this.#watchAny(node)
   }
 
-  /** Makes a node watch whether one of the latest writes of any node becomes stable. */
+  /** Makes a node watch for a recent write, from any node, to become stable. */
   #watchAny(node: Node): void {
     const all = [...this.#writes.values()]
     if (all.length > 0) this.#watch(node, all[all.length - 1 - this.cluster.random.int(Math.min(8, all.length))]!)
@@ -279,7 +281,9 @@ export class Search {
     node.watch(write.version, watch)
   }
 
-  /** Calls a function for each other node, after a random delay, as when nodes notice a failure at different times. */
+  /**
+   * Calls a function for each other node, after a random delay, because real nodes notice a failure at different times.
+   */
   #notice(index: number, run: (node: Node) => void): void {
     const { cluster } = this
     for (const node of cluster.nodes) {
@@ -288,7 +292,7 @@ export class Search {
     }
   }
 
-  /** Separates or crashes a node for some time. */
+  /** Cuts off or crashes a node for some time. */
   #fault(until: number): void {
     const { cluster } = this
     const { random } = cluster

@@ -11,19 +11,19 @@ const watch = (cluster: Cluster, index: number, value = "1") => {
 }
 
 describe("stability", () => {
-  it("stability is reached within two intervals if no message is lost", () => {
+  it("a write becomes stable within two intervals if no message is lost", () => {
     const cluster = new Cluster(5).open()
     const progress = watch(cluster, 3)
     cluster.advance(600)
     assert.isTrue(progress()?.isStable)
   })
 
-  it("stability is reached immediately if there is only one node", () => {
+  it("a write becomes stable immediately if there is only one node", () => {
     const cluster = new Cluster(1).open()
     assert.isTrue(watch(cluster, 0)()?.isStable)
   })
 
-  it("stability is reached even if more processes have written than a version vector can contain", () => {
+  it("a write becomes stable even if more processes have written than a version vector can contain", () => {
     const versions = new VersionVector()
     for (let counter = 1; counter <= maxReplicas; counter++) {
       versions.raise(replicaId("former", counter), { millis: wallClock, counter })
@@ -47,7 +47,7 @@ describe("stability", () => {
     assert.isTrue(cluster.until(() => cluster.nodes.every(({ tombstones }) => tombstones === 0), 10_000))
   })
 
-  it("a write does not become stable while a member has not opened the collection, and the progress names this member", () => {
+  it("a write does not become stable while a member has not opened the collection, and the progress report names this member", () => {
     const cluster = new Cluster(3).open()
     cluster.nodes[2]!.close()
     const progress = watch(cluster, 1)
@@ -57,7 +57,7 @@ describe("stability", () => {
     assert.isTrue(cluster.until(() => progress()?.isStable === true, 5000))
   })
 
-  it("stability is not reached while a tracker has not opened the collection, and the progress names the tracker", () => {
+  it("a write does not become stable until the stability tracker opens the collection, and the progress report names it", () => {
     const cluster = new Cluster(3).open()
     cluster.nodes[0]!.close()
     const progress = watch(cluster, 1)
@@ -65,7 +65,7 @@ describe("stability", () => {
     assert.deepStrictEqual(progress()?.lacking, [{ node: "n000", why: "NotHeld" }])
   })
 
-  it("stability is reached even if a tracker has died, as soon as the others have noticed this", () => {
+  it("a write becomes stable even if a stability tracker has died, as soon as the others have noticed this", () => {
     const cluster = new Cluster(4).open()
     cluster.crash(0)
     const progress = watch(cluster, 3)
@@ -75,7 +75,7 @@ describe("stability", () => {
     assert.isTrue(cluster.until(() => progress()?.isStable === true, 5000))
   })
 
-  it("stability is not reached while a node knows other members than the trackers do", () => {
+  it("a write does not become stable while a node and the stability trackers have different member lists", () => {
     const cluster = new Cluster(3).open()
     // only this node knows of a fourth member
     cluster.nodes[2]!.updateMember({ id: "n009", address: addressOf(9), incarnation: 1, status: "Alive" })
@@ -84,13 +84,13 @@ describe("stability", () => {
     assert.isFalse(progress()?.isStable ?? false)
   })
 
-  it("stability is reached even if a tracker has removed a member and added it again", () => {
+  it("a write becomes stable even if a stability tracker has removed a member and added it again", () => {
     const cluster = new Cluster(3).open()
     const first = watch(cluster, 1)
     assert.isTrue(cluster.until(() => first()?.isStable === true, 5000))
     const version = cluster.nodes[1]!.machine.read(collection, bytesOf("a"))!.version!
     cluster.advance(10_000)
-    // a tracker removes the third member, as after a long pause of that member
+    // a stability tracker removes the third member, as after a long pause of that member
     const [tracker, , third] = cluster.nodes
     tracker!.updateMember({ ...third!, status: "Left" })
     tracker!.set("b", "1")
@@ -101,7 +101,7 @@ describe("stability", () => {
     assert.isTrue(cluster.until(() => cluster.nodes[1]!.progress(2)?.isStable === true, 10_000))
   })
 
-  it("stability is reached for a write even if the node also waits for other writes that do not exist", () => {
+  it("a write becomes stable even if the node is also waiting for writes that do not exist", () => {
     for (const index of [0, 2]) {
       const cluster = new Cluster(3).open()
       const node = cluster.nodes[index]!
@@ -114,7 +114,7 @@ describe("stability", () => {
     }
   })
 
-  it("a tracker ignores a report that arrives after a newer one", () => {
+  it("a stability tracker ignores a report that arrives after a newer one", () => {
     const cluster = new Cluster(2).open()
     const [tracker, other] = cluster.nodes
     const report = (number: number, isOutOfOrder: boolean) =>
@@ -136,7 +136,7 @@ describe("stability", () => {
     assert.isUndefined(report(2, false))
   })
 
-  it("stability is not reached while a member is dead, so tombstones stay until the retention has passed", () => {
+  it("writes do not become stable while a member is dead, so tombstones stay until the retention period has passed", () => {
     const cluster = new Cluster(3, { retention: 20_000 }).open()
     cluster.nodes[1]!.set("a", "1")
     cluster.advance(500)
@@ -149,7 +149,7 @@ describe("stability", () => {
     assert.deepStrictEqual([0, 1].map((index) => cluster.nodes[index]!.tombstones), [0, 0])
   })
 
-  it("stability is not reached while a peer still has the old entry, even if a session has replaced it several times", () => {
+  it("a write does not become stable while a peer has the old value, even if the key is rewritten during a session", () => {
     for (let seed = 0; seed < 12; seed++) {
       const cluster = new Cluster(2, {
         seed: `pages ${seed}`,
@@ -171,7 +171,7 @@ describe("stability", () => {
     }
   })
 
-  it("the number of messages for stability is proportional to the number of nodes", () => {
+  it("the number of stability messages is proportional to the number of nodes", () => {
     const count = 200
     const cluster = new Cluster(count, {
       antiEntropyInterval: 3_600_000
@@ -189,7 +189,7 @@ describe("stability", () => {
     assert.isAtMost(cluster.now - began, 1500)
   })
 
-  it("nodes send no messages for stability if no node waits for a write and there are no tombstones", () => {
+  it("nodes send no stability messages if no node waits for a write and there are no tombstones", () => {
     const cluster = new Cluster(4).open()
     watch(cluster, 2)
     cluster.advance(20_000)
@@ -202,7 +202,7 @@ describe("stability", () => {
     }
   })
 
-  it("the progress contains the number of members that lack the write, and the names of at most eight", () => {
+  it("the progress report counts the members that lack the write, and names up to eight of them", () => {
     const cluster = new Cluster(12).open()
     cluster.loses = (_, __, message) => message === undefined || message._tag === "ReplicaSummary"
     watch(cluster, 0)

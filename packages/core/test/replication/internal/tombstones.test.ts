@@ -32,7 +32,7 @@ const churn = (cluster: Cluster, node: Node, seconds: number) => {
 const dropped = (node: Node) => [...node.machine.dropped(collection)].map(({ key }) => textOf(key)).sort()
 
 describe("tombstones", () => {
-  it("tombstones are removed about a minute after a member has died, and later ones at once", () => {
+  it("a dead member delays the removal of tombstones by about a minute, and later tombstones are removed at once", () => {
     const { cluster } = withOneDead(3)
     cluster.nodes[0]!.set("a", undefined)
     cluster.advance(80_000)
@@ -53,7 +53,7 @@ describe("tombstones", () => {
   })
 
   for (const count of [1, 2, 3]) {
-    it(`tombstones make room for new keys in a full map of ${count} live nodes and a dead one`, () => {
+    it(`tombstones are dropped to make room for new keys in a full map, with ${count} live nodes and a dead one`, () => {
       const { cluster, dead } = withOneDead(count + 1, { limits: { maxKeys: 30 } })
       churn(cluster, cluster.nodes[0]!, 20)
       assert.strictEqual(cluster.nodes[0]!.content, "a=1,b=1,c=1")
@@ -65,7 +65,7 @@ describe("tombstones", () => {
     })
   }
 
-  it("keys are also deleted on a node that returns after the tombstones were removed, and its own writes stay", () => {
+  it("a node that returns after the tombstones are gone still drops the deleted keys, and keeps its own writes", () => {
     const { cluster, dead } = withOneDead(4)
     cluster.nodes[0]!.set("a", undefined)
     cluster.nodes[1]!.set("b", undefined)
@@ -83,7 +83,7 @@ describe("tombstones", () => {
     assert.deepStrictEqual([...shown], ["own"])
   })
 
-  it("a delete removes only the entry that it has replaced, even if its tombstone is gone when a dead node returns", () => {
+  it("a node that returns after a tombstone is gone drops the deleted entry, but keeps an older entry that its peers never saw", () => {
     const cluster = new Cluster(3).open()
     const [node, other, dead] = cluster.nodes
     // the other nodes receive only the second write
@@ -154,7 +154,7 @@ describe("entries that others report as deleted", () => {
     assert.isTrue(cluster.until(() => cluster.nodes.every((node) => node.get("a") === "1"), 10_000))
   })
 
-  it("a dropped entry cannot be restored when the retention has passed, or when its key was written again", () => {
+  it("a dropped entry cannot be restored when the retention period has passed, or when its key was written again", () => {
     const { cluster, dead } = withOneDead(2, { retention: 100_000 })
     for (const key of ["a", "b"]) cluster.nodes[0]!.set(key, undefined)
     cluster.advance(90_000)

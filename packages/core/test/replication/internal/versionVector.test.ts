@@ -23,7 +23,7 @@ describe("version vectors", () => {
   const random = generator("vectors")
   const triples = Array.from({ length: 300 }, () => [aVector(random), aVector(random), aVector(random)] as const)
 
-  it("merging gives the same result in any order, and if it is repeated", () => {
+  it("merging gives the same result regardless of order and repetition", () => {
     for (const [a, b, c] of triples) {
       assert.strictEqual(joined(a, b).hash, joined(b, a).hash)
       assert.strictEqual(joined(joined(a, b), c).hash, joined(a, joined(b, c)).hash)
@@ -43,7 +43,7 @@ describe("version vectors", () => {
     for (const [a] of triples) assert.strictEqual(VersionVector.unpack(a.pack())?.hash, a.hash)
   })
 
-  it("a version vector can contain all writes of another vector up to a time, even if later ones are missing", () => {
+  it("a version vector can cover another one up to a given time, even if it lacks later writes", () => {
     const [a, b] = [new VersionVector(), new VersionVector()]
     a.raise(replicaId("a", 1), at(5))
     b.raise(replicaId("a", 1), at(9))
@@ -77,7 +77,7 @@ describe("version vectors", () => {
     assert.isAtLeast(vector.size, maxReplicas / 2)
   })
 
-  it("if too many replicas have written within the retention, a vector keeps those that wrote last", () => {
+  it("if too many replicas have written within the retention period, a vector keeps those that wrote last", () => {
     const replicas = Array.from({ length: maxReplicas + 2 }, (_, i) => ({ replica: replicaId("a", i), ...at(i + 1) }))
     const [one, other] = [new VersionVector(), new VersionVector()]
     for (const row of replicas) assert.isTrue(one.raise(row.replica, row))

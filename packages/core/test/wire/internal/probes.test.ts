@@ -17,13 +17,13 @@ const ack: typeof Ack.Type = { _tag: "Ack", nonce: 64, table: 0xffff_ffff }
 
 describe("probes", () => {
   it.prop(
-    "the fast codec encodes and decodes probes like the schema codec, and leaves other messages to it",
+    "the fast codec matches the schema codec for probes, and does not handle other messages",
     { message: Arbitraries.message },
     ({ message }) => {
       const bytes = encode(message)
       const mine = probes.encode(message)
       if (mine !== undefined) assert.deepStrictEqual([...mine], [...bytes])
-      // put the message behind other bytes, as in a frame
+      // put the message after other bytes, as in a frame
       const frame = new Uint8Array(bytes.length + 5)
       frame.set(bytes, 3)
       const decoded = probes.decode(frame, 3, 3 + bytes.length)
@@ -49,7 +49,7 @@ describe("probes", () => {
     }
   })
 
-  it("if a probe is invalid, the fast codec leaves it to the schema codec, which refuses it", () => {
+  it("an invalid probe falls back to the schema codec, which refuses it", () => {
     for (
       const wrong of [
         { ...ping, nonce: -1 },
@@ -67,7 +67,7 @@ describe("probes", () => {
     }
   })
 
-  it.effect("if bytes are changed or missing, the fast codec gives the same result as the schema codec, or leaves the message to it", () =>
+  it.effect("for corrupted or truncated input, the fast codec either agrees with the schema codec or falls back to it", () =>
     Effect.gen(function*() {
       const random = generator("probes")
       const messages = yield* Arbitrary.sampleEffect(Arbitraries.message, { count: 400, seed: "probes", size: 20 })

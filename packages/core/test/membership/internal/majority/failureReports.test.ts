@@ -51,7 +51,7 @@ describe("FAIL", () => {
     assert.strictEqual(node.statusOf(1), "Dead")
   })
 
-  it("a node ignores the report of a node that has reached the member again since then", () => {
+  it("a node ignores a failure report if the reporter has since reached the member", () => {
     const node = suspecting()
     node.pinged(2, [section(1)])
     node.pinged(2, [section(1, 100)])
@@ -96,7 +96,7 @@ describe("FAIL", () => {
     assert.deepStrictEqual(node.pingsTo(9), [])
   })
 
-  it("a node counts only one report for each name, and ignores a report from another process that has its own name", () => {
+  it("a node counts one report per reporter name, and ignores reports sent under its own name", () => {
     const node = new BusNode({ peers: 4 })
     node.advance(2 * nodeTimeout, [2])
     node.pinged(2, [section(1)])
@@ -138,7 +138,7 @@ describe("FAIL", () => {
 describe("clusters with failed members", () => {
   const crashed = (node: BusNode) => (from: BusNode, to: BusNode) => from !== node && to !== node
 
-  it("a cluster of five nodes declares two failed members dead, but not a third one, because the rest is no majority", () => {
+  it("a cluster of five nodes declares two failed members dead, but not a third one, because two nodes are not a majority", () => {
     const nodes = cluster(5)
     const open = new Set(nodes)
     const isOpen = (from: BusNode, to: BusNode) => open.has(from) && open.has(to)
@@ -190,7 +190,7 @@ describe("clusters with failed members", () => {
     }
   })
 
-  it("a member that restarts in the minority still learns of all voters, and gets no quorum", () => {
+  it("a member that restarts on the minority side still learns of all voters, and gets no quorum", () => {
     const nodes = cluster(5)
     const [fourth, fifth] = nodes.slice(3) as [BusNode, BusNode]
     const isFirst = (node: BusNode) => nodes.slice(0, 3).includes(node)
@@ -221,7 +221,7 @@ describe("clusters with failed members", () => {
     assert.strictEqual(voters[0]!.statusOf(2), "Dead")
   })
 
-  it("with `minVoters`, a minority in which all nodes restart gets no quorum", () => {
+  it("with `minVoters`, the minority side gets no quorum even if all its nodes restart", () => {
     const seeds = [0, 1, 2, 3, 4, 5, 6].map(addressOf)
     for (const minVoters of [1, 7]) {
       const minority = [4, 5, 6].map((index) => new BusNode({ index, seeds, settings: { minVoters } }))
@@ -264,10 +264,10 @@ describe("clusters with failed members", () => {
     }
   })
 
-  it("new nodes help to declare members dead that only one old node remembers", () => {
+  it("new nodes can vote to declare a member dead, even if only one older node has ever seen that member", () => {
     const nodes = cluster(3)
     const [one] = nodes as [BusNode]
-    // n1 and n2 crash at the same time, so n0 alone is no majority; the nodes that join later have never seen them
+    // n1 and n2 crash at the same time, so n0 alone is not a majority; the nodes that join later have never seen them
     run([one], 3 * nodeTimeout)
     const newcomers = [5, 6, 7].map((index) => {
       const node = new BusNode({ index, seeds: [one.address] })

@@ -20,7 +20,7 @@ describe("MEET", () => {
     for (const node of nodes) assert.strictEqual(node.machine.members().length, 6)
   })
 
-  it("the response includes dead and suspected members, but they do not change members that the joining node sees as alive", () => {
+  it("the response lists dead and suspected members, but the joining node keeps its own view of live members", () => {
     const node = new BusNode({ peers: 4 })
     node.receive({ _tag: "Fail", update: { ...peer(1).dead, from: "n2" } })
     node.advance(2 * nodeTimeout, [2, 3])
@@ -80,7 +80,7 @@ describe("MEET", () => {
 })
 
 describe("refuting a FAIL", () => {
-  it("a node refutes its own FAIL, and sends the refutation to all members and to the sender", () => {
+  it("a node that is declared FAIL sends a refutation to all members and to the sender of the FAIL", () => {
     const node = new BusNode({ peers: 2 })
     const { address, id, incarnation } = node.machine.self
     node.receive({ _tag: "Fail", update: { _tag: "Dead", id, address, incarnation, from: "far" } }, addressOf(77))
@@ -111,10 +111,10 @@ describe("unknown nodes", () => {
 })
 
 describe("false incarnations", () => {
-  it("if other nodes know a node with a false incarnation, the node refutes this with a higher one", () => {
+  it("if peers have a wrong incarnation for a node, the node refutes it with a higher incarnation", () => {
     const nodes = cluster(3)
     const [one, other] = nodes as [BusNode, BusNode]
-    // one node has a wrong incarnation of n1, for example because of a transmission error
+    // one node has a wrong incarnation for n1, for example because of a transmission error
     const { incarnation } = other.machine.self
     one.receive({ ...peer(1).alive, incarnation: incarnation + 16_384 })
     run(nodes, 2000)
@@ -127,7 +127,7 @@ describe("false incarnations", () => {
 })
 
 describe("live nodes that were declared dead", () => {
-  it("a live node that was declared dead receives its own FAIL with each response", () => {
+  it("a live node that was declared dead is told so in every response", () => {
     const node = new BusNode({ peers: 2 })
     node.receive({ _tag: "Fail", update: { ...peer(1).dead, from: "n2" } })
     node.pinged(1)
@@ -137,7 +137,7 @@ describe("live nodes that were declared dead", () => {
 })
 
 describe("leaving", () => {
-  it("a leave is complete when it has been sent to all members three times", () => {
+  it("a node has left once it has sent its leave message to all members three times", () => {
     const node = new BusNode({ peers: 3 })
     const completion = node.leave()
     assert.strictEqual(node.messages("Left").length, 3)
@@ -148,12 +148,12 @@ describe("leaving", () => {
     node.clear()
     node.advance(60_000)
     assert.deepStrictEqual(node.sent, [])
-    // a member that missed the leave receives it in response to its next ping
+    // a member that missed the leave message receives it in response to its next ping
     node.pinged(2)
     assert.deepStrictEqual(node.sent.map(({ message, to }) => [message._tag, to]), [["Left", addressOf(2)]])
   })
 
-  it("other members pass a leave on to a member that has not received it", () => {
+  it("other members pass a leave message on to a member that has not received it", () => {
     const nodes = cluster(4)
     const [gone, deaf] = [nodes[3]!, nodes[2]!]
     gone.leave()
@@ -164,13 +164,13 @@ describe("leaving", () => {
     for (const node of rest) assert.deepStrictEqual(node.machine.quorum, { status: "Ok", voters: 3, reachable: 3 })
   })
 
-  it("a leave is sent once when the node stops", () => {
+  it("a leave message is sent once when the node stops", () => {
     const node = new BusNode({ peers: 3 })
     node.step(() => node.machine.onStop())
     assert.deepStrictEqual(node.sent.map(({ message }) => message._tag), ["Left", "Left", "Left"])
   })
 
-  it("a leave ends when the node joins again with a higher incarnation", () => {
+  it("a node that has left can rejoin with a higher incarnation", () => {
     const nodes = cluster(3)
     const back = nodes[2]!
     const { incarnation } = back.machine.self
@@ -186,8 +186,8 @@ describe("leaving", () => {
   })
 })
 
-describe("restarted machines", () => {
-  it("a restarted machine still knows all members, but no longer suspects any of them", () => {
+describe("restarted state machines", () => {
+  it("a restarted state machine still knows all members, but no longer suspects any of them", () => {
     const former = new BusNode({ peers: 3 })
     former.advance(2 * nodeTimeout, [2, 3])
     assert.strictEqual(former.statusOf(1), "Suspect")
@@ -253,7 +253,7 @@ describe("seeds that do not answer", () => {
 describe("wrong clocks", () => {
   const month = 30 * 24 * 60 * 60 * 1000
 
-  it("a node whose clock is in the past joins when the clock has been corrected", () => {
+  it("a node whose clock is behind joins when the clock has been corrected", () => {
     const seed = new BusNode()
     const node = new BusNode({ index: 1, seeds: [seed.address], wallClock: 1000 })
     run([seed, node], 10_000)
@@ -265,7 +265,7 @@ describe("wrong clocks", () => {
     assert.strictEqual(seed.statusOf(1), "Alive")
   })
 
-  it("a node whose clock is in the future fails to join, and the error states the reason", () => {
+  it("a node whose clock is far ahead fails to join, and the error states the reason", () => {
     const seed = new BusNode()
     const node = new BusNode({ index: 1, wallClock: wallClock + 13 * month })
     const completion = node.join(seed.address)

@@ -12,8 +12,8 @@ export { addressOf, peer, startedAt, wallClock } from "../testNode.ts"
 export const nodeTimeout = 2000
 
 /**
- * Returns a section of a ping about a member. The member answered `pong` milliseconds ago, or is PFAIL if `pong` is
- * `undefined`.
+ * Returns the gossip section that describes a member in a ping. The member answered `pong` milliseconds ago, or is
+ * PFAIL if `pong` is `undefined`.
  */
 export const section = (index: number, pong?: number, more: Partial<Section> = {}): Section => {
   const { address, id, incarnation } = peer(index)

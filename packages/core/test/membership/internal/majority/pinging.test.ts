@@ -18,7 +18,7 @@ describe("pings", () => {
     for (const index of all(8)) assert.isAtLeast(node.pingsTo(index).length, 1, `n${index}`)
   })
 
-  it("a ping is sent once per second to one of five random members: the one that has been silent for the longest time", () => {
+  it("once per second, the node picks five random members and pings the one that has been silent longest", () => {
     const node = new BusNode({ peers: 30, settings: { nodeTimeout: 3_600_000 } })
     node.advance(200, all(30))
     const silence = new Map(all(30).map((index) => [index, node.now]))
@@ -97,7 +97,7 @@ describe("pongs", () => {
 })
 
 describe("members that do not answer", () => {
-  it("a silent member is PFAIL: only this node suspects it, and sends no update about this", () => {
+  it("a silent member is marked PFAIL locally, and the node sends no membership update about it", () => {
     const node = new BusNode({ peers: 3 })
     node.advance(100, [1, 2, 3])
     node.clear()
@@ -132,7 +132,7 @@ describe("members that do not answer", () => {
     assert.strictEqual(node.machine.member("n1")!.incarnation, peer(1).incarnation)
   })
 
-  it("a silent member is alive again with a new incarnation, and its timeout starts again", () => {
+  it("a silent member becomes alive again when it announces a new incarnation, and its timeout restarts", () => {
     const node = new BusNode({ peers: 1 })
     node.advance(2 * nodeTimeout)
     assert.strictEqual(node.statusOf(1), "Suspect")
@@ -156,7 +156,7 @@ describe("members that do not answer", () => {
     assert.strictEqual(node.statusOf(1), "Suspect")
   })
 
-  it("a silent member is PFAIL after the usual time when a pause of this node has ended, whether messages or timers come first", () => {
+  it("after a pause, the node marks a silent member PFAIL after the usual timeout, whether messages or timers run first", () => {
     for (const isMailFirst of [true, false]) {
       const node = new BusNode({ peers: 4 })
       node.advance(10_000, [1, 2, 3, 4])
@@ -183,8 +183,8 @@ describe("members that do not answer", () => {
   })
 })
 
-describe("probes for the application", () => {
-  it("a probe for the application pings the member immediately, and the member is PFAIL one timeout later if it does not answer", () => {
+describe("probes requested by the application", () => {
+  it("a requested probe pings the member immediately, and marks it PFAIL if it does not answer within the timeout", () => {
     const node = new BusNode({ peers: 4 })
     node.advance(100, [1, 2, 3, 4])
     node.clear()

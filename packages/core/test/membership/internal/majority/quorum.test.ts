@@ -53,7 +53,7 @@ describe("quorumOf", () => {
     assert.deepStrictEqual(quorumOf(tableOf(peer(1).dead, { ...moved, votes: false }), 1).reachable, 0)
   })
 
-  it("does not count a dead member that was reported as a nonvoter, until its own update states that it votes", () => {
+  it("does not count a dead member reported as a nonvoter, until the member's own update says that it is a voter", () => {
     const dead = { ...peer(4).dead, votes: false }
     assert.strictEqual(quorumOf(tableOf(peer(1).alive, dead), 1).voters, 1)
     assert.strictEqual(quorumOf(tableOf(peer(1).alive, dead, peer(4).dead), 1).voters, 1)

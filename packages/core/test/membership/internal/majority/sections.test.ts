@@ -30,7 +30,7 @@ describe("pings and pongs", () => {
     assert.sameMembers(sectionsTold(node, 1).map(({ id }) => id), ["n2", "n3"])
   })
 
-  it("a section contains the time since the last pong of a member, and the uptime that this pong stated", () => {
+  it("a gossip section contains the time since the member's last pong, and the uptime reported in that pong", () => {
     const node = new BusNode({ peers: 2 })
     node.advance(100, [2])
     const { message } = node.pingsTo(1)[0]!
@@ -39,7 +39,7 @@ describe("pings and pongs", () => {
     assert.deepStrictEqual(sectionsTold(node, 2), [section(1, 450, { uptime: 77 })])
   })
 
-  it("a ping or pong always fits into a datagram; if there are too many PFAIL members for one, several messages cover all of them", () => {
+  it("PFAIL reports that do not fit into one datagram are spread over several pings or pongs", () => {
     for (const name of ["n".repeat(128), "🦊".repeat(32), "n"]) {
       const node = new BusNode({ id: name, peers: 200, metadata: new Uint8Array(512).fill(255) })
       node.advance(2 * nodeTimeout, all(200).slice(100))
@@ -90,7 +90,7 @@ describe("pings and pongs", () => {
 })
 
 describe("sections", () => {
-  it("after a section about an unknown node, this node pings the unknown node, and adds it as a member when it answers", () => {
+  it("when gossip mentions an unknown node, this node pings it and adds it as a member if it answers", () => {
     const node = new BusNode({ peers: 2 })
     node.pinged(1, [section(7, 10)])
     assert.strictEqual(node.pingsTo(7).length, 1)
@@ -100,7 +100,7 @@ describe("sections", () => {
     assert.strictEqual(node.countOf("drops LatePong"), 0)
   })
 
-  it("while an unknown node does not answer, this node sends sections about it only to the sender of the first section", () => {
+  it("until an unknown node answers, this node gossips about it only to the peer that first mentioned it", () => {
     const node = new BusNode({ peers: 3 })
     node.pinged(1, [section(7)])
     node.advance(nodeTimeout + 100, [1, 2, 3])
@@ -113,7 +113,7 @@ describe("sections", () => {
     assert.notDeepInclude(sectionsTold(node, 1), section(7))
   })
 
-  it("many sections about unknown nodes start only a limited number of handshakes", () => {
+  it("many gossip sections about unknown nodes start only a limited number of handshakes", () => {
     const node = new BusNode({ peers: 1 })
     for (let i = 0; i < 20; i++) {
       node.pinged(1, Array.from({ length: 100 }, (_, index) => section(1000 + 100 * i + index, 1)))
@@ -122,14 +122,14 @@ describe("sections", () => {
     assert.strictEqual(node.countOf("drops HandshakesFull"), 2000 - 1024)
   })
 
-  it("a section from an unknown sender is ignored", () => {
+  it("a gossip section from an unknown sender is ignored", () => {
     const node = new BusNode({ peers: 1 })
     node.receive(peer(9).left)
     node.pinged(9, [section(7, 1)])
     assert.strictEqual(node.pingsTo(7).length, 0)
   })
 
-  it("the sender of a section about a member that has left receives the leave", () => {
+  it("a peer that gossips about a member that has left is told about the leave", () => {
     const node = new BusNode({ peers: 2 })
     node.receive(peer(2).left)
     for (const sections of [[section(2, 1)], [section(2)]]) {
@@ -139,7 +139,7 @@ describe("sections", () => {
     }
   })
 
-  it("if a member in a section is FAIL, the node pings the member if it has answered the sender, and otherwise sends the FAIL to the sender", () => {
+  it("when a peer gossips about a FAIL member, the node pings the member if the peer reached it, or else sends the peer a FAIL", () => {
     const node = new BusNode({ peers: 3 })
     node.receive({ _tag: "Fail", update: { ...peer(2).dead, from: "n3" } })
     node.pinged(1, [section(2)])
@@ -151,7 +151,7 @@ describe("sections", () => {
     node.pinged(1, [section(2, 10)])
     assert.deepStrictEqual(node.messages("Fail"), [])
     assert.strictEqual(node.pingsTo(2).length, 1)
-    // the member answers the ping, and then receives its FAIL
+    // the member answers the ping, and is then told that it was declared FAIL
     node.ponged(2)
     assert.strictEqual(node.statusOf(2), "Dead")
     assert.deepStrictEqual(node.messages("Fail").map(({ to }) => to), [addressOf(2)])
@@ -165,7 +165,7 @@ describe("sections", () => {
     assert.strictEqual(node.statusOf(2), "Alive")
   })
 
-  it("after a section about a later incarnation of a member, this node pings the member", () => {
+  it("the node pings a member when gossip reports a later incarnation for it", () => {
     const node = new BusNode({ peers: 2 })
     node.advance(100, [1, 2])
     node.clear()
@@ -173,7 +173,7 @@ describe("sections", () => {
     assert.strictEqual(node.pingsTo(2).length, 1)
   })
 
-  it("a section about this node or about its sender is ignored", () => {
+  it("a gossip section about this node or about its sender is ignored", () => {
     const node = new BusNode({ peers: 2 })
     node.pinged(1, [section(0), section(1), section(0, 1)])
     assert.deepStrictEqual(node.eventTags, [])
@@ -183,7 +183,7 @@ describe("sections", () => {
 
 describe("received messages", () => {
   it.prop(
-    "a received message never breaks the machine, and never changes this node's own status",
+    "a received message never breaks the state machine, and never changes this node's own status",
     { messages: Arbitrary.array(Arbitraries.message, { maxLength: 60 }), seed: Arbitraries.name },
     ({ messages }) => {
       const node = new BusNode({ peers: 3 })

@@ -15,17 +15,17 @@ const regular = (interval: number, count: number, capacity = 1000) => {
 const intervals = Arbitrary.array(Arbitrary.schema(between(0, 10_000)), { maxLength: 50 })
 
 describe("ArrivalWindow", () => {
-  it("φ is 1 if a silence of this length has a probability of 10%, and 8 after a silence of 18.4 mean intervals", () => {
+  it("φ is 1 if the observed silence has a probability of 10%, and 8 after a silence of 18.4 mean intervals", () => {
     const { last, window } = regular(1000, 1000)
     const mean = window.mean(expected)
-    // the window starts with an assumed interval of 2 s, which counts like 5 samples
+    // the window starts with an assumed interval of 2 s, which has the weight of 5 samples
     assert.approximately(mean, 1005, 1)
     assert.approximately(window.phi(last + mean * Math.LN10, expected), 1, 1e-9)
     assert.approximately(window.phi(last + 18.42 * mean, expected), 8, 0.001)
     assert.approximately(silenceAt(8), 18.42, 0.001)
   })
 
-  it("the mean is at most the longest expected interval, even if the samples come from a time when the cluster was larger", () => {
+  it("the mean is capped at the longest expected interval, even with old samples from a larger cluster", () => {
     const window = new ArrivalWindow(1000, 0)
     for (let i = 1; i <= 100; i++) window.add(i * 16_000, 16_000)
     assert.strictEqual(window.mean({ prior: 16_000, floor: 8000 }), 16_000)
@@ -82,7 +82,7 @@ describe("ArrivalWindow", () => {
     assert.strictEqual(window.mean(expected), 2000)
   })
 
-  it("the mean has a minimum, even if the samples come from a time when the cluster was smaller", () => {
+  it("the mean never falls below its lower bound, even with old samples from a smaller cluster", () => {
     const { last, window } = regular(1000, 1000)
     assert.isBelow(window.phi(last + 40_000, { prior: 8000, floor: 4000 }), 8)
     assert.isAbove(window.phi(last + 40_000, expected), 8)

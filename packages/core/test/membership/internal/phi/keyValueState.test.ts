@@ -40,7 +40,7 @@ const order = Arbitrary.array(Arbitrary.schema(between(0, 1000)), { maxLength: 6
 
 describe("KeyValueState", () => {
   it.prop(
-    "ends with the same values for deltas in any order, even if some are repeated or split",
+    "reaches the same values whatever the order of the deltas, even if some are repeated or split",
     { writes, order },
     ({ order, writes }) => {
       const { deltas, own } = history(writes)

@@ -7,7 +7,7 @@ import { addressOf, decodeMessage, peer, SwimNode, wallClock } from "./harness.t
 const hour = 60 * 60 * 1000
 const day = 24 * hour
 
-/** Settings with such long intervals that a node does nothing but reap members. */
+/** Settings with very long intervals, so that the node does nothing except reap members. */
 const idle = {
   probeInterval: 1000 * day,
   probeTimeout: 1000,
@@ -144,7 +144,7 @@ describe("reconnect attempts", () => {
     return { tried, rate: [...tried.values()].reduce((a, b) => a + b, 0) / intervals }
   }
 
-  it("the probability of a reconnect attempt in an interval is the number of missing members divided by the number of live ones", () => {
+  it("in each interval, a node tries to reconnect with a probability of missing members / live members", () => {
     const { rate, tried } = tries({ live: 10, dead: 2, seeds: 0 })
     assert.deepStrictEqual([...tried.keys()].sort(), [addressOf(11), addressOf(12)].sort())
     assert.closeTo(rate, 0.2, 0.04)
@@ -164,7 +164,7 @@ describe("reconnect attempts", () => {
     assert.strictEqual(tries({ live: 3, dead: 0, seeds: 0 }).rate, 0)
   })
 
-  it("a reconnect attempt skips members that have left, and dead members whose address another member uses", () => {
+  it("a reconnect attempt skips members that have left, and dead members whose address has been reused", () => {
     const node = new SwimNode({ peers: 2, settings: { ...idle, reconnectInterval: 30_000 } })
     node.receive(peer(1).left)
     node.die(peer(2))

@@ -43,9 +43,7 @@ export class SwimNode extends TestNode<GossipMachine<SwimDetector>> {
     return (this.ask({ _tag: "Ping", nonce: 0, target: this.id, table: 0 }) as Of<"Ack">).table!
   }
 
-  /**
-   * Makes the node see a member as dead: another node declares the member dead, and the member does not answer probes.
-   */
+  /** Makes the node see a member as dead: a peer reports the death, and the member does not answer probes. */
   die({ address, id, incarnation }: Pick<MemberUpdate, "id" | "address" | "incarnation">): void {
     this.receive({ _tag: "Dead", id, address, incarnation, from: "accuser" })
     while (this.machine.member(id)?.status === "Suspect") this.advance(100, { gossips: false })

@@ -56,7 +56,7 @@ describe("nodes with seeds", () => {
     })
   })
 
-  it("a node logs that a seed answers after a failure", () => {
+  it("a node logs a message when a seed answers after an earlier failure", () => {
     const node = new SwimNode({ seeds: [addressOf(1)] })
     node.answer(node.takeRequests()[0]!, undefined, "it cannot be reached")
     node.advance(2000)
@@ -85,7 +85,7 @@ describe("nodes with seeds", () => {
     assert.strictEqual(node.statusOf(2), "Alive")
   })
 
-  it("a response of another kind counts as a failed attempt", () => {
+  it("a response of the wrong kind counts as a failed attempt", () => {
     const node = new SwimNode({ seeds: [addressOf(1)] })
     node.answer(node.syncs[0]!, peer(1).alive)
     assert.match(node.logs.at(-1)!, /^Warn: no seed answered.*answered with Alive/)
@@ -110,7 +110,7 @@ describe("`join`", () => {
     assert.strictEqual(completion.completions, 1)
   })
 
-  it("`join` fails with the reason of each seed if no seed answers, and does not try again", () => {
+  it("if no seed answers, `join` fails with a reason for each seed and does not retry", () => {
     const node = new SwimNode()
     const completion = node.join(...[1, 2].map(addressOf))
     const [first, second] = node.takeRequests()
@@ -157,7 +157,7 @@ describe("forming a cluster", () => {
 describe("wrong clocks", () => {
   const day = 24 * 60 * 60 * 1000
 
-  it("a node whose clock is in the past logs both times, and joins when the clock has been corrected", () => {
+  it("a node whose clock is behind logs both times, and joins when the clock has been corrected", () => {
     const seed = new SwimNode()
     const node = new SwimNode({ index: 1, seeds: [seed.address], wallClock: 1000 })
     run([seed, node], 10_000)
@@ -175,7 +175,7 @@ describe("wrong clocks", () => {
     assert.strictEqual(seed.statusOf(1), "Alive")
   })
 
-  it("a node whose clock is in the future learns that its incarnation is refused, and does not join", () => {
+  it("a node whose clock is far ahead learns that its incarnation is refused, and does not join", () => {
     const seed = new SwimNode()
     const node = new SwimNode({ index: 1, seeds: [seed.address], wallClock: wallClock + 400 * day })
     run([seed, node], 10_000)

@@ -11,7 +11,7 @@ const tagsOf = (datagram: ReadonlyArray<Uint8Array>) =>
 
 describe("leaving", () => {
   for (const [peers, times] of [[1, 4], [9, 4], [10, 8], [99, 8], [100, 12]] as const) {
-    it(`a leaving node sends its leave ${times} times in a cluster with ${peers} others`, () => {
+    it(`a leaving node sends its leave message ${times} times in a cluster with ${peers} others`, () => {
       const node = new SwimNode({ peers })
       while (node.machine.piggyback(1394, addressOf(1)).length > 0);
       node.clear()
@@ -37,7 +37,7 @@ describe("leaving", () => {
     assert.strictEqual(node.statusOf(0), "Left")
   })
 
-  it("a node has left when all others have left as well", () => {
+  it("a node finishes leaving as soon as all other members have left too", () => {
     const node = new SwimNode({ peers: 2 })
     const completion = node.leave()
     node.receive(peer(1).left)
@@ -54,7 +54,7 @@ describe("leaving", () => {
     for (const completion of completions) assert.deepStrictEqual(completion.result, [])
   })
 
-  it("a second call of `leave` completes together with the first", () => {
+  it("a second call to `leave` completes together with the first", () => {
     const node = new SwimNode({ peers: 3 })
     const [first, second] = [node.leave(), node.leave()]
     assert.isUndefined(first.result)
@@ -74,14 +74,14 @@ describe("leaving", () => {
     node.receive(peer(0).dead)
     assert.strictEqual(node.statusOf(0), "Left")
     assert.strictEqual(node.incarnationOf(0), wallClock)
-    // an update of another node contains a later incarnation
+    // an update from another node contains a later incarnation
     node.receive(peer(0, wallClock + 5).alive)
     assert.strictEqual(node.statusOf(0), "Left")
     assert.strictEqual(node.incarnationOf(0), wallClock + 5)
     assert.strictEqual([...node.counts.keys()].filter((key) => key.startsWith("refutations")).length, 0)
   })
 
-  it("a leaving node starts no more probes and syncs, but still answers those of others", () => {
+  it("a leaving node starts no new probes or syncs, but still answers incoming ones", () => {
     const node = new SwimNode({ peers: 3, seeds: [addressOf(1)] })
     node.leave()
     node.advance(5000)
@@ -107,7 +107,7 @@ describe("leaving", () => {
     assert.strictEqual(node.machine.members().length, 3)
   })
 
-  it("a leaving node sends a leave even if it stops without a call of `leave`", () => {
+  it("a leaving node sends a leave message even if it stops without a call to `leave`", () => {
     const node = new SwimNode({ peers: 5 })
     while (node.machine.piggyback(1394, addressOf(1)).length > 0);
     node.clear()
@@ -159,7 +159,7 @@ describe("after leaving", () => {
     assert.strictEqual(new Set(nodes.map((node) => node.tableHash)).size, 1)
   })
 
-  it("a node that has left stays out of the cluster when its machine restarts after a defect", () => {
+  it("a node that has left stays out of the cluster when its state machine restarts after a defect", () => {
     const node = new SwimNode({ peers: 3, seeds: [addressOf(1)] })
     node.leave()
     node.advance(5000)
@@ -184,7 +184,7 @@ describe("after leaving", () => {
 })
 
 describe("pending updates", () => {
-  it("a pending update counts only transmissions to live members, and is not sent to unknown nodes", () => {
+  it("only transmissions to live members count towards the retransmit limit, and unknown nodes get no updates", () => {
     const node = new SwimNode({ peers: 3 })
     node.receive(peer(9).alive)
     node.die(peer(3))
@@ -197,7 +197,7 @@ describe("pending updates", () => {
     assert.isAtLeast(sent, 8)
   })
 
-  it("an update about the leave of a dead member causes one event", () => {
+  it("learning that a dead member has left emits one event", () => {
     const node = new SwimNode({ peers: 2 })
     node.die(peer(1))
     node.receive(peer(1).left)
@@ -212,7 +212,7 @@ describe("pending updates", () => {
 })
 
 describe("members that have left", () => {
-  it("a member that has left causes the event `Died` when a later incarnation is declared dead", () => {
+  it("`Died` is emitted if a member has left and a later incarnation of it is declared dead", () => {
     const node = new SwimNode({ peers: 2 })
     node.receive(peer(1).left)
     node.receive(peer(1, wallClock + 5).dead)

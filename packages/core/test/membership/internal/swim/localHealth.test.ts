@@ -59,7 +59,7 @@ describe("the local health of a node", () => {
     assert.strictEqual(node.machine.localHealth, 1)
   })
 
-  it("local health depends on only one nack from each relay of the current probe", () => {
+  it("local health counts at most one nack per relay, and only for the current probe", () => {
     const node = new SwimNode({ peers: 6 })
     const { message } = node.untilPing()
     node.receive({ _tag: "Nack", nonce: message.nonce }, addressOf(50))
@@ -100,7 +100,7 @@ describe("the local health of a node", () => {
     assert.strictEqual(node.machine.localHealth, 0)
   })
 
-  it("local health worsens by one when the node refutes that it is suspect or dead, but not when it replaces its previous process", () => {
+  it("local health worsens by one when the node refutes a suspicion or death, but not an update from its previous process", () => {
     const node = new SwimNode({ peers: 3 })
     node.receive(peer(0).suspect)
     assert.strictEqual(node.machine.localHealth, 1)
@@ -125,7 +125,7 @@ describe("the local health of a node", () => {
     assert.strictEqual(node.statusOf(Number(message.target.slice(1))), "Suspect")
   })
 
-  it("if local health is bad, probes that are answered still follow at the usual interval", () => {
+  it("bad local health does not change the probe interval as long as probes are answered", () => {
     const node = new SwimNode({ peers: 6 })
     for (let i = 0; i < 7; i++) node.receive(peer(0, wallClock + i).dead)
     assert.strictEqual(node.machine.localHealth, 7)

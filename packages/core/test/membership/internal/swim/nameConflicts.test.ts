@@ -49,7 +49,7 @@ describe("live nodes with the same name", () => {
     assert.strictEqual(node.machine.members().find((member) => member.id === "n1")?.address, addressOf(200))
   })
 
-  it("two nodes with the same name are no conflict if the first one has left", () => {
+  it("two nodes with the same name do not conflict if the first one has left", () => {
     const node = new SwimNode({ peers: 3 })
     node.receive(peer(1).left)
     node.clear()
@@ -77,7 +77,7 @@ describe("live nodes with the same name", () => {
 })
 
 describe("members that return at another address", () => {
-  it("a member that returns at another address gets its name back when the old address does not answer a probe, without a conflict", () => {
+  it("a member that moves to a new address keeps its name without a conflict if the old address fails a probe", () => {
     const node = new SwimNode({ peers: 3 })
     node.receive(second)
     answer(node, addressOf(1))
@@ -118,7 +118,7 @@ describe("names of live members", () => {
 })
 
 describe("names with thousands of addresses", () => {
-  it("a name with thousands of addresses causes a limited number of conflicts", () => {
+  it("thousands of addresses that claim the same name cause a limited number of conflicts", () => {
     const node = new SwimNode({ peers: 3 })
     const flood = Array.from({ length: 4000 }, (_, i) => ({ ...peer(1).alive, address: addressOf(1000 + i) }))
     node.ask({ _tag: "SyncRequest", id: "n3", address: addressOf(3), table: 1, updates: flood }, addressOf(3))
@@ -130,7 +130,7 @@ describe("names with thousands of addresses", () => {
     assert.deepStrictEqual(named.map((member) => member.address), [addressOf(1)])
   })
 
-  it("a name with thousands of addresses can be used again when the nodes at the earlier addresses are gone", () => {
+  it("a name claimed by thousands of addresses can be used again once those nodes are gone", () => {
     const node = new SwimNode({ peers: 3 })
     for (let i = 0; i < 20; i++) {
       node.receive({ ...peer(1, wallClock + i + 1).alive, address: addressOf(1000 + i) })
@@ -166,7 +166,8 @@ describe("the events of a node", () => {
       const member = { id: name, address: addressOf(place) as Address, incarnation: wallClock + 1000 * place + step }
       switch (tag) {
         case "Alive":
-          // the metadata depend on the incarnation, because a real member never changes them within one
+          // derive the metadata from the incarnation, because a real member raises its incarnation whenever its
+          // metadata changes
           return { _tag: tag, ...member, protocolVersion: 1, metadata: Uint8Array.of(place, step >> 1) }
         case "Suspect":
         case "Dead":
@@ -179,7 +180,7 @@ describe("the events of a node", () => {
   const input = Arbitrary.all({ update, sync: of([true, false, false]), wait: of([0, 0, 100, 5000, 70_000]) })
 
   it.prop(
-    "the events of a node add up to its live members after any updates",
+    "replaying a node's events gives its list of live members, after any sequence of updates",
     { inputs: Arbitrary.array(input, { maxLength: 40 }), leaves: of([false, false, true]) },
     ({ inputs, leaves }) => {
       const node = new SwimNode({ settings: { deadRetention: 60_000 } })

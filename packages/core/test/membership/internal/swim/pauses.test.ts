@@ -31,7 +31,7 @@ describe("a node that was paused, and whose timers run before it reads messages"
     assert.strictEqual(node.statusOf(Number(message.target.slice(1))), "Suspect")
   })
 
-  it("starts the timeout of each suspicion again", () => {
+  it("restarts the timeout of every suspicion", () => {
     for (const read of ["nothing", "confirmations"] as const) {
       const node = new SwimNode({ peers: 99 })
       node.receive({ ...peer(1).suspect, from: "n50" })
@@ -79,13 +79,13 @@ describe("a node that was paused, and whose timers run before it reads messages"
     assert.strictEqual(node.machine.localHealth, 0)
   })
 
-  it("still declares dead members dead if it is paused again and again", () => {
+  it("still detects dead members even if it is paused repeatedly", () => {
     const node = new SwimNode({ peers: 3 })
     for (let i = 0; i < 100; i++) {
       node.advance(200)
       node.pause(200)
     }
-    // half of the 40 s are pauses; in the other half, a suspicion starts after at most 9 s even with the worst local
+    // the node is paused for 20 of the 40 s; while it runs, it starts a suspicion within 9 s even with the worst local
     // health
     assert.isAtLeast(node.countOf("suspicions started"), 2)
     for (let i = 0; i < 200; i++) {

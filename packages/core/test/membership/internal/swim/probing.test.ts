@@ -258,7 +258,7 @@ describe("nacks", () => {
   const request = (nonce: number, index: number) =>
     ({ _tag: "PingRequest", nonce, target: `n${index}`, address: addressOf(index) }) as const
 
-  it("a nack is sent if the target has not answered this node, early enough for the decision of the requester", () => {
+  it("a relay sends a nack before the requester's probe times out if the target has not answered", () => {
     const node = new SwimNode({ peers: 3 })
     node.receive(request(7, 2), addressOf(1))
     node.advance(390)
@@ -285,7 +285,7 @@ describe("nacks", () => {
     assert.deepStrictEqual(silent.messages("Nack"), [])
   })
 
-  it("nacks are requested only from members that are not suspected, as long as there are any", () => {
+  it("nacks are requested from suspected members only if no other members are available", () => {
     for (const peers of [6, 40]) {
       const node = new SwimNode({ peers })
       for (let i = 3; i <= peers; i++) node.receive(peer(i).suspect)
@@ -309,7 +309,7 @@ describe("suspects", () => {
       node.messages("Suspect"),
       pings.map(({ to }) => ({ to, message: { ...peer(1).suspect, from: "n3" } }))
     )
-    // in one datagram
+    // the ping and the suspicion are sent in the same datagram
     const ping = node.sent.findIndex(({ message, to }) => message._tag === "Ping" && to === addressOf(1))
     assert.strictEqual(node.sent[ping + 1]!.message._tag, "Suspect")
   })
@@ -346,7 +346,7 @@ describe("stream probes", () => {
     assert.strictEqual(node.machine.localHealth, 0)
   })
 
-  it("a stream probe does not count if an ack arrives by datagram as well", () => {
+  it("a probe is not counted as a stream probe if an ack also arrives by datagram", () => {
     const node = new SwimNode({ peers: 5 })
     const { message, to } = target(node)
     node.advance(500)
@@ -402,7 +402,7 @@ describe("stream probes", () => {
   })
 })
 
-describe("probes for the application", () => {
+describe("probes requested by the application", () => {
   const start = (settings = {}) => {
     const node = new SwimNode({ peers: 20, settings: { probeInterval: 1000, ...settings } })
     const results: Array<boolean> = []
@@ -411,7 +411,7 @@ describe("probes for the application", () => {
     return { node, results, ping }
   }
 
-  it("a probe for the application starts immediately, and ends with the ack", () => {
+  it("a requested probe starts immediately, and ends with the ack", () => {
     const { node, ping, results } = start()
     assert.strictEqual(ping.to, addressOf(7))
     assert.deepStrictEqual(results, [])
@@ -421,7 +421,7 @@ describe("probes for the application", () => {
     assert.strictEqual(node.statusOf(7), "Alive")
   })
 
-  it("a probe for the application asks others as a periodic probe does, and then suspects the member", () => {
+  it("a requested probe tries indirect probes before it suspects the member, like a periodic probe", () => {
     const { node, ping, results } = start()
     node.advance(500)
     const asked = node.messages("PingRequest").filter(({ message }) => message.target === "n7")
@@ -434,7 +434,7 @@ describe("probes for the application", () => {
     assert.isDefined(ping)
   })
 
-  it("a probe for the application succeeds with an ack that another member forwards", () => {
+  it("a requested probe succeeds with an ack that another member forwards", () => {
     const { node, ping, results } = start()
     node.advance(700)
     node.receive({ _tag: "Ack", nonce: ping.message.nonce }, addressOf(3))
@@ -443,7 +443,7 @@ describe("probes for the application", () => {
     assert.strictEqual(node.statusOf(7), "Alive")
   })
 
-  it("a probe for the application starts again if the member has announced a new incarnation meanwhile", () => {
+  it("a requested probe starts again if the member has announced a new incarnation meanwhile", () => {
     const { node, results } = start()
     node.receive({ ...peer(7).alive, incarnation: peer(7).incarnation + 1 })
     node.advance(1000)
@@ -453,7 +453,7 @@ describe("probes for the application", () => {
     assert.deepStrictEqual(results, [true])
   })
 
-  it("a probe for the application ends when the member or this node leaves", () => {
+  it("a requested probe ends when the member or this node leaves", () => {
     const { node, results } = start()
     node.receive(peer(7).left)
     assert.deepStrictEqual(results, [false])

@@ -29,7 +29,7 @@ describe("a node", () => {
     })
   }
 
-  it("refutes an update with an incarnation that is higher than that of the update", () => {
+  it("refutes an update by choosing an incarnation above the one in the update", () => {
     const node = new SwimNode({ peers: 3 })
     node.receive(self(wallClock + 1000).dead)
     assert.strictEqual(node.incarnationOf(0), wallClock + 1001)
@@ -44,7 +44,7 @@ describe("a node", () => {
     assert.strictEqual(node.countOf("refutations Dead") + node.countOf("refutations Alive"), 0)
   })
 
-  it("takes a higher incarnation than its previous process, even if the clock was ahead then", () => {
+  it("chooses a higher incarnation than its previous process, even if the clock of that process was ahead", () => {
     const node = new SwimNode({ peers: 3 })
     node.receive(self(wallClock + 5000).alive)
     assert.strictEqual(node.incarnationOf(0), wallClock + 5001)
@@ -58,7 +58,7 @@ describe("a node", () => {
     assert.deepStrictEqual(node.machine.self.metadata, Uint8Array.of(1))
   })
 
-  it("a refutation contains its current metadata", () => {
+  it("a refutation contains the node's current metadata", () => {
     const node = new SwimNode({ peers: 3, metadata: Uint8Array.of(1) })
     node.machine.setMetadata(Uint8Array.of(9))
     assert.strictEqual(node.incarnationOf(0), wallClock + 1)

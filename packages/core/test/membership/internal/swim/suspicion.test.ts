@@ -74,7 +74,7 @@ describe("suspicions", () => {
     const { address, id, incarnation } = peer(1)
     for (let i = 0; i < 5; i++) node.receive(accused(1, "n50"))
     for (let i = 0; i < 5; i++) node.receive({ ...accused(1, `n${60 + i}`), incarnation: incarnation - 1 })
-    // in a sync, a suspicion names its accusers, and the sender of the sync does not count as one
+    // a sync lists the accusers of each suspect; sending the sync does not make a node an accuser
     const update = node.updates.find((update) => update._tag === "Suspect")
     assert.deepStrictEqual(update, { _tag: "Suspect", id, address, incarnation, from: "n50" })
     for (let i = 0; i < 5; i++) {
@@ -112,7 +112,7 @@ describe("suspicions", () => {
     assert.deepStrictEqual(heard, ["n51", "n52"])
   })
 
-  it("a suspicion is confirmed by a failed probe of this node", () => {
+  it("a node confirms a suspicion when its own probe fails", () => {
     const node = new SwimNode({ peers: 4, settings: { localHealthMax: 1 } })
     node.receive(accused(1, "n2"))
     node.receive(accused(1, "n3"))
@@ -121,7 +121,7 @@ describe("suspicions", () => {
     assert.deepStrictEqual([1, 2, 3, 4].map((index) => node.statusOf(index)), ["Dead", "Suspect", "Suspect", "Suspect"])
   })
 
-  it("if a late confirmation ends the timeout immediately, a node with bad local health still waits for a refutation", () => {
+  it("if a late confirmation makes the suspicion expire, a node with bad local health still waits for a refutation", () => {
     for (const [health, grace] of [[1, 1000], [7, 7000]] as const) {
       const node = new SwimNode({ peers: 99 })
       node.receive(accused(1, "n50"))
@@ -137,7 +137,7 @@ describe("suspicions", () => {
     }
   })
 
-  it("if a late confirmation ends the timeout immediately, a healthy node declares the member dead at once", () => {
+  it("if a late confirmation makes the suspicion expire, a healthy node declares the member dead at once", () => {
     const node = new SwimNode({ peers: 99 })
     node.receive(accused(1, "n50"))
     node.live(20_000)
@@ -234,7 +234,7 @@ describe("members that answer this node", () => {
     assert.deepStrictEqual(node.eventTags, ["Suspected n1", "Refuted n1"])
   })
 
-  it("a member that answers this node is never declared dead, even if others suspect it again and again", () => {
+  it("a member that answers this node is never declared dead, even if others suspect it repeatedly", () => {
     const node = new SwimNode({ peers: 9 })
     let acked = 0
     for (let second = 0; second < 300; second++) {
@@ -249,7 +249,7 @@ describe("members that answer this node", () => {
     }
   })
 
-  it("a member that no longer answers is declared dead when another node does so", () => {
+  it("a node accepts a report that a member is dead if the member no longer answers its probes", () => {
     const node = new SwimNode({ peers: 9 })
     node.receive(peer(1).suspect)
     // a suspicion lasts at least 4 s, and in this time the node has probed the member

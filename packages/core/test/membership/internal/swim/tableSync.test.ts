@@ -72,7 +72,7 @@ describe("periodic syncs", () => {
     assert.strictEqual(a.tableHash, b.tableHash)
   })
 
-  it("a periodic sync sends no updates if the response has already removed all differences", () => {
+  it("a periodic sync sends no updates if the response has already resolved all differences", () => {
     const [a, b] = [new SwimNode({ index: 1 }), new SwimNode({ index: 2 })]
     for (const node of [a, b]) for (const index of [1, 2, 3]) node.receive(peer(index).alive)
     b.receive(peer(4).alive)
@@ -183,7 +183,7 @@ describe("tables that exceed the size of a sync", () => {
 })
 
 describe("different table hashes", () => {
-  it("different table hashes start a sync if they stay different for longer than gossip needs, but only a limited number per interval", () => {
+  it("a hash mismatch that gossip does not resolve in time starts a sync, up to a limit per interval", () => {
     const node = new SwimNode({ peers: 3, settings: { ...quiet, syncInterval: 600_000 } })
     const began = node.syncs.length
     const syncs = () => node.countOf("syncs divergence")
@@ -210,7 +210,7 @@ describe("different table hashes", () => {
     assert.strictEqual(differ(600), 6)
   })
 
-  it("different table hashes start no sync with an unknown node", () => {
+  it("a hash mismatch with an unknown node does not start a sync", () => {
     const node = new SwimNode({ peers: 5 })
     node.live(60_000)
     node.clear()
@@ -238,7 +238,7 @@ describe("different table hashes", () => {
     }
   })
 
-  it("different table hashes start no sync if the tables were equal in the meantime", () => {
+  it("a hash mismatch does not start a sync if the tables have matched in the meantime", () => {
     const node = new SwimNode({ peers: 3, settings: { ...quiet, syncInterval: 600_000 } })
     for (let i = 0; i < 50; i++) {
       showAnother(node)

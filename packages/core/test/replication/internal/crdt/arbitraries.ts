@@ -21,7 +21,9 @@ export const universe: ReadonlyArray<Context.Dot> = ["a", "b"].flatMap((node) =>
   [0, 1, 2].flatMap((incarnation) => [1, 2, 3, 4, 6].map((counter) => ({ node, incarnation, counter })))
 )
 
-/** Generates a context with some dots, and with floors for both nodes. */
+/**
+ * Generates a causal context with a few dots, and a floor (the oldest incarnation that is not retired) for both nodes.
+ */
 export const context: Arbitrary.Arbitrary<Context.Context> = Arbitrary.map(
   Arbitrary.all({
     dots: Arbitrary.array(number(0, universe.length - 1), { maxLength: 20 }),
@@ -29,7 +31,7 @@ export const context: Arbitrary.Arbitrary<Context.Context> = Arbitrary.map(
   }),
   ({ dots, floors }) =>
     ["a", "b"].reduce((context, node, i) => {
-      // in most contexts, a node has no floor
+      // in most contexts, a node has no retired incarnations
       const floor = Math.max(0, floors[i]! - 6)
       return floor === 0 ? context : Context.unite(context, Context.below(node, floor))
     }, Context.of(dots.map((index) => universe[index]!)))
@@ -46,7 +48,7 @@ export const numbers: DotStore<DotFun<number>> = dotFun<number>({
   read: (reader) => reader.number()
 })
 
-/** A map from keys to such stores. */
+/** A map whose values are dot stores of numbers. */
 export const maps: DotStore<DotMap<string, DotFun<number>>> = dotMap({ read: (text) => text }, numbers)
 
 const picks = Arbitrary.array(number(0, 29), { minLength: universe.length, maxLength: universe.length })

@@ -37,7 +37,7 @@ describe("contexts", () => {
   it.prop("the difference contains the dots that only the first context has", two, ({ a, b }) => {
     const rest = Context.subtract(a, b)
     for (const dot of universe) {
-      // dots below the floor are not in the difference
+      // the difference leaves out the dots of retired incarnations
       const isBelow = dot.incarnation < (a.get(dot.node)?.floor ?? 0)
       assert.strictEqual(
         Context.contains(rest, dot),
@@ -51,7 +51,7 @@ describe("contexts", () => {
   }, many)
 
   it.prop(
-    "the runs of an incarnation are in ascending order with gaps between them, and no incarnation is below the floor",
+    "ranges of sequence numbers are sorted and never adjacent, and retired incarnations have none",
     two,
     ({ a, b }) => {
       for (const { floor, runs } of Context.unite(a, b).values()) {
@@ -68,7 +68,7 @@ describe("contexts", () => {
     many
   )
 
-  it.prop("a context returns the number of the last write of a replica", { a: context }, ({ a }) => {
+  it.prop("a context returns the sequence number of the last write of a replica", { a: context }, ({ a }) => {
     for (const replica of universe) {
       const own = dotsOf(a).filter((dot) => Context.isSameReplica(dot, replica))
       const isBelow = replica.incarnation < (a.get(replica.node)?.floor ?? 0)
@@ -79,7 +79,7 @@ describe("contexts", () => {
     }
   }, many)
 
-  it("consecutive numbers form one run, whatever the order in which they were added", () => {
+  it("consecutive sequence numbers merge into one range, whatever order they were added in", () => {
     const random = generator("runs")
     const numbers = Array.from({ length: 500 }, (_, i) => i + 1).sort(() => random.nextDoubleUnsafe() - 0.5)
     let one = Context.empty
@@ -87,7 +87,7 @@ describe("contexts", () => {
     assert.deepStrictEqual(one.get("a")!.runs.get(1), [1, 500])
   })
 
-  it("writes can have numbers up to 2^53 - 1", () => {
+  it("writes can have sequence numbers up to 2^53 - 1", () => {
     const last = { node: "a", incarnation: 1, counter: Context.maxCounter }
     const before = { ...last, counter: Context.maxCounter - 1 }
     const made = Context.unite(Context.of([last]), Context.of([before]))
@@ -98,7 +98,7 @@ describe("contexts", () => {
 })
 
 describe("compareDots", () => {
-  it("sorts dots by node, then by incarnation, and then by number", () => {
+  it("sorts dots by node, then by incarnation, and then by sequence number", () => {
     assert.deepStrictEqual([...universe].reverse().sort(Context.compareDots), universe)
   })
 })

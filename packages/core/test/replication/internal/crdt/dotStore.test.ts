@@ -16,7 +16,7 @@ const same = (a: MapState, b: MapState) => {
 }
 
 /**
- * Returns a number for a dot at a key of a state: 0 if the state has not seen the dot, the payload if the dot is
+ * Ranks how much a state knows about a dot under a key: 0 if the state has not seen the dot, the payload if the dot is
  * present, and `Infinity` if the dot was removed.
  */
 const level = ({ context, store }: MapState, key: string, dot: Context.Dot): number => {
@@ -26,7 +26,7 @@ const level = ({ context, store }: MapState, key: string, dot: Context.Dot): num
 
 describe("joins", () => {
   it.prop(
-    "for each dot and key, takes the state that knows more: removed is more than present, and present is more than not seen",
+    "for each dot and key, a removed dot wins over a present one, and a present dot wins over an unseen one",
     { a: state, b: state },
     ({ a, b }) => {
       const joined = merge(a, b)
@@ -73,7 +73,7 @@ describe("states", () => {
     assert.deepStrictEqual(decoded, { store: new Map([...a.store].sort()), context: decoded.context })
   }, many)
 
-  it.prop("states are equal if their encodings are equal, and only then", { a: state, b: state }, ({ a, b }) => {
+  it.prop("two states are equal if and only if their encodings are equal", { a: state, b: state }, ({ a, b }) => {
     assert.strictEqual(
       State.isEqual(maps, a, b),
       `${State.encode(maps, [0], a)}` === `${State.encode(maps, [0], b)}`
