@@ -14,7 +14,7 @@ import { assertAllConditions } from "./internal/conditions.ts"
 // broken strategies
 // -----------------------------------------------------------------------------
 
-/** Makes a strategy like direct mail that sends rumors by the given function. */
+/** Makes a variant of direct mail that uses the given function to send rumors. */
 const mail = (push: (host: Host, to: Parameters<Host["push"]>[0], rumor: Rumor) => void) =>
   Layer.succeed(Strategy, {
     kind: 200,
@@ -64,7 +64,7 @@ const problemOf = (options: BroadcastSuite.Options, name: string): string | unde
 const faults: ReadonlyArray<{
   readonly what: string
   readonly options: BroadcastSuite.Options
-  /** The name of the test that detects the error. `says` matches the message of its failure. */
+  /** The name of the test that detects the bug. `says` matches its failure message. */
   readonly test: string
   readonly says: RegExp
 }> = [
@@ -159,7 +159,7 @@ const faults: ReadonlyArray<{
     says: /did not receive/
   },
   {
-    what: "sends messages while idle, against its options",
+    what: "sends messages while idle, contrary to its options",
     options: { strategy: RumorMongering.layer({ mode: "pull" }) },
     test: "nodes send no broadcasts before a message is published and after it has reached all nodes",
     says: /messages of n0: expected \d+ to equal/

@@ -151,7 +151,7 @@ describe("an experiment", () => {
     assert.strictEqual(experiment.counters.requests, 3)
   })
 
-  it("packs messages that a machine sends to the same peer in one step into one datagram", () => {
+  it("packs all messages sent to one peer in one step into a single datagram", () => {
     const experiment = make({ nodes: 2 }, 5)
     const datagrams: Array<number> = []
     experiment.onDatagram((from, to, messages, isLost) => {
@@ -178,7 +178,7 @@ describe("an experiment", () => {
 })
 
 describe("the event queue", () => {
-  it("returns the events in the order of time", () => {
+  it("returns the events in chronological order", () => {
     const agenda = new Agenda<number>()
     const times = Array.from({ length: 500 }, (_, index) => (index * 7919) % 101)
     for (const time of times) agenda.at(time).shuffled.push(time)

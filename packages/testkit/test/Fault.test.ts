@@ -60,7 +60,7 @@ describe("Fault", () => {
     assert.sameMembers([...new Set(texts.map(([fault]) => fault._tag))], [...Fault.kinds])
   })
 
-  it("describes a schedule in the order of time", () => {
+  it("describes a schedule in chronological order", () => {
     assert.strictEqual(
       Fault.describe([Fault.pause("n1", { at: "12 seconds" }), Fault.crash("n2", { at: "500 millis" })]),
       "at 0.5 s  n2 crashes and stays down\nat  12 s  n1 is paused until the end"
@@ -75,7 +75,7 @@ describe("Fault", () => {
     )
   })
 
-  it.effect("generates schedules within the bounds that can be stored as JSON", () =>
+  it.effect("generates schedules that respect the bounds and can be stored as JSON", () =>
     Effect.gen(function*() {
       const result = yield* Arbitrary.checkEffect(
         Fault.arbitraryUnsafe(nodes, {

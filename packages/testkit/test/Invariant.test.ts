@@ -32,7 +32,7 @@ describe("invariants", () => {
     assert.include(violated({ invariants }), "expected 1 to equal 2")
   })
 
-  it("an invariant is first checked when no fault has been active for the time `within`", () => {
+  it("an invariant is not checked until the cluster has been free of faults for the duration `within`", () => {
     const seen: Array<number> = []
     const calm = Invariant.eventually(
       "calm",
@@ -44,7 +44,7 @@ describe("invariants", () => {
       faults: [Fault.pause("n1", { at: "3 seconds", for: "2 seconds" })],
       checkEvery: "1 second"
     }, (sim) => sim.advance("1 second")))
-    // the fault lasts from 3 s to 5 s, so the first time without faults for 4 s ends at 9 s
+    // the fault ends at 5 s, so the first check comes 4 s later, at 9 s
     assert.strictEqual(seen[0], 9000)
   })
 
@@ -91,7 +91,7 @@ describe("accuracy", () => {
 describe("bystanders", () => {
   const invariants = [Invariant.bystanders({ within: "20 seconds" })]
 
-  it("the invariant `bystanders` holds during faults of other nodes", () => {
+  it("the invariant `bystanders` holds while faults affect only other nodes", () => {
     // n3 can reach only n1, so it may falsely report n0 and n2 as suspect
     const faults = [Fault.partition(["n3"], ["n0", "n2"], { at: "5 seconds" })]
     assert.isUndefined(violated({ nodes: 4, faults, invariants }, (sim) => sim.advance("1 minute")))
@@ -101,7 +101,7 @@ describe("bystanders", () => {
     const cut = (sim: Simulation.Simulation) =>
       Effect.gen(function*() {
         yield* sim.advance("5 seconds")
-        // direct changes of the network do not count as faults
+        // direct changes to the network do not count as faults
         yield* sim.network.partition(sim.nodes[2]!.address)
         yield* sim.advance("1 minute")
       })
@@ -126,15 +126,15 @@ describe("convergence", () => {
   })
 })
 
-describe("invariants of resources", () => {
-  it("invariants of resources hold in a run without errors", () => {
+describe("resource invariants", () => {
+  it("resource invariants hold in a run without errors", () => {
     assert.isUndefined(violated({
       invariants: [Invariant.datagramSize(), Invariant.capacities(), Invariant.incarnations, Invariant.noLeaks],
       faults: [Fault.crash("n1", { at: "2 seconds", for: "5 seconds" })]
     }))
   })
 
-  it("invariants of resources are violated if a datagram or a mailbox exceeds its limit", () => {
+  it("resource invariants are violated if a datagram or a mailbox exceeds its limit", () => {
     assert.match(
       violated({ invariants: [Invariant.datagramSize({ limit: 20 })] })!,
       /sent \d+ bytes, more than 20/
@@ -145,7 +145,7 @@ describe("invariants of resources", () => {
     )
   })
 
-  it("invariants of resources detect a fiber that continues after its node has ended", () => {
+  it("resource invariants detect a fiber that continues after its node has ended", () => {
     assert.match(
       violated(
         { invariants: [Invariant.noLeaks] },

@@ -28,7 +28,7 @@ const replace = <T extends object>(target: T, parts: Partial<T>): T =>
     }
   })
 
-/** Makes a Swim protocol with an error: a changed machine, context or stream of events. */
+/** Makes a faulty Swim protocol by altering its state machine, context or event stream. */
 const brokenSwim = (options: {
   readonly machine?: (machine: Machine, context: Context) => Partial<Machine>
   readonly context?: (context: Context) => Partial<Context>
@@ -112,7 +112,7 @@ const problemOf = (options: MembershipSuite.Options, name: string): string | und
 const faults: ReadonlyArray<{
   readonly what: string
   readonly options: MembershipSuite.Options
-  /** The name of the test that detects the error. `says` matches the message of its failure. */
+  /** The name of the test that detects the bug. `says` matches its failure message. */
   readonly test: string
   readonly says: RegExp
 }> = [
@@ -164,19 +164,19 @@ const faults: ReadonlyArray<{
     says: /expected all nodes to agree within 30s, but n\d sees n\d.* as Dead/
   },
   {
-    what: "declares death as a minority, against its options",
+    what: "declares members dead from the minority side, contrary to its options",
     options: { protocol: Swim.layer(), minorityDeclaresDeath: false },
     test: "only a majority declares unreachable nodes dead",
     says: /saw Died of a running node/
   },
   {
-    what: "declares death as one half, against its options",
+    what: "declares members dead in an even split, contrary to its options",
     options: { protocol: Swim.layer(), minorityDeclaresDeath: false },
     test: "two halves of a cluster find each other again after a long partition",
     says: /saw Died of a running node/
   },
   {
-    what: "declares no death as a minority, against its options",
+    what: "declares no member dead from the minority side, contrary to its options",
     options: { protocol: deafSwim((update) => update._tag !== "Dead"), bounds: { crashed: "5 seconds" } },
     test: "both sides of a partition declare each other dead",
     says: /expected both sides to declare each other dead within 5s/

@@ -83,7 +83,7 @@ describe("SimulatedDisk", () => {
     })
   )
 
-  it.effect("converts between text and bytes in the same way as Effect's store in memory", () =>
+  it.effect("converts between text and bytes in the same way as Effect's in-memory store", () =>
     Effect.gen(function*() {
       const { store } = yield* opened()
       const memory = yield* KeyValueStore.KeyValueStore
@@ -104,7 +104,7 @@ describe("SimulatedDisk", () => {
     }).pipe(Effect.provide(VirtualTime.layer())))
 
   both(
-    "copies written and read bytes",
+    "copies the bytes on every read and write",
     Effect.gen(function*() {
       const { disk, store } = yield* opened()
       yield* disk.setFaults({ latency: "10 millis" })
@@ -121,7 +121,7 @@ describe("SimulatedDisk", () => {
   )
 
   both(
-    "keeps its entries for the next process, and blocks the previous one",
+    "keeps its entries across a restart, and refuses access from the old process",
     Effect.gen(function*() {
       const disk = yield* SimulatedDisk.make()
       const scope = yield* Scope.make()
@@ -139,7 +139,7 @@ describe("SimulatedDisk", () => {
   )
 
   both(
-    "ends all processes that use it in a crash",
+    "a crash cuts off every process that uses the disk",
     Effect.gen(function*() {
       const { disk, store } = yield* opened()
       const other = yield* storeOf(disk)
@@ -151,7 +151,7 @@ describe("SimulatedDisk", () => {
     })
   )
 
-  it("completes a random part of the writes that are running when the process crashes", () => {
+  it("a crash lets a random subset of the pending writes complete", () => {
     const { counters, exits, keys } = interrupted(1)
     assert.isTrue(exits.every(Exit.isFailure))
     assert.isAbove(counters.savedWrites, 0)
@@ -162,7 +162,7 @@ describe("SimulatedDisk", () => {
     assert.strictEqual(new Set(Array.from({ length: 10 }, (_, seed) => interrupted(seed).keys.join())).size, 10)
   })
 
-  it("after a crash during a write, the disk contains either all of the write or nothing of it", () => {
+  it("after a crash during a write, the disk contains either all of the write or none of it", () => {
     const sizes = Array.from({ length: 20 }, (_, seed) =>
       VirtualTime.runUnsafe(
         Effect.gen(function*() {
@@ -179,7 +179,7 @@ describe("SimulatedDisk", () => {
   })
 
   both(
-    "fails a running read in a crash",
+    "a crash makes a pending read fail",
     Effect.gen(function*() {
       const { disk, store } = yield* opened()
       yield* disk.setFaults({ latency: "10 millis" })

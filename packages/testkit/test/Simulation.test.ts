@@ -26,7 +26,7 @@ describe("Simulation", () => {
     assert.deepStrictEqual(names, ["n0", "n1", "n2", "n3"])
   })
 
-  it("uses the given names of nodes, and passes name and index to the function for their options", () => {
+  it("uses the given node names, and passes each name and index to the options function", () => {
     Simulation.runUnsafe({
       nodes: ["x", "y"],
       gossip: (node, index) => ({ metadata: { a: new TextEncoder().encode(`${node.name}${index}`) } })

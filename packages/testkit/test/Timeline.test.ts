@@ -39,7 +39,7 @@ const elementsOf = (xml: string): ReadonlyArray<string> => {
 
 const hostile = `</script><img src=x onerror="alert(1)">'"&<!--]]>\u0000\u202e\ud800${"`${alert(1)}`"}`
 
-/** A run in which every text contains HTML. */
+/** A run in which every string contains HTML. */
 const attack: Timeline.Timeline = timeline([
   { ...started(0, 0), node: hostile } as SimulationEvent,
   ...datagram(0, [0, 1], [1000, 1020], frame(ping(1, "<script>alert(1)</script>"))),
@@ -73,7 +73,7 @@ describe("Timeline.svg", () => {
     assert.notInclude(names, "script")
   })
 
-  it("shows the title, the facts and the violations of a run", () => {
+  it("shows the title, the summary and the violations of a run", () => {
     const svg = Timeline.svg(everything)
     for (
       const text of [
@@ -100,7 +100,7 @@ describe("Timeline.svg", () => {
     assert.strictEqual(Timeline.svg(everything, { window: [5, 5] }), Timeline.svg(everything))
   })
 
-  it("the picture is well-formed XML even if texts of the run contain HTML", () => {
+  it("the picture is well-formed XML even if strings from the run contain HTML", () => {
     const names = elementsOf(Timeline.svg(attack))
     assert.notInclude(names, "script")
     assert.notInclude(names, "img")
@@ -134,7 +134,7 @@ describe("Timeline.html", () => {
     assert.include(page, "b, c are partitioned from all others for 3 s")
   })
 
-  it("escapes all texts that come from the run", () => {
+  it("escapes all strings that come from the run", () => {
     const page = Timeline.html(attack)
     assert.strictEqual(scriptsOf(page).length, 2)
     assert.strictEqual(page.match(/<\/script/gi)!.length, 2)
@@ -182,7 +182,7 @@ describe("Timeline.writeFile", () => {
 describe("Timeline.recorder", () => {
   const run = { title: "a run", seed: 1, nodes: everything.nodes, end: 10_000 }
 
-  it("keeps all events in their order while it is not full", () => {
+  it("keeps all events in order until the recording is full", () => {
     const recorder = Timeline.recorder()
     everything.events.forEach(recorder.record)
     const kept = recorder.timeline(run)

@@ -52,7 +52,7 @@ describe("VirtualTime.run", () => {
     assert.deepStrictEqual(VirtualTime.run(program), Exit.succeed(Duration.toMillis("3 hours")))
   })
 
-  it("runs the whole program synchronously, and leaves no task for the host", () => {
+  it("runs the whole program synchronously, and leaves no task on the real event loop", () => {
     let steps = 0
     const step = Effect.sync(() => steps++)
     const program = Effect.all([
@@ -139,7 +139,7 @@ describe("VirtualTime.run", () => {
         return Effect.andThen(Effect.sync(again), Effect.never)
       })
     ]
-  ])("ends a loop that %s without end", (_, program: Effect.Effect<void, never, VirtualTime.VirtualTime>) => {
+  ])("stops a loop that %s forever", (_, program: Effect.Effect<void, never, VirtualTime.VirtualTime>) => {
     const reason = reasonOf(VirtualTime.run(Effect.andThen(Effect.sleep("1 second"), program), {
       maxTasksPerInstant: 10_000
     }))
@@ -167,13 +167,13 @@ describe("VirtualTime.run", () => {
     assert.deepStrictEqual(VirtualTime.runUnsafe(program), ["inner", 1000])
   })
 
-  it("dies for invalid options", () => {
+  it("dies when given invalid options", () => {
     for (const options of [{ epoch: NaN }, { epoch: 0.5 }, { maxTasksPerInstant: 0 }, { atMost: Infinity }]) {
       assert.deepInclude(reasonOf(VirtualTime.run(Effect.void, options)), { argument: Object.keys(options)[0]! })
     }
   })
 
-  it("withLive fails without a clock of the host", () => {
+  it("withLive fails if no real clock is available", () => {
     assert.deepInclude(reasonOf(VirtualTime.run(TestClock.withLive(Clock.currentTimeMillis))), {
       argument: "withLive"
     })
@@ -182,7 +182,7 @@ describe("VirtualTime.run", () => {
 
 describe("VirtualTime sleeps", () => {
   it.prop(
-    "sleeps end in the order of time, and at the same time in the order in which they started",
+    "sleeps end in deadline order, and sleeps with the same deadline end in the order they started",
     { sleeps: Schema.Array(Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: 10 }))) },
     ({ sleeps }) => {
       const expected = sleeps.map((millis, i) => ({ millis, i })).sort((a, b) => a.millis - b.millis || a.i - b.i)
@@ -230,7 +230,7 @@ describe("VirtualTime sleeps", () => {
   })
 })
 
-/** Registers tests that must pass both in a program that runs in virtual time and in one that runs on the host. */
+/** Registers tests that must pass whether the program runs inside virtual time or controls it from outside. */
 const moving = (
   register: (
     name: string,
@@ -238,7 +238,7 @@ const moving = (
   ) => void
 ): void => {
   register(
-    "adjust runs all that is due on the way and at the end",
+    "adjust runs every timer that is due up to and including the target time",
     Effect.gen(function*() {
       const count = yield* counter
       yield* VirtualTime.adjust("999 millis")
@@ -251,7 +251,7 @@ const moving = (
   )
 
   register(
-    "adjust returns when all that follows at its last instant has been done",
+    "adjust returns only after all work triggered at the target time has finished",
     Effect.gen(function*() {
       const queue = yield* Queue.unbounded<number>()
       const seen: Array<number> = []
@@ -263,7 +263,7 @@ const moving = (
   )
 
   register(
-    "setTime goes to a time of the wall clock, but not back",
+    "setTime advances to a wall-clock time, and never goes backwards",
     Effect.gen(function*() {
       const count = yield* counter
       const start = yield* Clock.currentTimeMillis
@@ -276,7 +276,7 @@ const moving = (
   )
 
   register(
-    "flush runs what is ready while time stands still",
+    "flush runs ready tasks without advancing time",
     Effect.gen(function*() {
       const start = yield* Clock.currentTimeMillis
       let isDone = false
@@ -301,7 +301,7 @@ const moving = (
   )
 
   register(
-    "runUntil takes an effect for a condition",
+    "runUntil accepts an effect as its condition",
     Effect.gen(function*() {
       const count = yield* counter
       const took = yield* VirtualTime.runUntil(Effect.sync(() => count.seconds === 90), { atMost: "5 minutes" })
@@ -312,7 +312,7 @@ const moving = (
   )
 
   register(
-    "runUntil looks every so often when it is told to",
+    "runUntil checks its condition at the interval given by `every`",
     Effect.gen(function*() {
       const count = yield* counter
       const took = yield* VirtualTime.runUntil(() => count.seconds >= 9, { atMost: "5 minutes", every: "4 seconds" })
@@ -321,7 +321,7 @@ const moving = (
   )
 
   register(
-    "runUntil returns at once when the condition holds already",
+    "runUntil returns at once when the condition already holds",
     Effect.gen(function*() {
       assert.deepStrictEqual(yield* VirtualTime.runUntil(() => true, { atMost: "1 second" }), Duration.zero)
     })
@@ -339,7 +339,7 @@ const moving = (
   )
 
   register(
-    "runUntil dies with what its condition throws, and others go on",
+    "runUntil dies if its condition throws, without affecting other waiting fibers",
     Effect.gen(function*() {
       const other = yield* Effect.forkChild(VirtualTime.runUntil(() => false, { atMost: "2 seconds" }))
       const throwing = VirtualTime.runUntil(() => {
@@ -353,7 +353,7 @@ const moving = (
   )
 
   register(
-    "several may wait at the same time",
+    "several fibers can advance time concurrently",
     Effect.gen(function*() {
       const log: Array<string> = []
       const count = yield* counter
@@ -369,7 +369,7 @@ const moving = (
   )
 
   register(
-    "those who wait for nothing but time go on in its order",
+    "concurrent calls to adjust return in the order of their target times",
     Effect.gen(function*() {
       const log: Array<number> = []
       const waiting = (seconds: number) =>
@@ -380,7 +380,7 @@ const moving = (
   )
 
   register(
-    "runUntil does not see what holds only in the midst of an instant",
+    "runUntil ignores a condition that becomes true and then false again within the same instant",
     Effect.gen(function*() {
       const time = yield* VirtualTime.VirtualTime
       let holds = false
@@ -392,7 +392,7 @@ const moving = (
   )
 
   register(
-    "scheduled tasks run at their time unless they are cancelled",
+    "scheduled tasks run when they are due, unless they are cancelled",
     Effect.gen(function*() {
       const time = yield* VirtualTime.VirtualTime
       const log: Array<string> = []
@@ -411,7 +411,7 @@ const moving = (
   )
 
   register(
-    "counters tell what was done",
+    "the counters report the number of tasks and timers",
     Effect.gen(function*() {
       const time = yield* VirtualTime.VirtualTime
       yield* counter
@@ -424,7 +424,7 @@ const moving = (
   )
 
   register(
-    "arguments that make no sense are defects",
+    "invalid arguments cause defects",
     Effect.gen(function*() {
       for (const duration of [-1, Infinity]) {
         assert.deepInclude(reasonOf(yield* Effect.exit(VirtualTime.adjust(duration))), { argument: "duration" })
@@ -473,7 +473,7 @@ describe("VirtualTime controlled by the host", () => {
       assert.isTrue(isDone)
     }))
 
-  it.effect("a fiber of the host can wake a fiber in virtual time", () =>
+  it.effect("a fiber outside virtual time can wake a fiber inside it", () =>
     Effect.gen(function*() {
       const question = yield* Deferred.make<number>()
       const answer = yield* Deferred.make<number>()
@@ -511,7 +511,7 @@ describe("VirtualTime controlled by the host", () => {
       assert.deepStrictEqual(clock.stateUnsafe().sleeps.map(([end]) => end), [start + 2000])
     }).pipe(Effect.scoped, Effect.provide(VirtualTime.layer())))
 
-  it.effect("withLive uses the clock of the host", () =>
+  it.effect("withLive uses the real clock", () =>
     Effect.gen(function*() {
       const virtual = yield* Clock.currentTimeMillis
       const live = yield* TestClock.withLive(Clock.currentTimeMillis)

@@ -41,7 +41,7 @@ describe("SimulatedNetwork corruption", () => {
   )
 
   both(
-    "the share of corrupted datagrams matches the link, and empty datagrams never change",
+    "the share of corrupted datagrams matches the link setting, and empty datagrams never change",
     Effect.gen(function*() {
       const network = yield* SimulatedNetwork.SimulatedNetwork
       const [a, b] = yield* pair

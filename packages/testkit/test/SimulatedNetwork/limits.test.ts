@@ -24,7 +24,7 @@ const arrivals = Effect.gen(function*() {
 
 describe("SimulatedNetwork bandwidth", () => {
   both(
-    "on a link with limited bandwidth, a datagram needs time for its own size and for all datagrams before it",
+    "on a link with limited bandwidth, a datagram's delay depends on its size and on the datagrams queued before it",
     Effect.gen(function*() {
       const [a, b] = yield* pair
       const at = yield* arrivals
@@ -96,7 +96,7 @@ describe("SimulatedNetwork bandwidth", () => {
   )
 
   both(
-    "stream data waits for earlier datagrams, and a datagram waits for at most half a queue of stream data",
+    "stream data waits behind earlier datagrams, but delays a datagram by at most half the queue capacity",
     Effect.gen(function*() {
       const [a, b] = yield* pair
       yield* b.serve(() => Effect.succeed(new Uint8Array(0)))

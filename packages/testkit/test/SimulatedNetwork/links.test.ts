@@ -18,7 +18,7 @@ describe("SimulatedNetwork links", () => {
     })
   )
 
-  it.effect("with a latency of 0, a datagram arrives only after the sender has continued", () =>
+  it.effect("even with a latency of 0, a datagram arrives only after `send` has returned", () =>
     Effect.gen(function*() {
       const [a, b] = yield* pair
       yield* a.send(b.address, bytes(1))
@@ -66,7 +66,7 @@ describe("SimulatedNetwork links", () => {
   )
 
   both(
-    "the share of lost datagrams matches the link, and the counters include them",
+    "the share of lost datagrams matches the link setting, and the counters include them",
     Effect.gen(function*() {
       const network = yield* SimulatedNetwork.SimulatedNetwork
       const [a, b] = yield* pair
@@ -115,7 +115,7 @@ describe("SimulatedNetwork links", () => {
     { link: { reordering: { probability: 1, delay: "20 millis" } } }
   )
 
-  it.effect("an invalid property of a link is refused, and the link stays as it was", () =>
+  it.effect("an invalid link setting is refused, and the link stays as it was", () =>
     Effect.gen(function*() {
       const problemOf = (link: Partial<SimulatedNetwork.Link>) =>
         SimulatedNetwork.make({ link }).pipe(Effect.flip, Effect.map((error) => error.message))

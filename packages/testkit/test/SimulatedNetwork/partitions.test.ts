@@ -106,7 +106,7 @@ describe("SimulatedNetwork partitions", () => {
   )
 
   both(
-    "a datagram in transit reaches the transport that has the address on arrival",
+    "a datagram is delivered to the transport that owns the address when it arrives",
     Effect.gen(function*() {
       const network = yield* SimulatedNetwork.SimulatedNetwork
       const a = peer(yield* network.open({ address: addressOf(1) }))

@@ -24,7 +24,7 @@ const latencies = Effect.gen(function*() {
   return { network, measure, a: addresses[0]!, b: addresses[1]!, c: addresses[2]! }
 })
 
-describe("SimulatedNetwork settings of links", () => {
+describe("SimulatedNetwork link settings", () => {
   both(
     "removing a setting restores earlier settings and keeps all others",
     Effect.gen(function*() {

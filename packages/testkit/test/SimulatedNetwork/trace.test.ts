@@ -151,7 +151,7 @@ describe("SimulatedNetwork counters and trace", () => {
   })
 
   it("the same seed gives the same trace on every machine", () => {
-    // if a change of the network alters the order of events, update this hash
+    // if a change to the simulated network alters the order of events, update this hash
     assert.strictEqual(chatter("pinned").hash, "e7c8de2ab9db708b")
   })
 

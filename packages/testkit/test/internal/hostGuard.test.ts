@@ -1,4 +1,4 @@
-/* oxlint-disable no-restricted-globals, no-restricted-properties -- what must not be used is what is used here */
+/* oxlint-disable no-restricted-globals, no-restricted-properties -- these tests call forbidden APIs */
 import { assert, describe, it } from "@effect/vitest"
 import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
@@ -14,7 +14,7 @@ import * as Random from "effect/Random"
 import * as Scheduler from "effect/Scheduler"
 import * as VirtualTime from "../../src/VirtualTime.ts"
 
-/** Returns the API that ended a run, or `undefined`. */
+/** Returns the name of the forbidden API that made a run fail, or `undefined`. */
 const usedBy = <A, E>(exit: Exit.Exit<A, E>): string | undefined => {
   if (Exit.isSuccess(exit)) return undefined
   const error = Cause.squash(exit.cause)
@@ -83,7 +83,7 @@ describe("A run in virtual time fails for", () => {
   })
 })
 
-describe("The error for a call of the host", () => {
+describe("The error for a forbidden call to a host API", () => {
   it("the error names a replacement and the location of the call", () => {
     const exit = run(function useTheDate() {
       return Date.now()
@@ -149,7 +149,7 @@ describe("Calls that are allowed in virtual time", () => {
     assert.isTrue(Exit.isSuccess(run(use)))
   })
 
-  it("every API of the host is allowed if `hostAccess` is \"allow\"", () => {
+  it("every host API is allowed if `hostAccess` is \"allow\"", () => {
     for (const [api, use] of Object.entries(forbidden)) {
       if (api === "fetch") continue
       const exit = run(() => {
@@ -205,7 +205,7 @@ describe("Calls that are allowed in virtual time", () => {
   })
 })
 
-describe("The functions of the host", () => {
+describe("Host APIs", () => {
   const descriptors = () =>
     [[globalThis, "Date"], [Date, "now"], [performance, "now"], [Math, "random"], [crypto, "randomUUID"]].map((
       [owner, name]
@@ -216,7 +216,7 @@ describe("The functions of the host", () => {
       Object.getOwnPropertyDescriptor(process.hrtime, "bigint")
     )
 
-  it("the functions of the host are restored after the run", () => {
+  it("host APIs are restored after the run", () => {
     const before = descriptors()
     run(() => 1)
     assert.deepStrictEqual(descriptors(), before)
@@ -226,19 +226,19 @@ describe("The functions of the host", () => {
     assert.deepStrictEqual(descriptors(), before)
   })
 
-  it("the functions of the host stay replaced after a nested run has ended, until the outer run ends", () => {
+  it("host APIs stay blocked after a nested run has ended, until the outer run ends", () => {
     const inner = Effect.sync(() => VirtualTime.runUnsafe(Random.next))
     assert.strictEqual(usedBy(VirtualTime.run(Effect.andThen(inner, Effect.sync(() => Math.random())))), "Math.random")
   })
 
-  it("the functions of the host are allowed or forbidden by the options of the innermost run", () => {
+  it("the options of the innermost run decide whether host APIs are allowed", () => {
     const inner = (hostAccess: "fail" | "allow") =>
       run(() => usedBy(run(() => Date.now(), { hostAccess })), { hostAccess: hostAccess === "fail" ? "allow" : "fail" })
     assert.deepStrictEqual(inner("allow"), Exit.succeed(undefined))
     assert.deepStrictEqual(inner("fail"), Exit.succeed("Date.now"))
   })
 
-  it("the functions of the host are available to a program that runs on the host and controls virtual time", async () => {
+  it("host APIs are available to a program that controls virtual time from outside", async () => {
     const program = Effect.gen(function*() {
       yield* Effect.promise(async () => 1)
       yield* VirtualTime.adjust("1 second")

@@ -87,7 +87,7 @@ describe("node time", () => {
     )
   })
 
-  it("when the rate changes, the clocks never go back and no sleep ends early", () => {
+  it("when the clock rate changes, the clocks never go back and no sleep ends early", () => {
     withNode((time) =>
       Effect.gen(function*() {
         let last = time.monotonicTimeNanosUnsafe()

@@ -10,7 +10,7 @@ const Operation = Schema.Union([
 ])
 
 describe("timers", () => {
-  it.prop("timers fire in the order of time", { operations: Schema.Array(Operation) }, ({ operations }) => {
+  it.prop("timers fire in chronological order", { operations: Schema.Array(Operation) }, ({ operations }) => {
     const heap = new TimerHeap<number>()
     const timers: Array<Timer<number>> = []
     let model: Array<{ readonly time: number; readonly id: number }> = []
@@ -44,7 +44,7 @@ describe("timers", () => {
     assert.strictEqual(heap.nextTime(), Infinity)
   })
 
-  it("timers fire in the order of time, even after cancelled timers have been removed", () => {
+  it("timers fire in chronological order, even after cancelled timers have been removed", () => {
     const heap = new TimerHeap<void>()
     const timers = Array.from({ length: 10_000 }, (_, i) => heap.add((i * 7919) % 1000, () => {}))
     timers.forEach((timer, i) => {
@@ -61,7 +61,7 @@ describe("timers", () => {
     assert.strictEqual(count, 3334)
   })
 
-  it("cancelled timers do not fill the memory", () => {
+  it("cancelled timers do not accumulate in memory", () => {
     const heap = new TimerHeap<void>()
     const kept = heap.add(1e9, () => {})
     for (let i = 0; i < 100_000; i++) heap.add(1e6 + i, () => {}).cancel()

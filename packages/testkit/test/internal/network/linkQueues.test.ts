@@ -41,7 +41,7 @@ describe("a link queue", () => {
     assert.strictEqual(queue.stream(0, 0, 1000), 6500)
   })
 
-  it("lets a datagram wait for all earlier datagrams, but for at most half a queue of stream data", () => {
+  it("a datagram waits behind all earlier datagrams, but behind no more stream data than half the queue capacity", () => {
     const queue = new LinkQueue()
     queue.stream(0, 10_000, 1000)
     assert.strictEqual(queue.datagram(0, 100, 1000, 1000), 600)

@@ -22,7 +22,7 @@ const between = (
 const [one, two, three] = [addressOf(1), addressOf(2), addressOf(3)] as const
 
 describe("links", () => {
-  it("links use the latest setting, or the default without a setting", () => {
+  it("links use the latest setting, or the default if there is none", () => {
     const links = new Links.Links(baseOf({ loss: 0.1 }))
     links.add(between([one], [two, three], { loss: 0.2 }))
     assert.strictEqual(links.get(one, two).loss, 0.2)

@@ -54,7 +54,8 @@ describe("lookups in a simulated network", () => {
       assert.isAbove(orders.size, 5)
       const nearest = yield* network.setLookups(addressOf(1), { order: "nearest" })
       const found = yield* lookUp
-      // the address that ends in 1 shares a prefix of 30 bits with 2 and 3, of 29 bits with 4, and of 28 bits with 8
+      // the address ending in .1 shares a 30-bit prefix with .2 and .3, a 29-bit prefix with .4, and a 28-bit prefix
+      // with .8
       assert.deepStrictEqual([[...found.slice(0, 2)].sort(), ...found.slice(2)], [[at(2), at(3)], at(4), at(8)])
       yield* nearest.reset
       yield* network.setLookups("all", { answer: "self" })

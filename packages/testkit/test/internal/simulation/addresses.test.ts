@@ -8,7 +8,7 @@ import * as Simulation from "../../../src/Simulation.ts"
 const agree = (sim: Simulation.Simulation) => sim.until(sim.isAgreed, { atMost: "10 seconds" })
 
 describe("addresses of nodes", () => {
-  it("the addresses of nodes belong to the address families that the options list", () => {
+  it("nodes get addresses from the configured address families", () => {
     Simulation.runUnsafe({
       nodes: 3,
       addresses: (name) => name === "n2" ? ["IPv6"] : ["IPv6", "IPv4"]
@@ -43,7 +43,7 @@ describe("addresses of nodes", () => {
       }))
   })
 
-  it("the addresses of nodes appear in the timeline, also for nodes that join later", () => {
+  it("node addresses appear in the timeline, including those of nodes that join later", () => {
     const { timeline } = Simulation.record({
       nodes: 2,
       faults: [
@@ -60,7 +60,7 @@ describe("addresses of nodes", () => {
     assert.include(texts, "n1 starts again (process 2), at 192.168.0.1:7946")
   })
 
-  it("the addresses of nodes are assigned automatically to nodes that join later", () => {
+  it("nodes that join later get their addresses automatically", () => {
     Simulation.runUnsafe({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
         yield* agree(sim)

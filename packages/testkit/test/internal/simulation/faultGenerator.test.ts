@@ -7,7 +7,7 @@ import { shrink } from "../../../src/internal/simulation/faultGenerator.ts"
 const schedules = Fault.arbitraryUnsafe(["n0", "n1", "n2", "n3"])
 
 describe("shrinking a schedule", () => {
-  it.effect("shrinking comes to an end for every schedule", () =>
+  it.effect("shrinking terminates for every schedule", () =>
     Effect.gen(function*() {
       const samples = yield* Arbitrary.sampleEffect(schedules, { count: 50, seed: 1, size: 50 })
       for (const sample of samples) {

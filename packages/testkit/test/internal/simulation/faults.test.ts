@@ -28,7 +28,7 @@ describe("faults", () => {
       }))
   })
 
-  it("a fault can be ended before its time is over, or before it has started", () => {
+  it("a fault can be ended early, even before it has started", () => {
     Simulation.runUnsafe({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
         const [a, b] = sim.nodes.map(({ address }) => address)
@@ -221,7 +221,7 @@ describe("crashes", () => {
       }))
   })
 
-  it("when the crash ends, a new process of the node starts", () => {
+  it("the node restarts when the crash fault ends", () => {
     Simulation.runUnsafe({ nodes: 3 }, (sim) =>
       Effect.gen(function*() {
         yield* formed(sim)
@@ -331,7 +331,7 @@ describe("paused nodes", () => {
         ])
         yield* sim.advance("10 seconds")
         assert.isTrue(yield* sim.isAgreed)
-        // the second pause must last until its own end, and not until the planned end of the first
+        // the timer that would have ended the first pause must not end the second pause
         yield* sim.advance("55 seconds")
         const before = sim.now()
         yield* sim.on("n1", Effect.void)

@@ -54,7 +54,7 @@ describe("runs", () => {
     assert.match(failureOf(exit), /n0 could not start.*not twice/)
   })
 
-  it("a run checks the other invariants while the check of one invariant never ends", () => {
+  it("a run keeps checking the other invariants if one check hangs", () => {
     const waiting = Invariant.always("waits", () => Effect.never)
     assert.include(
       failureOf(Simulation.run({ nodes: 1, invariants: [waiting, failing] }, (sim) => sim.advance("5 seconds"))),

@@ -25,7 +25,7 @@ const arrowsOf = (view: Partial<View>) => {
 }
 
 describe("timeline/draw", () => {
-  it("draws arrows from sender and sending time to receiver and arrival time", () => {
+  it("draws each arrow from the sender at the time of sending to the receiver at the time of arrival", () => {
     const { drawing, found } = arrowsOf({ from: 1000, to: 1100 })
     const lane = (index: number) => drawing.spots.find((spot) => spot.sort === "Lane" && spot.of[0] === index)!.y
     const scale = (drawing.right - drawing.left) / 100
@@ -40,7 +40,7 @@ describe("timeline/draw", () => {
     assert.strictEqual(there!.y2, back!.y1)
   })
 
-  it("draws messages that the link lost as short arrows, and others up to the receiver", () => {
+  it("draws a message lost on the link as a short arrow, and all other messages as arrows that reach the receiver", () => {
     const { drawing, found } = arrowsOf({})
     const [stub, late] = found.filter(({ arrow }) => arrow.fate === "Lost")
     assert.isAtMost(stub!.y2 - stub!.y1, 17)
@@ -50,7 +50,7 @@ describe("timeline/draw", () => {
     )
   })
 
-  it("omits messages outside the window and hidden kinds", () => {
+  it("omits messages that are outside the time window or of a hidden kind", () => {
     assert.deepStrictEqual(arrowsOf({ from: 8000, to: 9000 }).found, [])
     assert.strictEqual(arrowsOf({ hidden: { Lost: true } }).found.length, 4)
     // a datagram with an ack and a membership update has the colour of the update
@@ -101,7 +101,7 @@ describe("timeline/draw", () => {
     assert.deepStrictEqual(strips(-1), [])
   })
 
-  it("draws messages lighter if they do not concern the selected node", () => {
+  it("dims messages that do not involve the selected node", () => {
     const bright = shapesOf({ focus: 2 }).filter((shape) => shape.k === "lines" && shape.a > 0.3 && shape.c !== "soft")
       .map((shape) => shape.c)
     assert.include(bright, "suspect")
@@ -120,8 +120,8 @@ describe("timeline/draw", () => {
     assert.include(textsOf({ scroll: top.content - (top.bottom - top.top) }, many), "n99")
   })
 
-  it("uses nothing outside of the function, because the page contains its source text", () => {
-    // the script of the page
+  it("`draw` is self-contained, because its source code is embedded in the page", () => {
+    // rebuild the function from its source code, as the page does
     const alone = new Function(`"use strict"; return ${draw.toString()}`)() as typeof draw
     assert.deepStrictEqual(alone(model, { ...whole, focus: 2 }), draw(model, { ...whole, focus: 2 }))
   })

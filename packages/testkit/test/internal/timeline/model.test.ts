@@ -14,7 +14,7 @@ const arrowsOf = (events: ReadonlyArray<SimulationEvent>) => {
 }
 
 describe("timeline/model", () => {
-  it("makes one arrow from the events of sending and delivering a datagram", () => {
+  it("combines the send and delivery events of a datagram into one arrow", () => {
     const [arrow, ...others] = arrowsOf(datagram(5, [0, 2], [1000, 1023.4567], frame(ping(9, "c"), suspect("b", "a"))))
     assert.deepStrictEqual(others, [])
     assert.deepInclude(arrow, { from: 0, to: 2, sent: 1000, end: 1023.457, fate: "Arrived", sort: "Datagram" })
@@ -22,7 +22,7 @@ describe("timeline/model", () => {
     assert.deepStrictEqual(arrow!.texts, ["c", "b · incarnation 7 · says a"])
   })
 
-  it("describes the loss of a datagram, also for an unknown reason", () => {
+  it("describes a lost datagram even if the reason is unknown", () => {
     const [lost] = arrowsOf(datagram(0, [0, 1], [5, 5], frame(ping(1, "b")), "Loss"))
     assert.deepInclude(lost, { fate: "Lost", remark: "Loss: lost by the link" })
     const [other] = arrowsOf(datagram(0, [0, 1], [5, 5], frame(ping(1, "b")), "SolarFlare" as "Loss"))
@@ -158,7 +158,7 @@ describe("timeline/model", () => {
     assert.strictEqual(model.marks.length, 1)
   })
 
-  it("limits the number of arrows to the latest ones", () => {
+  it("keeps only the most recent arrows when there are too many", () => {
     const events: Array<SimulationEvent> = []
     const payload = frame(ping(1, "b"))
     for (let i = 0; i < Models.maxArrows + 5; i++) events.push(...datagram(i, [0, 1], [i / 10, i / 10], payload))

@@ -112,7 +112,7 @@ describe("timeline/script", () => {
     assert.includeMembers(painted, ["a", "b", "c", "0 s", "10 s", "process 2", "all agree", "whole run"])
   })
 
-  it("reads the time window and the node from the URL, and updates it", () => {
+  it("reads the time window and the node from the URL, and keeps the URL up to date", () => {
     const { byId, location, painted, send } = open(page, "#t=1-1.1&focus=b")
     assert.includeMembers(painted, ["1.00 s", "1.10 s"])
     assert.notInclude(painted, "10 s")
