@@ -74,8 +74,8 @@ export const Options = Schema.Struct({
    * The address at which peers reach this node, as `host` or `host:port`. Set it in a container, behind NAT, and on a
    * machine with several networks. The transport looks up a host name only once, when the layer is built.
    *
-   * Default: the bound address and port. If `host` is `0.0.0.0` or `::`, the default is the first address of an
-   * interface that is not internal, or the loopback address if there is none.
+   * Default: the bound address and port. If `host` is `0.0.0.0` or `::`, the default is the first address of a
+   * non-loopback interface, or the loopback address if there is none.
    */
   advertise: Schema.optional(advertisedText),
 
@@ -90,7 +90,7 @@ export const Options = Schema.Struct({
 
   /**
    * Size of the kernel's buffer for received datagrams in bytes, up to 1 GiB. If the kernel has a lower limit, that
-   * limit applies. 0 keeps the default of the system. Default: 2 MiB, as in memberlist.
+   * limit applies. Set it to 0 to keep the system default. Default: 2 MiB, as in memberlist.
    */
   kernelReceiveBufferSize: integer(2 * 1024 * 1024, bufferSize),
 
@@ -98,14 +98,14 @@ export const Options = Schema.Struct({
   kernelSendBufferSize: integer(0, bufferSize),
 
   /**
-   * Maximum duration of a stream, 1 millisecond to 24 days. The limit applies to streams that this node opens and to
-   * those of peers. Default: 10 seconds, as in memberlist on a LAN (`TCPTimeout`).
+   * Maximum duration of a stream, 1 millisecond to 24 days. The limit applies to both inbound and outbound streams.
+   * Default: 10 seconds, as in memberlist on a LAN (`TCPTimeout`).
    */
   streamTimeout: duration("10 seconds", { minimum: "1 millis", maximum: "24 days" }),
 
   /**
    * Maximum number of streams that peers can have open at the same time, 1 to 65,535. The transport closes further
-   * streams at once, and counts them. Default: 128, which is memberlist's limit of concurrent push-pull syncs.
+   * streams at once, and counts them. Default: 128, which is memberlist's limit on concurrent push-pull syncs.
    */
   maxInboundStreams: integer(128, streams),
 
@@ -136,15 +136,15 @@ export type Options = typeof Options.Encoded
 // -----------------------------------------------------------------------------
 
 /**
- * Opens the sockets of the transport. The scope closes them, with all their streams.
+ * Opens the sockets of the transport. Closing the scope closes the sockets and all open streams.
  *
  * Fails with `AddressInUse`, `AddressNotAvailable`, `PermissionDenied`, `UnknownHost` or `InvalidOption`. After a
  * failure, no socket stays open.
  *
  * Host names are looked up by the `Dns` service if the context contains one, and otherwise by the operating system.
  * `send` and `exchange` accept only numeric addresses, so that a peer cannot make this node look up names. `resolve`
- * accepts names. The `from` address of a request is the peer's end of the stream. You cannot use this address to reach
- * the peer, because nothing listens at that port.
+ * accepts names. The `from` address of a request is the source address of the TCP connection. You cannot use this
+ * address to reach the peer, because nothing listens at that port.
  *
  * @category constructors
  * @since 0.1.0
@@ -221,7 +221,7 @@ export const layer = (options: Options): Layer.Layer<Transport | Cipher, Transpo
   Layer.merge(Layer.effect(Transport, make(options)), Layer.succeed(Cipher, nativeCipher))
 
 /**
- * Reads the options from `Config`. Each option has its own name as the key.
+ * Reads the options from `Config`. The keys are the option names.
  *
  * @category options
  * @since 0.1.0

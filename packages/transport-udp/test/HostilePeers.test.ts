@@ -8,7 +8,7 @@ import { bytes, connect, eventually, filled, open, refused, type Service, untilR
 /** Fails the test if the effect takes more than 5 seconds. */
 const soon = <A, E, R>(effect: Effect.Effect<A, E, R>) => Effect.timeout(effect, "5 seconds")
 
-/** Opens a transport that returns each request as its response, and counts the requests that reach its handler. */
+/** Opens a transport that echoes each request, and counts the requests that reach its handler. */
 const victim = Effect.fnUntraced(function*(options: Parameters<typeof open>[0], handler?: Handler) {
   const transport = yield* open(options)
   let requests = 0
@@ -78,7 +78,7 @@ describe("hostile peers", () => {
       assert.strictEqual(yield* refused("timeout"), 1)
     }).pipe(withMetrics))
 
-  it.live("a peer cannot extend the timeout by sending one byte after another", () =>
+  it.live("a peer cannot extend the timeout by sending one byte at a time", () =>
     Effect.gen(function*() {
       const { transport } = yield* victim({ streamTimeout: "200 millis" })
       const peer = yield* connect(transport.address)
@@ -147,7 +147,7 @@ describe("hostile peers", () => {
       assert.isBelow(peer.received().length, size)
     }).pipe(withMetrics))
 
-  it.live("a peer can keep only 128 of 200 streams open", () =>
+  it.live("if a peer opens 200 streams, only 128 stay open", () =>
     Effect.gen(function*() {
       const { transport } = yield* victim({})
       const peers = yield* Effect.all(Array.from({ length: 200 }, () => connect(transport.address)), {
@@ -163,7 +163,7 @@ describe("hostile peers", () => {
       kept.socket.write(bytes(0, 0, 0, 1, 7))
       yield* soon(kept.ended)
       assert.deepStrictEqual(kept.received(), bytes(0, 0, 0, 1, 7))
-      // after they have closed, the transport accepts new streams
+      // after those streams have closed, the transport accepts new streams
       for (const peer of peers) peer.socket.destroy()
       yield* works(transport)
     }).pipe(withMetrics))
@@ -178,7 +178,7 @@ describe("hostile peers", () => {
       yield* untilRefused("unserved", 50)
     }).pipe(withMetrics))
 
-  it.live("a peer can connect and disconnect many times", () =>
+  it.live("the transport survives a peer that connects and disconnects many times", () =>
     Effect.gen(function*() {
       const { transport } = yield* victim({ maxInboundStreams: 4 })
       for (let i = 0; i < 100; i++) {
@@ -190,7 +190,7 @@ describe("hostile peers", () => {
       yield* works(transport)
     }))
 
-  it.live("a peer can send random bytes in random pieces", () =>
+  it.live("the transport survives a peer that sends random bytes in chunks of random size", () =>
     Effect.gen(function*() {
       const { transport } = yield* victim({ streamTimeout: "100 millis", maxExchangeSize: 4096 })
       let seed = 12_345

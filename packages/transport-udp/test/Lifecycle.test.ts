@@ -164,7 +164,7 @@ describe("closing", () => {
 })
 
 describe("interrupting", () => {
-  it.live("an interruption leaves nothing behind if the transport is still opening, and makes the port available", () =>
+  it.live("interrupting a transport while it opens leaks no resources and frees the port", () =>
     leavesNothing(Effect.gen(function*() {
       const address = yield* freeAddress
       for (const host of ["127.0.0.1", "localhost"]) {
@@ -180,7 +180,7 @@ describe("interrupting", () => {
       }
     })))
 
-  it.live("an interruption leaves nothing behind if a request is running", () =>
+  it.live("interrupting a running request leaks no resources", () =>
     leavesNothing(Effect.scoped(Effect.gen(function*() {
       const [a, b] = [yield* open(), yield* open()]
       yield* b.serve((_from, request) => Effect.as(Effect.yieldNow, request))

@@ -105,7 +105,7 @@ describe("options", () => {
       )
     ))
 
-  it.live("options are read from Config by their own names", () =>
+  it.live("options are read from Config with the option names as keys", () =>
     Effect.gen(function*() {
       const transport = yield* Effect.provide(Transport, UdpTransport.layerConfig())
       assert.match(transport.address, /^127\.0\.0\.1:\d+$/)
@@ -143,7 +143,7 @@ describe("binding", () => {
       assert.deepStrictEqual(yield* a.exchange(b.address, bytes(2)), bytes(2))
     }))
 
-  it.live("with port 0, each transport gets another port", () =>
+  it.live("with port 0, each transport gets a different port", () =>
     Effect.gen(function*() {
       const transports = yield* Effect.all(Array.from({ length: 50 }, () => open()), { concurrency: "unbounded" })
       assert.strictEqual(new Set(transports.map((transport) => transport.address)).size, 50)
@@ -197,8 +197,7 @@ describe("binding", () => {
 
   it.live("binding fails for a port that requires privileges, and the error states what to do", (context) =>
     Effect.gen(function*() {
-      // The user root may use every port, so the process changes to another user for a moment. This is not possible in
-      // a worker thread.
+      // Root may bind any port, so the process briefly switches to another user. A worker thread cannot switch users.
       if (process.getuid?.() === 0 && isMainThread) {
         yield* Effect.acquireRelease(
           Effect.sync(() => process.seteuid!(65_534)),
@@ -235,7 +234,7 @@ describe("binding", () => {
       assert.deepStrictEqual(yield* a.exchange(b.address, bytes(8)), bytes(1, 8))
     }))
 
-  live6("uses both families for ::, and knows IPv4 peers by their IPv4 address", () =>
+  live6("uses both families for ::, and identifies IPv4 peers by their IPv4 address", () =>
     Effect.gen(function*() {
       const [both, v4, v6] = [yield* open({ host: "::" }), yield* open(), yield* open({ host: "::1" })]
       const receiver = yield* both.datagrams
@@ -284,14 +283,14 @@ describe("the advertised address", () => {
       assert.strictEqual((yield* open({ advertise: "[::ffff:10.9.8.7]:1234" })).address, "10.9.8.7:1234")
     }))
 
-  it.live("if the option `advertise` is a host name, the advertised address is one of its addresses in the bound family", () =>
+  it.live("a host name in `advertise` resolves to an address of the same family as the bound address", () =>
     Effect.gen(function*() {
       assert.strictEqual((yield* open({ advertise: "six-first.test:1234" })).address, "127.0.0.1:1234")
       assert.strictEqual((yield* open({ advertise: "six.test:1234" })).address, "[::1]:1234")
       assert.strictEqual(yield* tagOf(open({ advertise: "no-such-host.test" })), "UnknownHost")
     }).pipe(withNames))
 
-  it.live("the advertised address is an address of this machine for 0.0.0.0", () =>
+  it.live("a transport bound to 0.0.0.0 advertises one of this host's addresses", () =>
     Effect.gen(function*() {
       const transport = yield* open({ host: "0.0.0.0" })
       assert.notInclude(transport.address, "0.0.0.0")
@@ -311,7 +310,7 @@ describe("resolve", () => {
       }
     }))
 
-  it.live("`resolve` returns all reachable addresses of a host name in the order of the name service", () =>
+  it.live("`resolve` returns all reachable addresses of a host name in the order that DNS returns them", () =>
     Effect.gen(function*() {
       const transport = yield* open()
       const found = yield* transport.resolve(Address.fromStringUnsafe("both.test:7946"))
@@ -571,7 +570,7 @@ describe("exchange", () => {
       }
     }))
 
-  it.live("a request fails with Refused if the peer sends more than its response", () =>
+  it.live("a request fails with Refused if the peer sends extra bytes after its response", () =>
     Effect.gen(function*() {
       const a = yield* open()
       const { address } = yield* listen((socket) => socket.end(bytes(0, 0, 0, 1, 1, 2)))
@@ -701,7 +700,7 @@ describe("serve", () => {
       assert.strictEqual(yield* Fiber.join(asking), "Refused")
     }))
 
-  it.live("a handler sees the references of the fiber that called `serve`", () =>
+  it.live("a handler inherits the context of the fiber that called `serve`", () =>
     Effect.gen(function*() {
       const [a, b] = [yield* open(), yield* open()]
       yield* b.serve(() =>
@@ -717,7 +716,7 @@ describe("serve", () => {
 
 const sockets = () => process.getActiveResourcesInfo().filter((name) => /^(TCP|UDP)/.test(name)).length
 
-/** Closes a UDP socket of this process without its transport. */
+/** Closes a UDP socket directly, bypassing the transport that owns it. */
 const closeNatively = (port: number) => {
   // only this internal function of Node.js gives access to the socket
   const handles = (process as unknown as { _getActiveHandles: () => ReadonlyArray<unknown> })._getActiveHandles()

@@ -10,7 +10,7 @@ const suite = (name: string, host: string) =>
       const port = address === undefined ? 0 : Address.parts(address).port
       return UdpTransport.layer({ ...options, host, port })
     },
-    // An address without a transport: a reserved port that no service is known to use.
+    // Nothing listens at this address: the port is reserved, and no known service uses it.
     unreachable: Address.makeUnsafe({ host, port: 1 }),
     time: "live"
   })

@@ -1,6 +1,6 @@
 /**
- * Tests a replicated map over real sockets. Unlike in the simulated network, the source port of a request is not a port
- * at which a node listens.
+ * Tests a replicated map over real sockets. Here, unlike in the simulated network, a request comes from a temporary
+ * port on which no node listens.
  */
 import { Gossip, ReplicatedMap } from "@effect-gossip/core"
 import { Membership, Swim } from "@effect-gossip/core/membership"

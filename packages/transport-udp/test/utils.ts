@@ -109,7 +109,7 @@ export const connect = (to: Address.Address): Effect.Effect<Client, Error, Scope
     socket.on("end", end).on("close", end)
     socket.on("data", (piece) => pieces.push(piece))
     yield* Effect.callback<void, Error>((resume) => {
-      // the transport may reset the stream before the connection counts as open
+      // the transport may reset the stream before the socket reports that it is connected
       const onError = (error: Error & { code?: string }) =>
         resume(error.code === "ECONNRESET" ? Effect.void : Effect.fail(error))
       socket.once("connect", () => resume(Effect.void)).once("error", onError)
@@ -161,5 +161,5 @@ export const udp = (options: { host?: string; port?: number } = {}) =>
     (socket) => Effect.callback<void>((resume) => void socket.close(() => resume(Effect.void)))
   )
 
-/** Returns an address of this machine at which nothing listens, neither by UDP nor by TCP. */
+/** Returns a local address on which no UDP or TCP socket is listening. */
 export const freeAddress = Effect.scoped(Effect.map(open(), (transport) => transport.address))

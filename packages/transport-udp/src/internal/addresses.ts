@@ -1,5 +1,5 @@
 /**
- * Converts between `Address` and the addresses of sockets and of the name service.
+ * Converts between `Address` and the address types that sockets and DNS use.
  */
 import * as Address from "@effect-gossip/core/Address"
 import { type TransportError, UnknownHost, Unreachable } from "@effect-gossip/core/Transport"
@@ -26,12 +26,12 @@ import * as errors from "./errors.ts"
 export const fromInet = (inet: NetAddress.InetAddress): Option.Option<Address.Address> =>
   inet.port === 0
     ? Option.none()
-    // The text is not parsed again, because this function runs for each datagram and its result is always canonical.
+    // Skip validation: this function runs for every datagram, and the formatted address is always canonical.
     : Option.some(NetAddress.formatInet(NetAddress.toCanonical(inet)) as Address.Address)
 
 /**
- * Returns the `Address` for a host and port from Node.js. Returns `None` for port 0, for an invalid address, and for a
- * zone whose interface no longer exists.
+ * Returns the `Address` for a host and port from Node.js. Returns `None` for port 0, for an invalid address, and for an
+ * IPv6 zone whose interface no longer exists.
  */
 export const fromNative = (host: string, port: number): Option.Option<Address.Address> => {
   try {
@@ -51,8 +51,8 @@ export const toInet = (address: Address.Address): Option.Option<NetAddress.InetA
 }
 
 /**
- * Returns the host of a socket address in the form that Node.js expects. Some systems need the name of the interface as
- * the zone.
+ * Returns the host of a socket address in the form that Node.js expects. Some systems require the IPv6 zone to be an
+ * interface name.
  */
 export const toNativeHost = (inet: NetAddress.InetAddress): string =>
   NetAddress.isInetAddressV6(inet) && inet.scopeId !== 0
@@ -78,14 +78,14 @@ const scopeIds = (): ReadonlyMap<string, number> => NetAddress.scopeIdsFromInter
 
 /** Looks up host names. */
 export interface Names {
-  /** Returns the addresses of a host, in the order of the name service. Fails with `UnknownHost`. */
+  /** Returns the addresses of a host, in the order that DNS returns them. Fails with `UnknownHost`. */
   readonly lookup: (
     host: Host.Host,
     port: number
   ) => Effect.Effect<Arr.NonEmptyReadonlyArray<NetAddress.InetAddress>, TransportError>
 }
 
-/** Uses the `Dns` service of the context if there is one, and otherwise the operating system. */
+/** Looks up names with the `Dns` service if the context has one, and otherwise through the operating system. */
 export const makeNames = Effect.gen(function*() {
   const given = yield* Effect.serviceOption(Dns.Dns)
   const dns = Option.match(given, { onNone: () => NodeDns.layer, onSome: Layer.succeed(Dns.Dns) })
@@ -113,7 +113,7 @@ export interface Reach {
    * Returns where to send datagrams and open streams for an address, or the reason why the transport cannot reach it.
    */
   readonly route: (address: Address.Address) => Result.Result<Route, Unreachable>
-  /** Returns all addresses of a seed that the transport can reach. */
+  /** Resolves a seed, and returns the addresses that the transport can reach. */
   readonly resolve: (
     address: Address.Address
   ) => Effect.Effect<Arr.NonEmptyReadonlyArray<Address.Address>, TransportError>
@@ -186,9 +186,9 @@ const refuse = (address: string, why: string) => Result.fail(new Unreachable({ a
 /**
  * Chooses the address to advertise: the bound address, or for `0.0.0.0` and `::` an address of this machine.
  *
- * An address of this machine is chosen in this order: the first address of an interface that is not internal (IPv6
- * first for `::`), a link-local IPv4 address, the loopback address. Link-local IPv6 addresses are never chosen, because
- * their zone has no meaning on other machines.
+ * An address of this machine is chosen in this order: the first address of a non-loopback interface (IPv6 first for
+ * `::`), a link-local IPv4 address, the loopback address. Link-local IPv6 addresses are never chosen, because their
+ * zone has no meaning on other machines.
  */
 export const advertisable = (bound: NetAddress.IpAddress, available = interfaces()): NetAddress.IpAddress => {
   if (!NetAddress.isUnspecified(bound)) return bound

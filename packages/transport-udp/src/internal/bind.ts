@@ -98,7 +98,7 @@ const bindDatagrams = (ip: NetAddress.IpAddress, port: number) =>
         type: NetAddress.isIpv4Address(ip) ? "udp4" : "udp6",
         lookup: numericLookup
       })
-      // without a listener, Node.js throws errors of the socket; the datagram module adds its own listener later
+      // Node.js throws socket errors if there is no listener, and the datagram module adds its own listener only later
       socket.on("error", constVoid)
       const fail = (cause: unknown) => {
         close(socket)
@@ -125,7 +125,7 @@ const close = (socket: Dgram.Socket) => {
   }
 }
 
-// Replaces the lookup of Node.js, which would delay each datagram by a turn of the event loop. A lookup is not
+// Replaces Node's default DNS lookup, which would delay each datagram by a turn of the event loop. A lookup is not
 // necessary, because all destinations are numeric.
 const numericLookup: NonNullable<Dgram.SocketOptions["lookup"]> = (hostname, options, callback) =>
   // `options` is in fact the number of the address family, although the type declares an object

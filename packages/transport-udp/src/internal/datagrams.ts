@@ -68,7 +68,7 @@ export const make = Effect.fnUntraced(function*(options: {
       onSent: (cause) => {
         if (cause === null) return
         destination.problem = codeOf(cause) === "EMSGSIZE"
-          // the system does not report its limit, so use the size that was refused
+          // the operating system does not report its limit, so assume one byte less than the refused size
           ? new TooLarge({ what: "datagram", size: destination.size, limit: destination.size - 1 })
           : new Unreachable({ address: to, cause })
       }
@@ -107,7 +107,7 @@ export const make = Effect.fnUntraced(function*(options: {
     if (receiver === undefined) return
     const from = ports(address)(port)
     if (Option.isNone(from)) return metrics.datagramsUnanswerable.updateUnsafe(1, context)
-    // give the receiver a plain Uint8Array, whose `slice` copies; `slice` of a Buffer does not
+    // pass a plain Uint8Array to the receiver, because `slice` on a Buffer shares memory instead of copying
     receiver(from.value, new Uint8Array(payload.buffer, payload.byteOffset, payload.byteLength))
   })
 
@@ -160,7 +160,7 @@ const grant = (socket: Dgram.Socket, which: "receive" | "send", size: number): n
       }
     }
     const granted = which === "receive" ? socket.getRecvBufferSize() : socket.getSendBufferSize()
-    // Linux reports twice the size, because it includes memory for its own data
+    // Linux reports twice the size, because it includes the kernel's bookkeeping overhead
     return process.platform === "linux" ? granted / 2 : granted
   } catch {
     return 0

@@ -1,5 +1,5 @@
 /**
- * Converts errors of Node.js and of Effect's sockets to the reasons of a `TransportError`.
+ * Converts errors from Node.js and from Effect's sockets to `TransportError` reasons.
  */
 import * as Transport from "@effect-gossip/core/Transport"
 
@@ -13,7 +13,7 @@ export const closed = (cause?: unknown): Transport.TransportError =>
 export const unreachable = (address: string, cause: unknown): Transport.TransportError =>
   failure(new Transport.Unreachable({ address, cause }))
 
-/** Returns the system's code of an error, such as `EADDRINUSE`. The function searches the error and its causes. */
+/** Returns the system error code, such as `EADDRINUSE`. The function searches the error and its causes. */
 export const codeOf = (error: unknown): string | undefined => {
   // no library nests more than four causes; the limit also ends the search if the causes form a cycle
   for (let depth = 0; depth < 4 && typeof error === "object" && error !== null; depth++) {
@@ -47,7 +47,7 @@ export const streamFailure = (address: string, cause: unknown, opened: boolean):
   switch (codeOf(cause)) {
     case "ETIMEDOUT":
       return failure(new Transport.TimedOut({ address }))
-    // a peer that refuses a stream resets it, and the reset can arrive before the connection counts as open
+    // a peer that refuses a stream resets it, and the reset can arrive before the socket reports that it is connected
     case "ECONNRESET":
     case "ECONNABORTED":
     case "EPIPE":

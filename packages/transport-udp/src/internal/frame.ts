@@ -1,6 +1,6 @@
 /**
- * The frame of a stream: four bytes with the size of the payload, most significant byte first, and then the payload. A
- * stream carries one frame in each direction.
+ * Framing for streams. A frame is the payload size as a four-byte big-endian integer, followed by the payload. A stream
+ * carries one frame in each direction.
  */
 import type { NonEmptyReadonlyArray } from "effect/Array"
 import * as Data from "effect/Data"
@@ -9,7 +9,7 @@ import * as Effect from "effect/Effect"
 /** Size of the header in bytes. */
 export const headerSize = 4
 
-/** Maximum size of a payload that fits into the header, in bytes. */
+/** The largest payload size that the header can express, in bytes. */
 export const maxPayloadSize = 0xffff_ffff
 
 /** Returns the header for a payload of `size` bytes. */
@@ -25,7 +25,7 @@ export class FrameTooLarge extends Data.TaggedError("FrameTooLarge")<{ readonly 
 /** The peer sent more bytes than it had announced. */
 export class FrameOverrun extends Data.TaggedError("FrameOverrun")<{}> {}
 
-/** The state of a {@link Decoder}. After `TooLarge` and `Overrun` it must not be used again. */
+/** The state of a {@link Decoder}. After `TooLarge` or `Overrun`, the decoder must not be used again. */
 export type Progress = "Incomplete" | "Complete" | "TooLarge" | "Overrun"
 
 const empty = new Uint8Array(0)

@@ -1,7 +1,7 @@
 /**
  * Handles the streams that peers open. Each stream carries one request and one response.
  *
- * A peer that closes its half of the stream before the response no longer wants the response.
+ * If a peer closes its side of the stream before it gets the response, the request is treated as cancelled.
  */
 import type * as Address from "@effect-gossip/core/Address"
 import type { Handler, StreamGuard, Transport } from "@effect-gossip/core/Transport"
@@ -96,7 +96,7 @@ export const make = Effect.fnUntraced(function*(options: {
     Effect.fnUntraced(function*(socket: Socket.Socket) {
       const conn = yield* netSocket
       yield* answer(socket, conn).pipe(
-        // the timeout limits the whole stream, so that a peer cannot extend it by sending one byte after another
+        // the timeout limits the whole stream, so that a peer cannot extend it by sending one byte at a time
         Effect.timeoutOrElse({
           duration: settings.streamTimeout,
           orElse: () => Effect.fail(new Refusal({ reason: "timeout" }))
@@ -108,9 +108,8 @@ export const make = Effect.fnUntraced(function*(options: {
       )
     })
 
-  // Refuses all streams while the application serves none. Without this, the server would collect accepted connections
-  // without a limit. New connections go to the latest call of `run`, and when that call ends, to the previous one
-  // again.
+  // Refuse all streams while no handler is registered, because the server would otherwise queue connections without
+  // limit. The most recent call to `run` gets new connections. When that call ends, the previous call takes over again.
   yield* Effect.forkScoped(server.run(limited(() => Effect.fail(new Refusal({ reason: "unserved" })))), {
     startImmediately: true
   })
@@ -163,7 +162,10 @@ const run = (handler: Handler, from: Address.Address, request: Uint8Array): Effe
     onFailure: (cause) => Effect.fail(refusal("handler")(cause))
   })
 
-/** Writes the last data of a stream, closes this half, and waits until the operating system has accepted the data. */
+/**
+ * Writes the last data of a stream, closes the sending side, and waits until the operating system has accepted the
+ * data.
+ */
 const finish = Effect.fnUntraced(function*(
   socket: Socket.Socket,
   conn: Net.Socket,

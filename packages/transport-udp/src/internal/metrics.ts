@@ -39,14 +39,15 @@ export const streamsOpen = Metric.gauge("gossip_udp_streams_open", {
 })
 
 /**
- * Number of datagrams whose source cannot receive a reply, because it has port 0 or the zone of a removed interface.
+ * Number of received datagrams that cannot be answered, because the source port is 0 or the source interface no longer
+ * exists.
  */
 export const datagramsUnanswerable = Metric.counter("gossip_udp_datagrams_unanswerable_total", {
   description: "Datagrams dropped because their source cannot be answered",
   incremental: true
 })
 
-/** Number of errors of the UDP socket that belong to no sent datagram, such as ICMP messages. */
+/** Number of UDP socket errors that are not tied to a particular send, such as ICMP errors. */
 export const socketErrors = Metric.counter("gossip_udp_socket_errors_total", {
   description: "Errors of the UDP socket that no send caused",
   incremental: true

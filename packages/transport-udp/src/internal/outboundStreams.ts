@@ -71,14 +71,15 @@ const ask = (
 /**
  * Connects a socket that is destroyed when its scope closes.
  *
- * `NodeSocket.makeNet` is not used here for two reasons. First, when its scope closes, this function writes all pending
- * data, which never ends if the peer does not read. Second, this function hides the socket's own address.
+ * `NodeSocket.makeNet` is not used here for two reasons. First, `makeNet` flushes pending data when its scope closes,
+ * which hangs if the peer does not read. Second, `makeNet` hides the socket's local address.
  */
 const connect = Effect.fnUntraced(function*(inet: NetAddress.InetAddress) {
   const conn = yield* Effect.acquireRelease(
     Effect.sync(() => {
       const conn = Net.connect({ host: addresses.toNativeHost(inet), port: inet.port, noDelay: true })
-      // without a listener, Node.js throws errors of the socket, which can occur after all other listeners were removed
+      // Node.js throws socket errors if there is no listener, and an error can occur after all other listeners are
+      // removed
       return conn.on("error", constVoid)
     }),
     (conn) => Effect.sync(() => conn.destroy())
@@ -89,7 +90,7 @@ const connect = Effect.fnUntraced(function*(inet: NetAddress.InetAddress) {
     conn.once("connect", onConnect).once("error", onError)
     return Effect.sync(() => conn.off("connect", onConnect).off("error", onError))
   })
-  // if no server listens at the port, TCP can connect the socket to itself, and the request would be taken for the
+  // if no server listens at the port, TCP can connect the socket to itself, and the request would be mistaken for the
   // response
   if (conn.localPort === conn.remotePort && conn.localAddress === conn.remoteAddress) {
     return yield* openError(new Error("nothing listens there"))

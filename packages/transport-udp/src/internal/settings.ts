@@ -1,4 +1,4 @@
-/** Reads the hosts in the options of the transport. */
+/** Parses the `host` and `advertise` options of the transport. */
 import * as Address from "@effect-gossip/core/Address"
 import { text } from "@effect-gossip/core/OptionSchema"
 import * as Host from "effect/net/Host"
@@ -6,10 +6,10 @@ import * as NetAddress from "effect/net/NetAddress"
 import * as Option from "effect/Option"
 import type { Options } from "../UdpTransport.ts"
 
-/** The options after they were checked and completed with defaults. */
+/** The validated options, with defaults filled in. */
 export type Settings = typeof Options.Type
 
-/** Reads an IP address, with or without brackets, or a host name. */
+/** Parses an IP address, with or without brackets, or a host name. */
 export const parseHost = (text: string): Option.Option<Host.Host> => {
   const bare = text.startsWith("[") && text.endsWith("]") ? text.slice(1, -1) : text
   return Option.getSuccess(Host.hostFromString(bare)).pipe(
@@ -24,7 +24,7 @@ export interface Advertised {
   readonly port: number | undefined
 }
 
-/** Reads the address of one host, as `host` or `host:port`. */
+/** Parses the address to advertise, given as `host` or `host:port`. An IP address must be unicast. */
 export const parseAdvertised = (text: string): Option.Option<Advertised> => {
   const { host, port } = Option.match(Address.fromStringOption(text), {
     onNone: () => ({ host: text, port: undefined }),

@@ -1,5 +1,5 @@
 /**
- * Tells all fibers that use a transport when the transport closes.
+ * Notifies the fibers that use a transport when it closes.
  */
 import type { TransportError } from "@effect-gossip/core/Transport"
 import * as Deferred from "effect/Deferred"

@@ -32,7 +32,7 @@ const fake = (
 }
 
 describe("samePort", () => {
-  it.effect("tries another port if the second protocol cannot use the first one", () =>
+  it.effect("tries another port if the chosen port is free for only one of the two protocols", () =>
     Effect.gen(function*() {
       const { log, pair } = fake({ port: 0, taken: 2 })
       assert.deepStrictEqual(yield* pair, [102, "second 102"])
@@ -53,7 +53,7 @@ describe("samePort", () => {
       assert.deepStrictEqual(log, ["open 7", "close 7"])
     }))
 
-  it.effect("does not try again if the failure has another reason", () =>
+  it.effect("does not retry after errors other than a port in use", () =>
     Effect.gen(function*() {
       const error = failure(new Transport.PermissionDenied({ address: "test" }))
       const { log, pair } = fake({ port: 0, taken: 1, error })
@@ -63,7 +63,7 @@ describe("samePort", () => {
 })
 
 describe("openFailure", () => {
-  it("finds the error code of the system, and states what to do", () => {
+  it("finds the system error code, and states what to do", () => {
     const reason = (code: string) => openFailure("10.0.0.1:80/tcp", new Error("outer", { cause: { code } })).reason
     assert.strictEqual(reason("EADDRINUSE")._tag, "AddressInUse")
     assert.strictEqual(reason("EACCES")._tag, "PermissionDenied")
