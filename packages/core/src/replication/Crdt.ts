@@ -1,5 +1,5 @@
 /**
- * Conflict-free replicated data types (CRDTs). Replicas write at any time without agreement. Replicas that have
+ * Conflict-free replicated data types (CRDTs). Replicas can write at any time without coordination. Replicas that have
  * received the same writes have the same state.
  *
  * | kind          | holds                       | result of concurrent writes                          |
@@ -40,25 +40,27 @@
  * state, and sends the delta to the other replicas, which merge it as well. Deltas may arrive late, repeatedly and in
  * any order. If a delta is lost, a replica can merge any later state that contains the same write.
  *
- * All kinds are causal δ-CRDTs (Almeida, Shoker, Baquero: "Delta state replicated data types", 2018). A state has a
- * store and a causal context. The store maps dots to data. A dot identifies one write. The context is the set of all
- * dots that the replica has seen. If a dot is in the context but not in the store, its data were removed or replaced.
- * So tombstones are not necessary (Bieniusa et al.: "An optimized conflict-free replicated set", 2012).
+ * All data types in this module are causal δ-CRDTs (Almeida, Shoker, Baquero: "Delta state replicated data types",
+ * 2018). A state has a store and a causal context. The store maps dots to data. A dot identifies one write. The context
+ * is the set of all dots that the replica has seen. If a dot is in the context but not in the store, its data were
+ * removed or replaced. This rule makes tombstones unnecessary (Bieniusa et al.: "An optimized conflict-free replicated
+ * set", 2012).
  *
  * **Replicas**
  *
- * A replica is a node in one incarnation. A node that restarts without its state is a new replica, because it would
+ * A replica is one incarnation of a node. A node that restarts without its state is a new replica, because it would
  * number its writes from 1 again. A node that restarts with its complete state can continue as the same replica.
  *
  * **Size**
  *
  * In addition to its data, a state needs 10 to 20 bytes for each replica that has ever written to it.
- * {@link Crdt.retire} combines the ended incarnations of a node; `ReplicatedCrdt` calls it automatically. `retire` does
- * not help if each process has a new name, like the pods of a Kubernetes deployment. A counter of 256 KiB then has
- * space for about 13,000 processes. The size of an encoded state is limited to {@link maxStateSize} bytes.
+ * {@link Crdt.retire} merges the records for a node's past incarnations into one; `ReplicatedCrdt` calls it
+ * automatically. `retire` does not help if each process has a new name, like the pods of a Kubernetes deployment. With
+ * such names, a counter reaches 256 KiB after about 13,000 processes. The size of an encoded state is limited to
+ * {@link maxStateSize} bytes.
  *
- * The duration of a merge depends on the size of the larger state: about 5 ms for 10,000 elements. To decode such a
- * state takes about 60 ms, because each element is checked. Divide larger data among several CRDTs.
+ * The duration of a merge depends on the size of the larger state: about 5 ms for 10,000 elements. Decoding a state of
+ * that size takes about 60 ms, because each element is checked. Divide larger data among several CRDTs.
  *
  * @since 0.1.0
  */
@@ -107,7 +109,7 @@ export {
 // -----------------------------------------------------------------------------
 
 /**
- * A node in one incarnation. Two processes must not write as the same replica.
+ * One incarnation of a node. Two processes must not write as the same replica.
  *
  * @category models
  * @since 0.1.0
@@ -127,7 +129,7 @@ export type Replica = typeof Replica.Type
  * @since 0.1.0
  */
 export interface Writer extends Replica {
-  /** The time of the write, by a hybrid logical clock. Only an `LWWRegister` uses this time. */
+  /** The time of the write, according to a hybrid logical clock. Only an `LWWRegister` uses this time. */
   readonly time: Time
 }
 
@@ -148,7 +150,7 @@ export type State<S> = state.State<S>
 export type Delta<S> = Result.Result<State<S>, CrdtError>
 
 /**
- * The operations on the stores of one kind of CRDT. An `ORMap` uses the operations of its values.
+ * The operations that one kind of CRDT defines on its store. An `ORMap` uses them to handle the CRDTs nested in it.
  *
  * @category models
  * @since 0.1.0
@@ -187,28 +189,27 @@ export interface Crdt<S, A> {
   readonly isEqual: (a: State<S>, b: State<S>) => boolean
 
   /**
-   * Returns a delta that removes all data of this state. Concurrent writes that this state has not seen are not
+   * Returns a delta that removes all data from this state. Concurrent writes that this state has not seen are not
    * removed.
    */
   readonly clear: (state: State<S>) => State<S>
 
   /**
-   * Returns a delta that combines all earlier incarnations of a node, up to but not including the given one. The
-   * combined incarnations need only one entry, and can no longer write. The delta is empty if there are no earlier
-   * incarnations.
+   * Returns a delta that retires all incarnations of a node before the given one. Retired incarnations share a single
+   * entry in the state, and can no longer write. The delta is empty if there are no earlier incarnations.
    *
    * **Gotchas**
    *
-   * Call it only when these incarnations have ended, and every live member has all of their writes. A write that is
-   * missing in this state is lost at all replicas. A member that was absent during this call must start again without
-   * its old state.
+   * Call `retire` only when the earlier incarnations have ended, and every live member has all of their writes. A write
+   * that is missing from this state is lost on all replicas. A member that was absent during this call must start again
+   * without its old state.
    */
   readonly retire: (state: State<S>, node: string, incarnation: number) => State<S>
 
   /**
-   * Returns the number of the last write of a replica that this state has seen. Returns 0 if there is none, and
-   * undefined if the replica was retired. If the result is higher than the number of writes that the replica itself
-   * remembers, the replica has lost data, and must continue with a new incarnation.
+   * Returns the sequence number of the last write that this state has seen from a replica. Returns 0 if there is none,
+   * and undefined if the replica was retired. A result above the replica's own write count means that the replica has
+   * lost data. It must then continue with a new incarnation.
    */
   readonly lastWrite: (state: State<S>, replica: Replica) => number | undefined
 
@@ -228,7 +229,7 @@ export interface Crdt<S, A> {
 export type Any = Crdt<any, any>
 
 /**
- * The states of a replicated data type.
+ * Extracts the state type of a CRDT.
  *
  * @category utility types
  * @since 0.1.0
@@ -236,7 +237,7 @@ export type Any = Crdt<any, any>
 export type StateOf<C extends Any> = C["empty"]
 
 /**
- * The values of a replicated data type.
+ * Extracts the value type of a CRDT.
  *
  * @category utility types
  * @since 0.1.0
@@ -248,7 +249,7 @@ export type ValueOf<C extends Any> = ReturnType<C["value"]>
 // -----------------------------------------------------------------------------
 
 /**
- * Combines several mutations into one delta. Each mutation gets the state after the mutations before it.
+ * Combines several mutations into one delta. Each mutation sees the result of the previous mutations.
  *
  * **When to use**
  *
@@ -287,7 +288,7 @@ export const sequence = <S, A>(
     return delta
   })
 
-/** Returns the state of a delta. Throws its error. */
+/** Unwraps a delta. Throws the error if the write failed. */
 const stateOf = <S>(delta: State<S> | Delta<S>): State<S> => Result.isResult(delta) ? Result.getOrThrow(delta) : delta
 
 // -----------------------------------------------------------------------------
@@ -394,9 +395,9 @@ const growingCrdt = make<DotFun<number>, number>("GCounter", {
  * **Gotchas**
  *
  * Suppose that one replica removes a counter from an `ORMap`, while another replica increments the same counter. The
- * counter then keeps the complete total of the second replica. So the value can include increments from before the
- * removal, but no concurrent increment is lost (Baquero, Almeida, Lerche: "The problem with embedded CRDT counters and
- * a solution", 2016).
+ * counter then keeps the complete total of the second replica. As a result, the value can include increments from
+ * before the removal, but no concurrent increment is lost (Baquero, Almeida, Lerche: "The problem with embedded CRDT
+ * counters and a solution", 2016).
  *
  * @category counters
  * @since 0.1.0
@@ -413,7 +414,7 @@ export const GCounter: GCounter = {
 }
 
 /**
- * The totals of one replica of a `PNCounter`.
+ * One replica's total increments and decrements in a `PNCounter`.
  *
  * @category counters
  * @since 0.1.0
@@ -559,7 +560,7 @@ export interface MVRegister<A> extends Crdt<DotFun<Held<A>>, ReadonlyArray<A>> {
  * **Details**
  *
  * Values are encoded with `SchemaBinary` in its evolvable mode. A replica also keeps the original encoding of each
- * value. So nodes with an older version of the schema do not lose new fields.
+ * value, so that nodes with an older version of the schema do not lose new fields.
  *
  * @category registers
  * @since 0.1.0
@@ -582,7 +583,7 @@ export const MVRegister = <S extends Codec>(value: S): MVRegister<S["Type"]> => 
 }
 
 /**
- * A value of an `LWWRegister` with its time.
+ * A value in an `LWWRegister`, with the time at which it was written.
  *
  * @category registers
  * @since 0.1.0
@@ -590,8 +591,8 @@ export const MVRegister = <S extends Codec>(value: S): MVRegister<S["Type"]> => 
 export interface Timed<A> extends Held<A>, Time {}
 
 /**
- * A register whose last write wins (Shapiro et al. 2011, §3.2.1). The register has no value before the first write and
- * after `clear`.
+ * A last-writer-wins register (Shapiro et al. 2011, §3.2.1). The register has no value before the first write and after
+ * `clear`.
  *
  * @category registers
  * @since 0.1.0
@@ -608,8 +609,8 @@ export interface LWWRegister<A> extends Crdt<DotFun<Timed<A>>, Option.Option<A>>
 }
 
 /**
- * Defines a register whose last write wins: the write with the highest time of a hybrid logical clock. If two times are
- * equal, the name of the node decides.
+ * Defines a last-writer-wins register: the write with the highest hybrid logical timestamp wins. The node name breaks
+ * ties.
  *
  * **Example** (The later write wins)
  *
@@ -632,8 +633,8 @@ export interface LWWRegister<A> extends Crdt<DotFun<Timed<A>>, Option.Option<A>>
  * **Details**
  *
  * If several values were written concurrently, the state keeps all of them until the next write, but shows only the
- * latest. `clear` removes only the values that its writer has seen. So another concurrent value can appear after
- * `clear`.
+ * latest. `clear` removes only the values that its writer has seen, so a concurrently written value can appear
+ * afterwards.
  *
  * @category registers
  * @since 0.1.0
@@ -744,8 +745,8 @@ export interface ORSet<A> extends Crdt<DotMap<A, DotSet>, ReadonlyArray<A>> {
  * **Gotchas**
  *
  * Two elements are equal if their encodings are equal (`SchemaBinary`, evolvable mode). Nodes reject elements with a
- * different encoding. So do not change the encoding of elements while nodes with the old schema still run. If the
- * schema of your data will change, use an `ORMap` with an id as the key.
+ * different encoding, so do not change the encoding while any node still uses the old schema. If the schema of your
+ * data will change, use an `ORMap` with an id as the key.
  *
  * @category collections
  * @since 0.1.0
@@ -777,7 +778,7 @@ export const ORSet = <S extends Codec>(element: S): ORSet<S["Type"]> => {
 }
 
 /**
- * A map whose values are replicated data types (Almeida, Shoker, Baquero 2018, §7.4.4). An update of a key wins over a
+ * A map whose values are replicated data types (Almeida, Shoker, Baquero 2018, §7.4.4). An update to a key wins over a
  * concurrent remove, and concurrent updates are merged. The value of the map is the list of its entries, in the order
  * of the encoded keys.
  *
@@ -832,9 +833,9 @@ export interface ORMap<K, S, A> extends Crdt<DotMap<K, S>, ReadonlyArray<readonl
  *
  * **Details**
  *
- * All keys share one causal context, so a removed key needs no space. A key whose value is empty does not exist: for
- * example a set without elements, or a register after `clear`. Like the elements of an `ORSet`, two keys are equal if
- * their encodings are equal.
+ * All keys share one causal context, so a removed key needs no space. A key counts as absent if its value is empty,
+ * such as an empty set or a cleared register. Like the elements of an `ORSet`, two keys are equal if their encodings
+ * are equal.
  *
  * @category collections
  * @since 0.1.0

@@ -80,13 +80,13 @@ export type {
 export interface CollectionOptions {
   readonly kind: CollectionKind
   readonly limits: CollectionLimits
-  /** Default: the store of the node. */
+  /** The store for this collection. Default: the node's store. */
   readonly store?: Store | undefined
   /** The broadcast strategy that spreads new writes. Default: the strategy of the node. */
   readonly strategy?: Strategy | undefined
   /**
-   * Called with the changes after each step of the node. This function runs in the fiber of the node, so it must only
-   * store the changes, and return immediately.
+   * Called with the changes after each step of the node. This function runs in the node's fiber, so it should only
+   * record the changes and return.
    */
   readonly onChanges: (changes: ReadonlyArray<Change>) => void
   /** Called after a restart of the node. `onChanges` may have missed some changes, so read the entries again. */
@@ -94,7 +94,7 @@ export interface CollectionOptions {
 }
 
 /**
- * An open collection. Functions that read return the current data of this node, without a request to other nodes.
+ * An open collection. Reads return this node's local data and never contact other nodes.
  *
  * @category models
  * @since 0.1.0
@@ -102,9 +102,9 @@ export interface CollectionOptions {
 export interface Collection {
   /** Returns the incarnation of this node's replica. Each restart of the node changes the incarnation. */
   readonly incarnation: () => number
-  /** Returns the entry of a key, or its tombstone. */
+  /** Returns the entry for a key, or its tombstone. */
   readonly read: (key: Uint8Array) => Entry | undefined
-  /** Returns all entries without tombstones. */
+  /** Returns all entries except tombstones. */
   readonly entries: () => Iterable<Entry>
   /**
    * Returns the entries that were dropped because other members reported them as deleted. The application can restore
@@ -113,13 +113,13 @@ export interface Collection {
   readonly dropped: () => Iterable<DroppedEntry>
   readonly size: () => CollectionSize
   /**
-   * Writes several entries of a map, either all or none. Returns the version of the last write. Returns
-   * `Outdated` if `expects` of a write is not the current value.
+   * Writes several map entries atomically. Returns the version of the last write, or `Outdated` if a write's `expects`
+   * does not match the current value.
    */
   readonly write: (writes: ReadonlyArray<Write>) => Effect.Effect<Version | "Outdated" | undefined, GossipError>
   /**
-   * Updates a CRDT. `mutate` returns a delta for the current state, or `undefined` for no change. After a defect of the
-   * node `mutate` may run again, and must then return the same delta.
+   * Updates a CRDT. `mutate` returns a delta for the current state, or `undefined` for no change. If the node restarts
+   * after a defect, `mutate` may run again, and must then return the same delta.
    */
   readonly update: (
     key: Uint8Array,
@@ -141,8 +141,8 @@ export interface Collection {
 export type News = ReplicaEvent | StoreRewritten
 
 /**
- * Another program has removed or changed stored data while the node was running. The node has then stored all of its
- * data again. `problem` describes the damage.
+ * Another program has removed or changed stored data while the node was running. In response, the node has rewritten
+ * all of its data. `problem` describes the damage.
  *
  * @category models
  * @since 0.1.0
@@ -166,15 +166,15 @@ export interface StoreRewritten {
  */
 export class Replica extends Context.Service<Replica, {
   /**
-   * Opens a collection until the scope closes. A name has 1 to 120 bytes without white space. Fails with
-   * `CollectionTaken`, `InvalidOption`, `StoreDamaged`, `StoreInUse`, `StoreFailed` or `CollectionRefused`, and when
-   * the node has ended.
+   * Opens a collection until the scope closes. The name must be 1 to 120 bytes long and contain no white space. Fails
+   * with `CollectionTaken`, `InvalidOption`, `StoreDamaged`, `StoreInUse`, `StoreFailed` or `CollectionRefused`. Also
+   * fails if the node has stopped.
    */
   readonly open: (name: string, options: CollectionOptions) => Effect.Effect<Collection, GossipError, Scope.Scope>
 
   /**
-   * The events of this node. The stream ends with the node. If a subscriber falls behind by more than 256 events, it
-   * misses the oldest ones.
+   * The events of this node. The stream ends when the node stops. If a subscriber falls behind by more than 256 events,
+   * it misses the oldest ones.
    */
   readonly news: Stream.Stream<News>
 
@@ -184,7 +184,10 @@ export class Replica extends Context.Service<Replica, {
   /** Logs a warning: at most one per minute for each subject. */
   readonly warn: (subject: string, text: string) => void
 
-  /** Never succeeds. Fails with `GaveUp` when the node gives up, and with `Stopped` when it is closed. */
+  /**
+   * Never succeeds. Fails with `GaveUp` when the node gives up restarting after defects, and with `Stopped` when it is
+   * closed.
+   */
   readonly failure: Effect.Effect<never, GossipError>
 }>()("@effect-gossip/core/replication/Replica") {}
 
@@ -200,7 +203,7 @@ const CollectionName = ClusterName.check(
 )
 const Names = Schema.Struct({ name: CollectionName })
 
-/** Maximum number of events that wait for a subscriber of `news`. */
+/** Maximum number of events buffered for a subscriber of `news`. */
 const newsCapacity = 256
 
 /**
@@ -308,7 +311,7 @@ export const make: Effect.Effect<
     })
   yield* storeMembers(nodeStore)
 
-  /** Runs an action in a step of the node. The action has no result. Succeeds even if the node has ended. */
+  /** Runs an action in a step of the node. The effect returns nothing, and succeeds even if the node has ended. */
   const runStep = (action: (machine: ReplicaMachine) => void) =>
     Effect.ignore(run((machine, complete: (result: void) => void) => {
       action(machine)
@@ -328,9 +331,9 @@ export const make: Effect.Effect<
     const watches = new Set<Effect.Effect<boolean, GossipError>>()
     let isClosed = false
     let incarnation = 0
-    /** The state machine from before a restart. Functions that read use it until the new one has the entries. */
+    /** The state machine from before a restart. It serves reads until the new state machine has loaded the entries. */
     let before: ReplicaMachine | undefined
-    /** The reason of the last failed commit. */
+    /** The reason for the most recent commit failure. */
     let problem: GossipError["reason"] | undefined
     const close = Effect.sync(() => {
       isClosed = true
@@ -394,7 +397,7 @@ export const make: Effect.Effect<
           })
         )
       }
-      // the collection was closed while the machine opened it
+      // the collection was closed while the state machine was opening it
       if (isClosed) return yield* Effect.andThen(runStep((machine) => machine.close(name)), Deferred.await(closed))
       if (result.damaged > 0) {
         yield* Effect.logWarning(`${result.damaged} stored entries of ${name} are damaged, and were left out`)
@@ -445,7 +448,7 @@ export const make: Effect.Effect<
       action: (machine: ReplicaMachine, complete: (result: WriteResult) => void) => void
     ): Effect.fn.Return<Version | "Outdated" | undefined, GossipError> {
       const result = yield* run(action)
-      // Yield, because this fiber resumes within the loop of the node. An application that writes continuously would
+      // Yield, because this fiber resumes within the node's main loop. An application that writes continuously would
       // otherwise block the node.
       yield* Effect.yieldNow
       switch (result._tag) {

@@ -27,27 +27,27 @@
  * **Format**
  *
  * A durable store writes a log: each commit is one record with a checksum. From time to time a snapshot replaces the
- * log. Commits continue during this time. The store also keeps a copy of each record in memory. If another program
- * removes or changes the stored data while the node runs, the store writes all records again.
+ * log. Commits continue while the snapshot is being written. The store also keeps a copy of each record in memory. If
+ * another program removes or changes the stored data while the node runs, the store writes all records again.
  *
  * **Damage**
  *
  * If the process dies during a commit, the last record is incomplete. The store drops this record when it opens again,
  * because the commit was not acknowledged, and reports a {@link Loss} with `isTail`. All other unreadable data count as
- * damage. The store then fails to open, and the error names the damaged file or key. With `onDamage: "recover"` the
+ * damage. A damaged store fails to open, and the error names the damaged file or key. With `onDamage: "recover"` the
  * store opens with all intact data, and keeps the damaged part under another name.
  *
  * **Versions**
  *
- * Each release can read the data that the previous release or the next release has stored. So a node can go back by one
- * release after an upgrade. If another release has stored the data, the store fails with `StoreVersionUnknown`, and
- * does not change the data.
+ * Each release can read the data that the previous release or the next release has stored. A node can therefore be
+ * rolled back by one release. If the data come from an incompatible release, the store fails with
+ * `StoreVersionUnknown`, and does not change the data.
  *
  * **Gotchas**
  *
- * Each node needs its own directory or prefix. A second process that opens the same directory fails with
- * `StoreInUse`, because the store locks it. If two processes use one prefix of a `KeyValueStore`, one of them fails
- * with `StoreInUse` at a later commit.
+ * Each node needs its own directory or prefix. A second process that opens the same directory fails with `StoreInUse`,
+ * because the store locks it. If two processes use the same prefix in a `KeyValueStore`, one of them fails with
+ * `StoreInUse` at a later commit.
  *
  * @since 0.1.0
  */
@@ -97,13 +97,14 @@ export type {
  */
 export interface Recovered {
   readonly entries: Iterable<readonly [key: Uint8Array, record: Uint8Array]>
-  /** The metadata of the collection. Undefined for a new collection, and if the metadata were lost. */
+  /** The metadata of the collection. Undefined for a new collection, or if the metadata were lost. */
   readonly meta: Uint8Array | undefined
   /** The losses that the store found when it was opened. */
   readonly losses: ReadonlyArray<Loss>
   /**
-   * Whether the data are the result of all commits up to a certain one. False if an earlier commit was lost: the
-   * metadata may then describe entries that are missing. The next commit that contains metadata ends this state.
+   * Whether the data reflect an unbroken sequence of commits. False if a commit in the middle was lost, in which case
+   * the metadata may describe missing entries. The store becomes consistent again with the next commit that contains
+   * metadata.
    */
   readonly isConsistent: boolean
 }
@@ -115,7 +116,7 @@ export interface Recovered {
  * @since 0.1.0
  */
 export interface CollectionStore {
-  /** Loads all committed data, including those of earlier processes. */
+  /** Loads all committed data, including data written by earlier processes. */
   readonly load: Effect.Effect<Recovered>
   /**
    * Writes either the whole batch or nothing, and completes when the batch is durable. Each key may occur only once in
@@ -212,11 +213,11 @@ export interface Options {
  * @since 0.1.0
  */
 export interface FileSystemOptions extends Options {
-  /** The directory. The store creates a missing directory. */
+  /** The directory for the store's files. It is created if it does not exist. */
   readonly directory: string
   /**
    * Whether each commit is flushed to the disk before it is acknowledged. Default: true. Without flushing, acknowledged
-   * writes survive `SIGKILL`, but a loss of power can remove the writes of the last seconds.
+   * writes survive `SIGKILL`, but a power failure can lose the last few seconds of writes.
    */
   readonly isFlushed?: boolean | undefined
 }
@@ -245,7 +246,7 @@ export interface KeyValueStoreOptions extends Options {
 export const layerMemory: Layer.Layer<never> = Layer.succeed(ReplicaStore, memory)
 
 /**
- * Stores a log and a snapshot of each collection in files of a directory, with Effect's `FileSystem`. A commit needs
+ * Stores a log and a snapshot of each collection as files in a directory, using Effect's `FileSystem`. A commit needs
  * one write and one flush.
  *
  * @category layers
@@ -277,8 +278,8 @@ export const layerFileSystem = (
  *
  * You can use any `KeyValueStore` that has stored a value durably when `set` completes. Partly written values are
  * detected. Effect's `KeyValueStore.layerFileSystem` does not flush files, so its data survive `SIGKILL`, but not a
- * power failure. The durability of `layerSql` is that of the database. MySQL is not supported, because the column for
- * values is too small.
+ * power failure. `layerSql` is as durable as its database. MySQL is not supported, because the column for values is too
+ * small.
  *
  * **Gotchas**
  *
@@ -295,8 +296,8 @@ export const layerKeyValueStore = (options: KeyValueStoreOptions = {}): Layer.La
       (store) =>
         make(
           options,
-          // each commit counts as at least 4096 bytes, because a store with a file for each key needs at least one
-          // block of the disk
+          // count at least 4096 bytes per commit, because a store that keeps each key in its own file uses at least one
+          // disk block per key
           { minSize: 256 * 1024, commitOverhead: 4096 },
           (collection) => Effect.succeed(KeyValueStorage.make(collection, options.prefix ?? "replica/", store))
         )

@@ -1,5 +1,5 @@
 /**
- * Options of replication: anti-entropy, clocks and retention.
+ * Options for replication: anti-entropy, clocks and retention.
  *
  * Anti-entropy makes replicas equal (Demers et al. 1987, §1.3). Each node regularly compares its data with the data of
  * a peer. The two nodes then send each other the entries that differ.
@@ -41,7 +41,7 @@ import { defaults as machineDefaults } from "./internal/model.ts"
 const kibibyte = 1024
 
 /**
- * Options of replication. All nodes of a cluster should have the same options.
+ * Options for replication. All nodes of a cluster should have the same options.
  *
  * @category options
  * @since 0.1.0
@@ -60,16 +60,15 @@ export const Options = Schema.Struct({
    */
   strategy: withDefault(Strategy, machineDefaults.strategy),
   /**
-   * Time for which a node keeps dropped entries, 1 s to 365 days. A node drops an entry if other nodes report that it
-   * was deleted. `ReplicatedMap.restoreDropped` restores dropped entries. A longer time needs more memory and disk
-   * space. Default: 24 h.
+   * How long a node keeps dropped entries, 1 s to 365 days. A node drops an entry if other nodes report that it was
+   * deleted. `ReplicatedMap.restoreDropped` restores dropped entries. A longer time needs more memory and disk space.
+   * Default: 24 h.
    */
   retention: duration(machineDefaults.retention, { minimum: "1 second", maximum: "365 days" }),
   /**
    * Maximum time by which a write may be ahead of this node's clock, 1 ms to 1 h. A node refuses a write that is
-   * further ahead, until its own clock has caught up or the writer has corrected the time. If a node's own clock
-   * differs from the clocks of the members by more than half of this limit, the node uses their time, and logs a
-   * warning. Default: 1 minute.
+   * further ahead, until its own clock has caught up or the writer has corrected the time. If a node's clock is off by
+   * more than half of this limit, the node logs a warning and uses the other members' time instead. Default: 1 minute.
    */
   maxClockSkew: duration(machineDefaults.maxClockSkew, { minimum: "1 millis", maximum: "1 hour" }),
   /**
@@ -79,8 +78,8 @@ export const Options = Schema.Struct({
    */
   stabilityInterval: duration(machineDefaults.stabilityInterval, { minimum: "10 millis", maximum: "1 minute" }),
   /**
-   * Maximum time that a write waits for other writes, so that one message can contain all of them, 0 to 1 s. The first
-   * write after a pause does not wait. Default: 20 ms.
+   * Maximum time that a write is held back so that it can share a message with later writes, 0 to 1 s. The first write
+   * after a pause does not wait. Default: 20 ms.
    */
   batchInterval: duration(machineDefaults.batchInterval, { minimum: 0, maximum: "1 second" }),
   /**
@@ -97,7 +96,7 @@ export const Options = Schema.Struct({
 export type Options = typeof Options.Encoded
 
 /**
- * Complete options. Times are in milliseconds.
+ * The options with all defaults filled in. Times are in milliseconds.
  *
  * @category options
  * @since 0.1.0
@@ -129,7 +128,7 @@ export const layer = (options: Options = {}): Layer.Layer<never, GossipError> =>
   Layer.effect(Replication, decode(Options, options))
 
 /**
- * Reads {@link Options} from `Config`, where they have the same names.
+ * Reads {@link Options} from `Config`, using the option names as keys.
  *
  * @category config
  * @since 0.1.0

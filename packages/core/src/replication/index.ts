@@ -1,5 +1,5 @@
 /**
- * Replicated data: the options of replication, stores and conflict-free replicated data types.
+ * Replicated data: replication options, stores and conflict-free replicated data types.
  *
  * @since 0.1.0
  */

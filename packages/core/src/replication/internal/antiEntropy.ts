@@ -1,7 +1,7 @@
 /**
  * Anti-entropy (Demers et al. 1987, §1.3). In each interval a node sends a summary of its collections to a peer, in a
  * datagram. If a collection differs, the receiver opens a session. If all collections are equal, the receiver does not
- * answer. When the node is idle, the summary is part of a datagram with a probe or an ack of the membership protocol.
+ * answer. When the node is idle, the summary is piggybacked on a probe or an ack from the membership protocol.
  *
  * If only the receiver has entries, the sender opens the session instead. The sender then gets all entries without a
  * comparison.
@@ -18,26 +18,25 @@ import type { Member } from "./members.ts"
 import { type Outcome, Session } from "./session.ts"
 import { atMillis } from "./timestamp.ts"
 
-/** Maximum number of open sessions of a node. Each collection has at most one. */
+/** Maximum number of sessions that a node can have open at once. Each collection has at most one open session. */
 const maxSessions = 8
 
-/** Number of peers to which a node sends a summary after its clock was wrong. */
+/** Number of peers to which a node sends a summary after a clock correction. */
 const defaultGreeted = 4
 
 /** Maximum number of entries in `#pauses`, and in `#equalPairs`. */
 const maxPairs = 1024
 
 /**
- * After a session in which a node has refused entries of the other node, the two nodes do not compare this collection
- * for `minPause` intervals. The pause doubles after each further session with refused entries, up to `maxPause`
- * intervals.
+ * If either node refuses entries during a session, the two nodes stop comparing that collection for `minPause`
+ * intervals. The pause doubles after each further session with refused entries, up to `maxPause` intervals.
  */
 const minPause = 10
 const maxPause = 60
 
 /**
- * After a session with refused entries, the node also waits before it compares the collection with any other peer. The
- * wait is this number of milliseconds for each transferred entry. So useless sessions take at most about a tenth of the
+ * After a session with refused entries, the node also waits before it compares the collection with any other peer. This
+ * constant is the wait per transferred entry, in milliseconds. It limits useless sessions to about a tenth of the
  * node's time.
  */
 const pauseOfEntry = 0.1
@@ -54,14 +53,15 @@ export class AntiEntropy {
   readonly #collections: ReadonlyMap<string, ReplicatedCollection>
   readonly #sessions = new Set<Session>()
   /**
-   * The pauses after refused entries, for each pair of a collection and a peer. `#collectionPauses` contains the end of
-   * the pause of each collection.
+   * The pauses caused by refused entries, by collection and peer. `#collectionPauses` holds the end times of the pauses
+   * that apply to all peers.
    */
   readonly #pauses = new Map<string, Pause>()
   readonly #collectionPauses = new Map<string, number>()
   /**
-   * For each pair with the same entries: the hashes of both version vectors. The vectors can stay different although
-   * the entries are equal. Another session is then useless until one of the vectors changes.
+   * The hashes of both nodes' version vectors, for each collection and peer whose entries were found to be equal. The
+   * vectors can stay different although the entries are equal. Another session is then useless until one of the vectors
+   * changes.
    */
   readonly #equalPairs = new Map<string, { readonly own: number; readonly theirs: number }>()
   #rotation = 0
@@ -124,7 +124,7 @@ export class AntiEntropy {
     }
   }
 
-  /** Compares the summary of a peer with this node's collections, and opens sessions for those that differ. */
+  /** Compares the summary from a peer with this node's collections, and opens sessions for those that differ. */
   receive({ clock, collections, tentative = false }: Summary, peer: Member): void {
     const { clock: { members: clocks }, now } = this.#context
     clocks.receive(peer.id, clock - now, tentative)
@@ -134,7 +134,7 @@ export class AntiEntropy {
       const theirs = collections.subarray(at, at + summarySize)
       const collection = byHash.get(new Reader(theirs).uint32())
       if (collection === undefined) continue
-      // compare each collection only once, because an attacker can name it many times
+      // compare each collection only once, because an attacker can list it many times in one summary
       byHash.delete(collection.nameHash)
       const own = summaryOf(collection)
       const hasSameEntries = own.subarray(0, summarySize - 4).every((byte, index) => byte === theirs[index])
@@ -154,7 +154,7 @@ export class AntiEntropy {
     if (offered.length > 0 || isClockWrong) this.#context.node.send(peer.address, this.#summary(offered))
   }
 
-  /** Sends a summary to some peers, because they may accept entries that they have refused before. */
+  /** Sends a summary to some peers, because they may now accept entries that they refused before. */
   greet(count = defaultGreeted): void {
     this.#pauses.clear()
     this.#collectionPauses.clear()
@@ -175,8 +175,8 @@ export class AntiEntropy {
   }
 
   /**
-   * Returns whether this node is getting its first entries of a collection from a peer. During this time, the node must
-   * not open another session, in which it would get the same entries again.
+   * Returns whether this node is loading a collection from a peer for the first time. Meanwhile, the node must not open
+   * a second session, which would transfer the same entries again.
    */
   isFilling(collection: ReplicatedCollection): boolean {
     for (const session of this.#sessions) if (session.isFirst && session.collection === collection) return true
@@ -217,7 +217,7 @@ export class AntiEntropy {
     this.#collectionPauses.set(collection.name, now + pause)
   }
 
-  /** Returns whether there is a pause, because entries were refused a short time ago. */
+  /** Returns whether sessions with the peer are paused because entries were refused recently. */
   #isPaused(collection: ReplicatedCollection, peer: string): boolean {
     const { now } = this.#context
     return now < (this.#collectionPauses.get(collection.name) ?? 0) ||

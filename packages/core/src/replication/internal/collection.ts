@@ -1,5 +1,5 @@
 /**
- * A replicated collection: its entries, the writes that this node has observed, and the merge rules for writes of
+ * A replicated collection: its entries, the writes that this node has observed, and the merge rules for writes from
  * peers.
  *
  * The rules for deleted entries are in `tombstoneCollector.ts`.
@@ -50,8 +50,8 @@ export interface CollectionOptions {
   /** The incarnation of this node's replica. */
   readonly incarnation: number
   /**
-   * Maximum size of a merged state in bytes, which is larger than `maxValueSize`. So nodes can still merge their states
-   * if each of them has reached that limit during a partition.
+   * Maximum size of a merged state, in bytes. This limit is higher than `maxValueSize`, so that states that each grew
+   * to `maxValueSize` during a partition can still be merged.
    */
   readonly maxMergedSize: number
   readonly publish: (batch: Uint8Array) => void
@@ -66,9 +66,9 @@ export class ReplicatedCollection {
   readonly writes: ObservedWrites
   readonly tombstones: TombstoneCollector
   readonly persistence: Persistence | undefined
-  /** The writes of this node that wait to be published. */
+  /** Local writes waiting to be published. */
   readonly batch: WriteBatch
-  /** Only for CRDTs. */
+  /** Decides when this node can retire its former replicas. Undefined unless the collection is a CRDT. */
   readonly retirement: Retirement | undefined
   /** The id of this node's replica, which is part of the version of each write. */
   replica: ReplicaId
@@ -80,8 +80,8 @@ export class ReplicatedCollection {
   readonly #maxMergedSize: number
   readonly #publish: (batch: Uint8Array) => void
   /**
-   * {@link restamp} writes entries again under a new replica id. For each former id, this map contains the last of the
-   * new writes. When the new write is stable, all former writes after the time `after` count as stable too.
+   * {@link restamp} rewrites entries under a new replica id. This map links each former id to the last of the new
+   * writes. Once that write is stable, the former replica's writes that are later than `after` also count as stable.
    */
   readonly #successors = new Map<string, Dot & { readonly after: Time }>()
   #changes: Array<Change> = []
@@ -125,10 +125,7 @@ export class ReplicatedCollection {
     return entry === undefined ? undefined : entryOf(entry)
   }
 
-  /**
-   * Returns a time that is earlier than all future writes of this node, and earlier than all writes that it has not
-   * reported yet.
-   */
+  /** Returns a time that precedes every write that this node has yet to make or report. */
   clock(): Time {
     return this.persistence?.isBehind === true
       ? timeOf(this.writes.committed.get(this.replica.key))
@@ -175,7 +172,7 @@ export class ReplicatedCollection {
    * Corrects the times of this node's writes after its clock was wrong. The writes keep their order, and get a new
    * replica id. Peers receive them by anti-entropy. Returns the last of the new times.
    *
-   * If the clock was ahead, the function changes only the writes that other nodes refuse. If it was behind, the
+   * If the clock was ahead, the function changes only the writes that other nodes refuse. If the clock was behind, the
    * function changes all writes of the current replica.
    *
    * @param ahead number of milliseconds by which the clock was ahead. Negative if it was behind
@@ -197,15 +194,15 @@ export class ReplicatedCollection {
     for (const entry of writes) {
       const { counter, details: { after = zero }, id, millis } = entry
       const { lifetime, value } = entry.versioned
-      // each write must stay later than the write that it has replaced
+      // a corrected write must still be later than the write that it replaced
       time = clock.tooFarAhead(after) > 0 ? time : later(time, after)
       // if the clock was behind, other members may already have the writes, so the new times must not be earlier
       if (ahead < 0) time = later(time, { counter, millis })
       time = next(time, Math.min(millis - ahead, now.millis))
       this.#put(id, { ...time, replica: this.replica, value, lifetime }, true)
     }
-    // the application may still wait until writes of the former replica are stable, and this write stands for all of
-    // them
+    // the application may still be waiting for the former replica's writes to become stable, so record one write that
+    // represents them all
     time = next(time, now.millis)
     this.recordWrite(time)
     this.batch.restart(time)
@@ -216,8 +213,8 @@ export class ReplicatedCollection {
   }
 
   /**
-   * Returns the write that must become stable instead of the given one. This is another write if
-   * {@link ReplicatedCollection.restamp} has changed the time of the given write.
+   * Returns the write to watch when the application waits for `write` to become stable. The result is `write` itself,
+   * unless {@link ReplicatedCollection.restamp} has changed its time.
    */
   successor(write: Dot): Dot {
     const successor = this.#successors.get(write.replica.key)
@@ -225,7 +222,7 @@ export class ReplicatedCollection {
   }
 
   // ---------------------------------------------------------------------------
-  // entries of peers
+  // entries from peers
   // ---------------------------------------------------------------------------
 
   /** Receives an entry from a peer in a session. The function copies the bytes that it keeps. */
@@ -260,7 +257,7 @@ export class ReplicatedCollection {
         const isReport = value === undefined && entry.lifetime === undefined
         if (isReport && !held.isTombstone) return this.tombstones.reported(held, from)
         if (isReport && held.lifetime !== undefined) this.tombstones.collectExpired(held)
-        // nothing to do for an entry that expires, because each node removes it at the right time without messages
+        // nothing to do for an entry with a time to live, because each node expires it independently
         if (held.lifetime !== undefined || entry.lifetime !== undefined) return "Known"
       }
       if (!isNewer(entry, held.versioned) && (isSame || !this.#isFromFuture(held.versioned))) return "Known"
@@ -306,7 +303,7 @@ export class ReplicatedCollection {
     const merged = held === undefined ? state : states.merge(held.state, state)
     if (merged === held?.state) return "Known"
     const isNearLimit = this.entries.overflow(held, key.length, (held?.size ?? 0) + bytes.length) !== undefined
-    // near the limit, calculate the exact size of the merged state, because it is smaller than the sum of both sizes
+    // near the limit, calculate the exact size of the merged state, because the sum of the two sizes is an overestimate
     if (isNearLimit && !this.#hasRoom(held, key, states.encode(merged)?.length)) return this.#refuse("Full", from)
     const put = this.entries.putState(id, merged, bytes.length)
     if (isNearLimit) this.entries.encode(put)
@@ -330,8 +327,8 @@ export class ReplicatedCollection {
   }
 
   /**
-   * Restores an entry from the store. Accepts it even if it exceeds a limit or if its time is in the future. Returns
-   * `false` for a malformed entry.
+   * Restores an entry from the store. The entry is accepted even if it exceeds a limit or if its time is in the future.
+   * Returns `false` for a malformed entry.
    */
   restore(key: Uint8Array, record: Uint8Array): boolean {
     const id = idOf(key)
@@ -412,8 +409,8 @@ export class ReplicatedCollection {
   }
 
   /**
-   * Returns whether the garbage-collection watermark of a peer is too far in the future. With such a watermark, this
-   * node could not write until that time.
+   * Returns whether the garbage-collection watermark of a peer is too far in the future. Accepting such a watermark
+   * would block this node's writes until its clock caught up.
    */
   refusesWatermark(watermark: Time, from: string): boolean {
     const ahead = this.#context.clock.tooFarAhead(watermark)
@@ -426,8 +423,8 @@ export class ReplicatedCollection {
   // ---------------------------------------------------------------------------
 
   /**
-   * Takes over the version vector of a peer, as far as other members confirm it. Call it only if this node has all
-   * entries of the peer.
+   * Adopts those parts of a peer's version vector that other members confirm. Call this function only if this node has
+   * all of the peer's entries.
    */
   adopt(peer: string, versions: VersionVector, watermark: Time): void {
     const { clock, members } = this.#context
@@ -438,7 +435,7 @@ export class ReplicatedCollection {
     // another process has written under the id of this replica, so this node continues as a new replica
     if (isAfter(row, later(last, confirmed.floor)) && clock.tooFarAhead(row) === 0) this.#renew()
     this.tombstones.watermark = timeOf(later(this.tombstones.watermark, earlier(watermark, now)))
-    // limit the times, because a time in the future would make this node ignore later writes
+    // cap the times, because a time in the future would make this node ignore later writes
     this.writes.adopt(confirmed, clock.maxTime)
   }
 
@@ -460,7 +457,7 @@ export class ReplicatedCollection {
   // rumors
   // ---------------------------------------------------------------------------
 
-  /** Adds a write of this node to the next rumor. */
+  /** Adds a local write to the next rumor. */
   addToBatch(write: BatchedWrite): void {
     const full = this.batch.add(write, this.replica.incarnation)
     if (full !== undefined) this.#publish(full)

@@ -21,9 +21,7 @@ export interface Options extends Settings {
   readonly onEvent: (event: ReplicaEvent) => void
 }
 
-/**
- * A tombstone that is older than this number of milliseconds is removed, even if some members may not have received it.
- */
+/** Age in milliseconds at which a tombstone is removed, even if some members may not have received it. */
 const maxTombstoneAge = 60_000
 
 /** Maximum number of different refusals that the node reports after a step. */
@@ -66,7 +64,7 @@ export class ReplicaContext {
     return this.node.random
   }
 
-  /** Starts a step. Each function that the node or the service calls must call this one first. */
+  /** Starts a step. Every entry point of the state machine must call this function first. */
   step(): void {
     if (this.#isInStep) return
     this.lastStepAt = this.now
@@ -99,7 +97,7 @@ export class ReplicaContext {
     this.node.defer(() => this.#onEvent(event))
   }
 
-  /** Records that this node has refused data from a peer. The node reports all refusals of a step together. */
+  /** Records that this node has refused data from a peer. The node reports all refusals from one step together. */
   refuse(collection: string, reason: Refusal, node: string, ahead = 0): void {
     const key = `${reason} ${node} ${collection}`
     const refusal = this.#refusals.get(key)

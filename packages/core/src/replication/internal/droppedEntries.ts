@@ -1,6 +1,6 @@
 /**
  * Entries that were dropped because other members reported them as deleted. The application can restore them until the
- * retention has passed, or until the key is written again.
+ * retention period ends, or until the key is written again.
  */
 import { packDropped, type VersionedValue } from "./encoding.ts"
 import type { CollectionLimits } from "./model.ts"
@@ -71,7 +71,7 @@ export class DroppedEntries {
   }
 
   /**
-   * Returns the record for the store, or `undefined` if no entry of the key was dropped.
+   * Returns the record for the store, or `undefined` if the key has no dropped entry.
    *
    * @param base the time from which the remaining lifetime is counted
    */

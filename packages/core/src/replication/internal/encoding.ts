@@ -28,7 +28,7 @@ export const unpackTime = (bytes: Uint8Array): Time => new Reader(bytes).time()
 // entries
 // -----------------------------------------------------------------------------
 
-/** A value or a tombstone of a map, with its version. */
+/** A value or a tombstone in a map, with its version. */
 export interface VersionedValue extends Dot {
   readonly value: Uint8Array | undefined
   readonly lifetime?: Lifetime | undefined
@@ -120,7 +120,7 @@ export interface BatchedWrite {
   readonly timeToLive?: number | undefined
 }
 
-/** Consecutive writes of a replica. */
+/** Consecutive writes by one replica. */
 export interface Batch {
   readonly incarnation: number
   /** The time of the replica's last write before this batch. Zero if there is none. */
@@ -182,7 +182,7 @@ export const unpackBatch = (bytes: Uint8Array): Batch | undefined =>
 export interface Metadata {
   readonly isMap: boolean
   readonly watermark: Time
-  /** The last time of the hybrid logical clock. */
+  /** The latest reading of the hybrid logical clock. */
   readonly clock: Time
   /** The replica that wrote the metadata. */
   readonly replica: ReplicaId

@@ -12,11 +12,11 @@ import type { Dot, ReplicaId } from "./versionVector.ts"
 
 /** Properties that most entries do not have. */
 interface Details {
-  /** If this process has written the entry: the time of the other node's write that it replaced. */
+  /** The time of the remote write that this entry replaced. Set only if this process wrote the entry. */
   readonly after?: Time | undefined
   /** A member that has reported the entry as deleted. */
   readonly deletedBy?: string | undefined
-  /** The latest write that this entry has replaced and that this node had received out of order. */
+  /** The latest out-of-order write that this entry has replaced. */
   readonly replaced?: Dot | undefined
 }
 
@@ -27,7 +27,7 @@ const noSlot = -1
 const removedSlot = -2
 
 /**
- * An entry or a tombstone of a collection.
+ * An entry or a tombstone in a collection.
  *
  * A collection can have millions of entries, so their size in memory matters. Keys and values are strings with one
  * character for each byte. Such strings need half the memory of a `Uint8Array`.
@@ -63,7 +63,7 @@ export class StoredEntry implements Time {
     return this.text === undefined ? undefined : fromText(this.text)
   }
 
-  /** Only for maps. */
+  /** Whether the entry is a tombstone. Meaningful only in a map. */
   get isTombstone(): boolean {
     return this.text === undefined
   }
@@ -91,7 +91,7 @@ const maxReplaced = 8192
  * the peer would get neither version.
  */
 class EntryIndex extends ItemIndex<StoredEntry> {
-  // use two generations, because a `Map` gets slower after many of its first keys were deleted
+  // use two generations, because a `Map` gets slower after many of its oldest keys are deleted
   #replaced = new Map<number, StoredEntry>()
   #replacedBefore = new Map<number, StoredEntry>()
   /** Number of requested items that this node no longer had. */
@@ -118,7 +118,7 @@ class EntryIndex extends ItemIndex<StoredEntry> {
 
 export class Entries {
   readonly index: EntryIndex
-  /** The tombstones of a map. The one that was added first comes first. */
+  /** The tombstones in a map, in insertion order. */
   readonly tombstones = new Map<string, StoredEntry>()
   readonly expiry = new Expiry<StoredEntry>()
   bytes = 0
@@ -148,7 +148,7 @@ export class Entries {
     return { keys: this.#table.size - tombstones, tombstones, bytes: this.bytes }
   }
 
-  /** The number of entries, with tombstones. */
+  /** The number of entries, including tombstones. */
   get count(): number {
     return this.#table.size
   }
@@ -196,9 +196,8 @@ export class Entries {
         .time(value)
         .raw(bytes)
         .byte(value.lifetime !== undefined ? 2 : value.value === undefined ? 0 : 1)
-        // Include a hash of the value, so that nodes notice two different values with the same version, which only a
-        // defect can cause. Leave out the hash if the entry can expire, because its item must stay the same after the
-        // value was removed.
+        // Include a hash of the value, so that nodes notice if a defect has given two values the same version. Omit the
+        // hash for an entry with a time to live, because its item must not change when the value expires.
         .uint32(value.value === undefined || value.lifetime !== undefined ? 0 : fnv1aBytes(value.value))
         .done()
     )
@@ -215,7 +214,7 @@ export class Entries {
   remove(entry: StoredEntry): void {
     if (entry.slot >= 0) this.index.removeAt(entry.slot)
     entry.slot = removedSlot
-    // free the memory of the values, because the index still refers to this entry for some time
+    // release the value now, because the index still refers to this entry for some time
     entry.text = undefined
     entry.state = undefined
     entry.encoded = undefined
@@ -265,7 +264,7 @@ export class Entries {
   // encoding
   // ---------------------------------------------------------------------------
 
-  /** Encodes an entry for the store. The encoding contains the time of expiry by the wall clock. */
+  /** Encodes an entry for the store. The encoding contains the expiry time as wall-clock time. */
   record(entry: StoredEntry): Uint8Array | undefined {
     return entry.replica === undefined ? this.encode(entry) : packRecord(entry.versioned, -this.#clock.offset)
   }
@@ -314,7 +313,7 @@ export const isSameVersion = (a: Dot, b: Dot): boolean =>
   a.millis === b.millis && a.counter === b.counter && a.replica.key === b.replica.key
 
 /**
- * Returns whether the value `a` wins over the value `b` of the same key. The later write wins. If the times are equal,
+ * Returns whether the value `a` wins over the value `b` for the same key. The later write wins. If the times are equal,
  * the greater node name wins.
  */
 export const isNewer = (a: VersionedValue, b: VersionedValue): boolean => {

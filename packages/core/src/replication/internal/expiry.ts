@@ -1,25 +1,25 @@
 /**
  * Expiry of entries with a time to live.
  *
- * Expiry needs no messages. Each message with an entry contains its remaining time to live, and each node measures this
- * time by its own clock. An expired entry becomes a tombstone with the same version. The item of the entry for
- * reconciliation stays the same, so replicas count as equal even if the entry expires a moment earlier at one of them.
- * After that, the rules for tombstones apply.
+ * Expiry needs no messages. An entry is always sent with its remaining time to live, which each node counts down on its
+ * own clock. An expired entry becomes a tombstone with the same version. Expiry does not change the hash that
+ * reconciliation compares, so replicas count as equal even if one expires the entry slightly earlier. An expired entry
+ * follows the usual rules for tombstones.
  */
 import { Timers } from "../../internal/timers.ts"
 
 /** The lifetime of a write. Times are in milliseconds. */
 export interface Lifetime {
   readonly timeToLive: number
-  /** The time at which the write expires, by this node's monotonic clock. */
+  /** The time at which the write expires, on this node's monotonic clock. */
   readonly expiresAt: number
   /**
-   * The time at which the write has certainly expired at all nodes. Default: `expiresAt`. This time is later after a
-   * restart, because a node then uses its wall clock to calculate the remaining time, and this clock may be wrong.
+   * The time by which the write has certainly expired on all nodes. Default: `expiresAt`. After a restart, this time is
+   * later than `expiresAt`, because the remaining lifetime was derived from the wall clock, which may be wrong.
    */
   readonly settledAt?: number | undefined
   /**
-   * Whether the write has replaced an entry without a time to live. Members that were absent may still have the
+   * Whether the write has replaced an entry that had no time to live. Members that were absent may still have the
    * replaced entry.
    */
   readonly hidesLasting?: boolean | undefined
@@ -32,7 +32,7 @@ export interface Expiring {
   readonly isTombstone: boolean
 }
 
-/** Outdated timers are only removed if there are more than this number. */
+/** Number of outdated timers that may accumulate before they are cleaned up. */
 const spareTimers = 1024
 
 export class Expiry<A extends Expiring> {

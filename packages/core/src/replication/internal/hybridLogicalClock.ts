@@ -4,15 +4,16 @@
  * before.
  *
  * A time has 48 bits for the Unix time in milliseconds and 16 bits for a counter. The counter orders events within a
- * millisecond. If two times are equal, the name of the node decides.
+ * millisecond. The node name breaks ties between equal times.
  *
  * - A clock never goes back. If the wall clock goes back or stands still, the counter grows. After 65,536 events the
  *   clock is one millisecond ahead of the wall clock.
  * - When a clock receives a later time, it moves forward to this time. A peer with a wrong clock could therefore move
- *   all clocks of the cluster. So {@link receive} refuses times that are more than {@link defaultMaxClockSkew} ahead of
- *   the wall clock. The clock accepts such times later, when the wall clock has come close to them.
- * - Suppose that a node loses its state, and its wall clock was set back. Until this node has received its old writes
- *   from others, they win over its new writes.
+ *   all clocks of the cluster. To prevent this, {@link receive} refuses times that are more than
+ *   {@link defaultMaxClockSkew} ahead of the wall clock. The clock accepts such times later, when the wall clock has
+ *   come close to them.
+ * - Suppose that a node loses its state, and its wall clock was set back. The node's old writes then win over its new
+ *   ones, until it has received the old writes back from its peers.
  */
 import type * as Order from "effect/Order"
 import * as Result from "effect/Result"
@@ -54,7 +55,7 @@ const sign = (difference: number) => difference < 0 ? -1 : difference > 0 ? 1 : 
 export const compareTimes: Order.Order<Time> = (a, b) =>
   a.millis === b.millis ? sign(a.counter - b.counter) : sign(a.millis - b.millis)
 
-/** Orders timestamps by their time, and equal times by the names of the nodes. */
+/** Orders timestamps by time, and breaks ties by node name. */
 export const compare: Order.Order<Timestamp> = (a, b) =>
   compareTimes(a, b) || (a.node === b.node ? 0 : a.node < b.node ? -1 : 1)
 
@@ -80,13 +81,13 @@ export const next = (last: Time, now: number): Time => {
 // -----------------------------------------------------------------------------
 
 /**
- * The default limit for times ahead of the wall clock: 1 minute. Synchronized clocks differ by milliseconds, and other
- * clocks usually by a few seconds. So this limit affects only clocks that are wrong. Writes of such a clock can win
- * over later writes for at most this time.
+ * The default for how far a timestamp may be ahead of the wall clock: 1 minute. Clocks normally differ by a few seconds
+ * at most, so the limit affects only clocks that are wrong. It also bounds how long a write from a fast clock can win
+ * over later writes.
  */
 export const defaultMaxClockSkew = 60_000
 
-/** The reason why a clock does not follow a timestamp. */
+/** The reason why a clock refuses a timestamp. */
 export interface TooFarAhead {
   readonly _tag: "TooFarAhead"
   readonly node: string
@@ -98,7 +99,7 @@ export interface TooFarAhead {
 /** Creates a clock. The state of a clock is its last timestamp. */
 export const make = (node: string): Timestamp => ({ millis: 0, counter: 0, node })
 
-/** Returns the clock after an event at its own node. The result is also the timestamp of this event. */
+/** Advances the clock for a local event. The result is also the timestamp of that event. */
 export const send = (clock: Timestamp, now: number): Timestamp => ({ ...next(clock, now), node: clock.node })
 
 /** Returns the clock after it has received a timestamp. Fails if the timestamp is too far ahead. */

@@ -25,24 +25,23 @@ import { reportNotOpen } from "./stability.ts"
 import { atMillis, later, type Time } from "./timestamp.ts"
 
 /**
- * If a node finds out within this number of milliseconds after its start that its clock is behind, it corrects the
- * times of its writes.
+ * A node whose clock is behind corrects the times of its writes only if it notices the error within this many
+ * milliseconds of starting.
  */
 const maxCorrectedAge = 60_000
 
-/** Number of members to which a new node sends a summary immediately when it learns about them. */
+/** A new node sends a summary to each of the first members that it discovers, up to this many. */
 const greetedAtFirst = 4
 
 /**
- * A summary does not have to be sent exactly on time: it can be early or late by this part of an interval. In this
- * period the summary is added to another datagram. If there is no such datagram, the summary is sent alone at the end
- * of the period.
+ * How early or late a summary may be sent, as a fraction of the interval. Within this window, the summary is
+ * piggybacked on an outgoing datagram. If none is sent, the summary goes out on its own when the window ends.
  */
 const intervalTolerance = 0.25
 
 /**
- * In this number of milliseconds after a write or a message, no summary is added to other datagrams. The peer may not
- * have received the write yet, and would open a useless session.
+ * Summaries are not piggybacked for this many milliseconds after a write or a message. The peer may not have received
+ * the write yet, and would open a useless session.
  */
 const quietTime = 50
 
@@ -67,18 +66,19 @@ export class ReplicaMachine implements Machine {
     { readonly open: OpenCollection; readonly complete: (result: OpenResult) => void }
   >()
   /**
-   * The collections from before a restart. This machine takes over each of them when the application opens it again.
+   * The collections from before a restart. The new state machine takes over each of them when the application opens it
+   * again.
    */
   readonly #inherited: Map<string, ReplicatedCollection>
   readonly #incarnations: Map<string, number>
   readonly #antiEntropy: AntiEntropy
   readonly #responder: Responder
-  /** Sends the next summary, unless the summary was added to another datagram before. */
+  /** The timer that sends the next summary, unless the summary has already been piggybacked on another datagram. */
   #intervalTimer: Timer | undefined
   #lastIntervalAt = -Infinity
   #isAwaitingStability = false
   #hasSettledClock = false
-  /** The value of the last `ClockSkewed` event. */
+  /** The clock difference that was reported in the last `ClockSkewed` event. */
   #reportedAhead = 0
   readonly #startedAt: number
 
@@ -110,12 +110,12 @@ export class ReplicaMachine implements Machine {
   // reading
   // ---------------------------------------------------------------------------
 
-  /** Returns the entry of a key, or its tombstone. */
+  /** Returns the entry for a key, or its tombstone. */
   read(name: string, key: Uint8Array): Entry | undefined {
     return this.#collections.get(name)?.read(key)
   }
 
-  /** Returns all entries without tombstones. Use the iterator only until the next step. */
+  /** Returns all entries except tombstones. The iterator is valid only until the next step. */
   *entries(name: string): Iterable<Entry> {
     const entries = this.#collections.get(name)?.entries
     if (entries === undefined) return
@@ -218,7 +218,7 @@ export class ReplicaMachine implements Machine {
     else open.update(key, mutate, complete)
   }
 
-  /** Receives a rumor with writes of another node. The function copies the bytes that it keeps. */
+  /** Receives a rumor with writes from another node. The function copies the bytes that it keeps. */
   receiveRumor(name: string, batch: Uint8Array, origin: string, publishedAt: number): void {
     this.#context.step()
     this.#collections.get(name)?.receiveRumor(batch, origin, publishedAt)
@@ -260,7 +260,7 @@ export class ReplicaMachine implements Machine {
     this.#setIntervalTimer(this.#context.selector.acceptsAnyPeer === true ? 1 + intervalTolerance : 1)
   }
 
-  /** Adds the next summary to a datagram of another protocol, if the node is idle. */
+  /** Piggybacks the next summary on another protocol's datagram, if the node is idle. */
   piggyback(room: number, to: Address): ReadonlyArray<Uint8Array> {
     const { lastStepAt, node, now, settings: { antiEntropyInterval } } = this.#context
     const isDue = now - this.#lastIntervalAt >= (1 - intervalTolerance) * antiEntropyInterval
@@ -289,7 +289,7 @@ export class ReplicaMachine implements Machine {
     if (!this.#isAwaitingStability) this.#awaitStability()
   }
 
-  /** Runs the stability protocol once in an interval, as long as a collection needs it. */
+  /** Runs the stability protocol once per interval, as long as a collection needs it. */
   #awaitStability(): void {
     const open = [...this.#open.values()]
     this.#isAwaitingStability = open.some(({ stability }) => stability.isInterested)
@@ -305,8 +305,8 @@ export class ReplicaMachine implements Machine {
     const { members, node, now, settings: { retention } } = this.#context
     const result = members.update(change, now)
     members.removeDead(now - retention)
-    // The answers of the first members show whether the clock of this node is right. A member that has returned may
-    // have missed writes.
+    // Contact the first few members, because their answers show whether the local clock is correct. Also contact a
+    // returning member, because it may have missed writes.
     if (result === "Returned" || result === "New" && node.members.size <= greetedAtFirst) {
       this.#antiEntropy.sendSummary(change.address)
     }
@@ -316,7 +316,7 @@ export class ReplicaMachine implements Machine {
     this.#context.step()
     this.#context.clock.members.set(this.#context.node.wallClock - this.#context.now)
     this.#settleClock()
-    // the answers contain the clocks of the members, which show whether this clock is right now
+    // the members answer with their own times, which show whether the local clock is now correct
     this.#antiEntropy.greet()
   }
 
@@ -330,7 +330,7 @@ export class ReplicaMachine implements Machine {
 
   /**
    * Returns the live member that has sent a message. Returns undefined if the sender is not a live member. Answers go
-   * to the advertised address of the member, because datagrams can come from another address.
+   * to the advertised address of the member, because datagrams can have a different source address.
    */
   #senderOf({ sender }: { readonly sender: string }) {
     const member = this.#context.members.get(sender)
@@ -436,8 +436,8 @@ export class ReplicaMachine implements Machine {
 
   #restamp(): void {
     const { clock, clock: { members: { latest, own, setBack }, now } } = this.#context
-    // The clock may have been corrected in the meantime. If the former error of the clock is unknown, assume that the
-    // last write was written now.
+    // The clock may have been corrected in the meantime. If it is unknown how far off the clock was, assume that the
+    // last write happened just now.
     const ahead = own === latest ? setBack ?? clock.last.millis - now : own - latest
     let last = atMillis(now)
     for (const { collection, stability } of this.#open.values()) {

@@ -1,19 +1,18 @@
 /**
- * Decides which time a node uses for its writes, and for checking writes of others. A node uses its own wall clock,
- * unless the clocks of the members show that it is wrong.
+ * Decides which time a node uses for its writes, and for checking writes from other nodes. A node uses its own wall
+ * clock, unless the clocks of the members show that it is wrong.
  *
  * Each `ReplicaSummary` contains the time of the sender's wall clock. If a node's own clock differs from the median of
- * these clocks by more than half of `maxClockSkew`, the node uses the median. So a node with a wrong clock can still
- * exchange writes with others. With three or more clocks, a single wrong clock does not determine the median.
+ * these clocks by more than half of `maxClockSkew`, the node uses the median. This way, a node with a wrong clock can
+ * still exchange writes with others. With three or more clocks, a single wrong clock does not determine the median.
  *
  * A clock is *tentative* until it agrees with the clocks of other nodes. A clock becomes tentative again when it is set
- * to a time that no other clock shows. Tentative clocks only count if there are too few other clocks. So in a cluster
- * of two, the nodes use the clock of the older node, or the clock that was not set. If half of the clocks show another
- * time than the other half, the nodes use the later time. The reason is that a clock is more often behind than ahead,
- * because many computers start without the correct time.
+ * to a time that no other clock shows. Tentative clocks count only if there are too few confirmed ones. A two-node
+ * cluster therefore follows the older node's clock, or the clock that was not adjusted. If the clocks are split evenly
+ * between two times, the nodes use the later time. Clocks are more often behind than ahead, because many computers boot
+ * without the correct time.
  *
- * This module stores each clock as an offset: the difference between this clock and the monotonic clock of this node,
- * in milliseconds.
+ * This module stores each clock as an offset from this node's monotonic clock, in milliseconds.
  */
 import type { Members } from "./members.ts"
 
@@ -21,12 +20,12 @@ import type { Members } from "./members.ts"
 const maxHeard = 16
 
 /**
- * A node checks its own clock only if it knows this number of other clocks. In a small cluster, the clocks of more than
- * half of the other members are enough.
+ * Number of members whose times a node must know before it checks its own clock. In a small cluster, a majority of the
+ * other members is enough.
  */
 const quorum = 4
 
-/** If a node knows too few other clocks for this number of milliseconds, it relies on its own clock. */
+/** How long a node waits to learn the times of enough members before it relies on its own clock, in milliseconds. */
 const lonelyTime = 2000
 
 interface Heard {
@@ -37,13 +36,13 @@ interface Heard {
 export class MemberClocks {
   /** Maximum difference between the node's own clock and the median, in milliseconds. */
   readonly tolerance: number
-  /** Whether this node knows enough clocks of other members. */
+  /** Whether this node knows the times of enough members to check its own clock. */
   isKnown = false
   /** Whether the node's own clock is tentative. */
   isTentative = true
   /**
-   * The time that this node uses. If half of the clocks show another time than the other half, `latest` is the later
-   * time, and `earliest` is the earlier one. Otherwise both are equal.
+   * The time that this node uses. If the clocks are split evenly between two times, `latest` is the later time, and
+   * `earliest` is the earlier one. Otherwise both are equal.
    */
   latest: number
   earliest: number
@@ -52,9 +51,11 @@ export class MemberClocks {
   readonly #members: Members
   readonly #heard = new Map<string, Heard>()
   #own: number
-  /** The last time at which this node knew enough clocks. The initial value is the start time of the node. */
+  /**
+   * The last time at which this node knew the times of enough members. The initial value is the start time of the node.
+   */
   #knownAt: number
-  /** Whether enough clocks are not tentative. */
+  /** Whether enough clocks are confirmed, that is, no longer tentative. */
   #isConfirmed = false
   #memberChanges = -1
   #needed = Infinity
@@ -88,7 +89,7 @@ export class MemberClocks {
     this.#heard.set(member, { clock, isTentative })
   }
 
-  /** Records that the node's own clock was set. */
+  /** Records that the node's own clock was adjusted. */
   set(own: number): void {
     const clocks = this.#clocks()
     const change = own - this.#own
@@ -116,7 +117,7 @@ export class MemberClocks {
       if (this.#agree(clocks, this.#own)) this.isTentative = false
     } else {
       if (now - this.#knownAt >= lonelyTime) this.isTentative = false
-      // keep the time that the node used while it knew other clocks
+      // keep using the time that was last agreed with other members
       if (this.isTentative) return
     }
     const counted = this.isTentative && this.#isConfirmed ? clocks : [...clocks, this.#own]

@@ -1,5 +1,5 @@
 /**
- * All members that may have entries: live members, and dead members that may still return within the retention.
+ * All members that may have entries: live members, and dead members that may still return within the retention period.
  * `ProtocolContext.members` contains only live members.
  */
 import type { Address } from "../../Address.ts"
@@ -12,7 +12,7 @@ export interface Member {
   readonly id: string
   readonly address: Address
   readonly incarnation: number
-  /** The time at which the member died, by this node's monotonic clock. `undefined` for a live member. */
+  /** The time at which the member died, on this node's monotonic clock. `undefined` for a live member. */
   readonly deadSince: number | undefined
 }
 
@@ -30,7 +30,7 @@ export class Members {
   constructor(self: string, ownIncarnation: () => number, former?: Members) {
     this.#self = self
     this.#ownIncarnation = ownIncarnation
-    // take over only dead members, because the node reports live members to the new machine
+    // copy only the dead members, because the node tells the restarted state machine about the live ones
     for (const member of former?.all ?? []) if (member.deadSince !== undefined) this.#members.set(member.id, member)
   }
 
@@ -55,12 +55,12 @@ export class Members {
     return this.#members.get(id)
   }
 
-  /** Returns whether there are no other members than this node and the given peer. Dead members count as members. */
+  /** Returns whether this node and the given peer are the only members. Dead members count as members. */
   isOnlyPeer(id: string): boolean {
     return this.#members.size === 1 && this.#members.has(id) || this.#members.size === 0
   }
 
-  /** Records a change of a member. Returns `New` for a new member, and `Returned` for a member that was dead. */
+  /** Records a change to a member. Returns `New` for a new member, and `Returned` for a member that was dead. */
   update({ address, id, incarnation, status }: MemberChange, now: number): "New" | "Returned" | undefined {
     const former = this.#members.get(id)
     if (status === "Alive") {
@@ -68,7 +68,7 @@ export class Members {
       return former === undefined ? "New" : former.deadSince !== undefined ? "Returned" : undefined
     }
     if (status === "Left") this.#delete(id)
-    // keep a dead member until the retention has passed, even if the membership protocol has already removed it
+    // keep a dead member until the retention period ends, even if the membership protocol has already removed it
     else if (status === "Dead" && former?.deadSince === undefined) {
       this.#set({ id, address, incarnation, deadSince: now })
     }

@@ -16,7 +16,7 @@ export interface Version {
   readonly incarnation: number
 }
 
-/** An entry of a collection at this node. */
+/** An entry in this node's copy of a collection. */
 export interface Entry {
   readonly key: Uint8Array
   /** The value of a map entry. `undefined` for a tombstone, and in a CRDT. */
@@ -33,7 +33,7 @@ export interface DroppedEntry extends Entry {
   readonly timeToLive: number | undefined
 }
 
-/** A change of an entry. */
+/** A change to an entry. */
 export interface Change {
   readonly key: Uint8Array
   /** `undefined` if the entry was deleted. */
@@ -59,8 +59,8 @@ export interface States<S> {
   /** Merges two states. Returns `a` itself if `b` contains nothing new. */
   readonly merge: (a: S, b: S) => S
   /**
-   * Returns the lowest incarnation with which a node can still write. Replicas ignore writes of lower incarnations,
-   * because these were retired.
+   * Returns the lowest incarnation with which a node can still write. Lower incarnations are retired, so replicas
+   * ignore their writes.
    */
   readonly retiredBelow?: ((state: S, node: string) => number) | undefined
   /**
@@ -74,13 +74,16 @@ export interface States<S> {
 
 /** The kind of a collection. */
 export type CollectionKind =
-  /** A map in which the last write of a key wins. Deleted keys leave tombstones for some time. */
+  /** A map in which the last write to a key wins. Deleted keys leave tombstones for some time. */
   | { readonly _tag: "lww" }
-  /** States of CRDTs, which are merged. A single CRDT is a collection with only one key, which has 0 bytes. */
+  /**
+   * A collection of CRDT states, in which concurrent writes are merged. A single CRDT is stored as a collection with
+   * one empty key.
+   */
   // oxlint-disable-next-line typescript/no-explicit-any -- the machine treats all states alike
   | { readonly _tag: "crdt"; readonly states: States<any> }
 
-/** The limits of a collection. They include tombstones. Sizes are in bytes. */
+/** The limits of a collection. Tombstones count towards these limits. Sizes are in bytes. */
 export interface CollectionLimits {
   readonly maxKeySize: number
   readonly maxValueSize: number
@@ -115,24 +118,25 @@ export interface Recovered {
   readonly isWhole: boolean
 }
 
-/** Changes that must be stored together, either all or none. */
+/** Changes that must be stored atomically. */
 export interface Commit {
   readonly puts: ReadonlyArray<readonly [key: Uint8Array, record: Uint8Array]>
   readonly removes: ReadonlyArray<Uint8Array>
   readonly metadata: Uint8Array
   /**
-   * Call it within a step, with `true` when all changes are stored. Only then the next commit begins. Call it with
-   * `false` if the commit has failed and will be repeated. Writes that wait for this commit then fail with `NotStored`.
+   * Reports the result of the commit, and must be called within a step. Pass `true` once all changes are stored, which
+   * lets the next commit begin. Pass `false` if the commit failed and will be retried. In that case, the writes waiting
+   * for the commit fail with `NotStored`.
    */
   readonly done: (isStored: boolean) => void
 }
 
-/** Options for opening a collection. The state machine calls the functions after a step. */
+/** Options for opening a collection. The state machine runs the callbacks after a step. */
 export interface OpenOptions {
   readonly kind: CollectionKind
   readonly limits: CollectionLimits
   readonly recovered: Recovered | undefined
-  /** Called with the changes of a step, in their original order. */
+  /** Called with the changes made in a step, in their original order. */
   readonly onChanges: (changes: ReadonlyArray<Change>) => void
   /** Publishes a batch of writes as a rumor. */
   readonly publish: (batch: Uint8Array) => void
@@ -165,7 +169,7 @@ export interface Write {
   /** Time in milliseconds after which the value expires at all nodes. If absent, the value does not expire. */
   readonly timeToLive?: number | undefined
   /**
-   * The version of the value that the writer has read, or `"None"`. If the key has another value now, the result is
+   * The version of the value that the writer has read, or `"None"`. If the key has changed since then, the result is
    * `Outdated`. If absent, the write replaces any value.
    */
   readonly expects?: Version | "None" | undefined
@@ -207,7 +211,7 @@ export interface Progress {
   readonly isStable: boolean
   /** Number of live members that may lack the write. `undefined` as long as that is unknown. */
   readonly count: number | undefined
-  /** Some of these members. */
+  /** A sample of the members that may lack the write. */
   readonly lacking: ReadonlyArray<LaggingMember>
 }
 
@@ -215,10 +219,10 @@ export interface Progress {
 // events
 // -----------------------------------------------------------------------------
 
-/** The reason for refusing data of a peer. */
+/** The reason for refusing data from a peer. */
 export type Refusal = "ClockAhead" | "Full" | "TooLarge" | "Malformed"
 
-/** An event that can be interesting for operators. */
+/** An event that may be of interest to operators. */
 export type ReplicaEvent =
   /** This node has refused entries from a peer. Refusals with the same reason in one step cause a single event. */
   | {
@@ -233,8 +237,8 @@ export type ReplicaEvent =
   }
   /**
    * This node has dropped entries because two members have reported them as deleted. `peer` is the second of these
-   * members. In a cluster of two, `peer` alone is enough. The application can restore the entries until the retention
-   * has passed.
+   * members. In a cluster of two, a report from `peer` alone is enough. The application can restore the entries until
+   * the retention period ends.
    */
   | { readonly _tag: "Dropped"; readonly collection: string; readonly peer: string; readonly count: number }
   /** A session with a peer has ended. */
@@ -247,12 +251,11 @@ export type ReplicaEvent =
     readonly sent: number
   }
   /**
-   * The clock of this node now differs from the clocks of the members by more than half of `maxClockSkew`, or the
-   * difference has ended.
+   * This node's clock has moved more than half of `maxClockSkew` away from the members' clocks, or is back within that
+   * limit.
    *
-   * During such a difference, the node uses the time of the members for its writes. The node also corrects entries that
-   * it has written with a wrong time. If half of the clocks show another time than the other half, all nodes use the
-   * later time.
+   * While its clock is off, the node uses the time of the members for its writes. The node also corrects entries that
+   * it has written with a wrong time. If the clocks are split evenly between two times, all nodes use the later time.
    */
   | {
     readonly _tag: "ClockSkewed"

@@ -1,15 +1,15 @@
 /**
  * Tracks which writes of each replica a node has observed.
  *
- * For each replica, the version vector `observed` contains a time. The node has observed *all* writes of the replica up
- * to this time. For each observed write, the node has either the write itself or a later write of the same key, or it
- * has already removed the tombstone of the key. All rules for deleted entries depend on this property. So the vector
+ * For each replica, the version vector `observed` holds the time up to which the node has observed *all* of that
+ * replica's writes. A write counts as observed if the node has it, has a later write to the same key, or has already
+ * removed the key's tombstone. All rules for deleted entries depend on this property. To preserve it, the vector
  * advances only in two cases:
  *
- * - A rumor follows directly after the known writes of its replica. Each rumor contains the time of the write before
- *   it. If a rumor arrives too early, the node remembers it until the missing rumors have arrived or anti-entropy has
- *   filled the gap.
- * - A session with a peer has ended, and this node has accepted all entries of the peer: see
+ * - A rumor continues the known writes of its replica without a gap. Each rumor contains the time of the write before
+ *   it. If a rumor arrives out of order, the node remembers it until the missing rumors have arrived or anti-entropy
+ *   has filled the gap.
+ * - A session with a peer has ended, and this node has accepted all of the peer's entries: see
  *   {@link ObservedWrites.confirm}.
  *
  * The node sends the vector `committed` to other nodes. With a durable store, this vector includes only writes that are
@@ -19,7 +19,7 @@ import { earlier, isAfter, later, type Time, timeOf, zero } from "./timestamp.ts
 import { type Dot, maxReplicas, type ReplicaId, VersionVector } from "./versionVector.ts"
 
 /**
- * Maximum number of rumors of one replica that wait for earlier rumors. `maxWaiting` is the limit for all replicas
+ * Maximum number of out-of-order rumors that are remembered per replica. `maxWaiting` is the limit for all replicas
  * together.
  */
 const maxWaitingOfReplica = 64
@@ -41,24 +41,24 @@ interface OutOfOrder {
 export class ObservedWrites {
   observed = new VersionVector()
   committed: VersionVector = this.observed
-  /** Rumors that have arrived too early. */
+  /** Rumors that have arrived out of order. */
   readonly #waiting = new Map<string, Array<Range>>()
   #waitingSize = 0
-  /**
-   * For each replica, the first and the last write that this node has received out of order, before an earlier write of
-   * the replica.
-   */
+  /** For each replica, the first and the last write that this node has received out of order. */
   readonly #outOfOrder = new Map<string, OutOfOrder>()
   /** Whether there were more than `maxReplicas` replicas with out-of-order writes. */
   #hasGaps = false
-  /** The version vectors of the last peers. */
+  /** The version vectors that peers have reported most recently. */
   readonly #reported = new Map<string, VersionVector>()
 
   constructor(isDurable: boolean) {
     if (isDurable) this.committed = new VersionVector()
   }
 
-  /** Restores a version vector from the store. Call it only if no entry that was stored with the vector is missing. */
+  /**
+   * Restores a version vector from the store. Call this function only if all entries stored with the vector were
+   * recovered.
+   */
   restore(versions: VersionVector): void {
     this.observed.merge(versions)
     if (this.committed !== this.observed) this.committed = versions.clone()
@@ -99,8 +99,7 @@ export class ObservedWrites {
   }
 
   /**
-   * Returns the time of the earliest write that this node has received out of order, before an earlier write of the
-   * same replica.
+   * Returns the time of the earliest write that this node has received out of order.
    *
    * @param oldest ignores writes before this time, because the nodes that had the missing writes may no longer exist
    */
@@ -116,11 +115,11 @@ export class ObservedWrites {
 
   /**
    * Returns the part of a peer's version vector that this node can trust. Call it after a session in which this node
-   * has accepted all entries of the peer.
+   * has accepted all of the peer's entries.
    *
-   * A faulty member can report writes that it does not have. So this node accepts a time only if a second member has
-   * reported the same time or a later one. There is one exception: this node trusts each member's report about its own
-   * writes, except times in the future, because a false report harms only that member.
+   * A faulty member can report writes that it does not have. This node therefore accepts a time only if a second member
+   * has reported the same time or a later one. As an exception, a member is trusted about its own writes, because a
+   * false report would harm only that member. The exception does not cover times in the future.
    *
    * @param isOnlyPeer whether the cluster has no third member. The node then trusts its peer, except times in the
    *   future
@@ -164,7 +163,7 @@ export class ObservedWrites {
     if (this.committed !== this.observed) this.committed.lower(limit, to)
   }
 
-  /** Records the waiting rumors of a replica that now follow directly after its known writes. */
+  /** Records a replica's out-of-order rumors as observed once the gap before them is filled. */
   #release(replica: ReplicaId): void {
     const ranges = this.#waiting.get(replica.key)
     if (ranges === undefined) return

@@ -36,10 +36,10 @@ const isName = Schema.is(CollectionName)
 /** Upper bound for the size of an entry without its key and value, in bytes. */
 const entryOverhead = 256
 
-/** Number of entries that are restored in one step, which takes some milliseconds. */
+/** Number of entries that are restored in one step, which takes a few milliseconds. */
 const maxRestored = 1024
 
-/** Entries expire up to this number of milliseconds late, so that one timer can remove several entries. */
+/** Entries may expire up to this many milliseconds late, so that one timer can remove several entries. */
 const expiryDelay = 10
 
 export class OpenCollection {
@@ -55,7 +55,7 @@ export class OpenCollection {
   #isBatching = false
   #storedHash = 0
   #tombstones = 0
-  /** The time for which the timer of the next expiry is set. */
+  /** The time at which the expiry timer will fire. */
   #expiryAt = Infinity
 
   private constructor(
@@ -76,8 +76,8 @@ export class OpenCollection {
   // ---------------------------------------------------------------------------
 
   /**
-   * Starts to open a collection. Then call {@link OpenCollection.restore} until it returns a result. Returns a text
-   * with the problem if the collection cannot be opened.
+   * Starts opening a collection. To finish, call {@link OpenCollection.restore} until it returns a result. If the
+   * collection cannot be opened, this function returns a message that describes the problem.
    *
    * @param minIncarnation minimum incarnation of this node's replica
    * @param inherited the collection from before a restart of the node
@@ -135,7 +135,7 @@ export class OpenCollection {
   }
 
   /**
-   * Restores some entries. Returns `undefined` as long as other entries remain, and the result after the last entry.
+   * Restores the next batch of entries. Returns the result once all entries are restored, and `undefined` until then.
    */
   restore(): OpenResult | undefined {
     const { collection } = this
@@ -179,7 +179,7 @@ export class OpenCollection {
   // writes
   // ---------------------------------------------------------------------------
 
-  /** Writes several entries of a map, either all or none. */
+  /** Writes several map entries atomically. */
   write(writes: ReadonlyArray<Write>, complete: (result: WriteResult) => void): void {
     const { collection } = this
     if (!collection.entries.isMap) return complete(wrongKind)
@@ -196,8 +196,8 @@ export class OpenCollection {
   }
 
   /**
-   * Returns whether a key has the value that a write expects. A write can run twice because of a defect, so the value
-   * of the write itself is also accepted.
+   * Returns whether a key has the value that a write expects. A write can run twice because of a defect, so the check
+   * also passes if the key already has the new value.
    */
   #isExpected({ expects, key, value }: Write): boolean {
     if (expects === undefined) return true
@@ -277,7 +277,7 @@ export class OpenCollection {
     if (held !== undefined && merged > limits.maxValueSize) {
       merged = kind.states.encode(kind.states.merge(held.state, delta))?.length ?? Infinity
       entries.encode(held)
-      // accept an update that makes the state smaller, because a merge can have made the state too large
+      // accept an update that makes the state smaller, because a merge may have made the state too large
       const isSmaller = key.length + merged < held.size
       if (merged > limits.maxValueSize && !isSmaller) return tooLarge("value", merged, limits.maxValueSize)
     }
@@ -322,7 +322,7 @@ export class OpenCollection {
   // end of a step
   // ---------------------------------------------------------------------------
 
-  /** Called after each step. Reports and stores its changes. */
+  /** Reports and stores the changes made in a step. Called after each step. */
   flush(): void {
     const { collection } = this
     const { entries, name, persistence, tombstones, writes } = collection
@@ -384,7 +384,8 @@ function* recordsOf(
 }
 
 /**
- * Returns the record of a key for the store. The record describes the entry, or a dropped entry if there is no other.
+ * Returns the record to store for a key. The record describes the key's current entry or, if there is none, its dropped
+ * entry.
  */
 const recordOf = (
   { entries, tombstones: { dropped } }: ReplicatedCollection,

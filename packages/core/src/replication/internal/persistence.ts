@@ -1,6 +1,6 @@
 /**
  * Creates the commits of a durable collection, one at a time. Each commit contains all changes since the previous one,
- * and the current version vector. So the stored version vector never includes a write that is not stored.
+ * and the current version vector. As a result, the stored version vector never includes a write that is not stored.
  */
 import type { Commit, WriteResult } from "./model.ts"
 import type { VersionVector } from "./versionVector.ts"
@@ -28,7 +28,7 @@ export class Persistence {
     this.#onCommitted = onCommitted
   }
 
-  /** Records a change of a key. */
+  /** Records a change to a key. */
   note(id: string, key: Uint8Array): void {
     this.#changed.set(id, key)
   }
@@ -37,7 +37,7 @@ export class Persistence {
     this.#isMetadataChanged = true
   }
 
-  /** Completes a write after all current changes were stored. */
+  /** Completes a write once all pending changes have been stored. */
   wait(complete: Waiter["complete"], result: WriteResult): void {
     this.#waiters.push({ complete, result })
   }

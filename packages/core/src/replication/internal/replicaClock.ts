@@ -52,8 +52,7 @@ export class ReplicaClock {
   }
 
   /**
-   * Returns the number of milliseconds by which a time is ahead of this clock, if this is more than `maxClockSkew`.
-   * Otherwise returns 0.
+   * Returns how many milliseconds `time` is ahead of this clock, or 0 if it is ahead by no more than `maxClockSkew`.
    */
   tooFarAhead(time: Time): number {
     const skew = ahead(time, this.now)
@@ -66,8 +65,8 @@ export class ReplicaClock {
   }
 
   /**
-   * Returns whether only a wrong clock can have produced a time. A correct clock differs from this one by at most
-   * `maxClockSkew`, and can follow a received time that is ahead by another `maxClockSkew`.
+   * Returns whether a time is so far ahead that it must come from a wrong clock. A correct clock can be ahead by up to
+   * twice `maxClockSkew`: once from its own skew, and once from advancing to a received time.
    */
   isWrong(time: Time): boolean {
     return ahead(time, this.now) > 2 * this.#maxSkew

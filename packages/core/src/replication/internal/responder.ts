@@ -1,6 +1,6 @@
 /**
- * Responds in the sessions of peers. A responder stores nothing between two requests, so that peers cannot fill its
- * memory.
+ * Answers requests in sessions that peers have opened. A responder stores nothing between two requests, so that peers
+ * cannot fill its memory.
  */
 import { EntryPacker } from "../../reconciliation/entryPacker.ts"
 import { respond } from "../../reconciliation/responder.ts"
@@ -19,8 +19,8 @@ export type SessionMessage = Of<"SessionOpen" | "ReconcileRequest" | "SessionClo
 export class Responder {
   readonly #context: ReplicaContext
   /**
-   * Called if the peer has observed writes that this node lacks. The peer may know that some entries of this node were
-   * deleted. This node only learns about it in a session that it opens itself.
+   * Called if the peer has observed writes that this node lacks. The peer may know that some of this node's entries
+   * were deleted. To learn about those deletes, this node must open a session itself.
    */
   readonly #onBehind: (collection: ReplicatedCollection, peer: Member) => void
 
@@ -29,7 +29,7 @@ export class Responder {
     this.#onBehind = onBehind
   }
 
-  /** Handles a message of a session, and returns the response. Returns `undefined` for a malformed request. */
+  /** Handles a session message, and returns the response. Returns `undefined` for a malformed request. */
   respond(
     collection: ReplicatedCollection,
     message: SessionMessage,
@@ -85,7 +85,7 @@ export class Responder {
   ): SessionResponse | undefined {
     const { entries } = collection
     const maxBytes = maxBytesOf(this.#context)
-    /** Reports about entries from the peer that were deleted at this node. */
+    /** Reports that tell the peer which of its entries this node has already deleted. */
     const deleted = new EntryPacker(maxBytes, maxBytes)
     let isMalformed = false
     const response = respond(
@@ -107,7 +107,7 @@ export class Responder {
       if (!isMalformed) collection.refuseMalformed(peer)
       return undefined
     }
-    // no entries are overwritten here, because a request that sends entries does not request any
+    // this cannot overwrite entries in `response`, because a request never sends and asks for entries at the same time
     return deleted.count === 0 ? response : { ...response, ...deleted.packed() }
   }
 

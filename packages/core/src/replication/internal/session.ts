@@ -1,10 +1,11 @@
 /**
- * A session, in which two nodes compare a collection. This module is the side of the node that has opened the session.
+ * A session, in which two nodes compare a collection. This module implements the side that opens the session.
  *
  * 1. `SessionOpen`: both nodes exchange their version vectors. If they have the same entries, each node takes over the
- *    version vector of the other, and the session ends. 2. `ReconcileRequest`: the nodes compare their entries, and
- *    each sends the entries that the other lacks (`reconciliation/session.ts`). If a node receives an entry that it has
- *    already deleted, it reports this to the sender: see `tombstoneCollector.ts`.
+ *    version vector of the other, and the session ends.
+ * 2. `ReconcileRequest`: the nodes compare their entries, and each sends the entries that the other lacks
+ *    (`reconciliation/session.ts`). If a node receives an entry that it has already deleted, it reports the delete to
+ *    the sender: see `tombstoneCollector.ts`.
  * 3. `SessionClose`: each node takes over the version vector that the other node had at the start. A node does this
  *    only if it has accepted all entries, and if the other node has not removed any tombstones during the session.
  *    Without these conditions, a node could take over the vector although it still lacks some writes.
@@ -21,7 +22,7 @@ import type { Member } from "./members.ts"
 import { isZero, type Time, zero } from "./timestamp.ts"
 import { VersionVector } from "./versionVector.ts"
 
-/** Upper bound for the size of a message without the request or the response that it contains, in bytes. */
+/** Upper bound for the size of the envelope around a request or response, in bytes. */
 export const envelopeSize = 512
 
 /** Maximum number of deleted entries that a node reports in one session. The next session reports the others. */
@@ -39,7 +40,7 @@ export interface PeerState extends Omit<Of<"SessionOpened">, "_tag" | "response"
 export type Outcome =
   | {
     readonly _tag: "Ended"
-    /** Whether one of the nodes has refused entries of the other. */
+    /** Whether either node has refused entries from the other. */
     readonly hasRefused: boolean
     readonly received: number
     readonly sent: number
@@ -51,7 +52,7 @@ export type Outcome =
 
 const broken: Outcome = { _tag: "Broken" }
 
-/** Returns the maximum size of a request or response within its message. */
+/** Returns the maximum size of a request or response without its envelope. */
 export const maxBytesOf = ({ node, settings }: ReplicaContext): number =>
   Math.min(settings.maxChunk, node.maxExchangeSize) - envelopeSize
 
@@ -75,7 +76,7 @@ export class Session {
   #report: Report | undefined
   /** The entries that this node has received from the peer. */
   readonly #received = new Set<StoredEntry>()
-  /** Reports about entries from the peer that were deleted at this node. */
+  /** Reports that tell the peer which of its entries this node has already deleted. */
   readonly #deleted: Array<Uint8Array> = []
   #hasRefused = false
   #hasPostponed = false
@@ -162,8 +163,8 @@ export class Session {
   compare(theirs: PeerState): void {
     const { collection } = this
     this.#theirs = theirs
-    // Compare in both directions if the peer has observed writes that this node lacks. Some entries of this node may
-    // have been deleted there, and it only learns this by sending them. A node without entries must also pull.
+    // Compare in both directions if the peer has observed writes that this node lacks. The peer may have deleted some
+    // of this node's entries, and this node finds out only by sending them. A node without entries must also pull.
     const isBehind = !collection.writes.observed.holds(theirs.versions, theirs.watermark)
     const isEmpty = this.#reconciliation.mode === "push" && collection.entries.index.size === 0
     if (isBehind || isEmpty) this.#reconciliation.mode = "pushPull"

@@ -1,14 +1,14 @@
 /**
  * Finds out which writes of a collection are stable, which means that all members have them. Each node reports its
- * writes to two trackers, and the trackers answer which writes are stable.
+ * writes to two trackers, and the trackers reply with the writes that are stable.
  *
- * The trackers are the two live members with the lowest names that have opened the collection. A tracker can be faulty,
- * so the other members accept a write as stable only if both trackers report it.
+ * Among the live members that have opened the collection, the two whose names sort first are the trackers. A tracker
+ * can be faulty, so the other members accept a write as stable only if both trackers report it.
  *
- * There are no messages unless a member waits until a write is stable, or has tombstones. Then each such member sends a
- * report to both trackers once in an interval. The trackers answer, and ask the other members for reports. So an
- * interval needs at most three messages for each pair of a member and a tracker. As long as there is no progress, the
- * intervals grow, up to eight times their length.
+ * The protocol is silent unless a member has tombstones or is waiting for a write to become stable. Such a member
+ * reports to both trackers once per interval. The trackers answer, and ask the other members for reports. In total, a
+ * member exchanges at most three messages with each tracker per interval. While there is no progress, the interval
+ * grows to at most eight times its normal length.
  */
 import type { Address } from "../../Address.ts"
 import { attempt, fromUtf8, sizeOf, toUtf8, Writer } from "../../internal/bytes.ts"
@@ -24,10 +24,13 @@ import { type Dot, packDots, readReplicaId, replicaId, replicaKey, VersionVector
 
 type Of<Tag extends Message["_tag"]> = Extract<Message, { readonly _tag: Tag }>
 
-/** Maximum number of awaited writes in a report. The next report contains the next ones. */
+/** Maximum number of writes that one report asks about. Any others go into the next report. */
 const maxAsked = 8
 
-/** After this number of intervals without progress, the intervals begin to grow. `maxPeriod` is the maximum factor. */
+/**
+ * The reporting interval starts to grow after this many intervals without progress. It grows by a factor of at most
+ * `maxPeriod`.
+ */
 const patience = 8
 const maxPeriod = 8
 
@@ -45,7 +48,7 @@ const maxAbsent = 4096
 /** A member that has not opened the collection can become a tracker again after this number of intervals. */
 const absentIntervals = 40
 
-/** A write that the application waits for until it is stable. */
+/** A write that the application is watching until it becomes stable. */
 interface Watch {
   readonly write: Dot
   readonly onProgress: (progress: Progress) => void
@@ -62,9 +65,9 @@ interface Watch {
 interface Tracker {
   /** The incarnation of the tracker's replica. */
   incarnation: number | undefined
-  /** The version vector of this node that the tracker has received. */
+  /** This node's version vector, as last acknowledged by the tracker. */
   confirmed: VersionVector
-  /** The last report, until it is answered. */
+  /** The last report that was sent, if the tracker has not answered it yet. */
   pending:
     | { readonly number: number; readonly versions: VersionVector; readonly asked: ReadonlyArray<Dot> }
     | undefined
@@ -92,7 +95,7 @@ export class Stability {
   #number = 0
   /** The index of the first write in the next report. */
   #nextAsked = 0
-  /** Until this time, other members need reports. */
+  /** The time until which other members need stability reports. */
   #interestUntil = -Infinity
   #tickedAt = -Infinity
   /** Length of an interval as a multiple of `stabilityInterval`. */
@@ -112,7 +115,7 @@ export class Stability {
     return this.#isWaiting || this.#interestUntil > this.#context.now
   }
 
-  /** Whether this node itself waits for a write, or has tombstones. */
+  /** Whether this node itself has tombstones or is waiting for a write to become stable. */
   get #isWaiting(): boolean {
     return this.#watches.length > 0 || this.#collection.entries.tombstones.size > 0
   }
@@ -146,16 +149,17 @@ export class Stability {
     }))
   }
 
-  /** Makes the intervals short again. */
+  /** Resets the reporting interval to its normal length. */
   hasten(): void {
     this.#period = 1
     this.#intervalsWithoutProgress = 0
   }
 
-  /** Runs once in each `stabilityInterval`. */
+  /** Runs once per `stabilityInterval`. */
   tick(): void {
     const { now, settings: { stabilityInterval } } = this.#context
-    // allow a quarter of an interval, because the sum of several delays can be slightly too small
+    // allow a tolerance of a quarter interval, because several timer delays can add up to slightly less than the full
+    // period
     if (!this.isInterested || now < this.#tickedAt + (this.#period - 0.25) * stabilityInterval) return
     this.#updatePeriod()
     this.#tickedAt = now
@@ -201,8 +205,7 @@ export class Stability {
     for (const member of members.all) {
       if (member.deadSince !== undefined) continue
       const { interested, receivedAt } = this.#tracker.lastReport(member)
-      // members that need reports, and the other tracker, report without a request, so ask them only if a report is
-      // overdue
+      // interested members and the other tracker send reports on their own, so ask them only if a report is overdue
       const periods = interested || trackers.includes(member) ? 1.75 : 0.75
       if (now - receivedAt <= periods * this.#period * stabilityInterval) continue
       node.send(member.address, { _tag: "StabilityRequest", sender: node.id, collection: this.#collection.name })
@@ -210,7 +213,7 @@ export class Stability {
     this.#evaluate()
   }
 
-  /** If this node is a tracker, uses its own results for awaited writes and tombstones. */
+  /** If this node is a tracker, applies the local tracker's results to the awaited writes and the tombstones. */
   #evaluate(): void {
     if (!this.#selectTrackers().isTracker) return
     for (const write of this.#oldestWatched()) this.#judge(write, this.#verdictOf(write), this.#context.node.id)
@@ -353,7 +356,10 @@ export class Stability {
     return [...oldest.values()]
   }
 
-  /** Returns the awaited writes for the next report. If there are too many for one report, they take turns. */
+  /**
+   * Returns the awaited writes for the next report. If there are too many for one report, successive reports rotate
+   * through them.
+   */
   #nextWrites(): ReadonlyArray<Dot> {
     const all = this.#oldestWatched()
     if (all.length <= maxAsked) return all
@@ -362,13 +368,13 @@ export class Stability {
     return [...all.slice(first), ...all.slice(0, first)].slice(0, maxAsked)
   }
 
-  /** Receives the answer of a tracker to a report. */
+  /** Handles a tracker's answer to a report. */
   receiveAnswer(from: Member, answer: Of<"StabilityAnswer">): void {
     const tracker = this.#trackers.get(from.id)
     const pending = tracker?.pending
     if (tracker === undefined || pending?.number !== answer.number) return
     tracker.pending = undefined
-    // a tracker that was restarted has received only the last report
+    // a restarted tracker has lost all reports before the last one
     const isSame = tracker.incarnation === undefined || tracker.incarnation === answer.incarnation
     tracker.confirmed = isSame && answer.again !== true ? pending.versions : new VersionVector()
     tracker.incarnation = answer.incarnation
@@ -382,8 +388,8 @@ export class Stability {
       const verdicts = unpackVerdicts(answer.asked, pending.asked.length)
       if (verdicts === undefined) this.#collection.refuseMalformed(from.id)
       verdicts?.forEach((verdict, index) =>
-        // If the tracker knows other members than this node, its stable time may be wrong. Use only its list of lagging
-        // members.
+        // If the tracker's member list differs from this node's, the tracker's stable time may be wrong. In that case,
+        // use only the list of lagging members.
         this.#judge(pending.asked[index]!, hasSameMembers ? verdict : { ...verdict, until: zero }, from.id)
       )
     }
@@ -394,7 +400,7 @@ export class Stability {
   /** Removes the tombstones that are stable according to the answers of all trackers. */
   #collectTombstones(answers: ReadonlyArray<NonNullable<Tracker["stable"]>>): void {
     const { now, settings: { stabilityInterval } } = this.#context
-    // do this only once in half an interval, because it takes too long to check all tombstones after each report
+    // collect at most twice per interval, because checking all tombstones after every report would take too long
     if (answers.some(({ time }) => isZero(time)) || now - this.#collectedAt < stabilityInterval / 2) return
     this.#collectedAt = now
     const { tombstones } = this.#collection
@@ -442,7 +448,7 @@ export class Stability {
   }
 }
 
-/** Returns the report of a node that has not opened a collection. */
+/** Returns the report that a node sends if it has not opened the collection. */
 export const reportNotOpen = (collection: string, { members, node }: ReplicaContext): Message => ({
   _tag: "StabilityReport",
   sender: node.id,

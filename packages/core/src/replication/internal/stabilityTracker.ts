@@ -2,8 +2,9 @@
  * A stability tracker collects the reports of all members, and calculates which writes are stable. `stability.ts`
  * chooses two members as the trackers of a collection.
  *
- * A member never loses writes, so it has at least the writes of its last report, and no write counts as stable too
- * early. A restarted member has a new incarnation. Until it has reported, the tracker assumes that it has no writes.
+ * A member never loses writes, so it still has every write that it last reported. A write is therefore never considered
+ * stable too early. A restarted member has a new incarnation. The tracker assumes that a restarted member has no writes
+ * until that member reports.
  *
  * A write is **stable** when every live member has it.
  *
@@ -11,13 +12,13 @@
  * not later than any of these times:
  *
  * - for each replica with writes that only some members have: the time up to which all members have its writes;
- * - the clock in the report of each live member, because its future writes will be later than this clock;
- * - each write that a member has received out of order, before an earlier write of the same replica.
+ * - the current time that each live member has reported, because the member's future writes will be later than that;
+ * - the time of each write that a member has received out of order.
  *
- * The last report of a dead member counts for `maxTombstoneAge`, because many dead members soon return with their
- * entries. As long as a member has not reported yet, there is no stable time. Members that have not opened the
- * collection are ignored. A node can remove a tombstone if the tombstone is not later than T, and if the node already
- * had it at the time of its report. Then all members have the tombstone and all earlier writes.
+ * The last report of a dead member remains valid for `maxTombstoneAge`, because many dead members soon return with
+ * their entries. There is no stable time until every member has reported. Members that have not opened the collection
+ * are ignored. A node can remove a tombstone if the tombstone is not later than T, and if the node already had it at
+ * the time of its report. These two conditions guarantee that all members have the tombstone and all earlier writes.
  */
 import { attempt, fromUtf8 } from "../../internal/bytes.ts"
 import type { Message } from "../../wire/message.ts"
@@ -41,8 +42,8 @@ export const maxDead = 32
 const maxForeignDead = 256
 
 /**
- * The stable time is calculated after each report if there are at most this number of pairs of a member and a replica.
- * If there are more pairs, the stable time is calculated less often.
+ * The stable time is recalculated after every report while `members * replicas` is at most this value. Above this
+ * value, it is recalculated less often.
  */
 const fewPairs = 400
 
@@ -56,7 +57,7 @@ interface Reported {
   readonly outOfOrder: Time | undefined
   readonly number: number
   readonly lag: Lag
-  /** Whether the member needs reports: an application waits there until a write is stable, or it has tombstones. */
+  /** Whether the member needs reports, because it has tombstones or is waiting for a write to become stable. */
   readonly interested: boolean
   readonly receivedAt: number
 }
@@ -102,7 +103,7 @@ export class StabilityTracker {
     const isSame = former !== undefined && former.incarnation === incarnation && incarnation !== undefined
     // refuse a report that arrives after a newer one, because its `outOfOrder` is outdated
     if (isSame && ((report.number - former.number) | 0) < 0) return "Refused"
-    // this node no longer has the previous report, so it cannot use the changes
+    // a partial report is useless without the previous report, which this node no longer has
     if (!isSame && report.partial === true) return "Partial"
     if (isSame) versions.merge(former.versions)
     else this.#computedAt = -Infinity
@@ -132,7 +133,7 @@ export class StabilityTracker {
     })
   }
 
-  /** Returns the last report of a member's current process. */
+  /** Returns the last report from a member's current process. */
   lastReport(member: Member): Pick<Reported, "interested" | "receivedAt"> {
     return this.#reportOf(member) ?? { interested: false, receivedAt: -Infinity }
   }
@@ -147,7 +148,7 @@ export class StabilityTracker {
     return incarnation >= member.incarnation
   }
 
-  /** Returns the time up to which a member without a report certainly has all writes. */
+  /** Returns the time up to which a member is known to have all writes even if it has not reported. */
   unreported(): Time {
     return zero
   }

@@ -18,7 +18,7 @@ export const earlier = (a: Time, b: Time): Time => isAfter(a, b) ? b : a
 
 export const isZero = (time: Time): boolean => time.millis === 0 && time.counter === 0
 
-/** Returns a copy of only the time of an object that also has other fields. */
+/** Copies only the time fields from an object. */
 export const timeOf = ({ counter, millis }: Time): Time => ({ millis, counter })
 
 /** Returns the earliest time within a millisecond. */

@@ -2,33 +2,33 @@
  * Garbage collection of tombstones, and the rules that keep deleted keys from returning.
  *
  * **Why deleted keys do not return.** For each replica, the version vector V (`writes.observed`) contains the time up
- * to which this node has observed *all* writes. Observed means that the key has this write or a later one, or that it
- * had a tombstone which was removed. The watermark W is the time of the latest removed tombstone. So this node can
- * recognize a deleted write ({@link TombstoneCollector.isDeleted}): V covers the write, the write is not later than W,
- * and this node has no entry for the key. This rule is correct even if a node was absent for a long time. The rule
- * never applies to a write that this node has not observed.
+ * to which this node has observed *all* writes. A write counts as observed if the node has it, has a later write to the
+ * same key, or has already removed the key's tombstone. The watermark W is the time of the latest removed tombstone.
+ * Three conditions together identify a deleted write ({@link TombstoneCollector.isDeleted}): V covers the write, the
+ * write is not later than W, and this node has no entry for the key. This rule is correct even if a node was absent for
+ * a long time. The rule never applies to a write that this node has not observed.
  *
  * 1. A node does not accept a write that it recognizes as deleted. If a peer sends such a write in a session, the node
  *    *reports the delete*: it answers with a tombstone that has the same version as the write. Other tombstones never
  *    have the version of an existing write.
  * 2. A node drops an entry after two members have reported it as deleted, because a single member can be faulty. In a
  *    cluster of two, no other member can confirm the report, so the node trusts its peer. Dropped entries can be
- *    restored until the retention has passed (`droppedEntries.ts`).
+ *    restored until the retention period ends (`droppedEntries.ts`).
  * 3. If a peer still sends the entry after some time, no second member has confirmed the delete. If this node remembers
  *    the tombstone, it deletes the key again with a new tombstone. A node that has forgotten the tombstone accepts the
- *    entry, because the node may be wrong itself.
- * 4. A peer may send an entry that this node does not know, although a third member has reported that it has observed
- *    the write. The entry was probably deleted. This node then waits for some time, so that the other two members can
- *    find out whether it was deleted ({@link TombstoneCollector.isDoubtful}).
+ *    entry, because the node itself may be wrong.
+ * 4. A peer may send an entry that is new to this node, but that a third member reports having observed. The entry was
+ *    probably deleted. This node then waits for some time, so that the other two members can find out whether it was
+ *    deleted ({@link TombstoneCollector.isDoubtful}).
  *
  * **When tombstones are removed.** Normally a node removes a tombstone when all members have the tombstone and all
  * earlier writes (`stabilityTracker.ts`). After that, no member can send the deleted entry any more. A member that is
- * dead or does not answer delays this by at most `maxTombstoneAge`. A full map removes tombstones without waiting.
- * Because of the rules above, an early removal is safe on one condition: V must cover the writes that the tombstone has
- * replaced ({@link TombstoneCollector.isSettled}).
+ * dead or does not answer delays the removal by at most `maxTombstoneAge`. A full map removes tombstones without
+ * waiting. Because of the rules above, an early removal is safe on one condition: V must cover the writes that the
+ * tombstone has replaced ({@link TombstoneCollector.isSettled}).
  *
  * **Why a single member cannot delete entries by false reports.** This node uses V to decide which entries it reports
- * as deleted. V grows only by received writes, and by version vectors of peers that a second member has confirmed
+ * as deleted. V advances only when this node receives writes, or when a second member confirms a peer's version vector
  * (`ObservedWrites.confirm`). A version vector never causes this node to drop an entry of its own. The watermark W
  * alone deletes nothing, and is never in the future.
  */
@@ -56,10 +56,10 @@ const maxDisagreeing = 1024
 /** Maximum number of removed tombstones whose times are kept. */
 const maxCollected = 65_536
 
-/** The share of its tombstones that a full map removes at a time. */
+/** The fraction of tombstones that a full map removes at a time. */
 const earlyShare = 1 / 4
 
-/** If a full map has found no tombstone that it can remove, it does not try again for this number of milliseconds. */
+/** How long a full map waits before it tries again after finding no removable tombstone, in milliseconds. */
 const earlyPause = 1000
 
 /** Normally all members remove an expired entry within this number of milliseconds. */
@@ -72,9 +72,9 @@ export interface Parts {
   readonly entries: Entries
   readonly writes: ObservedWrites
   readonly persistence: Persistence | undefined
-  /** Accepts an entry from a peer that this node had refused before, because it seemed to be deleted. */
+  /** Accepts a peer's entry that this node previously refused as deleted. */
   readonly accept: (id: string, entry: VersionedValue) => void
-  /** Deletes a key with a new write of this node. */
+  /** Deletes a key by writing a new tombstone. */
   readonly deleteAgain: (key: Uint8Array) => void
   /** Tells the application that an entry was dropped. */
   readonly onDropped: (key: Uint8Array) => void
@@ -87,8 +87,8 @@ interface Disagreement {
 
 export class TombstoneCollector {
   /**
-   * The time of the latest removed tombstone. The time includes tombstones that were removed at other members, if this
-   * node has taken over their version vectors.
+   * The time of the latest removed tombstone. Tombstones removed by other members also count, if this node has adopted
+   * those members' version vectors.
    */
   watermark: Time = zero
   /** Number of times that this node has removed tombstones. */
@@ -103,11 +103,11 @@ export class TombstoneCollector {
   readonly #offering = new Map<string, Disagreement>()
   /** Peers that send entries which were probably deleted. */
   readonly #doubted = new Map<string, Disagreement>()
-  /** The times of the last tombstones that this node has removed. The key is the key of the entry. */
+  /** The times of the tombstones that this node has removed most recently, indexed by entry key. */
   readonly #tombstones = new Map<string, Time>()
   #foundNothingAt = -Infinity
   #sweptAt = -Infinity
-  /** Number of entries that were dropped in this step, for each member whose report caused it. */
+  /** Number of entries dropped in this step, grouped by the member whose report caused the drop. */
   #drops = new Map<string, number>()
 
   constructor(context: ReplicaContext, parts: Parts) {
@@ -116,13 +116,13 @@ export class TombstoneCollector {
     this.dropped = new DroppedEntries(parts.limits)
   }
 
-  /** The time before which dropped entries are removed. */
+  /** The retention cutoff: entries that were dropped before this time are removed for good. */
   get oldest(): Time {
     return this.#context.clock.ago(this.#context.settings.retention)
   }
 
   // ---------------------------------------------------------------------------
-  // deleted entries of peers
+  // deleted entries from peers
   // ---------------------------------------------------------------------------
 
   /**
@@ -146,8 +146,8 @@ export class TombstoneCollector {
   }
 
   /**
-   * Records that a peer has sent an entry that seems to be deleted. Returns for how many milliseconds it has done this
-   * repeatedly.
+   * Records that a peer has sent an entry that seems to be deleted. Returns how long the peer has kept sending such
+   * entries, in milliseconds.
    */
   #duration(disagreeing: Map<string, Disagreement>, peer: string): number {
     const { now, settings: { antiEntropyInterval } } = this.#context
@@ -160,8 +160,8 @@ export class TombstoneCollector {
   }
 
   /**
-   * Handles an entry from a peer that was deleted at this node. The session reports the delete to the peer. But the
-   * peer ignores the report if no other member confirms it.
+   * Handles a peer's entry that this node has already deleted. The session reports the delete to the peer, which acts
+   * on the report only if a second member confirms it.
    */
   offered(key: Uint8Array, entry: VersionedValue, peer: string): "Deleted" | "New" {
     // no report is necessary, because the entry has expired at the peer as well
@@ -188,7 +188,7 @@ export class TombstoneCollector {
     return packEntry(key, packRecord({ ...deleted, value: undefined, lifetime: undefined }))
   }
 
-  /** Handles a report that an entry of this node was deleted. `from` is the member that has sent the report. */
+  /** Handles a report that one of this node's entries was deleted. `from` is the member that has sent the report. */
   reported(entry: StoredEntry, from: string): "Postponed" | "Known" {
     if (entry.details.deletedBy === undefined) entry.setDetails({ deletedBy: from })
     if (entry.details.deletedBy === from && !this.#context.members.isOnlyPeer(from)) return this.postpone()
@@ -218,7 +218,7 @@ export class TombstoneCollector {
     this.#parts.onDropped(key)
   }
 
-  /** Returns the number of entries that were dropped in this step, for each member whose report caused it. */
+  /** Returns the number of entries dropped in this step, grouped by the member whose report caused the drop. */
   takeDrops(): ReadonlyMap<string, number> {
     const drops = this.#drops
     if (drops.size > 0) this.#drops = new Map()
@@ -230,8 +230,8 @@ export class TombstoneCollector {
   // ---------------------------------------------------------------------------
 
   /**
-   * Returns whether this node can remove a tombstone safely, because it would still recognize the deleted entry if a
-   * peer sent it again.
+   * Returns whether a tombstone can be removed safely. Removal is safe if this node would still recognize the entry as
+   * deleted when a peer sends it again.
    */
   isSettled(tombstone: StoredEntry): boolean {
     const { replica } = tombstone.versioned
@@ -276,8 +276,8 @@ export class TombstoneCollector {
   }
 
   /**
-   * Returns whether an entry has expired more than `collectionTime` ago. By then, all members should have removed the
-   * entry. If a member still has the entry, this node tells it.
+   * Returns whether an entry expired more than `collectionTime` ago. By then, all members should have removed the
+   * entry. If a member still has the entry, this node reports it as deleted.
    */
   isLongExpired({ lifetime, millis }: VersionedValue): boolean {
     return lifetime !== undefined && millis + lifetime.timeToLive + collectionTime < this.#context.clock.now
@@ -323,8 +323,8 @@ export class TombstoneCollector {
   }
 
   /**
-   * Removes old tombstones, and dropped entries whose retention has passed. The function checks all tombstones, so it
-   * does nothing if it was called a short time ago.
+   * Removes old tombstones, as well as dropped entries whose retention period has ended. Checking all tombstones is
+   * expensive, so the function does nothing if it ran recently.
    */
   sweep(): void {
     const { clock, now, settings: { maxTombstoneAge } } = this.#context

@@ -1,13 +1,13 @@
 /**
- * A version vector contains a time for each replica. A node has all writes of the replica up to this time.
+ * For each replica, a version vector holds the time up to which a node has all of that replica's writes.
  *
  * A replica is one process of a node. A vector contains at most {@link maxReplicas} replicas. A full vector removes
- * replicas that have not written within the retention, and raises its `floor` to the time of their last write. All
- * writes up to the floor count as known. If an unknown write with such an old time arrives later, the node treats it
- * like a write of a member that was absent for longer than the retention.
+ * replicas that have not written within the retention period, and raises its `floor` to the time of their last write.
+ * All writes up to the floor count as known. An unknown write that arrives with a time below the floor is treated as if
+ * its author had been absent for longer than the retention period.
  *
- * If too many replicas have written within the retention, the vector keeps those with the latest writes. The vector
- * then contains less than the node really has, which is safe, because no entry is mistaken for a deleted one.
+ * If too many replicas have written within the retention period, the vector keeps those with the latest writes. The
+ * vector then understates which writes the node has. This is safe, because no entry is mistaken for a deleted one.
  */
 import { attempt, fromUtf8, Malformed, numberSize, type Reader, sizeOf, toUtf8, Writer } from "../../internal/bytes.ts"
 import { fnv1a, mix } from "../../internal/hash.ts"
@@ -22,7 +22,7 @@ const printable = /^[^\s\p{C}]+$/u
 
 /** Identifies a replica: the name of its node, and the incarnation of its process. */
 export interface ReplicaId {
-  /** A text that identifies the replica in a `Map`. */
+  /** A string that identifies the replica in a `Map`. */
   readonly key: string
   readonly node: string
   readonly incarnation: number
@@ -181,7 +181,7 @@ export class VersionVector {
     this.raiseFloor(earlier(this.#byTime()[maxReplicas / 2]!, since))
   }
 
-  /** Returns whether this vector includes all writes of another one up to the time `until`. */
+  /** Returns whether this vector covers every write that `other` covers, up to the time `until`. */
   holds(other: VersionVector, until: Time): boolean {
     if (isZero(until)) return true
     if (isAfter(earlier(other.#floor, until), this.#floor)) return false

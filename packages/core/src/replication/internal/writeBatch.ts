@@ -1,4 +1,4 @@
-/** Collects new writes of this node in a batch, which fits into a single datagram. Each batch becomes a rumor. */
+/** Collects new local writes into batches that each fit into one datagram. Each batch becomes a rumor. */
 import { type BatchedWrite, batchHeadSize, packBatch, writeSize } from "./encoding.ts"
 import { type Time, zero } from "./timestamp.ts"
 
@@ -19,8 +19,8 @@ export class WriteBatch {
   }
 
   /**
-   * Adds a write. If the current batch has no room for the write, returns this batch, and starts a new batch with the
-   * write.
+   * Adds a write. If the current batch has no room for the write, the function returns the full batch and puts the
+   * write into a new one.
    */
   add(write: BatchedWrite, incarnation: number): Uint8Array | undefined {
     const size = writeSize(write)

@@ -6,7 +6,7 @@
  * version vector. Writes that arrive out of order need more runs, which the paper calls the dot cloud.
  */
 
-/** A node in one incarnation. */
+/** One incarnation of a node. */
 export interface Replica {
   readonly node: string
   readonly incarnation: number
@@ -18,23 +18,23 @@ export interface Dot extends Replica {
 }
 
 /**
- * The runs of a replica: for each run its first and its last number. Runs are in ascending order, with gaps between
- * them.
+ * A replica's write numbers as runs of consecutive values, each stored as its first and last number. Runs are in
+ * ascending order, with gaps between them.
  */
 export type Runs = ReadonlyArray<number>
 
 /** The dots of all incarnations of one node. */
 export interface Lives {
-  /** The set contains all possible dots of lower incarnations. */
+  /** Every dot from an incarnation below this number is implicitly in the set. */
   readonly floor: number
-  /** The dots of each other incarnation. Incarnations without dots are left out. */
+  /** The dots of each incarnation at or above `floor`. Incarnations without dots are left out. */
   readonly runs: ReadonlyMap<number, Runs>
 }
 
 /** A set of dots. The key is the name of a node. Nodes without dots are left out. */
 export type Context = ReadonlyMap<string, Lives>
 
-/** The highest number of a write, because JavaScript cannot represent higher integers exactly. */
+/** The highest sequence number that a write can have. JavaScript cannot represent larger integers exactly. */
 export const maxCounter = Number.MAX_SAFE_INTEGER
 
 export const empty: Context = new Map()
@@ -126,15 +126,15 @@ export const contains = (context: Context, dot: Dot): boolean => {
 }
 
 /**
- * Returns the highest number of a replica's writes in the set. Returns 0 if there is no write, and undefined for an
- * incarnation below the floor.
+ * Returns the highest write number that the set contains for a replica. Returns 0 if there is no write, and undefined
+ * for an incarnation below the floor.
  */
 export const lastCounter = (context: Context, replica: Replica): number | undefined => {
   const lives = context.get(replica.node) ?? noLives
   return replica.incarnation < lives.floor ? undefined : lives.runs.get(replica.incarnation)?.at(-1) ?? 0
 }
 
-/** Returns the runs of unsorted numbers. */
+/** Groups unsorted numbers into runs of consecutive values. */
 const toRuns = (numbers: Array<number>): Runs => {
   const runs: Array<number> = []
   for (const number of numbers.sort((a, b) => a - b)) {
@@ -161,20 +161,20 @@ export const of = (dots: Iterable<Dot>): Context => {
   )
 }
 
-/**
- * Returns the incarnations of a node that are lower than `incarnation` and have separate entries in the set. The oldest
- * comes first.
- */
+/** Returns a node's incarnations below `incarnation` that the set still tracks individually, oldest first. */
 export const livesBelow = (context: Context, node: string, incarnation: number): ReadonlyArray<number> =>
   [...context.get(node)?.runs.keys() ?? []].filter((life) => life < incarnation).sort((a, b) => a - b)
 
-/** Returns whether the set has no separate entries for incarnations of a node that are lower than `incarnation`. */
+/**
+ * Returns whether all of a node's incarnations below `incarnation` are retired, which means that the set does not track
+ * them individually.
+ */
 export const isRetired = (context: Context, node: string, incarnation: number): boolean => {
   const lives = context.get(node)
   return lives === undefined || lives.floor >= incarnation
 }
 
-/** Returns all possible dots of a node's incarnations that are lower than `incarnation`. */
+/** Returns the set of every possible dot from a node's incarnations below `incarnation`. */
 export const below = (node: string, incarnation: number): Context =>
   new Map([[node, { floor: incarnation, runs: new Map() }]])
 

@@ -4,7 +4,7 @@ import { fromUtf8, Malformed, Reader, toText, toUtf8, Writer } from "../../../in
 /** Maximum size of an encoded state in bytes. */
 export const maxStateSize = 1024 * 1024
 
-/** Stands for a value that the application's schema rejects. The state still contains the encoded value. */
+/** A placeholder for a value that the application's schema rejects. The state still contains the encoded value. */
 export class Unreadable {
   readonly problem: string
   constructor(problem: string) {
@@ -13,11 +13,12 @@ export class Unreadable {
 }
 
 /**
- * Marks a name that starts like the previous name. Only the rest of the name follows. No name can contain this byte.
+ * Marks a name that shares a prefix with the previous name. Only the rest of the name follows. No name can contain this
+ * byte.
  */
 const prefixMark = 1
 
-/** Minimum length of a common prefix that is left out. */
+/** A prefix shared with the previous name is omitted only if it has at least this many bytes. */
 const minPrefix = 8
 
 /** Length of the common prefix of two byte arrays. */
@@ -28,15 +29,15 @@ const prefixLength = (a: Uint8Array, b: Uint8Array): number => {
 }
 
 export class StateWriter extends Writer {
-  /** Writes a text with its length. The text must be a result of `toText`. */
+  /** Writes a length-prefixed string. The string must come from `toText`. */
   string(text: string): this {
     return this.number(text.length).text(text)
   }
 
   /**
-   * Writes a name in a sorted list. Names of nodes often start in the same way, for example those of Kubernetes pods.
-   * If a name has a long common prefix with the previous name, the encoding contains only a mark, the length of this
-   * prefix, and the rest of the name.
+   * Writes a name in a sorted list. Node names often share a prefix, as the names of Kubernetes pods do. If a name has
+   * a long common prefix with the previous name, the encoding contains only a mark, the length of this prefix, and the
+   * rest of the name.
    */
   name(name: string, before: string): this {
     const bytes = toUtf8(name)
@@ -61,7 +62,7 @@ export class StateReader extends Reader {
     this.#keepsUnreadable = keepsUnreadable
   }
 
-  /** Reads a value of the application's schema. */
+  /** Reads a value with the application's schema. */
   value<A>(read: () => A): A | Unreadable {
     if (!this.#keepsUnreadable) return read()
     try {
@@ -72,7 +73,7 @@ export class StateReader extends Reader {
     }
   }
 
-  /** Reads a text that {@link StateWriter.string} wrote. */
+  /** Reads a string that {@link StateWriter.string} wrote. */
   string(): string {
     return toText(this.bytes())
   }

@@ -1,6 +1,6 @@
 /**
- * Counters. For each replica, the state contains its total under the dot of its last change. A new total replaces the
- * previous one.
+ * Counters. The state holds one total per replica, stored under the dot of that replica's last change. A new total
+ * replaces the previous one.
  */
 import { Malformed } from "../../../internal/bytes.ts"
 import { isSameReplica, of, type Replica } from "./causalContext.ts"
@@ -36,12 +36,12 @@ const last = <P>(store: DotFun<P>): ReadonlyArray<Entry<P>> =>
 /** Limits a sum to 2^53 - 1. */
 export const limit = (sum: number): number => Math.min(sum, Number.MAX_SAFE_INTEGER)
 
-/** Throws `CrdtError` if a counter cannot change by an amount. */
+/** Throws `CrdtError` if `by` is not a valid amount for an increment or a decrement. */
 export const checkAmount = (by: number): void => {
   if (!Number.isSafeInteger(by) || by < 0) throw invalidArgument(`${by} is not a whole number from 0 to 2^53 - 1`)
 }
 
-/** Adds to the total of a replica. Throws `CrdtError` if the result is not exact. */
+/** Adds to the total of a replica. Throws `CrdtError` if the result is too large to represent exactly. */
 export const addExactly = (total: number, by: number): number => {
   if (total > Number.MAX_SAFE_INTEGER - by) {
     throw new CrdtError({ kind: "CounterOverflow", problem: `${total} + ${by} is above 2^53 - 1` })

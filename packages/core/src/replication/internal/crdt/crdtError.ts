@@ -1,4 +1,4 @@
-/** The error of the functions that write to a CRDT. The module `Crdt` exports it. */
+/** The error that a failed CRDT write returns. The module `Crdt` exports it. */
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 

@@ -2,13 +2,13 @@
  * Dot stores contain the data of a state. Each value is stored under the dot of the write that created it (Almeida,
  * Shoker, Baquero 2018, §7.2).
  *
- * If a dot is in the causal context but not in the store, a later write has removed or replaced its data. So removed
- * data need no tombstones, as in the optimized OR-set (Bieniusa et al. 2012).
+ * If a dot is in the causal context but not in the store, a later write has removed or replaced its data. Removed data
+ * therefore need no tombstones, as in the optimized OR-set (Bieniusa et al. 2012).
  *
  * For each dot, a replica is in one of three states: it has not seen the dot, it has the data of the dot, or it has
- * already removed the data. A join takes the later of the two replicas' states. If both replicas have the data, it
- * joins the data. So the join is commutative, associative and idempotent, if the context contains all dots of the
- * store.
+ * already removed the data. For each dot, a join keeps whichever of the two states is further along. If both replicas
+ * have data for the dot, their data are joined. The join is commutative, associative and idempotent, provided that the
+ * context contains every dot in the store.
  */
 import { Malformed } from "../../../internal/bytes.ts"
 import { compareDots, contains, type Context, type Dot, empty as noDots, type Replica } from "./causalContext.ts"
@@ -37,7 +37,7 @@ export interface DotStore<S> {
   readonly isBottom: (store: S) => boolean
   /** Joins two stores. `seenByA` and `seenByB` are their causal contexts. Returns `a` itself if `b` changes nothing. */
   readonly join: (a: S, seenByA: Context, b: S, seenByB: Context) => S
-  /** Removes the dots of a context. Returns the store itself if it has none of them. */
+  /** Removes every dot that is in `context` from the store. Returns the same store if there is nothing to remove. */
   readonly without: (store: S, context: Context) => S
   readonly isEqual: (a: S, b: S) => boolean
   readonly forEachDot: (store: S, visit: (dot: Dot) => void) => void
@@ -46,8 +46,8 @@ export interface DotStore<S> {
   /** Number of counters whose sum is above 2^53 - 1. */
   readonly countOverflows: (store: S) => number
   /**
-   * Returns the data that a node has written in incarnations lower than `incarnation`. Combines them if this kind of
-   * CRDT supports it.
+   * Returns the data that a node has written in incarnations lower than `incarnation`. The entries are combined if the
+   * CRDT supports that.
    */
   readonly fold: (store: S, node: string, incarnation: number) => S
   readonly write: (writer: StateWriter, store: S, table: Table) => void
@@ -156,7 +156,7 @@ export const dotFun = <P>(payload: Payload<P>): DotStore<DotFun<P>> => {
   }
 }
 
-/** The payload of kinds that store no data for a dot. */
+/** The empty payload, for CRDTs that store only dots. */
 export const noPayload: Payload<null> = {
   join: (a) => a,
   isEqual: () => true,
@@ -179,8 +179,8 @@ export interface Child<K, S> {
 }
 
 /**
- * A store for each key. The paper calls it `DotMap`. The key of this `Map` is the encoded key as text. No child is
- * empty.
+ * A nested store for each key (`DotMap` in the paper). The `Map` is indexed by the encoded key as a string. Nested
+ * stores are never empty.
  */
 export type DotMap<K, S> = ReadonlyMap<string, Child<K, S>>
 

@@ -1,4 +1,4 @@
-/** Registers. The state contains the values of all writes that no later write has replaced, each under its dot. */
+/** Registers. The state holds every value that has not been overwritten, stored under the dot of its write. */
 import { of, type Replica } from "./causalContext.ts"
 import type { DotFun, Payload } from "./dotStore.ts"
 import { nextDot, type State } from "./state.ts"

@@ -1,5 +1,5 @@
 /**
- * The state of a CRDT, which consists of a dot store and its causal context, and the encoding of states.
+ * Defines CRDT states and their encoding. A state consists of a dot store and its causal context.
  *
  * ```text
  *  kinds · number of nodes · nodes · store
@@ -8,7 +8,8 @@
  *  run:          gap before it · its length less one
  * ```
  *
- * In the store, the index of an incarnation in this list identifies a replica. This index usually needs only one byte.
+ * The encoded store refers to a replica by its position among the incarnations listed above. This index usually needs
+ * only one byte.
  */
 import * as Schema from "effect/Schema"
 import { Malformed } from "../../../internal/bytes.ts"
@@ -37,7 +38,7 @@ export interface State<S> {
   readonly context: Context
 }
 
-/** The highest incarnation, which is the same as in the messages between nodes. */
+/** The highest valid incarnation. Messages between nodes have the same limit. */
 const maxIncarnation = 0xffff_ffff_ffff
 
 const isNodeId = Schema.is(NodeId)
@@ -63,7 +64,7 @@ export const dotsOf = <S>(kind: DotStore<S>, store: S): ReadonlyArray<Dot> => {
   return dots
 }
 
-/** Returns the delta that removes the data of a store. */
+/** Returns the delta that removes all data in a store. */
 export const removal = <S, T>(kind: DotStore<S>, held: S, empty: State<T>): State<T> => {
   const dots = dotsOf(kind, held)
   return dots.length === 0 ? empty : { store: empty.store, context: of(dots) }

@@ -1,6 +1,6 @@
 /**
  * The application's values in a CRDT. A replica stores each value together with its original encoding, and compares,
- * sorts and sends only the encodings. So no fields are lost that only a newer version of the application knows.
+ * sorts and sends only the encodings. This preserves fields that were added by a newer version of the application.
  */
 import * as Result from "effect/Result"
 import type * as Schema from "effect/Schema"
@@ -14,7 +14,7 @@ import type { Keys } from "./dotStore.ts"
 // oxlint-disable-next-line typescript/no-explicit-any -- `unknown` would exclude schemas of narrower types
 export type Codec = Schema.Codec<any, any, never, never>
 
-/** A value with its original encoding. `text` is the encoding as a result of `toText`. */
+/** A value with its original encoding. `text` is the encoding converted to a string with `toText`. */
 export interface Held<A> {
   readonly value: A | Unreadable
   readonly text: string
@@ -65,7 +65,7 @@ export interface Identities<A> extends Values<A> {
 
 /**
  * Returns the codec for keys of maps and elements of sets. Two keys or elements are equal if their encodings are equal.
- * So the schema must always give equal values the same encoding.
+ * The schema must therefore always give equal values the same encoding.
  */
 export const identities = <S extends Codec>(schema: S): Identities<S["Type"]> => {
   const { read, text } = values(schema)

@@ -9,7 +9,7 @@ import { batchSize, type Buffer } from "../../../internal/subscription.ts"
 export type KeyEvent = { readonly _tag: "Changed"; readonly key: Uint8Array } | { readonly _tag: "Lagged" }
 
 export interface Settings {
-  /** Number of keys that can wait in addition to the number of current keys. */
+  /** How many keys the buffer can hold beyond the number of keys in the collection. */
   readonly capacity: number
   /** Whether the buffer starts with all current keys. */
   readonly withPresent: boolean

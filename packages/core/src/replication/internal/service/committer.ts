@@ -10,7 +10,7 @@ const retries = Schedule.min([Schedule.exponential(100), Schedule.spaced("1 seco
 
 /**
  * Starts a fiber that stores commits until the scope closes. Returns a function that adds a commit. A commit that fails
- * is repeated until it succeeds.
+ * is retried until it succeeds.
  *
  * @param done runs `commit.done` within a step
  */
@@ -23,7 +23,7 @@ export const makeCommitter = Effect.fnUntraced(function*(
   const waiting = yield* Queue.unbounded<Commit>()
   const run = (commit: Commit) =>
     Effect.suspend(() => store.commit({ puts: commit.puts, removes: commit.removes, meta: commit.metadata })).pipe(
-      // a defect of the store must not end this loop
+      // a defect in the store must not end this loop
       Effect.catchDefect((cause) => fail(new StoreFailed({ collection, operation: "commit", cause }))),
       Effect.tapError((error) => {
         onFailure(error)

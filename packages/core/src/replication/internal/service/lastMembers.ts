@@ -21,7 +21,10 @@ const maxMembers = 32
 const firstWrite = "2 seconds"
 const writeInterval = "10 seconds"
 
-/** The name of the collection in the store. No map or CRDT can have the same name, because it contains a space. */
+/**
+ * The name of the collection in the store. This name contains a space, so it cannot clash with the name of a map or
+ * CRDT.
+ */
 const collection = "last members"
 const key = new TextEncoder().encode("members")
 

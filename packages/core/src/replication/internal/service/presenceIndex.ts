@@ -1,9 +1,9 @@
 /**
  * The entries of a presence service at one node, and the processes that own them.
  *
- * Each node publishes the number of its current process in its metadata, and writes the same number into its entries. An
- * entry is visible while its owner is live and both numbers are equal. So the entries of a process end with the process,
- * although they stay in the replicated collection for some time.
+ * Each node publishes a number that identifies its current process in its metadata, and writes the same number into its
+ * entries. An entry is visible while its owner is live and both numbers are equal. Entries therefore disappear when
+ * their process ends, although they stay in the replicated collection for some time.
  */
 import { attempt, fromText, fromUtf8, toText, toUtf8, Writer } from "../../../internal/bytes.ts"
 import { batchSize, type Buffer } from "../../../internal/subscription.ts"
@@ -13,7 +13,7 @@ import type { Change, Entry as StoredEntry } from "../model.ts"
 // encoding
 // -----------------------------------------------------------------------------
 
-/** Upper bounds for the bytes that an entry needs in addition to the key and the value of the application. */
+/** Upper bounds for the overhead that an entry adds to the application's key and value, in bytes. */
 export const keyOverhead = 130
 export const valueOverhead = 8
 
@@ -38,9 +38,9 @@ export const isSame = (a: Uint8Array | undefined, b: Uint8Array | undefined): bo
 
 export interface OwnedEntry {
   readonly owner: string
-  /** The encoded key of the application. */
+  /** The application's key, encoded. */
   readonly key: Uint8Array
-  /** The encoded value of the application. */
+  /** The application's value, encoded. */
   readonly value: Uint8Array
   readonly process: number
   /** The value in the replicated collection. */
@@ -60,7 +60,7 @@ const read = ({ key, value, version }: Pick<Change, "key" | "value" | "version">
   }))
 }
 
-/** The id of an entry is its key in the replicated collection, as text. */
+/** The id of an entry is its key in the replicated collection, as a string. */
 export class PresenceIndex {
   readonly #onChange: (id: string) => void
   readonly #entries = new Map<string, OwnedEntry>()
@@ -69,8 +69,8 @@ export class PresenceIndex {
   readonly #processes = new Map<string, number>()
   /**
    * Entries that were deleted, but not by their owner. In a long partition, each side deletes the entries of owners
-   * that it cannot reach. After the partition the owners write these entries again. Until then the entries stay
-   * visible.
+   * that it cannot reach. After the partition the owners write these entries again. The entries stay visible while they
+   * wait to be rewritten.
    */
   readonly #disputed = new Set<string>()
 
@@ -79,7 +79,7 @@ export class PresenceIndex {
     this.#onChange = onChange
   }
 
-  /** Applies a change of the replicated collection. */
+  /** Applies a change from the replicated collection. */
   apply(change: Pick<Change, "key" | "value" | "version">): void {
     const id = toText(change.key)
     const before = this.#entries.get(id)
@@ -119,7 +119,9 @@ export class PresenceIndex {
     for (const [id, entry] of missing) this.#remove(id, entry)
   }
 
-  /** Sets the current process of an owner. `undefined` if the owner is not live, or does not take part. */
+  /**
+   * Sets the current process of an owner. `undefined` if the owner is not live, or does not use this presence service.
+   */
   setProcess(owner: string, process: number | undefined): void {
     if (this.#processes.get(owner) === process) return
     if (process === undefined) this.#processes.delete(owner)
@@ -145,17 +147,17 @@ export class PresenceIndex {
     return Array.from(this.#idsByOwner.get(owner) ?? [], (id) => this.find(id)).filter((entry) => entry !== undefined)
   }
 
-  /** Returns the names of the live members that take part. */
+  /** Returns the names of the live members that use this presence service. */
   owners(): Array<string> {
     return [...this.#processes.keys()]
   }
 
-  /** Owners that have entries, but are not live or do not take part any more. */
+  /** Owners that have entries, but are not live or no longer use this presence service. */
   absentOwners(): ReadonlyArray<string> {
     return [...this.#idsByOwner.keys()].filter((owner) => !this.#processes.has(owner))
   }
 
-  /** Returns the keys of all entries of an owner in the replicated collection. */
+  /** Returns the keys under which an owner's entries are stored in the replicated collection. */
   storedKeys(owner: string): ReadonlyArray<Uint8Array> {
     return Array.from(this.#idsByOwner.get(owner) ?? [], fromText)
   }

@@ -6,7 +6,7 @@
  * ```
  *
  * The kind is 0 without metadata, and 1 with metadata. The kind is 2 if the metadata may describe entries that were
- * lost by damage.
+ * lost when the store was damaged.
  */
 import { fromText, Malformed, numberSize, Reader, sizeOf, toText, Writer } from "../../../internal/bytes.ts"
 
@@ -20,7 +20,7 @@ export interface Batch {
 
 /** A batch in the store. */
 export interface StoredBatch extends Batch {
-  /** Whether the metadata may describe entries that were lost by damage. */
+  /** Whether the metadata may describe entries that were lost when the store was damaged. */
   readonly isDamaged?: boolean
 }
 
@@ -38,8 +38,8 @@ export const encode = ({ isDamaged = false, meta, puts, removes }: StoredBatch):
 }
 
 /**
- * Decodes a batch. Throws {@link Malformed} for other bytes. If the checksum was correct, this happens only if a newer
- * version of this library has written the batch.
+ * Decodes a batch. Throws {@link Malformed} if the bytes are not a valid batch. If the checksum was correct, this error
+ * means that a newer version of the library wrote the batch.
  */
 export const decode = (bytes: Uint8Array): StoredBatch => {
   const reader = new Reader(bytes)
@@ -60,10 +60,10 @@ const overhead = 8
 
 /** All committed data of a collection. */
 export class Contents {
-  /** The records. The key of this map is the result of `toText` for the key of the entry. */
+  /** The records, indexed by the entry's key as a string (see `toText`). */
   readonly entries = new Map<string, Uint8Array>()
   meta: Uint8Array | undefined
-  /** Whether the metadata may describe lost entries. False again after new metadata were committed. */
+  /** Whether the metadata may describe lost entries. Committing new metadata resets this flag. */
   isDamaged = false
   /** Approximate size of a snapshot. */
   bytes = 0

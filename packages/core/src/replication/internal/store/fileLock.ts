@@ -2,9 +2,9 @@
  * A lock file, which prevents a second process from opening the same files.
  *
  * The file contains the pid and the start time of the process that holds the lock. A new process checks in `/proc`
- * whether this process still runs. The start time distinguishes processes that have the same pid. If the holder runs in
- * another container or on another computer, or if the system has no `/proc`, this check is impossible. The new process
- * then watches the lock file for `staleAfter` milliseconds, because a running holder touches the file once in
+ * whether the holder is still running. The start time distinguishes processes that have the same pid. If the holder
+ * runs in another container or on another computer, or if the system has no `/proc`, this check is impossible. The new
+ * process then watches the lock file for `staleAfter` milliseconds, because a running holder touches the file once per
  * `touchInterval`.
  */
 import * as Clock from "effect/Clock"
@@ -17,7 +17,7 @@ import * as Schedule from "effect/Schedule"
 import type * as Scope from "effect/Scope"
 import { isFull } from "./failures.ts"
 
-/** Milliseconds between two touches of a lock file. */
+/** How often the holder updates the modification time of the lock file, in milliseconds. */
 const touchInterval = 1000
 
 /** A lock file is stale if nobody has touched it for this number of milliseconds. */
@@ -33,7 +33,7 @@ const checks = 7
 const maxAttempts = 8
 
 interface Process {
-  /** Identifies the boot of the system and the process namespace in which `pid` is valid. */
+  /** Identifies the system boot and the process namespace in which `pid` is valid. */
   readonly system: string
   readonly pid: string
   readonly start: string
@@ -45,7 +45,7 @@ interface Process {
  */
 const held = new Set<string>()
 
-/** The description of this process in `/proc`. The key is the `FileSystem` that has read it. */
+/** Cached information about this process from `/proc`, indexed by the `FileSystem` that read it. */
 const selves = new WeakMap<FileSystem.FileSystem, Option.Option<Process>>()
 
 export interface FileLock {
@@ -126,8 +126,8 @@ export const make = Effect.fnUntraced(
       for (let attempt = 0; attempt < maxAttempts; attempt++) {
         const created = yield* Effect.result(create)
         if (created._tag === "Success") return void (own = created.success)
-        // The disk is full, so the file may exist without content. This process can still touch it to show that it
-        // runs.
+        // The disk is full, so the file may exist without content. This process can still touch the file to show that
+        // the lock is held.
         if (isFull(created.failure)) return void (own = "")
         if (created.failure.reason._tag !== "AlreadyExists") return yield* Effect.fail(created.failure)
         const found = yield* read

@@ -24,13 +24,13 @@ interface OpenLog {
   size: number
   /** Number of the commit that will overwrite the end mark. */
   next: number
-  /** Whether there may be bytes after `size`, because a write has failed. */
+  /** Whether a failed write may have left bytes beyond the offset `size`. */
   hasRemains: boolean
 }
 
 /**
- * Maximum length of the part of a file name that comes from the name of the collection. Longer names are cut, and get a
- * checksum. File names can have at most 255 bytes.
+ * Maximum length of the collection name within a file name. Longer names are truncated, and a checksum is appended.
+ * File names can have at most 255 bytes.
  */
 const maxStem = 180
 
@@ -53,10 +53,10 @@ const readSize = 64 * 1024 * 1024
 
 const digits = (number: number): string => String(number).padStart(15, "0")
 
-/** Identifies a file. Another file with the same name has another identity. */
+/** Identifies a file by device and inode, so that a replacement with the same name can be detected. */
 const identityOf = ({ dev, ino }: FileSystem.File.Info): string => `${dev} ${Option.getOrElse(ino, () => 0n)}`
 
-/** Returns a text that changes whenever the file changes. */
+/** Returns a string that changes whenever the file changes. */
 const stampOf = (info: FileSystem.File.Info): string =>
   `${identityOf(info)} ${ByteSize.toBigInt(info.size)} ${Option.getOrUndefined(info.mtime)?.getTime()}`
 
@@ -81,7 +81,7 @@ export const make = Effect.fnUntraced(function*(
 
   const infoOf = (name: string) =>
     Effect.catchIf(Effect.map(fs.stat(pathOf(name)), Option.some), isMissing, () => Effect.succeedNone)
-  /** The files that this process will not change any more, with their stamps. */
+  /** The files that this process has finished writing, each with its `stampOf` value for detecting changes. */
   const finished = new Map<string, string>()
   const finish = (name: string) =>
     Effect.map(
@@ -94,7 +94,7 @@ export const make = Effect.fnUntraced(function*(
   }
 
   const flush = (file: FileSystem.File) => isFlushed ? file.sync : Effect.void
-  // makes sure that created, renamed and removed files are on the disk, if the system supports it
+  // flush the directory where the system supports it, so that creating, renaming and removing files is durable
   const flushDirectory = Effect.ignore(
     Effect.scoped(Effect.flatMap(fs.open(directory, { flag: "r" }), (file) => file.sync))
   )
@@ -154,7 +154,7 @@ export const make = Effect.fnUntraced(function*(
   return {
     marksEnd: true,
     read: Effect.gen(function*() {
-      // a node must also start if the disk is full
+      // a node must be able to start even if the disk is full
       yield* Effect.catchIf(prepare, isFull, () => Effect.void)
       const pieces = yield* listed
       const read = (kind: string) =>
@@ -183,7 +183,7 @@ export const make = Effect.fnUntraced(function*(
       if (isFlushed) yield* flushDirectory
       log = begun
       if (before === undefined) return
-      // seal the old log only after the new one exists, because a sealed log without a next log counts as damage
+      // seal the old log only after the new one exists, because a sealed log without a successor counts as damage
       yield* write(before, encode(id, { kind: Kind.sealed, number }))
       yield* finish(before.name)
       yield* Scope.close(before.scope, Exit.void)

@@ -1,5 +1,5 @@
 /**
- * Encodes and decodes the frames of which the write-ahead log and snapshots consist.
+ * Encodes and decodes the frames that make up the write-ahead log and the snapshots.
  *
  * ```text
  * magic 3 | version 1 | checksum 4 | collection 4 | kind 1 | number 6 | part 4 | length 4 | payload
@@ -9,7 +9,7 @@
  *
  * The checksum (CRC-32C, as in iSCSI and ext4) covers all bytes after it. The checksum allows the store to detect
  * incomplete or changed frames, and to find the intact frames after them. `collection` is the checksum of the
- * collection's name, so that a frame of another collection is rejected.
+ * collection's name, so that a frame from another collection is rejected.
  */
 import { isReadable, storeVersion } from "../../../internal/formatVersion.ts"
 
@@ -23,7 +23,7 @@ const table = new Uint32Array(256).map((_, byte) => {
   return crc
 })
 
-/** CRC-32C (RFC 3720, appendix B.4). The checksum detects all changes within 32 adjacent bits. */
+/** CRC-32C (RFC 3720, appendix B.4). The checksum detects every burst error of up to 32 bits. */
 export const crc32c = (bytes: Uint8Array, start = 0, end = bytes.length): number => {
   let crc = 0xffffffff
   for (let at = start; at < end; at++) crc = table[(crc ^ bytes[at]!) & 0xff]! ^ (crc >>> 8)
@@ -38,9 +38,12 @@ export const collectionId = (name: string): number => crc32c(new TextEncoder().e
 // -----------------------------------------------------------------------------
 
 export const Kind = {
-  /** A commit. `number` is the number of the commit. The first commit has the number 1. */
+  /** A commit. `number` is its sequence number, starting at 1. */
   batch: 1,
-  /** A part of a snapshot, which contains all commits up to `number`. The first part has the index 0 in `part`. */
+  /**
+   * One part of a snapshot. The snapshot covers all commits up to `number`. `part` is the index of the part, starting
+   * at 0.
+   */
   part: 2,
   /** The last part of a snapshot. */
   lastPart: 3,

@@ -68,8 +68,7 @@ export const make = (
     begin: () => Effect.void,
     append: Effect.fnUntraced(function*(number, payload) {
       const key = batchKey(number)
-      // if the key exists, another process has written it, unless `last` shows that this process has already tried to
-      // write it
+      // if the key exists although this process has never tried to write it, another process is using the store
       if (number > last && (yield* Effect.orElseSucceed(store.has(key), () => false))) return yield* inUse(key)
       last = number
       yield* store.set(key, encode(id, { kind: Kind.batch, number, payload }))

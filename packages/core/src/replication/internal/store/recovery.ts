@@ -25,25 +25,22 @@ export interface Found {
 export interface Loss {
   readonly piece: string
   readonly problem: string
-  /**
-   * Whether only the end of the log is lost. The recovered contents are then the result of all commits up to an earlier
-   * one.
-   */
+  /** Whether only the end of the log is lost. In that case, the recovered contents are a consistent earlier state. */
   readonly isTail: boolean
 }
 
 export interface Recovered {
   readonly contents: Contents
-  /** The highest commit number that was used, or may have been used by a lost commit. */
+  /** The highest commit number that may be in use, counting lost commits. */
   readonly number: number
   readonly losses: ReadonlyArray<Loss>
   /** The number and the size of the snapshot that was used. Both are 0 if there was none. */
   readonly snapshot: { readonly number: number; readonly bytes: number }
-  /** The log to continue, and the offset of its end mark. Undefined if a new log is necessary. */
+  /** The log to append to, and the offset of its end mark. Undefined if a new log is necessary. */
   readonly log: { readonly name: string; readonly size: number } | undefined
 }
 
-/** Returns the first piece that this release cannot read because of its version, and this version. */
+/** Returns the first piece whose format version this release cannot read, together with that version. */
 export const findForeign = (
   { logs, snapshots }: Found
 ): { readonly piece: string; readonly version: number } | undefined => {
@@ -54,7 +51,7 @@ export const findForeign = (
   return undefined
 }
 
-/** Number of bytes to decode before other fibers can run, which takes a few milliseconds. */
+/** Number of bytes to decode before yielding to other fibers. Decoding this much takes a few milliseconds. */
 const yieldAfter = 512 * 1024
 
 /**
@@ -111,9 +108,9 @@ export function* recover(collection: number, found: Found, marksEnd: boolean): G
     next = intact.number + 1
   }
 
-  // 2. Look for a newer snapshot that is incomplete. If all its commits are still in the logs, the snapshot was never
-  // finished, and is not necessary. If not, the snapshot was complete, and was damaged later. Then apply the logs
-  // before the snapshot, its intact parts, and after that the later logs.
+  // 2. Look for a newer snapshot that is incomplete. If the logs still hold all its commits, the snapshot was never
+  //    finished and can be ignored. If they do not, the snapshot was damaged after it was finished. To recover from
+  //    that damage, replay the older logs first, then the snapshot's intact parts, and finally the newer logs.
   const batches = new Set(logs.flatMap(({ frames }) => frames.flatMap((f) => f.kind === Kind.batch ? [f.number] : [])))
   const isInLogs = (from: number, to: number) => {
     let number = from
@@ -150,7 +147,7 @@ export function* recover(collection: number, found: Found, marksEnd: boolean): G
       const gap = gaps.find(({ after }) => after === at)
       if (gap !== undefined) lose(name, `${gap.end - gap.start} bytes from byte ${gap.start} on are damaged`)
       highest = Math.max(highest, frame.kind === Kind.batch ? frame.number : frame.number - 1)
-      // a commit overwrites the end mark, so no frame can follow one
+      // no frame may follow an end mark, because each commit overwrites the mark
       if (mark !== undefined) lose(name, `batch ${frame.number} follows the end mark`)
       if (frame.kind === Kind.batch) {
         mark = undefined
@@ -165,13 +162,13 @@ export function* recover(collection: number, found: Found, marksEnd: boolean): G
         next = Math.max(next, frame.number)
       }
     }
-    // Nothing is missing if the next log continues with the next commit. The process died while it replaced the end
-    // mark of this log.
+    // Nothing is missing if the next log continues with the next commit. In that case, the process died while replacing
+    // the end mark of this log.
     if (marksEnd && logs[index + 1]?.number === next) continue
     const rest = gaps.find(({ after }) => after === frames.length)
     if (rest !== undefined) {
       lose(name, `${rest.end - rest.start} bytes from byte ${rest.start} on are unfinished or damaged`, isLast)
-      // each log has only one commit in a storage without end marks
+      // if the storage uses no end marks, each log holds exactly one commit
       if (!marksEnd) next = Math.max(next, number + 1)
     } else if (!marksEnd && frames.length === 0) {
       lose(name, "it is empty", isLast)

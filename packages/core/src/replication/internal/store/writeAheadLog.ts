@@ -1,7 +1,7 @@
 /**
  * The write-ahead log of a collection. Each commit appends a batch. When the log has become large, a snapshot of all
- * contents replaces it (compaction). A `LogStorage` stores the frames in files or in a `KeyValueStore`. The word
- * *piece* stands for a file or a key of the storage.
+ * contents replaces it (compaction). A `LogStorage` stores the frames in files or in a `KeyValueStore`. A *piece* is
+ * one file or one key in that storage.
  */
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
@@ -28,9 +28,9 @@ export interface LogStorage<E> {
    * Appends a commit, and completes when it is durable. After a failure, the next commit overwrites the incomplete one.
    */
   readonly append: (number: number, payload: Uint8Array) => Effect.Effect<void, E>
-  /** Writes a snapshot, and completes with its size in bytes when it is durable. */
+  /** Writes a snapshot and waits until it is durable. Returns its size in bytes. */
   readonly writeSnapshot: (number: number, frames: Iterable<Uint8Array>) => Effect.Effect<number, E>
-  /** Removes the logs and snapshots that the snapshot with this number replaces. */
+  /** Removes the logs and snapshots that are made obsolete by snapshot `number`. */
   readonly removeBefore: (number: number) => Effect.Effect<void, E>
   /** Renames a damaged piece, so that an operator can examine it. */
   readonly setAside: (name: string) => Effect.Effect<void, E>
@@ -40,7 +40,7 @@ export interface LogStorage<E> {
    */
   readonly inspect: Effect.Effect<string | undefined, E>
   /**
-   * Closes all pieces, so that all contents can be written again to new ones. Returns the highest number of an existing
+   * Closes all pieces, so that all contents can be rewritten to new pieces. Returns the highest number of an existing
    * piece, or 0 if there is none. Fails if another process uses the storage.
    */
   readonly abandon: Effect.Effect<number, E>
@@ -57,18 +57,16 @@ export interface WriteAheadLog<E> {
 export interface Compaction {
   /** Minimum size of the log before a compaction starts, in bytes. */
   readonly minSize: number
-  /** The number of bytes that a commit needs in the storage in addition to its payload. */
+  /** Storage overhead per commit, in bytes. */
   readonly commitOverhead: number
 }
 
 export interface Callbacks<E> {
   /** Called if another release has written a piece in a version that this release cannot read. */
   readonly onForeignVersion: (foreign: { readonly piece: string; readonly version: number }) => Effect.Effect<never, E>
-  /**
-   * Called if stored data are damaged. If this effect succeeds, the log opens, and writes the intact contents again.
-   */
+  /** Called if stored data are damaged. If this effect succeeds, the log opens, and rewrites the intact contents. */
   readonly onDamage: (losses: ReadonlyArray<Loss>) => Effect.Effect<void, E>
-  /** Called after another program has removed or changed a piece, and all contents were written again. */
+  /** Called after the log has rewritten its contents because another program removed or changed a piece. */
   readonly onRewritten: (problem: string) => Effect.Effect<void>
 }
 
@@ -81,8 +79,8 @@ const inspectionInterval = 1000
 /**
  * Opens the log of a collection.
  *
- * The log inspects its storage before each commit, and once in `inspectionInterval`. If another program has removed or
- * changed a piece, the log writes all contents again from memory. The log also opens if the disk is full, and can write
+ * The log inspects its storage before each commit, and once per `inspectionInterval`. If another program has removed or
+ * changed a piece, the log writes all contents again from memory. The log opens even if the disk is full, and can write
  * as soon as there is space.
  */
 export const open = Effect.fnUntraced(function*<E>(
@@ -107,7 +105,7 @@ export const open = Effect.fnUntraced(function*<E>(
   const damage = losses.filter(({ isTail }) => !isTail)
   if (damage.length > 0) {
     yield* onDamage(losses)
-    // also store that metadata may describe lost entries, because the process may end before it writes new metadata
+    // persist the damage flag too, because the process may exit before it writes new metadata
     contents.isDamaged = true
   }
 
@@ -118,7 +116,10 @@ export const open = Effect.fnUntraced(function*<E>(
   let isCompacting = false
   /** Whether the storage lacks data, so that all contents must be written again. */
   let isIncomplete = losses.length > 0
-  /** Describes the change of another program. Undefined after all contents were written again. */
+  /**
+   * Describes the change that another program made to the storage. Reset to undefined once the contents have been
+   * rewritten.
+   */
   let changed: string | undefined
   const damagedPieces = new Set(damage.map(({ piece }) => piece))
 
