@@ -31,7 +31,8 @@ export class Channels extends Context.Service<Channels, {
   readonly connect: (member: string, endpoint: string, handlers: Handlers) => Channel
 
   /**
-   * Writes bytes, and waits until there is room for more. Do not change the bytes afterwards. Returns false if the channel has ended.
+   * Writes bytes, and waits until there is room for more. Do not change the bytes afterwards. Returns false if the
+   * channel has ended.
    */
   readonly write: (channel: Channel, bytes: Uint8Array) => Effect.Effect<boolean>
 

@@ -6,7 +6,7 @@
  * | --------------------------- | ----------------------------------------------------------- | ------------------------- |
  * | `layerMemory` (the default) | nothing: a restarted node gets all data from its peers      | data that peers have      |
  * | `layerFileSystem`           | `SIGKILL` and a loss of power                               | any amount of data        |
- * | `layerKeyValueStore`        | the same as a `set` of the `KeyValueStore`                  | up to some thousand keys  |
+ * | `layerKeyValueStore`        | the same as a `set` of the `KeyValueStore`                  | up to a few thousand keys |
  *
  * **Example** (A node that stores its data in a directory)
  *

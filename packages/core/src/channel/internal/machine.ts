@@ -44,8 +44,8 @@ const maximumTimeout = 2000
 const initialTimeout = 250
 
 /**
- * Maximum time until a received piece is acknowledged. In most cases, the application answers within this time. The ack then travels with
- * the answer, and needs no datagram of its own.
+ * Maximum time until a received piece is acknowledged. In most cases, the application answers within this time. The ack
+ * then travels with the answer, and needs no datagram of its own.
  */
 const ackDelay = 10
 

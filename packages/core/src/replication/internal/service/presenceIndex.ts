@@ -172,8 +172,8 @@ export class PresenceIndex {
 // -----------------------------------------------------------------------------
 
 /**
- * The ids of changed entries, for one subscriber. Each id is in the buffer only once, so a slow subscriber gets the last
- * state of each entry. Entries that appear and disappear before the subscriber sees them are left out.
+ * The ids of changed entries, for one subscriber. Each id is in the buffer only once, so a slow subscriber gets the
+ * latest state of each entry. Entries that appear and disappear before the subscriber sees them are left out.
  */
 export class ChangedEntries implements Buffer<string> {
   readonly #index: PresenceIndex
