@@ -1,10 +1,11 @@
 /**
- * Runs many machines of one protocol without nodes, transports and codecs, for experiments with up to a million nodes.
+ * Runs one protocol as bare state machines, without transports or codecs. An experiment can model up to a million
+ * nodes.
  *
  * **When to use**
  *
- * A `Simulation` runs whole nodes and encodes every message. An experiment passes messages between machines without
- * encoding them, so it is much faster. The machines are the same as in a node (`Machine` of
+ * A `Simulation` runs whole nodes and encodes every message. An experiment passes messages between state machines
+ * without encoding them, so it is much faster. A real node runs the same state machines (`Machine` of
  * `@effect-gossip/core/node/Protocol`). The network loses and delays messages. Restarts and full queues are not
  * simulated.
  *
@@ -12,7 +13,7 @@
  *
  * - **Synchronous** (the default): a message arrives after {@link wave} milliseconds, which is much less than a round
  *   of the protocol. Messages that were sent at the same time arrive in random order, and before any answer to them.
- * - **Asynchronous**: set a random {@link Options.latency}, and let the rounds of the machines begin at different
+ * - **Asynchronous**: set a random {@link Options.latency}, and let the state machines start their rounds at different
  *   times.
  *
  * The same seed gives the same run. Each node has a random source of its own.
@@ -90,14 +91,14 @@ import * as Latency from "./Latency.ts"
  * @since 0.1.0
  */
 export interface Options<M extends Machine> {
-  /** Number of machines, 1 to 1,000,000. */
+  /** Number of state machines, from 1 to 1,000,000. */
   readonly nodes: number
   /** The source of all randomness. */
   readonly seed: string | number
   /**
-   * Makes the machine of a node. The machine sees all other nodes as live members.
+   * Creates the state machine for a node. The state machine sees all other nodes as live members.
    *
-   * @param index from 0 to `nodes - 1`, in the order of names
+   * @param index from 0 to `nodes - 1`, in the same order as the node names
    */
   readonly machine: (context: ProtocolContext, index: number) => M
   /** Latency of a datagram, of a request and of a response. Default: {@link wave}. */
@@ -112,8 +113,8 @@ export interface Options<M extends Machine> {
    */
   readonly encode?: boolean | undefined
   /**
-   * Maximum size of the messages in a datagram, in bytes. An experiment applies this limit only to messages of
-   * `piggyback`. Default: 1390.
+   * Maximum size of the messages in a datagram, in bytes. An experiment applies this limit only to the messages that
+   * `piggyback` adds. Default: 1390.
    */
   readonly maxDatagramSize?: number | undefined
   /** Maximum size of the messages in a request or a response, in bytes. Default: 4 MiB. */
@@ -143,13 +144,13 @@ export const epoch = 1_700_000_000_000
  * @since 0.1.0
  */
 export interface Counters {
-  /** Datagrams that were sent. All messages of one step to one peer share a datagram. */
+  /** Number of datagrams sent. All messages that one step sends to the same peer share a datagram. */
   datagrams: number
   /** Datagrams that were lost. */
   lost: number
-  /** Messages in all datagrams. */
+  /** Total number of messages in all datagrams. */
   messages: number
-  /** Requests over streams. */
+  /** Number of requests sent over streams. */
   requests: number
 }
 
@@ -165,7 +166,7 @@ export interface Experiment<M extends Machine> {
   readonly machines: ReadonlyArray<M>
   readonly contexts: ReadonlyArray<ProtocolContext>
   readonly counters: Readonly<Counters>
-  /** Calls a function with the machine of a node, and then sends the messages that the machine has produced. */
+  /** Calls a function with a node's state machine, and then sends the messages that the call has produced. */
   readonly step: (index: number, action: (machine: M) => void) => void
   /** Advances time until no event is left, `until` is reached, or `while` returns false. */
   readonly run: (options: {
@@ -183,7 +184,10 @@ export interface Experiment<M extends Machine> {
   readonly onDatagram: (
     listener: (from: number, to: number, messages: ReadonlyArray<Message>, isLost: boolean) => void
   ) => void
-  /** Adds a listener for the counts of machines: see `Counter` of `@effect-gossip/core/node/Protocol`. */
+  /**
+   * Adds a listener that is called when a state machine increments a counter. See `Counter` of
+   * `@effect-gossip/core/node/Protocol`.
+   */
   readonly onCount: (listener: (index: number, counter: Counter, label: string) => void) => void
 }
 
@@ -192,7 +196,7 @@ export interface Experiment<M extends Machine> {
 // -----------------------------------------------------------------------------
 
 /**
- * Makes the machines and starts them. Throws `InvalidOption`.
+ * Creates the state machines and starts them. Throws `InvalidOption`.
  *
  * @category constructors
  * @since 0.1.0
@@ -200,7 +204,7 @@ export interface Experiment<M extends Machine> {
 export const makeUnsafe = <M extends Machine>(options: Options<M>): Experiment<M> => new Laboratory(options)
 
 /**
- * Makes the machines and starts them. Fails with `InvalidOption`.
+ * Creates the state machines and starts them. Fails with `InvalidOption`.
  *
  * @category constructors
  * @since 0.1.0
@@ -293,7 +297,7 @@ class OtherNodes implements LiveMembers {
   }
 }
 
-/** The context of one machine. Everything that the nodes share is in the {@link Laboratory}. */
+/** The context of one state machine. Everything that the nodes share is in the {@link Laboratory}. */
 class Context implements ProtocolContext {
   readonly id: string
   readonly address: Address
@@ -394,7 +398,7 @@ class Laboratory<M extends Machine> implements Experiment<M> {
   readonly #crashed = new Set<number>()
   readonly #onDatagram: Array<Parameters<Experiment<M>["onDatagram"]>[0]> = []
   readonly #onCount: Array<Parameters<Experiment<M>["onCount"]>[0]> = []
-  /** The messages of the current step, by peer. */
+  /** Messages produced by the current step, grouped by peer. */
   readonly #outbox = new Map<Address, Array<Message>>()
 
   constructor(options: Options<M>) {
@@ -493,7 +497,7 @@ class Laboratory<M extends Machine> implements Experiment<M> {
     }
   }
 
-  /** Runs an action after the latency of a message. */
+  /** Runs an action after a delay that simulates network latency. */
   #transmit(action: () => void): void {
     this.#agenda.at(this.now + this.#latency(this.#network)).shuffled.push(action)
   }
@@ -534,7 +538,7 @@ class Laboratory<M extends Machine> implements Experiment<M> {
     return messages
   }
 
-  /** Sends the messages of a step, in one datagram to each peer. */
+  /** Sends the messages that a step has produced, using one datagram per peer. */
   #flush(node: number): void {
     if (this.#outbox.size === 0) return
     for (const [to, messages] of this.#outbox) {

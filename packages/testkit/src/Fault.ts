@@ -122,7 +122,7 @@ export const ClockJump = Schema.TaggedStruct("ClockJump", {
 })
 
 /**
- * The wall clock and the monotonic clock of a node run at another rate, 0.01 to 100. See {@link clockDrift}.
+ * The wall clock and the monotonic clock of a node run at 0.01 to 100 times their normal speed. See {@link clockDrift}.
  *
  * @category schemas
  * @since 0.1.0
@@ -235,7 +235,7 @@ export const LookupOptions = Schema.Struct({
 export type LookupOptions = typeof LookupOptions.Type
 
 /**
- * Lookups of host names fail, take longer, or return other answers. See {@link lookups}.
+ * Lookups of host names fail, take longer, or return different answers. See {@link lookups}.
  *
  * @category schemas
  * @since 0.1.0
@@ -361,7 +361,7 @@ const span = (options: Lasting | undefined): { readonly at: number; readonly for
   ...(options?.for === undefined ? undefined : { for: millis(options.for) })
 })
 
-/** Removes properties that are `undefined`, which JSON does not have. */
+/** Removes properties that are `undefined`, because JSON cannot represent them. */
 const defined = <A extends object>(
   options: A | undefined
 ): { readonly [K in keyof A]?: Exclude<A[K], undefined> } =>
@@ -370,7 +370,7 @@ const defined = <A extends object>(
   }
 
 /**
- * Crashes a node as a power failure does. After `for`, a new process starts with the same id, address and disk.
+ * Crashes a node as if it had lost power. After `for`, a new process starts with the same id, address and disk.
  *
  * Without `for` the node stays down. With `disk: "lost"` it restarts with an empty disk, with `address: "new"` at an
  * unused address, and with `id: "new"` under another id.
@@ -399,7 +399,8 @@ export const crash = (
 export const join = (node: string, options?: Lasting): Fault => ({ _tag: "Join", node, ...span(options) })
 
 /**
- * Pauses the process of a node, as a long garbage collection does. The timers and received messages of the node wait.
+ * Pauses the process of a node, as a long garbage collection does. The node handles no timers or messages until the
+ * pause ends.
  *
  * @category constructors
  * @since 0.1.0
@@ -407,10 +408,10 @@ export const join = (node: string, options?: Lasting): Fault => ({ _tag: "Join",
 export const pause = (node: string, options?: Lasting): Fault => ({ _tag: "Pause", node, ...span(options) })
 
 /**
- * Makes the processor of a node slow: each step of a fiber takes the time `step`. Without this fault, steps take no
- * time.
+ * Slows down a node's processor, so that each fiber step lasts for the duration `step`. Without this fault, steps take
+ * no time.
  *
- * A step of 1 µs is roughly as fast as a usual machine. Publishing a message takes 16 steps. With 100 µs a node is
+ * A step of 1 µs roughly matches a typical computer. Publishing a message takes 16 steps. With 100 µs a node is
  * overloaded.
  *
  * @category constructors
@@ -424,7 +425,7 @@ export const slow = (node: string, step: Duration.Input, options?: Lasting): Fau
 })
 
 /**
- * Sets the wall clock of a node ahead, or back by a negative duration.
+ * Moves a node's wall clock forward. A negative duration moves it back.
  *
  * @category constructors
  * @since 0.1.0
@@ -437,7 +438,7 @@ export const clockJump = (node: string, by: Duration.Input, options?: At): Fault
 })
 
 /**
- * Makes both clocks of a node run at another rate. With a rate of 2, two seconds of the node pass in one second.
+ * Changes the speed of a node's wall clock and monotonic clock. At a rate of 2, they run twice as fast as normal.
  *
  * @category constructors
  * @since 0.1.0
@@ -480,7 +481,7 @@ export const oneWayPartition: {
 /**
  * Changes the latency, loss and other properties of all links of a group, or of its links to another group.
  *
- * With `oneWay`, only links that start in the group change.
+ * With `oneWay`, only the group's outgoing links change.
  *
  * @category constructors
  * @since 0.1.0
@@ -535,7 +536,7 @@ export const nat = (node: string, options?: Lasting & { readonly reachable?: boo
 })
 
 /**
- * Makes lookups of host names fail, take longer or return other answers, for all nodes or for a group.
+ * Makes lookups of host names fail, take longer or return different answers, for all nodes or for a group.
  *
  * @category constructors
  * @since 0.1.0
@@ -572,10 +573,10 @@ export const disk = (
 })
 
 /**
- * Makes a node report false versions, digests and stability of its replicated maps and CRDTs. The lying node writes no
- * false data.
+ * Makes a node send false versions, digests and stability reports for its replicated maps and CRDTs. The node does not
+ * falsify the data itself.
  *
- * The other nodes must not lose data because of it. The fault has no effect on sealed messages.
+ * The other nodes must not lose data because of these false reports. The fault has no effect on sealed messages.
  *
  * @category constructors
  * @since 0.1.0
@@ -630,8 +631,8 @@ export interface Bounds {
 /**
  * Default bounds: 1 to 5 faults that start between 5 and 60 s and last 100 ms to 30 s.
  *
- * Nodes may stay down, lose their disks, and move. Clocks jump by a second, a minute or an hour, and run at 0.5 to 2
- * times their rate.
+ * Nodes may stay down, lose their disks, and change their addresses. Clocks jump by a second, a minute or an hour, and
+ * run at 0.5 to 2 times their normal speed.
  *
  * @category random schedules
  * @since 0.1.0
@@ -654,7 +655,7 @@ export const defaultBounds = {
  * Generates random schedules for these nodes.
  *
  * After a failure, the generator looks for a simpler schedule that also fails: fewer and shorter faults, smaller
- * groups, and round numbers as times. Throws a `RangeError` that names the bound if the bounds are invalid.
+ * groups, and round numbers as times. If a bound is invalid, this function throws a `RangeError` that names it.
  *
  * @category random schedules
  * @since 0.1.0
@@ -720,8 +721,8 @@ export const durationOf = (fault: Fault): number =>
   fault._tag === "ClockJump" || fault._tag === "BreakStreams" ? 0 : fault.for ?? Infinity
 
 /**
- * Returns the time at which the last fault starts or ends, in milliseconds. A fault without an end counts with its
- * start.
+ * Returns the time at which the last fault starts or ends, in milliseconds. For a fault that never ends, its start time
+ * is used.
  *
  * @category accessors
  * @since 0.1.0
@@ -736,7 +737,7 @@ export const endOf = (schedule: Schedule): number => {
 }
 
 /**
- * Returns the nodes that a fault names.
+ * Returns the nodes that a fault refers to.
  *
  * @category accessors
  * @since 0.1.0
@@ -766,7 +767,7 @@ export const nodes = (fault: Fault): ReadonlyArray<string> => {
 export const format: (fault: Fault) => string = FaultText.format
 
 /**
- * Describes a schedule in words: one line for each fault, in the order of time.
+ * Describes a schedule in words: one line for each fault, in chronological order.
  *
  * @category formatting
  * @since 0.1.0

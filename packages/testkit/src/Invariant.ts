@@ -11,7 +11,7 @@
  *
  * **Gotchas**
  *
- * `within` must leave the protocol enough time to find and spread a change. `Swim.bounds` computes that time.
+ * `within` must leave the protocol enough time to detect and spread a change. `Swim.bounds` computes that time.
  *
  * **Example** (Writing an invariant)
  *
@@ -124,7 +124,8 @@ export const always = <R = never>(name: string, check: Check<R>): Invariant<R> =
 })
 
 /**
- * Makes an invariant that must hold after a time without faults, until the next fault.
+ * Creates an invariant that must hold once there has been no fault for a given time. It must then hold until the next
+ * fault.
  *
  * @category constructors
  * @since 0.1.0
@@ -186,8 +187,8 @@ const judged = (judge: (event: SimulationEvent) => string | undefined, event: Si
 /**
  * Completeness (Chandra and Toueg 1996): no running node sees a node that is down as alive or suspect.
  *
- * The invariant must hold when the time `within` has passed after the last fault. A crash counts as a fault at the time
- * of the crash.
+ * The invariant must hold once there has been no fault for the duration `within`. After a crash, this duration is
+ * measured from the moment of the crash.
  *
  * @category membership
  * @since 0.1.0
@@ -206,8 +207,8 @@ export const completeness = (options: { readonly within: Duration.Input }): Inva
     }))
 
 /**
- * Accuracy: every running node sees every other running node as alive or suspect. The invariant must hold when the time
- * `within` has passed after the last fault.
+ * Accuracy: every running node sees every other running node as alive or suspect. The invariant must hold once there
+ * has been no fault for the duration `within`.
  *
  * @category membership
  * @since 0.1.0
@@ -229,8 +230,8 @@ export const accuracy = (options: { readonly within: Duration.Input }): Invarian
     }))
 
 /**
- * No node declares another node dead unless a fault has affected one of the two within the given time. Faults of other
- * nodes are no excuse: a node with a bad connection, for example, must not convince others that a healthy node is dead.
+ * No node declares another node dead unless a fault has affected one of the two within the given time. Faults at other
+ * nodes do not count. For example, a node with a bad connection must not convince others that a healthy node is dead.
  *
  * A fault between two groups affects only the smaller group. Corruption affects all nodes, because it can forge
  * membership updates.
@@ -305,7 +306,7 @@ const touchedBy = (fault: Fault.Fault, all: ReadonlyArray<string>): ReadonlySet<
 /**
  * Convergence: all running nodes see the same live members, each alive, with its current incarnation and address.
  *
- * The invariant must hold when the time `within` has passed after the last fault.
+ * The invariant must hold once there has been no fault for the duration `within`.
  *
  * @category membership
  * @since 0.1.0
@@ -332,7 +333,7 @@ export const convergence = (options: { readonly within: Duration.Input }): Invar
     }))
 
 /**
- * The incarnation of a member never decreases at a node that remembers the member.
+ * A node never sees a member's incarnation decrease, as long as it remembers that member.
  *
  * @category membership
  * @since 0.1.0
@@ -369,7 +370,7 @@ export const incarnations: Invariant = watching("incarnations never go back", (s
 const rank = { Joined: 0, Refuted: 0, Updated: 0, Suspected: 1, Died: 2, Left: 3 } as const
 
 /**
- * Membership updates never go back (SWIM, section 4.2): a node applies no update with a lower incarnation. Within one
+ * Membership updates are monotonic (SWIM, section 4.2): a node applies no update with a lower incarnation. Within one
  * incarnation it changes a member from alive to suspect to dead or left, and never in the opposite direction.
  *
  * A member that was forgotten may return. The invariant does not hold on links with corruption, which can forge
@@ -406,7 +407,8 @@ export const standings: Invariant = ofEvents("membership updates never go back",
 })
 
 /**
- * No member is declared dead before another node has suspected it for `time`, so that it can refute the suspicion.
+ * A member is declared dead only after it has been suspected for at least `time`. This gives the member a chance to
+ * refute the suspicion.
  *
  * The invariant does not hold on links with corruption, which can forge updates.
  *
@@ -422,7 +424,7 @@ export const timeToRefute = (time: Duration.Input): Invariant =>
       if (event.change === "Suspected" && !suspected.has(incarnation)) suspected.set(incarnation, event.at)
       if (event.change !== "Died") return undefined
       const since = suspected.get(incarnation)
-      // timers are exact to a millisecond
+      // timers are accurate to a millisecond
       if (since !== undefined && event.at - since > millis(time) - 1) return undefined
       return `${event.node} declares ${incarnation} dead ${
         since === undefined ? "without a suspicion" : `after ${event.at - since} ms of suspicion`
@@ -431,8 +433,8 @@ export const timeToRefute = (time: Duration.Input): Invariant =>
   })
 
 /**
- * No node lists a member that has been dead or left for longer than `retention`. Add the interval of the protocol's
- * clean-up.
+ * No node lists a member that died or left more than `retention` ago. Include the protocol's clean-up interval in
+ * `retention`.
  *
  * @category membership
  * @since 0.1.0
@@ -468,12 +470,12 @@ export const forgetting = (retention: Duration.Input): Invariant =>
 // -----------------------------------------------------------------------------
 
 /**
- * No two nodes hold the same lease at the same time, each judged by its own clock. Each new holder has a higher fencing
- * token than all holders before it.
+ * No two nodes hold the same lease at the same time. Each node uses its own clock to decide whether it still holds a
+ * lease. Each new holder has a higher fencing token than all holders before it.
  *
  * **Gotchas**
  *
- * The invariant does not hold on links with corruption, or if clock rates differ by more than 10 %. Tokens can go back
+ * The invariant does not hold on links with corruption, or if clock rates differ by more than 10 %. Tokens can decrease
  * if a clock is set back and a majority of the voters restarts.
  *
  * @category leases

@@ -85,7 +85,7 @@ export interface LogNormal {
 }
 
 /**
- * A minimum latency and an exponentially distributed delay, as in a queue.
+ * A minimum latency plus an exponentially distributed delay, as in a queue.
  *
  * @category models
  * @since 0.1.0
@@ -167,7 +167,7 @@ export const exponential = (
 // -----------------------------------------------------------------------------
 
 /**
- * Draws a latency from 0 to a day. Returns milliseconds, rounded to microseconds.
+ * Draws a random latency of at most one day. The result is in milliseconds, rounded to whole microseconds.
  *
  * @category sampling
  * @since 0.1.0
@@ -175,8 +175,8 @@ export const exponential = (
 export type Sampler = (random: Random.Random) => number
 
 /**
- * Returns a function that draws latencies, or a description of the invalid value. A constant latency uses no
- * randomness.
+ * Returns a function that draws random latencies. If the input is invalid, returns an error message instead. A constant
+ * latency uses no randomness.
  *
  * @category sampling
  * @since 0.1.0

@@ -1,12 +1,12 @@
 /**
- * A Byzantine member: a transport that falsifies the reports of a node about its replicated maps and CRDTs.
+ * A Byzantine member: a transport that falsifies a node's reports about its replicated maps and CRDTs.
  *
- * The transport changes version vectors, watermarks, hashes, coded symbols and stability reports. The transport never
- * changes an entry. The other nodes must therefore lose no data.
+ * The transport changes version vectors, watermarks, hashes, coded symbols and stability reports. It never changes an
+ * entry, so the other nodes must not lose any data.
  *
  * **When to use**
  *
- * In a simulation, use `Fault.lying`. Use this module for nodes outside of a simulation.
+ * In a simulation, use `Fault.lying`. Use this module for nodes outside a simulation.
  *
  * @since 0.1.0
  */
@@ -21,7 +21,10 @@ import {
 import type { Transport } from "@effect-gossip/core/Transport"
 import * as Effect from "effect/Effect"
 
-/** Largest distance of a false time from the present, in milliseconds. Nodes accept clocks that differ by this much. */
+/**
+ * Maximum difference between a falsified timestamp and the current time, in milliseconds. Nodes accept clocks that
+ * differ by this much.
+ */
 const mostAhead = 50_000
 
 /** Maximum number of answers about the stability of writes. */
@@ -46,7 +49,7 @@ export class Liar {
     this.#random = random
   }
 
-  /** Returns the message with false reports. Messages without reports about replicas stay the same. */
+  /** Falsifies the replica reports in a message. A message without such reports is returned unchanged. */
   falsify(message: Message): Message {
     switch (message._tag) {
       case "ReplicaSummary":
@@ -90,7 +93,7 @@ export class Liar {
     }
   }
 
-  /** Falsifies the messages of a frame. A frame that it cannot decode, such as a sealed one, stays the same. */
+  /** Falsifies the messages in a frame. A frame that cannot be decoded, such as a sealed one, is returned unchanged. */
   falsifyFrame(frame: Uint8Array, maxSize: number): Uint8Array {
     if (frame.length < Frame.headerSize) return frame
     const cluster = new DataView(frame.buffer, frame.byteOffset).getUint32(2)
@@ -125,7 +128,10 @@ export class Liar {
     return bytes
   }
 
-  /** Falsifies a version vector: a time for all replicas, followed by the id and time of each replica. */
+  /**
+   * Falsifies a version vector. The vector consists of one timestamp that applies to all replicas, followed by each
+   * replica's id and timestamp.
+   */
   #versions(packed: Uint8Array): Uint8Array {
     const versions = packed.slice()
     if (versions.length < timeSize) return versions

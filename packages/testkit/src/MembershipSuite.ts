@@ -6,8 +6,8 @@
  *
  * **Gotchas**
  *
- * This module needs `vitest` and `@effect/vitest`, which are optional peer dependencies. So `@effect-gossip/testkit`
- * does not export this module: import it by its own path.
+ * This module needs `vitest` and `@effect/vitest`, which are optional peer dependencies. For that reason the index of
+ * `@effect-gossip/testkit` does not export it. Import it by its full path.
  *
  * **Example** (Testing a protocol)
  *
@@ -39,7 +39,7 @@ export { type Bounds, defaults, type Options }
 // -----------------------------------------------------------------------------
 
 /**
- * Registers the tests with vitest, in a block with this name. A cluster needs 4 nodes or more.
+ * Registers the tests with vitest, in a `describe` block with the given name. A cluster needs 4 nodes or more.
  *
  * @category testing
  * @since 0.1.0

@@ -6,8 +6,8 @@
  *
  * **Gotchas**
  *
- * This module needs `vitest` and `@effect/vitest`, which are optional peer dependencies. So `@effect-gossip/testkit`
- * does not export this module: import it by its own path.
+ * This module needs `vitest` and `@effect/vitest`, which are optional peer dependencies. For that reason the index of
+ * `@effect-gossip/testkit` does not export it. Import it by its full path.
  *
  * **Example** (Testing a store)
  *
@@ -39,9 +39,11 @@ import type * as Scope from "effect/Scope"
  * @since 0.1.0
  */
 export interface Options {
-  /** Creates an empty storage and returns the layer of its store. Each build of the layer is another process. */
+  /**
+   * Creates empty storage and returns a layer for a store that uses it. Each build of the layer acts as a new process.
+   */
   readonly storage: Effect.Effect<Layer.Layer<never>, never, Scope.Scope>
-  /** Time limit of one test, in milliseconds. Default: 30,000. */
+  /** Time limit for one test, in milliseconds. Default: 30,000. */
   readonly timeout?: number | undefined
 }
 
@@ -206,7 +208,7 @@ const cases: ReadonlyArray<
 ]
 
 /**
- * Registers the tests with vitest, in a block with this name.
+ * Registers the tests with vitest, in a `describe` block with the given name.
  *
  * @category testing
  * @since 0.1.0

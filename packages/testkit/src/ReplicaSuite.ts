@@ -2,13 +2,13 @@
  * Conformance suite for the replication of maps and CRDTs.
  *
  * The suite registers its tests with vitest. Each test simulates a small cluster in which nodes write, lose contact,
- * crash and restart. The suite checks that all replicas become equal in time. Use it for new options of `Replication`
- * or a new choice of peers.
+ * crash and restart. The suite checks that all replicas become equal in time. Use it to test new `Replication` options
+ * or a new way of selecting peers.
  *
  * **Gotchas**
  *
- * This module needs `vitest` and `@effect/vitest`, which are optional peer dependencies. So `@effect-gossip/testkit`
- * does not export this module: import it by its own path.
+ * This module needs `vitest` and `@effect/vitest`, which are optional peer dependencies. For that reason the index of
+ * `@effect-gossip/testkit` does not export it. Import it by its full path.
  *
  * **Example** (Testing a choice of peers)
  *
@@ -41,7 +41,7 @@ export { defaults, type Options }
 // -----------------------------------------------------------------------------
 
 /**
- * Registers the tests with vitest, in a block with this name. A cluster needs 3 nodes or more.
+ * Registers the tests with vitest, in a `describe` block with the given name. A cluster needs 3 nodes or more.
  *
  * @category testing
  * @since 0.1.0

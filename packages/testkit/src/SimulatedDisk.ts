@@ -3,7 +3,7 @@
  * broken.
  *
  * A write that has succeeded survives every crash. If a process ends during a write, the write is either complete or
- * lost, as decided by the seed. Later operations of that process fail and change nothing.
+ * lost, as decided by the seed. Later operations by that process fail and change nothing.
  *
  * **When to use**
  *
@@ -57,7 +57,7 @@ import * as Latency from "./Latency.ts"
  * @since 0.1.0
  */
 export interface Options {
-  /** Seed of all random decisions. Default: 0. */
+  /** Seed for all random decisions. Default: 0. */
   readonly seed?: string | number | undefined
   /**
    * Name in error messages. Two disks with the same seed and different names make different decisions. Default: `disk`.
@@ -98,19 +98,19 @@ export const defaults: { readonly seed: string | number; readonly name: string; 
 }
 
 /**
- * Numbers of operations.
+ * Counts of disk operations.
  *
  * @category models
  * @since 0.1.0
  */
 export interface Counters {
-  /** Started reads. */
+  /** Number of reads started. */
   readonly reads: number
-  /** Started writes. */
+  /** Number of writes started. */
   readonly writes: number
-  /** Number of failed reads. Reads of ended processes do not count. */
+  /** Number of failed reads. Reads by processes that have ended do not count. */
   readonly failedReads: number
-  /** Number of failed writes. Writes of ended processes do not count. */
+  /** Number of failed writes. Writes by processes that have ended do not count. */
   readonly failedWrites: number
   /** Writes that were lost because their process ended. */
   readonly lostWrites: number
@@ -131,13 +131,13 @@ export interface SimulatedDisk {
    */
   readonly open: Effect.Effect<Context.Context<KeyValueStore.KeyValueStore>, never, Scope.Scope>
 
-  /** {@link SimulatedDisk.open} as a layer. Each build of the layer is another process. */
+  /** {@link SimulatedDisk.open} as a layer. Each build of the layer acts as a new process. */
   readonly layer: Layer.Layer<KeyValueStore.KeyValueStore>
 
   /** Returns the content of the disk. Faults do not apply, and counters do not change. */
   readonly entries: () => ReadonlyMap<string, string | Uint8Array>
 
-  /** Sets the faults of the disk. Absent faults get their defaults. Fails with `InvalidFaults`. */
+  /** Sets the faults of the disk. Omitted properties are reset to their defaults. Fails with `InvalidFaults`. */
   readonly setFaults: (faults: Partial<Faults>) => Effect.Effect<void, SimulatedDiskError>
 
   /** Like `setFaults`, but synchronous. Throws the error. */
@@ -197,7 +197,7 @@ export const layer = (options?: Options): Layer.Layer<KeyValueStore.KeyValueStor
 // -----------------------------------------------------------------------------
 
 /**
- * A fault has an invalid value. Nothing has changed.
+ * A fault has an invalid value. The previous settings stay in effect.
  *
  * @category errors
  * @since 0.1.0
@@ -212,7 +212,7 @@ export class InvalidFaults extends Schema.TaggedError<InvalidFaults>()("InvalidF
 }
 
 /**
- * The reason of a {@link SimulatedDiskError}. Reads and writes fail with a `KeyValueStoreError` instead.
+ * The reason for a {@link SimulatedDiskError}. Reads and writes fail with a `KeyValueStoreError` instead.
  *
  * @category errors
  * @since 0.1.0
@@ -226,7 +226,7 @@ export const SimulatedDiskErrorReason = Schema.Union([InvalidFaults])
 export type SimulatedDiskErrorReason = typeof SimulatedDiskErrorReason.Type
 
 /**
- * The error of a simulated disk. The message of the error is the message of its `reason`.
+ * An error raised by a simulated disk. Its message comes from its `reason`.
  *
  * @category errors
  * @since 0.1.0
@@ -401,7 +401,7 @@ class Disk implements SimulatedDisk {
         return Effect.fail(this.error(operation, problem))
       }
       if (latency === 0) return settle()
-      // without a finalizer, because the disk completes an operation even if the fiber is interrupted
+      // no finalizer is needed, because the disk completes an operation even if the fiber is interrupted
       return Effect.callback((resume) => {
         const timer = this.timing.schedule(latency, () => {
           process.pending.delete(end)
@@ -463,7 +463,7 @@ const encoder = new TextEncoder()
 // not `slice`, which returns a view for a Node.js Buffer
 const copy = (value: Value): Value => typeof value === "string" ? value : new Uint8Array(value)
 
-// these conversions are the same as in Effect's store in memory
+// these conversions are the same as in Effect's in-memory store
 const toText = (value: Value | undefined): string | undefined =>
   value === undefined || typeof value === "string" ? value : Base64.encode(value)
 

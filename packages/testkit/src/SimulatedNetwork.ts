@@ -83,9 +83,9 @@ export interface Link {
  * @since 0.1.0
  */
 export interface Options {
-  /** Seed of all random decisions. Default: 0. */
+  /** Seed for all random decisions. Default: 0. */
   readonly seed?: string | number | undefined
-  /** Properties of all links. Default: 1 ms latency, without loss and limits. */
+  /** Properties of all links. Default: 1 ms latency, no loss and no limits. */
   readonly link?: Partial<Link> | undefined
   /**
    * Effect of a partition on streams. With `break`, open requests fail immediately, and later requests fail after the
@@ -135,12 +135,12 @@ export type Group = Address | Iterable<Address>
  * @since 0.1.0
  */
 export interface Partition {
-  /** Ends this partition, but no other one. */
+  /** Ends this partition. Other partitions stay in effect. */
   readonly heal: Effect.Effect<void>
 }
 
 /**
- * An active setting of links, of host name lookups or of a NAT.
+ * A setting that is currently applied to links, host name lookups or a NAT.
  *
  * @category models
  * @since 0.1.0
@@ -151,7 +151,8 @@ export interface LinkSetting {
 }
 
 /**
- * Addresses of a host name. A function gets the address of the node that asks.
+ * The addresses that a host name resolves to. If this is a function, it receives the address of the node that performs
+ * the lookup.
  *
  * @category models
  * @since 0.1.0
@@ -186,9 +187,9 @@ export interface Lookups {
  */
 export interface OpenOptions extends MemoryTransport.Options {
   /**
-   * Addresses for peers. The transport advertises the first one. The transport reaches a peer only if it has an address
-   * of the same family. Links, partitions, counters and events refer to the transport by `address`. Default: only
-   * `address`.
+   * Addresses at which peers can reach the transport. The transport advertises the first one. The transport reaches a
+   * peer only if it has an address of the same family. Links, partitions, counters and events refer to the transport by
+   * `address`. Default: only `address`.
    */
   readonly addresses?: Arr.NonEmptyReadonlyArray<Address> | undefined
 }
@@ -322,14 +323,14 @@ export class SimulatedNetwork extends Context.Service<SimulatedNetwork, {
   readonly open: (options: OpenOptions) => Effect.Effect<Transport["Service"], TransportError, Scope.Scope>
 
   /**
-   * Sets the default properties of all links. Settings of `setLink` have precedence. Absent properties get their
-   * defaults.
+   * Sets the default properties of all links. Settings made with `setLink` take precedence. Omitted properties are
+   * reset to their defaults.
    */
   readonly setDefaultLink: (link: Partial<Link>) => Effect.Effect<void, SimulatedNetworkError>
 
   /**
-   * Changes properties of the links between two groups, in both directions. `others` are all addresses outside the
-   * first group.
+   * Changes properties of the links between two groups, in both directions. `others` stands for all addresses outside
+   * the first group.
    *
    * If several settings apply to a link, the latest one wins for each property.
    */
@@ -346,7 +347,7 @@ export class SimulatedNetwork extends Context.Service<SimulatedNetwork, {
     link: Partial<Link>
   ) => Effect.Effect<LinkSetting, SimulatedNetworkError>
 
-  /** Removes all settings of `setLink` and `setLinkOneWay`. */
+  /** Removes all settings made with `setLink` and `setLinkOneWay`. */
   readonly resetLinks: Effect.Effect<void>
 
   /**
@@ -358,7 +359,7 @@ export class SimulatedNetwork extends Context.Service<SimulatedNetwork, {
    */
   readonly setHost: (host: string, addresses: HostAddresses) => Effect.Effect<void, SimulatedNetworkError>
 
-  /** Changes properties of the lookups by a group. The latest setting wins. */
+  /** Changes how host name lookups behave for a group. The latest setting wins. */
   readonly setLookups: (
     from: Group | "all",
     lookups: Partial<Lookups>
@@ -386,12 +387,12 @@ export class SimulatedNetwork extends Context.Service<SimulatedNetwork, {
   readonly restore: (address: Address) => Effect.Effect<void>
 
   /**
-   * Breaks the open streams between two groups, or all streams of a group, and returns their number. Default: all
-   * streams.
+   * Breaks the open streams between two groups, or all streams of a group, and returns how many were broken. Default:
+   * all streams.
    */
   readonly breakStreams: (group?: Group | "all", from?: Group | "others" | "all") => Effect.Effect<number>
 
-  /** Ends all partitions and reconnects all crashed addresses. Settings of links stay. */
+  /** Ends all partitions and reconnects all crashed addresses. Link settings stay in effect. */
   readonly heal: Effect.Effect<void>
 
   /** Returns the addresses of all open transports. */
@@ -400,7 +401,7 @@ export class SimulatedNetwork extends Context.Service<SimulatedNetwork, {
   /** Milliseconds since the network was created. */
   readonly now: () => number
 
-  /** Whether no partition or crash separates two addresses. */
+  /** Returns true unless a partition or a crash separates the two addresses. */
   readonly isConnected: (from: Address, to: Address) => boolean
 
   /** Returns the traffic of all addresses. */
@@ -410,14 +411,15 @@ export class SimulatedNetwork extends Context.Service<SimulatedNetwork, {
   readonly countersOf: (address: Address) => Counters
 
   /**
-   * Returns a hash of all events with their times and payloads, as 16 hexadecimal digits. Equal runs have equal hashes.
+   * Returns a hash of all events with their times and payloads, as 16 hexadecimal digits. Identical runs have the same
+   * hash.
    */
   readonly traceHash: () => string
 
   /** Calls a function with every event until the scope closes. The function must not throw. */
   readonly observe: (observer: (event: Event) => void) => Effect.Effect<void, never, Scope.Scope>
 
-  /** Adds a text to the trace. */
+  /** Adds a note to the trace. */
   readonly note: (text: string) => Effect.Effect<void>
 }>()("@effect-gossip/testkit/SimulatedNetwork") {}
 
@@ -472,7 +474,7 @@ export const layerTransport = (
 // -----------------------------------------------------------------------------
 
 /**
- * A property of a link or lookup is invalid. Nothing has changed.
+ * A property of a link or lookup is invalid. The previous settings stay in effect.
  *
  * @category errors
  * @since 0.1.0
@@ -487,7 +489,7 @@ export class InvalidLink extends Schema.TaggedError<InvalidLink>()("InvalidLink"
 }
 
 /**
- * The text is not a host name.
+ * The given string is not a valid host name.
  *
  * @category errors
  * @since 0.1.0
@@ -499,7 +501,7 @@ export class InvalidHost extends Schema.TaggedError<InvalidHost>()("InvalidHost"
 }
 
 /**
- * The reason of a {@link SimulatedNetworkError}.
+ * The reason for a {@link SimulatedNetworkError}.
  *
  * @category errors
  * @since 0.1.0
@@ -513,7 +515,7 @@ export const SimulatedNetworkErrorReason = Schema.Union([InvalidLink, InvalidHos
 export type SimulatedNetworkErrorReason = typeof SimulatedNetworkErrorReason.Type
 
 /**
- * The error of a simulated network. The message of the error is the message of its `reason`.
+ * An error raised by a simulated network. Its message comes from its `reason`.
  *
  * @category errors
  * @since 0.1.0

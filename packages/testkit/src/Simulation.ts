@@ -75,7 +75,7 @@ import * as VirtualTime from "./VirtualTime.ts"
 // -----------------------------------------------------------------------------
 
 /**
- * Options of a simulation. `R` are the services of the application layer.
+ * Options of a simulation. `R` is the type of the services that the application layer provides.
  *
  * @category options
  * @since 0.1.0
@@ -83,7 +83,7 @@ import * as VirtualTime from "./VirtualTime.ts"
 export interface Options<R = never, E = never> {
   /** Number of nodes, which are then named `n0`, `n1`, and so on; or a list of names. */
   readonly nodes: number | ReadonlyArray<string>
-  /** Seed of all random decisions. Default: 0. */
+  /** Seed for all random decisions. Default: 0. */
   readonly seed?: string | number | undefined
   /** Latency, loss and other properties of all links. Default: {@link SimulatedNetwork.defaults}. */
   readonly link?: Partial<SimulatedNetwork.Link> | undefined
@@ -96,11 +96,11 @@ export interface Options<R = never, E = never> {
     | ((node: SimulatedNode, index: number) => Partial<Gossip.Options>)
     | undefined
   /**
-   * Layers below `Gossip.layer`, such as `Swim.layer()`, `DirectMail.layer()` or `SealedTransport.layer(…)`. A function
-   * is called for each new process.
+   * Layers provided to `Gossip.layer`, such as `Swim.layer()`, `DirectMail.layer()` or `SealedTransport.layer(…)`. If
+   * you pass a function, it is called for each new process.
    */
   readonly protocol?: ProtocolLayer | ((node: SimulatedNode, index: number) => ProtocolLayer) | undefined
-  /** Your application. The layer is built again for each process of a node. */
+  /** Your application. The layer is built again each time a node starts. */
   readonly layer?:
     | Layer.Layer<R, E, Services>
     | ((node: SimulatedNode, index: number) => Layer.Layer<R, E, Services>)
@@ -111,7 +111,7 @@ export interface Options<R = never, E = never> {
   readonly hosts?: { readonly [name: string]: Host } | undefined
   /** Whether all nodes start at the beginning. Default: true. */
   readonly start?: boolean | undefined
-  /** Minimum level of log messages of the nodes. Default: `None`. */
+  /** Minimum log level for the nodes. Default: `None`. */
   readonly minimumLogLevel?: LogLevel.LogLevel | undefined
   /**
    * Whether the trace includes membership changes from the start of the simulation. By default, membership changes are
@@ -122,7 +122,7 @@ export interface Options<R = never, E = never> {
 }
 
 /**
- * A layer below `Gossip.layer`. The layer can wrap the simulated transport.
+ * A layer that is provided to `Gossip.layer`. The layer can wrap the simulated transport.
  *
  * @category options
  * @since 0.1.0
@@ -136,15 +136,15 @@ export type ProtocolLayer = Layer.Layer<never, GossipError | TransportError, Tra
  * @since 0.1.0
  */
 export interface RunOptions<R = never, E = never> extends Options<R, E> {
-  /** Faults to inject. The times of the faults count from the start of the run. Default: none. */
+  /** Faults to inject. Their times are relative to the start of the run. Default: none. */
   readonly faults?: Fault.Schedule | undefined
   /** Invariants to check. The first violation ends the run with `Violated`. Default: none. */
   readonly invariants?: ReadonlyArray<Invariant<R>> | undefined
   /** Time between two checks of the invariants. A longer time makes the run faster. Default: 100 ms. */
   readonly checkEvery?: Duration.Input | undefined
   /**
-   * How long the run continues after the program and all faults have ended. At its end, all invariants are checked once
-   * more. Default: the longest `within` of the invariants, plus one second.
+   * How long the run continues after the program and all faults have ended. At the end of the run, all invariants are
+   * checked once more. Default: the longest `within` of the invariants, plus one second.
    */
   readonly settle?: Duration.Input | undefined
   /** Maximum virtual time of the run. Default: 24 hours. */
@@ -170,9 +170,9 @@ export const defaults: { readonly checkEvery: Duration.Input } = { checkEvery: "
 export type Families = readonly [NetAddress.IpFamily, ...ReadonlyArray<NetAddress.IpFamily>]
 
 /**
- * Answer for a host name: names of nodes, or addresses. An empty list means that the name is unknown.
+ * What a host name resolves to: a list of node names or addresses. An empty list means that the host name is unknown.
  *
- * A function is called for each lookup. The answer can depend on the time and on the node that asks.
+ * If you pass a function, it is called for each lookup. The answer can depend on the time and on the node that asks.
  *
  * @category options
  * @since 0.1.0
@@ -186,9 +186,9 @@ export type Host = ReadonlyArray<string> | ((lookup: Lookup) => ReadonlyArray<st
  * @since 0.1.0
  */
 export interface Lookup {
-  /** Name of the node that asks. */
+  /** Name of the node that performs the lookup. */
   readonly node: string
-  /** Names of the running nodes. The DNS name of a Kubernetes service resolves to them. */
+  /** Names of the running nodes. Return this list to simulate the DNS name of a Kubernetes service. */
   readonly running: ReadonlyArray<string>
   /** Milliseconds since the start of the simulation. */
   readonly now: number
@@ -201,9 +201,9 @@ export interface Lookup {
  * @since 0.1.0
  */
 export interface StartOptions {
-  /** A new address, or a given one. Default: the addresses of the last process. */
+  /** The address to use, or `"new"` for an unused address. Default: the node's previous addresses. */
   readonly address?: "new" | Address.Address | undefined
-  /** Id in the cluster. Default: the id of the last process. */
+  /** The node's id in the cluster. Default: its previous id. */
   readonly id?: string | undefined
 }
 
@@ -307,25 +307,25 @@ export interface Simulation<in R = never> {
   /** Starts a node that is not running. The node keeps its id, address and disk, unless the options change them. */
   readonly start: (name: string, options?: StartOptions) => Effect.Effect<void, SimulationError>
 
-  /** Adds a node that the options do not name, and starts it. */
+  /** Adds and starts a node that is not listed in the simulation's options. */
   readonly join: (name: string) => Effect.Effect<void, SimulationError>
 
-  /** Lets a node leave the cluster, and waits until its process has ended. */
+  /** Makes a node leave the cluster, and waits until its process has ended. */
   readonly stop: (name: string) => Effect.Effect<void, SimulationError>
 
-  /** Ends a node as a power failure does. The node sends and writes nothing more. */
+  /** Crashes a node as if it had lost power. The node sends and writes nothing more. */
   readonly crash: (name: string) => Effect.Effect<void, SimulationError>
 
   /** Returns the disk of a node. The disk keeps its content when the node crashes. */
   readonly disk: (name: string) => Effect.Effect<SimulatedDisk, SimulationError>
 
-  /** Returns how many processes the node has had. Compare two results to find out whether a node was restarted. */
+  /** Returns how many times the node has been started. Compare two results to find out whether a node was restarted. */
   readonly lifeOf: (name: string) => number
 
   // faults
 
   /**
-   * Schedules faults. The times of the faults count from now.
+   * Schedules faults. Their times are relative to the current time.
    *
    * Fails with `InvalidFault` if a fault cannot have an effect.
    */
@@ -334,13 +334,16 @@ export interface Simulation<in R = never> {
   /** Partitions a group from all other nodes, or from another group. */
   readonly partition: (group: Group, from?: Group) => Effect.Effect<SimulatedNetwork.Partition, SimulationError>
 
-  /** Ends all faults, cancels the scheduled ones, and heals the network. Nodes that crashed for good stay down. */
+  /**
+   * Ends all faults, cancels the scheduled ones, and heals the network. Crashed nodes without a scheduled restart stay
+   * down.
+   */
   readonly heal: Effect.Effect<void, SimulationError>
 
   /** Milliseconds since the last fault ended. Starting, stopping and crashing a node also count as faults. */
   readonly quietFor: () => number
 
-  /** Changes the answer for a host name. */
+  /** Changes what a host name resolves to. */
   readonly setHost: (name: string, host: Host) => Effect.Effect<void, SimulationError>
 
   /** The network. Changes that you make here directly do not count as faults. */
@@ -355,14 +358,16 @@ export interface Simulation<in R = never> {
   readonly members: (name: string) => Effect.Effect<ReadonlyArray<Member>, SimulationError>
 
   /**
-   * Returns all membership events that a node has seen, oldest first. Each new process first sees its known members.
+   * Returns all membership events that a node has seen, oldest first. After each start, the first events list the
+   * members that the node already knows.
    */
   readonly events: (name: string) => Effect.Effect<ReadonlyArray<SeenEvent>, SimulationError>
 
   /**
    * Runs an effect inside a node, with its services, clocks and random source, and advances time until the effect ends.
    *
-   * Fibers that it forks into its scope live as long as the process. Fails with `NotRunning` if the process ends first.
+   * Fibers that the effect forks into its scope live as long as the node's process. Fails with `NotRunning` if the
+   * process ends first.
    */
   readonly on: <A, E, R2>(
     name: string,
@@ -370,8 +375,8 @@ export interface Simulation<in R = never> {
   ) => Effect.Effect<A, E | SimulationError, Exclude<R2, Services | R | Scope.Scope>>
 
   /**
-   * Runs an effect with the services of a node, but outside of it. No time passes, and it works while the node is
-   * paused.
+   * Runs an effect that uses a node's services, but runs it outside that node. No virtual time passes, and the effect
+   * runs even while the node is paused.
    *
    * Use it to inspect state. Use {@link Simulation.on} for operations of the application.
    */
@@ -393,13 +398,16 @@ export interface Simulation<in R = never> {
   /** Calls a function with every event until the scope closes. An exception in the function ends the run. */
   readonly observe: (observer: (event: SimulationEvent) => void) => Effect.Effect<void, never, Scope.Scope>
 
-  /** Adds a text to the trace and the timeline. */
+  /** Adds a note to the trace and the timeline. */
   readonly note: (text: string) => Effect.Effect<void>
 
-  /** Returns a hash of everything that has happened, as 16 hexadecimal digits. Equal runs have equal hashes. */
+  /** Returns a hash of everything that has happened, as 16 hexadecimal digits. Identical runs have the same hash. */
   readonly traceHash: () => string
 
-  /** Never succeeds. Fails if an injected fault fails or an observer throws. {@link run} waits for it. */
+  /**
+   * Never succeeds. Fails if an injected fault fails or an observer throws. {@link run} watches this effect for a
+   * failure.
+   */
   readonly failure: Effect.Effect<never, SimulationError>
 }
 
@@ -425,7 +433,7 @@ export const make = <R = never, E = never>(
  *
  * **When to use**
  *
- * Use it within the option `layer` for a service outside of the cluster, such as a database. Faults do not affect the
+ * Use it within the option `layer` for a service outside the cluster, such as a database. Faults do not affect the
  * service. Pass the same layer object for all nodes.
  *
  * @category constructors
@@ -464,7 +472,7 @@ const build = Effect.fnUntraced(function*<R, E>(
   // works for both clocks, because virtual time implements `TestClock`
   const advance = TestClock.adjust
 
-  /** Waits for a fiber and advances time meanwhile. */
+  /** Advances time while waiting for a fiber. */
   const join = Effect.fnUntraced(function*<A, E>(fiber: Fiber.Fiber<A, E>) {
     if (virtualTime === undefined) yield* Effect.yieldNow
     while (fiber.pollUnsafe() === undefined) {
@@ -627,8 +635,8 @@ const noProgram = () => Effect.void
  *
  * **Details**
  *
- * After the nodes have started, the program runs while the faults of the options start and end. When the program and
- * all faults have ended, the run continues for the time `settle`, so that all invariants can be checked. The first
+ * After the nodes have started, the program runs while the configured faults are injected. When the program and all
+ * faults have ended, the run continues for the time `settle`, so that all invariants can be checked. The first
  * violation of an invariant ends the run.
  *
  * @category running
@@ -677,7 +685,7 @@ export const runEffect = Effect.fnUntraced(function*<A, E, R = never, E2 = never
   const { nodes, trace, value } = yield* Effect.gen(function*() {
     const { faults: injection, nodes, simulation, startNodes, trace } = yield* build(options, observer)
     const checks = yield* Checks.start(simulation, invariants, interval, trace)
-    // start the nodes under the faults of time 0, except for those faults that need running processes
+    // inject the faults scheduled for time 0 before the nodes start, except for faults that need a running process
     const needProcesses: ReadonlySet<Fault.Kind> = new Set(["Crash", "Join", "Pause", "BreakStreams"])
     const isInitial = (fault: Fault.Fault) => fault.at === 0 && !needProcesses.has(fault._tag)
     const done = Effect.gen(function*() {
@@ -775,7 +783,7 @@ export interface Attempt {
  * @since 0.1.0
  */
 export interface ExploreOptions<R = never, E = never> extends Omit<RunOptions<R, E>, "seed" | "faults"> {
-  /** A list of seeds, or their number `n` for the seeds from 0 to `n - 1`. Default: 100. */
+  /** A list of seeds, or a number `n` to use the seeds from 0 to `n - 1`. Default: 100. */
   readonly seeds?: number | Iterable<string | number> | undefined
   /** Bounds of the random faults, or a generator of your own. Default: {@link Fault.defaultBounds}. */
   readonly faults?: Fault.Bounds | Arbitrary.Arbitrary<Fault.Schedule> | undefined
@@ -802,8 +810,8 @@ export interface Held {
 }
 
 /**
- * Result of a search in which a run failed, with the simplest schedule of faults that still fails. A search with an
- * invalid option has this result too.
+ * Result of a search in which a run failed, with the simplest schedule of faults that still fails. A search also
+ * returns this result if an option is invalid.
  *
  * @category searching
  * @since 0.1.0
@@ -843,8 +851,8 @@ export const explore = <A, E, R = never, E2 = never>(options: ProgramOptions<A, 
   Effect.runSync(search(options, Effect.void))
 
 /**
- * Like {@link explore}, but yields to the host between two runs. Use it to show progress, or to interrupt a long
- * search.
+ * Like {@link explore}, but yields to the JavaScript event loop between runs. Use it to show progress, or to interrupt
+ * a long search.
  *
  * @category searching
  * @since 0.1.0
@@ -860,7 +868,7 @@ export const exploreEffect = <A, E, R = never, E2 = never>(
  * @since 0.1.0
  */
 export type ProgramOptions<A, E, R, E2> = ExploreOptions<R, E2> & {
-  /** The program of each run. The program runs while the faults start and end. Default: none. */
+  /** The program to execute in each run, while the faults are injected. Default: none. */
   readonly program?: Program<A, E, R> | undefined
 }
 

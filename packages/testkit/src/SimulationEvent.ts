@@ -8,13 +8,13 @@ import type { Fault } from "./Fault.ts"
 import type * as SimulatedNetwork from "./SimulatedNetwork.ts"
 
 /**
- * An event of a node, a fault, an invariant or the run.
+ * An event that concerns a node, a fault, an invariant or the whole run.
  *
  * @category models
  * @since 0.1.0
  */
 export type NodeEvent =
-  /** A process of a node is running. `life` counts the processes of the node from 1. */
+  /** A node has started. `life` is 1 for the first start and increases with each restart. */
   | {
     readonly _tag: "NodeStarted"
     readonly node: string

@@ -43,12 +43,12 @@ import type { SimulationEvent } from "./SimulationEvent.ts"
  * @since 0.1.0
  */
 export interface Timeline {
-  /** For example the name of the test. */
+  /** Title of the timeline, for example the name of the test. */
   readonly title: string
   readonly seed: string | number
   /** Nodes in the order in which they are drawn. */
   readonly nodes: ReadonlyArray<{ readonly name: string; readonly address: Address }>
-  /** Events in the order of time. */
+  /** Events in chronological order. */
   readonly events: ReadonlyArray<SimulationEvent>
   /** End of the run, in milliseconds. */
   readonly end: number
@@ -174,7 +174,7 @@ export const defaults: { readonly capacity: number; readonly maxBytes: number } 
 /**
  * Makes a recorder.
  *
- * A full recorder drops the oldest messages first. The recorder drops events of nodes only when no messages are left.
+ * A full recorder drops the oldest messages first. The recorder drops node events only when no messages are left.
  *
  * @category recording
  * @since 0.1.0

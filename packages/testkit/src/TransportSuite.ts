@@ -6,8 +6,8 @@
  *
  * **Gotchas**
  *
- * This module needs `vitest` and `@effect/vitest`, which are optional peer dependencies. So `@effect-gossip/testkit`
- * does not export this module: import it by its own path.
+ * This module needs `vitest` and `@effect/vitest`, which are optional peer dependencies. For that reason the index of
+ * `@effect-gossip/testkit` does not export it. Import it by its full path.
  *
  * **Example** (Testing a transport)
  *
@@ -69,13 +69,13 @@ export interface Options<R = never, E = never> {
   /** Services that the transports of one test share, for example a network. Default: none. */
   readonly shared?: Layer.Layer<R, E> | undefined
 
-  /** An address without a transport. Requests to this address must fail before `streamTimeout`. */
+  /** An address at which no transport is listening. Requests to this address must fail before `streamTimeout`. */
   readonly unreachable: Address
 
   /** Clock of the tests: the real clock, virtual time, or Effect's `TestClock`, which the suite advances. */
   readonly time: "live" | "TestClock" | "VirtualTime"
 
-  /** Time after which no message is in transit any more. Default: 100 ms. */
+  /** Time to wait until all messages in transit have arrived. Default: 100 ms. */
   readonly settle?: Duration.Input | undefined
 }
 
@@ -84,7 +84,7 @@ export interface Options<R = never, E = never> {
 // -----------------------------------------------------------------------------
 
 /**
- * Registers the tests with vitest, in a block with this name.
+ * Registers the tests with vitest, in a `describe` block with the given name.
  *
  * @category testing
  * @since 0.1.0

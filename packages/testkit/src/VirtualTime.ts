@@ -119,7 +119,7 @@ export const defaults: {
  * @since 0.1.0
  */
 export interface Counters {
-  /** Number of executed tasks of fibers. */
+  /** Number of fiber tasks executed. */
   readonly tasks: number
   /** Number of timers that have fired, including those of sleeping fibers. */
   readonly timers: number
@@ -152,7 +152,7 @@ export interface Timer {
  */
 export class VirtualTime extends Context.Service<VirtualTime, {
   /**
-   * The clock. The clock implements Effect's `TestClock`, so that tests with `TestClock.adjust` run in virtual time
+   * The virtual clock. It implements Effect's `TestClock`, so that tests with `TestClock.adjust` run in virtual time
    * without changes.
    */
   readonly clock: TestClock.TestClock
@@ -161,8 +161,8 @@ export class VirtualTime extends Context.Service<VirtualTime, {
   readonly scheduler: Scheduler.Scheduler
 
   /**
-   * Advances time by a duration and runs all tasks and timers until then. The calling fiber resumes at the end of the
-   * last instant.
+   * Advances time by a duration and runs all tasks and timers that become due. The calling fiber resumes after all of
+   * them have run.
    *
    * Concurrent calls do not add up: if two fibers advance time by one second at the same time, only one second passes.
    */
@@ -192,7 +192,7 @@ export class VirtualTime extends Context.Service<VirtualTime, {
 
   readonly counters: () => Counters
 
-  /** Returns a hash of all timers and tasks, as 16 hexadecimal digits. Equal runs have equal hashes. */
+  /** Returns a hash of all timers and tasks, as 16 hexadecimal digits. Identical runs have the same hash. */
   readonly traceHash: () => string
 }>()("@effect-gossip/testkit/VirtualTime") {}
 
@@ -203,8 +203,8 @@ export class VirtualTime extends Context.Service<VirtualTime, {
 /**
  * Makes virtual time for a program that runs on the host.
  *
- * Two schedulers then exist: that of the host and that of virtual time. If a fiber of the host wakes a fiber of virtual
- * time, for example by completing a `Deferred`, the host's scheduler runs the woken fiber.
+ * The host's scheduler and the virtual scheduler then run side by side. If a host fiber wakes a virtual-time fiber, for
+ * example by completing a `Deferred`, the host's scheduler runs the woken fiber.
  *
  * @category constructors
  * @since 0.1.0
@@ -239,7 +239,8 @@ export const layer = (options?: Options): Layer.Layer<VirtualTime> =>
  *
  * The program gets a `Clock`, a `Scheduler`, a seeded `Random` and `SecureRandom`, and a `Tracer` with seeded ids.
  *
- * The result is a defect `VirtualTimeError` in these cases. The program is then interrupted, and its finalizers run.
+ * The run dies with a `VirtualTimeError` in the following cases. The program is then interrupted, and its finalizers
+ * run.
  *
  * - `Stuck`: all fibers wait, and no timer is set. The program waits for the host, such as a socket, or for a fiber
  *   that has ended.
@@ -323,7 +324,7 @@ export const runUnsafe = <A, E>(effect: Effect.Effect<A, E, VirtualTime>, option
 // -----------------------------------------------------------------------------
 
 /**
- * Advances time by a duration and runs all tasks and timers until then.
+ * Advances time by a duration and runs all tasks and timers that become due.
  *
  * @category controlling time
  * @since 0.1.0
@@ -439,7 +440,7 @@ export class Livelock extends Schema.TaggedError<Livelock>()("Livelock", {
 }
 
 /**
- * The program used an API of the host whose results differ between runs. `instead` names the API to use instead.
+ * The program used a host API whose results differ between runs. `instead` names a deterministic replacement.
  *
  * @category errors
  * @since 0.1.0
@@ -470,7 +471,7 @@ export class InvalidArgument extends Schema.TaggedError<InvalidArgument>()("Inva
 }
 
 /**
- * The reason of a {@link VirtualTimeError}.
+ * The reason for a {@link VirtualTimeError}.
  *
  * @category errors
  * @since 0.1.0
@@ -491,7 +492,7 @@ export const VirtualTimeErrorReason = Schema.Union([
 export type VirtualTimeErrorReason = typeof VirtualTimeErrorReason.Type
 
 /**
- * The error of virtual time. The message of the error is the message of its `reason`.
+ * An error raised by virtual time. Its message comes from its `reason`.
  *
  * @category errors
  * @since 0.1.0

@@ -10,8 +10,8 @@
  *
  * **Gotchas**
  *
- * This module needs `vitest` and `@effect/vitest`, which are optional peer dependencies. So `@effect-gossip/testkit`
- * does not export this module: import it by its own path.
+ * This module needs `vitest` and `@effect/vitest`, which are optional peer dependencies. For that reason the index of
+ * `@effect-gossip/testkit` does not export it. Import it by its full path.
  *
  * **Example** (A scenario and a search)
  *
@@ -60,8 +60,8 @@ import * as Timeline from "./Timeline.ts"
 
 interface TestOptions {
   /**
-   * Time limit of the test in milliseconds of real time. A run in virtual time cannot be interrupted, so a test that
-   * takes too long fails only after its run has ended. Default: no limit in virtual time, and the limit of vitest with
+   * Time limit for the test in milliseconds of real time. A run in virtual time cannot be interrupted, so a test that
+   * takes too long fails only after its run has ended. Default: no limit in virtual time, and vitest's own limit with
    * the `TestClock`.
    */
   readonly timeout?: number | undefined
@@ -87,7 +87,7 @@ export interface RunOptions<R = never, E = never> extends Simulation.RunOptions<
 export interface ExploreOptions<R = never, E = never>
   extends Omit<Simulation.ExploreOptions<R, E>, "title" | "onRun">, TestOptions
 {
-  /** A list of seeds, or their number `n` for the seeds from 0 to `n - 1`. */
+  /** A list of seeds, or a number `n` to use the seeds from 0 to `n - 1`. */
   readonly seeds: number | Iterable<string | number>
 }
 
@@ -153,7 +153,7 @@ function tester(define: typeof test | typeof test.only): SimulationTest {
     // copy the seeds, because vitest may repeat the test, and an iterator can be read only once
     const prepared = isExploration(rest) && typeof rest.seeds === "object" ? { ...rest, seeds: [...rest.seeds] } : rest
     const isInterruptible = "clock" in rest && rest.clock === "TestClock"
-    // no timeout of vitest in virtual time, because its error would replace the error of the run
+    // disable vitest's timeout in virtual time, because a timeout error would hide the run's own error
     const limit = isInterruptible ? timeout === undefined ? {} : { timeout } : { timeout: 0 }
     define(name, limit, async (context) => {
       const start = Effect.runSync(Clock.currentTimeMillis)

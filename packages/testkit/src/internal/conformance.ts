@@ -15,7 +15,7 @@ import type { Link, SimulatedNetworkError } from "../SimulatedNetwork.ts"
 import * as Simulation from "../Simulation.ts"
 import type { VirtualTime } from "../VirtualTime.ts"
 
-/** Error of the operations of a simulation. */
+/** The error type of a simulation's operations. */
 export type SimulationError = Effect.Error<ReturnType<Simulation.Simulation["start"]>>
 
 // -----------------------------------------------------------------------------
@@ -33,8 +33,8 @@ export interface Case {
 }
 
 /**
- * Returns a test that fails, or `undefined` if the cluster is large enough. An exception instead would prevent vitest
- * from loading the test file.
+ * Returns a failing test if the cluster is too small, and `undefined` otherwise. Throwing an error here would prevent
+ * vitest from loading the test file.
  */
 export const checkSize = (nodes: number, minimum: number): Case | undefined =>
   Number.isSafeInteger(nodes) && nodes >= minimum ? undefined : {
@@ -46,7 +46,7 @@ export const checkSize = (nodes: number, minimum: number): Case | undefined =>
     }
   }
 
-/** Registers the tests with vitest: a block for the suite, in it a block for each condition and each group. */
+/** Registers the tests with vitest, in nested blocks for the suite, the condition and the group. */
 export const register = (name: string, timeout: Duration.Input, cases: ReadonlyArray<Case>): void => {
   describe(name, { timeout: Duration.toMillis(Duration.fromInputUnsafe(timeout)) }, () => {
     for (const [condition, ofCondition] of Object.entries(Arr.groupBy(cases, (test) => test.condition))) {
@@ -65,7 +65,7 @@ export const register = (name: string, timeout: Duration.Input, cases: ReadonlyA
  * Runs one test in a simulation. Throws an error that names the seed and the condition.
  *
  * The test also fails if a state machine has thrown an exception. Otherwise the defect could remain hidden, because the
- * node restarts such a machine.
+ * node restarts a state machine that has thrown.
  */
 export const runCase = <R, E, E2>(
   condition: string,
@@ -94,13 +94,13 @@ export interface ClusterOptions {
   /** Networks without loss, by name. Every test runs on each of them. Default: {@link defaults}. */
   readonly links?: { readonly [name: string]: Partial<Link> } | undefined
 
-  /** Shares of lost datagrams for the tests with loss. Default: 0.1 and 0.2. */
+  /** Datagram loss rates for the tests on lossy networks. Default: 0.1 and 0.2. */
   readonly loss?: ReadonlyArray<number> | undefined
 
-  /** Seed of all random decisions. Default: 0. */
+  /** Seed for all random decisions. Default: 0. */
   readonly seed?: string | number | undefined
 
-  /** Time limit of one test, in real time. Default: 1 minute. */
+  /** Time limit for one test, in real time. Default: 1 minute. */
   readonly timeout?: Duration.Input | undefined
 }
 
@@ -198,9 +198,10 @@ export const boundsOf = <K extends string>(
 // -----------------------------------------------------------------------------
 
 /**
- * Advances time until `check` finds no problem. After `atMost` the test fails with `expected` and the last problem.
+ * Advances time until `check` finds no problem. If a problem remains after `atMost`, the test fails with a message that
+ * contains `expected` and that problem.
  *
- * `check` returns the problem in words, or `undefined` when all is as expected.
+ * `check` returns a description of the problem, or `undefined` when all is as expected.
  */
 export const eventually = <R, E>(
   sim: Simulation.Simulation<R>,

@@ -3,9 +3,10 @@
  *
  * In each instant, the loop first runs all ready tasks, then the timers, and then resumes the fibers that wait for the
  * end of the instant. When nothing is left to do, it advances the time to the next timer. The event loop is synchronous
- * and uses no API of the host.
+ * and uses no host API.
  *
- * Time is counted in whole microseconds since the start. A JavaScript number represents them exactly for 285 years.
+ * Time is counted in whole microseconds since the start. A JavaScript number can represent such times exactly for up to
+ * 285 years.
  */
 import * as Effect from "effect/Effect"
 import type * as Scheduler from "effect/Scheduler"
@@ -15,7 +16,7 @@ import { TraceHash } from "./traceHash.ts"
 
 /**
  * A fiber that waits for the end of an instant. The fiber resumes at the end of the first instant in which `condition`
- * holds, and at `time` at the latest.
+ * holds, or at `time` at the latest.
  */
 export interface Waiter {
   readonly time: number
@@ -34,7 +35,10 @@ export class EventLoop implements Scheduler.Scheduler {
   running = false
   tasks = 0
   timersFired = 0
-  /** Hash over all timers that have fired: the time of each, and the number of tasks that ran before. */
+  /**
+   * Hash of all timers that have fired. It covers the time of each timer, and the number of tasks that ran before that
+   * timer.
+   */
   readonly trace = new TraceHash()
   readonly timers = new TimerHeap<Effect.Effect<void>>()
 
@@ -108,8 +112,8 @@ export class EventLoop implements Scheduler.Scheduler {
   /**
    * Runs the loop as long as a fiber waits for time to pass.
    *
-   * With `done`, the loop runs until `done` returns true, no task and no timer is left, or the next timer is later than
-   * `limit`. An exception in a task ends the loop and fails the waiting fibers.
+   * If `done` is given, the loop runs until `done` returns true, no task and no timer is left, or the next timer is
+   * later than `limit`. An exception in a task ends the loop and fails the waiting fibers.
    */
   run(done?: () => boolean, limit: number = Infinity): Stopped {
     if (this.running) throw new Error("virtual time is already running")
@@ -160,7 +164,7 @@ export class EventLoop implements Scheduler.Scheduler {
 
   /**
    * Resumes one fiber that waits for the end of this instant. The loop then runs all tasks before it resumes the next
-   * fiber, because they may change the condition of that fiber.
+   * fiber, because a task may affect the condition that this next fiber waits for.
    */
   private endInstant(): boolean {
     for (const waiter of this.waiters) {

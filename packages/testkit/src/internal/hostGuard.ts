@@ -1,10 +1,9 @@
 /**
- * Detects calls of host APIs whose results differ between runs, such as `Date.now` or `Math.random`.
+ * Detects calls to host APIs whose results differ between runs, such as `Date.now` or `Math.random`.
  *
- * During a run in virtual time these functions throw. The run fails with the first such call, even if the program
- * catches the exception. It is safe to replace global functions for this time, because a run is synchronous, so no
- * other code runs before its end. The host's own modules may call these functions. For example, `console.log` calls
- * `process.nextTick`.
+ * During a run in virtual time these functions throw. The run fails at the first such call, even if the program catches
+ * the exception. Replacing global functions is safe, because a run is synchronous and no other code can execute until
+ * it ends. The host's own modules may call these functions. For example, `console.log` calls `process.nextTick`.
  *
  * Some calls cannot be detected: functions that the program saved before the run (`const now = Date.now`), modules such
  * as `node:crypto`, and `await`. Code after an `await` does not run before the end of the run.
@@ -14,7 +13,7 @@ import type * as Random from "effect/Random"
 import * as Scheduler from "effect/Scheduler"
 import * as SplitRandom from "./splitRandom.ts"
 
-/** A call of a host API, and the replacement that a program should use. */
+/** A call to a host API, and the replacement that a program should use. */
 export interface HostCall {
   readonly api: string
   readonly instead: string
@@ -27,8 +26,8 @@ const sleep = "Effect.sleep"
 const yieldNow = "Effect.yieldNow"
 const promises = "fibers and Deferred, because promises do not settle while virtual time runs"
 
-// the path of an object, the name of its function, and the API to use instead; functions that the host does not have
-// are skipped
+// each entry holds an object's path, a function name, and the API to use instead; functions that the host lacks are
+// skipped
 const functions: ReadonlyArray<readonly [owner: string, name: string, instead: string]> = [
   ["Date", "now", wallClock],
   ["", "Date", wallClock],
@@ -53,7 +52,7 @@ const functions: ReadonlyArray<readonly [owner: string, name: string, instead: s
   ["", "requestIdleCallback", sleep],
   ["AbortSignal", "timeout", "Effect.timeout"],
   ["", "fetch", "a service that responds in virtual time"],
-  // Effect.promise, Effect.tryPromise and Effect.runPromise use it
+  // Effect.promise, Effect.tryPromise and Effect.runPromise call `then`
   ["Promise.prototype", "then", promises]
 ]
 
@@ -73,7 +72,7 @@ export class HostGuard {
   }
 
   /**
-   * Checks a call of a host API. Throws if its result would differ between runs. Otherwise returns the result to use,
+   * Checks a call to a host API. Throws if its result would differ between runs. Otherwise returns the result to use,
    * or `undefined` if the host should be called.
    */
   check(api: string, instead: string): number | undefined {
@@ -84,7 +83,7 @@ export class HostGuard {
     try {
       const [caller = "", ...callers] = callersOf(new Error())
       if (isHost.test(caller) || callers.some((line) => isConsole.test(line))) return undefined
-      // the generator of Effect Cluster uses a random machine id until the runner is registered
+      // Effect Cluster's snowflake id generator uses a random machine id until the runner is registered
       if (api === "Math.random" && isSnowflake.test(caller)) return this.random.nextDoubleUnsafe()
       if (api === "Math.random" && isHash.test(caller)) {
         // Effect assigns a random hash to functions and to other values without a hash of their own. Such a hash is
@@ -132,7 +131,7 @@ const isOrderless = /[\\/](?:Equal|MutableHashMap)\.[jt]s\b/
 const callersOf = (error: Error): ReadonlyArray<string> =>
   (error.stack ?? "").split("\n").filter((line) => line.startsWith("    at ")).slice(2)
 
-// Effect.runSync calls `then` of a promise, but returns without waiting for it
+// Effect.runSync calls `then` on a promise, but returns without waiting for it
 const isRunSync = (): boolean => {
   const scheduler = Fiber.getCurrent()?.cache.scheduler
   return scheduler instanceof Scheduler.MixedScheduler && scheduler.executionMode === "sync"

@@ -2,7 +2,7 @@
  * Logarithm and exponential function with the same result on every JavaScript engine.
  *
  * `Math.log` and `Math.exp` may differ in the last bit between engines. These functions use only the four basic
- * operations. IEEE 754 defines their results exactly.
+ * arithmetic operations. IEEE 754 defines their results exactly.
  */
 
 const bits = new DataView(new ArrayBuffer(8))

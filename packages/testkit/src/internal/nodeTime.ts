@@ -1,9 +1,10 @@
 /**
  * Clock and scheduler of one simulated node.
  *
- * They use the clock and the scheduler of the simulation, and add faults: clocks that jump or drift, pauses, and a slow
- * processor. During a pause, no timer and no task of the node runs. After the pause, the timers that have expired run
- * first, and then the received messages. An event loop that was stopped behaves the same.
+ * The node's clock and scheduler wrap the clock and the scheduler of the simulation, and add faults: clocks that jump
+ * or drift, pauses, and a slow processor. During a pause, no timer and no task of the node runs. After the pause, the
+ * timers that have expired run first, and then the received messages. A real event loop behaves the same way after a
+ * pause.
  */
 import type * as Clock from "effect/Clock"
 import * as Duration from "effect/Duration"
@@ -38,7 +39,7 @@ export class NodeTime implements Clock.Clock, Scheduler.Scheduler {
     this.timing = timing
     this.scheduler = scheduler
     this.executionMode = scheduler.executionMode
-    // a whole number, so that the wall clock advances at whole milliseconds of the node's time
+    // round to an integer, so that the wall clock ticks exactly when the node's time reaches a whole millisecond
     this.wallStart = Math.ceil(clock.currentTimeMillisUnsafe() - timing.now())
   }
 

@@ -1,4 +1,4 @@
-/** Effect's tracer with span ids from a seed. Effect's own spans use `Math.random`. */
+/** A tracer that derives span ids from a seed. Effect's default tracer uses `Math.random` instead. */
 import * as Option from "effect/Option"
 import type * as Random from "effect/Random"
 import * as Tracer from "effect/Tracer"

@@ -16,7 +16,7 @@ const mix = (hash: number): number => {
   return hash ^ (hash >>> 16)
 }
 
-/** Returns a 32-bit hash of a text. */
+/** Returns a 32-bit hash of a string. */
 export const hashString = (text: string, seed: number): number => {
   let hash = seed | 0
   for (let i = 0; i < text.length; i++) {

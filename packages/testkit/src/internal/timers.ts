@@ -1,8 +1,9 @@
 /**
  * The pending timers of virtual time, in a heap. Timers for the same time fire in the order in which they were set.
  *
- * Times are in typed arrays, so that a search does not read the timer objects. A cancelled timer stays in the heap
- * until it would fire, or until half of the heap is cancelled. Cancelling therefore takes constant time on average.
+ * The times are stored in typed arrays, so that comparing them does not require reading the timer objects. A cancelled
+ * timer stays in the heap until it would fire, or until half of the heap is cancelled. Cancelling therefore takes
+ * constant time on average.
  */
 import * as Effect from "effect/Effect"
 import * as Effectable from "effect/Effectable"
@@ -14,7 +15,7 @@ import type * as Latch from "effect/Latch"
  */
 export type Task<A> = (argument: A) => void
 
-/** A timer. A timer is also an effect that cancels the timer, so that a sleep needs no finalizer. */
+/** A timer. It doubles as an effect that cancels the timer, so that a sleep needs no separate finalizer. */
 export class Timer<A> extends Effectable.Class<void> {
   /** `undefined` after the timer has fired or was cancelled. */
   task: Task<A> | undefined
@@ -45,10 +46,10 @@ export class Timer<A> extends Effectable.Class<void> {
   }
 }
 
-// number of children: four make the heap half as deep as two, and are adjacent in memory
+// children per heap node: four children halve the depth of a binary heap, and are adjacent in memory
 const arity = 4
 
-// smaller heaps keep their cancelled timers
+// cancelled timers are not swept from heaps smaller than this
 const minSweep = 64
 
 export class TimerHeap<A> {
@@ -73,7 +74,7 @@ export class TimerHeap<A> {
     return Infinity
   }
 
-  /** Returns the latches of all pending sleeps with their end times, in the order of time. */
+  /** Returns the latches of all pending sleeps with their end times, in chronological order. */
   sleeps(): ReadonlyArray<readonly [time: number, latch: Latch.Latch]> {
     return this.timers
       .map((timer, index) => ({ timer, time: this.times[index]!, sequence: this.sequences[index]! }))

@@ -1,4 +1,4 @@
-/** Current time and timers as plain functions, over virtual time or any `Clock`. */
+/** Current time and timers as plain functions, backed by virtual time or any `Clock`. */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as FiberSet from "effect/FiberSet"
@@ -13,7 +13,7 @@ export interface Timing {
   readonly schedule: (delay: number, task: () => void) => { readonly cancel: () => void }
 }
 
-/** Uses timers of the event loop under virtual time, and fibers that sleep under another clock, which is slower. */
+/** In virtual time, uses the event loop's timers. With any other clock, uses sleeping fibers, which are slower. */
 export const make: Effect.Effect<Timing, never, Scope.Scope> = Effect.gen(function*() {
   const virtualTime = yield* Effect.serviceOption(VirtualTime)
   if (Option.isSome(virtualTime)) {

@@ -13,7 +13,7 @@ export const churn = (test: Register): void => {
       const { bounds, journal, names, sim } = fixture
       const draw = (bound: number) => Random.nextIntBetween(0, bound, { halfOpen: true })
       yield* agree(fixture)
-      // the published messages, without those that a crash may have lost
+      // the published messages, except those that a crash may have lost
       const published: Array<{ readonly n: number; readonly by: string; readonly at: number }> = []
       const others = names.slice(1)
       const fewest = (names.length >> 1) + 1
@@ -25,7 +25,7 @@ export const churn = (test: Register): void => {
           case 0: {
             if (!isRunning || sim.running().length <= fewest) continue
             yield* sim.crash(name)
-            // the last messages of a crashed node may not have reached any other node
+            // the messages that a node published just before it crashed may not have reached any other node
             for (let i = published.length - 1; i >= 0; i--) {
               if (published[i]!.by === name && published[i]!.at > sim.now() - 5000) published.splice(i, 1)
             }

@@ -17,7 +17,7 @@ export class News extends Topic.Service<News>()(topic, {
   payload: Schema.Struct({ n: Schema.Int, body: Schema.optionalKey(Schema.Uint8Array) })
 }) {}
 
-/** The topic under the same name, but with another schema. */
+/** A topic with the same name as `News`, but with a different schema. */
 export class OtherNews extends Topic.Service<OtherNews>()(topic, {
   payload: Schema.Struct({ n: Schema.String })
 }) {}
@@ -28,7 +28,7 @@ export interface Told extends Topic.Message<typeof News.schema.Type> {
   readonly at: number
 }
 
-/** Messages that a process of a node has received. */
+/** Messages that a node has received during the lifetime of one process. */
 export interface Life {
   readonly name: string
   /** Start of the process, in milliseconds. */
@@ -41,7 +41,7 @@ export class Journal {
   readonly lives: Array<Life> = []
   now: () => number = () => 0
 
-  /** Records the messages of a process. */
+  /** Records the messages that a process receives. */
   collect(name: string): Layer.Layer<never, never, News> {
     return Layer.effectDiscard(Effect.gen({ self: this }, function*() {
       const news = yield* News
@@ -57,7 +57,7 @@ export class Journal {
     }))
   }
 
-  /** Returns the messages of the latest process of a node. */
+  /** Returns the messages that a node has received since its latest start. */
   of(name: string): Life {
     return this.lives.findLast((life) => life.name === name)!
   }
@@ -72,18 +72,21 @@ export interface Fixture {
   readonly journal: Journal
 }
 
-/** The application of a node: one of the topics, or none. */
+/** The application layer of a node. It provides at most one of the two topics. */
 export type Application = Layer.Layer<News | OtherNews, GossipError, Broadcast>
 
 /** Options of a test. */
 export interface Setup {
   /** Whether all nodes start at the beginning. Default: true. */
   readonly start?: boolean
-  /** Nodes that have the topic. The other nodes only relay messages. Default: all nodes. */
+  /** Nodes that use the topic. The other nodes only relay messages. Default: all nodes. */
   readonly knows?: (index: number, nodes: number) => boolean
-  /** Nodes that have the topic with another schema. Default: none. */
+  /** Nodes that use the topic with a different schema. Default: none. */
   readonly mistakes?: (index: number, nodes: number) => boolean
-  /** Whether the strategy applies only to the topic. By default all broadcasts of a node use it. Default: false. */
+  /**
+   * Whether the strategy applies only to the topic. By default a node uses the strategy for all its broadcasts.
+   * Default: false.
+   */
   readonly ofTopic?: boolean
 }
 

@@ -11,7 +11,9 @@ import { type Fixture, type Life, News } from "./fixture.ts"
 // waiting
 // -----------------------------------------------------------------------------
 
-/** Advances time until `check` finds no problem. After `bound` the test fails with the last problem. */
+/**
+ * Advances time until `check` finds no problem. If a problem remains after `bound`, the test fails with that problem.
+ */
 export const eventually = <E>(
   { sim }: Fixture,
   expected: string,
@@ -41,7 +43,10 @@ export const publish = (
 ): Effect.Effect<void, SimulationError | GossipError> =>
   sim.on(name, News.use((news) => news.publish(body === undefined ? { n } : { n, body })))
 
-/** Returns the first missing, unexpected or repeated message of a process, or `undefined`. */
+/**
+ * Describes the first message that a process has missed, received twice or should not have received. Returns
+ * `undefined` if there is none.
+ */
 export const differences = ({ name, told }: Life, expected: Iterable<number>): string | undefined => {
   const missing = new Set(expected)
   const heard = new Set<number>()
@@ -87,7 +92,7 @@ export const sent = ({ sim }: Fixture, name: string): number =>
 export const bodyOf = (size: number): Uint8Array =>
   Uint8Array.from({ length: size }, (_, index) => Math.imul(size + index, 0x9e3779b1) >>> 24)
 
-/** Conditions that hold at the end of every test. */
+/** Asserts the conditions that must hold at the end of every test. */
 export const assertSound = ({ journal, sim }: Fixture): void => {
   for (const name of sim.running()) {
     for (const reason of ["TooLarge", "SendFailed", "TopicBufferFull"]) {

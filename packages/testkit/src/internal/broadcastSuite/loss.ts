@@ -6,7 +6,7 @@ export const loss = (test: Register): void => {
   test("all nodes receive all messages once, in spite of loss", (fixture) =>
     Effect.gen(function*() {
       const { bounds, names, sim } = fixture
-      // with loss, the nodes may never agree on the members
+      // on a lossy network, the nodes may never agree on the members
       yield* sim.advance("10 seconds")
       for (const n of range(0, 30)) {
         yield* publish(fixture, names[n % names.length]!, n, bodyOf(n % 10 === 9 ? 5000 : 100))

@@ -10,9 +10,9 @@ import { type ClusterOptions, defaults as cluster } from "../conformance.ts"
  * @since 0.1.0
  */
 export interface Bounds {
-  /** Without loss and partitions. */
+  /** Time limit on a network without loss or partitions. */
   readonly spread: Duration.Input
-  /** With loss, or after the end of a partition. */
+  /** Time limit on a lossy network, or after a partition has healed. */
   readonly repaired: Duration.Input
 }
 

@@ -15,7 +15,7 @@ export const relaying = (test: Register): void => {
       yield* agree(fixture)
       for (const n of range(0, 5)) yield* publish(fixture, outer[n % 2]!, n)
       yield* areTold(fixture, outer, range(0, 5))
-      // the two nodes of the topic need the other nodes as relays
+      // the two nodes that use the topic need the other nodes as relays
       const relays = names.slice(1, -1)
       yield* publish(fixture, outer[0]!, 5)
       yield* areTold(fixture, outer, range(0, 6))

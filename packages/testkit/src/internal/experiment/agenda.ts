@@ -1,6 +1,6 @@
 /**
- * The event queue of an experiment. All events of the same time share a bucket, and a heap sorts the buckets by time.
- * With a constant latency, thousands of events share a bucket, so the heap stays small.
+ * The event queue of an experiment. All events scheduled for the same time share a bucket, and a heap sorts the buckets
+ * by time. With a constant latency, thousands of events share a bucket, so the heap stays small.
  */
 export interface Bucket<A> {
   /** Events that run in the order in which they were added. */
@@ -50,7 +50,7 @@ export class Agenda<A> {
     moments[index] = moment
   }
 
-  /** Replaces the first time of the heap, and restores the order of the heap. */
+  /** Replaces the root of the heap, and restores the heap order. */
   #sift(moment: number): void {
     const moments = this.#moments
     const size = moments.length

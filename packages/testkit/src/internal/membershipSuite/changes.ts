@@ -46,7 +46,7 @@ export const changes = (test: Register): void => {
 }
 
 /**
- * Returns the first difference between the members that a node lists and the members that result from its changes, or
+ * Compares a node's member list with the list rebuilt from its membership events. Returns the first difference, or
  * `undefined`.
  */
 const difference = ({ events, observer }: Watch, members: ReadonlyArray<Member>): string | undefined => {

@@ -7,7 +7,7 @@ import { agree, command, section, type Watch, watch, watchAll } from "./helpers.
 const steps = 30
 
 /**
- * Crashes, stops, restarts and partitions random nodes and changes their metadata, then waits until all nodes agree.
+ * Injects random crashes, stops, restarts, partitions and metadata changes, then waits until all nodes agree.
  *
  * The seed node always runs, and a majority stays connected. Returns the changes that each running node has seen since
  * its start, and the first incarnation that decreased.

@@ -22,7 +22,7 @@ import type { Fixture } from "./fixture.ts"
 // waiting
 // -----------------------------------------------------------------------------
 
-/** Returns a problem in words, or `undefined`. */
+/** Returns a description of the problem, or `undefined`. */
 export type Check<E = never> = Effect.Effect<string | undefined, E>
 
 /** Fails with the problem, if there is one. */
@@ -30,7 +30,9 @@ export const assertNone = (problem: string | undefined): void => {
   if (problem !== undefined) assert.fail(problem)
 }
 
-/** Advances time until `check` finds no problem. After `bound` the test fails with the last problem. */
+/**
+ * Advances time until `check` finds no problem. If a problem remains after `bound`, the test fails with that problem.
+ */
 export const eventually = <E>(
   { names, sim }: Fixture,
   expected: string,
@@ -40,7 +42,7 @@ export const eventually = <E>(
   // a check compares each pair of nodes
   conformance.eventually(sim, expected, { atMost: bound, every: Math.max(10, 2 * names.length) }, check)
 
-/** Runs an operation of a node's membership and advances time until it ends. */
+/** Runs a `Membership` operation on a node, and advances time until the operation ends. */
 export const command = Effect.fnUntraced(function*<A, E>(
   { sim }: Fixture,
   name: string,
@@ -51,7 +53,7 @@ export const command = Effect.fnUntraced(function*<A, E>(
   return yield* Fiber.join(fiber)
 })
 
-/** Returns the reason of an expected error. */
+/** Returns the `reason` of an expected error. */
 export const reasonOf = <A>(
   fixture: Fixture,
   name: string,
@@ -158,7 +160,7 @@ export interface Watch {
   readonly events: ReadonlyArray<MembershipEvent>
 }
 
-/** Subscribes to the changes of a node. */
+/** Subscribes to the membership changes that a node sees. */
 export const watch = Effect.fnUntraced(function*({ sim }: Fixture, observer: string) {
   const events: Array<MembershipEvent> = []
   const changes = yield* sim.on(observer, Membership.useSync((membership) => membership.changes))
@@ -170,10 +172,10 @@ export const watch = Effect.fnUntraced(function*({ sim }: Fixture, observer: str
   return watch
 })
 
-/** Subscribes to the changes of all running nodes. */
+/** Subscribes to membership changes on all running nodes. */
 export const watchAll = (fixture: Fixture) => Effect.forEach(fixture.sim.running(), (name) => watch(fixture, name))
 
-/** Returns the members that result from the changes. */
+/** Rebuilds the member list from membership events. */
 export const fold = (events: Iterable<MembershipEvent>): ReadonlyMap<string, Member> => {
   const members = new Map<string, Member>()
   for (const event of events) {
@@ -184,11 +186,11 @@ export const fold = (events: Iterable<MembershipEvent>): ReadonlyMap<string, Mem
   return members
 }
 
-/** Returns the events of a member, without conflicts. */
+/** Returns the events about a member, except `Conflict` events. */
 export const eventsOf = ({ events }: Watch, id: string) =>
   events.filter((event) => event._tag !== "Conflict").filter((event) => event.member.id === id)
 
-/** Returns the first event that must not follow the events before it, or `undefined`. */
+/** Returns the first event that is inconsistent with the earlier events, or `undefined`. */
 export const disorder = ({ events, observer }: Watch): string | undefined => {
   const known = new Map<string, Member>()
   for (const event of events) {
@@ -222,7 +224,7 @@ const follows = (
       return member.status === "Alive" && before?.status === "Suspect"
     case "Updated":
       return isLive(member) && wasLive
-    // the node may have missed a process of the member that ran only briefly
+    // the member may have restarted and run so briefly that this node did not notice
     case "Died":
       return member.status === "Dead" && (before === undefined || wasLive || member.incarnation > before.incarnation)
     case "Left":

@@ -29,7 +29,7 @@ export const leaving = (test: Register): void => {
       const gone = names.at(-1)!
       yield* sim.stop(gone)
       yield* eventually(fixture, `expected ${gone} to have left`, bounds.left, areAll(fixture, "Left", [gone]))
-      // in this time, the nodes would also detect a crash
+      // wait as long as the nodes would need to detect a crash
       yield* sim.advance(bounds.crashed)
       assertNone(yield* agreed(fixture))
       for (const watch of watches) {

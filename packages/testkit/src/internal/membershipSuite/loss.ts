@@ -7,7 +7,7 @@ export const loss = (test: Register): void => {
     Effect.gen(function*() {
       const { bounds, names, sim } = fixture
       yield* sim.advance("5 minutes")
-      // datagrams are still lost, and a node that was declared dead must refute this nevertheless
+      // a node that was declared dead must refute the report, even though datagrams are still being lost
       yield* eventually(
         fixture,
         "expected no node to be dead",

@@ -21,7 +21,10 @@ import {
 const has = (metadata: Uint8Array) => (member: Member | undefined): boolean =>
   member !== undefined && areEqual(contentOf(member), metadata)
 
-/** The size of a section in addition to its content of 128 bytes or more: its name, and two lengths. */
+/**
+ * Overhead of a metadata section in bytes: its name and two length fields. This value applies if the content has at
+ * least 128 bytes.
+ */
 const overhead = section.length + 3
 
 export const metadata = (test: Register): void => {
@@ -45,8 +48,8 @@ export const metadata = (test: Register): void => {
       for (let i = 1; i <= last; i++) {
         yield* command(fixture, one, (membership) => membership.setMetadata(section, Uint8Array.of(i)))
         yield* command(fixture, other, (membership) => membership.setMetadata(section, Uint8Array.of(100 + i)))
-        // a growing interval: early changes overtake the previous change, and later ones follow after it has reached
-        // all nodes
+        // the interval grows, so early changes overtake each other, while later ones reach all nodes before the next
+        // change
         yield* sim.advance(i * 20)
       }
       for (const [name, value] of [[one, last], [other, 100 + last]] as const) {

@@ -23,7 +23,7 @@ const startWithoutTwin = (fixture: Fixture) =>
       fixture.bounds.joined,
       areAll(fixture, "Alive", others)
     )
-    // the second node must start later, even by a clock that is wrong by some seconds
+    // the second node must start later, even if its clock is off by a few seconds
     yield* fixture.sim.advance("5 seconds")
   })
 

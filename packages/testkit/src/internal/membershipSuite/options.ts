@@ -45,7 +45,7 @@ export interface Options extends ClusterOptions {
   readonly bounds?: Partial<Bounds> | ((nodes: number) => Partial<Bounds>) | undefined
 
   /**
-   * Whether nodes also declare unreachable nodes dead when they are a minority. If false, the suite checks that a
+   * Whether the minority side of a partition declares the unreachable nodes dead. If false, the suite checks that a
    * minority declares no node dead. Default: true.
    */
   readonly minorityDeclaresDeath?: boolean | undefined

@@ -4,7 +4,7 @@ import type * as Random from "effect/Random"
 /** Maximum number of flipped bits in a datagram. */
 export const maxFlips = 4
 
-/** Draws 1 to {@link maxFlips} positions of bits. Each position is a fraction of the datagram's length. */
+/** Draws 1 to {@link maxFlips} random bit positions. Each position is a fraction of the datagram's length. */
 export const draw = (random: Random.Random): ReadonlyArray<number> =>
   Array.from({ length: 1 + Math.floor(random.nextDoubleUnsafe() * maxFlips) }, () => random.nextDoubleUnsafe())
 

@@ -22,7 +22,7 @@ export class MutableCounters implements Counters {
  */
 export class Endpoint {
   readonly counters = new MutableCounters()
-  /** Hash of the address, which represents it in the trace hash. */
+  /** Hash of the address. The trace hash uses this number in place of the address. */
   readonly hash: number
   readonly latency: Random.Random
   readonly loss: Random.Random

@@ -59,7 +59,7 @@ export class LinkQueue {
 
 const duration = (size: number, bandwidth: number): number => size * 1000 / bandwidth
 
-/** A sender with fewer queues than this never removes idle ones. */
+/** A sender removes idle queues only if it has at least this many queues. */
 export const minLimit = 64
 
 /** The queues of one sender. Idle queues can be removed, because a new queue behaves like an idle one. */
@@ -74,8 +74,8 @@ export class LinkQueues {
       for (const [address, queue] of this.queues) {
         if (queue.isIdle(now)) this.queues.delete(address)
       }
-      // the next search for idle queues comes when the number of queues has doubled, which makes the average cost of a
-      // new queue constant
+      // look for idle queues again when the number of queues has doubled, so that adding a queue takes amortized
+      // constant time
       this.limit = Math.max(minLimit, 2 * this.queues.size)
     }
     this.queues.set(address, queue = new LinkQueue())

@@ -1,7 +1,9 @@
 /** A set of links between two groups of addresses. Partitions and link settings apply to such a set. */
 import type { Address } from "@effect-gossip/core/Address"
 
-/** All links from an address in `from` to an address in `to`. `others` are all addresses that are not in `from`. */
+/**
+ * All links from an address in `from` to an address in `to`. `others` stands for all addresses that are not in `from`.
+ */
 export interface LinkSet {
   readonly from: ReadonlySet<Address> | "all"
   readonly to: ReadonlySet<Address> | "all" | "others"

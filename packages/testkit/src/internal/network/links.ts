@@ -5,7 +5,7 @@ import * as Latency from "../../Latency.ts"
 import type { Link } from "../../SimulatedNetwork.ts"
 import * as LinkSet from "./linkSet.ts"
 
-/** Valid properties of a link. Latencies are functions that draw a random value. */
+/** Validated properties of a link. Latencies are functions that draw a random value. */
 export interface CompiledLink {
   readonly latency: Latency.Sampler
   readonly loss: number
@@ -93,7 +93,7 @@ export interface Setting {
 export class Links {
   private base: CompiledLink
   private settings: Array<Setting> = []
-  /** The properties of all links if every setting applies to all links. Otherwise `undefined`. */
+  /** The properties that all links share, or `undefined` if a setting applies only to some links. */
   private common: CompiledLink | undefined
   private readonly resolved = new Map<Address, Map<Address, CompiledLink>>()
   /** Properties for each combination of settings. All links to which the same settings apply share one object. */
@@ -141,7 +141,7 @@ export class Links {
     this.changed()
   }
 
-  /** Returns the number of cached links of a sender. */
+  /** Returns the number of cached links for a sender. */
   cached(from: Address): number {
     return this.resolved.get(from)?.size ?? 0
   }
@@ -167,5 +167,5 @@ export class Links {
   }
 }
 
-/** Maximum number of cached links of one sender. */
+/** Maximum number of cached links for one sender. */
 export const maxCachedLinks = 10_000

@@ -131,7 +131,7 @@ const shuffle = <A>(values: ReadonlyArray<A>, random: Random.Random): ReadonlyAr
   return shuffled
 }
 
-/** Sorts by the longest common prefix with an address of the caller, as rule 9 of RFC 6724. */
+/** Sorts by the longest common prefix with an address of the caller, as in rule 9 of RFC 6724. */
 const nearestFirst = (
   addresses: ReadonlyArray<Address.Address>,
   own: ReadonlyArray<Address.Address>

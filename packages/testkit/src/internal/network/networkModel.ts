@@ -214,7 +214,7 @@ export class Network implements MemoryTransport.NetworkModel {
     if (this.trace.isObserved) this.trace.emit({ _tag: "StreamClosed", at: this.trace.at(), id, from, to, outcome })
   }
 
-  /** Breaks the open streams on these links and returns their number. */
+  /** Breaks the open streams on these links and returns how many were broken. */
   breakStreams(links: LinkSet.LinkSet): number {
     const broken = Array.from(this.streams).filter(({ from, to }) => LinkSet.includes(links, from, to))
     for (const stream of broken) stream.breakUnsafe()

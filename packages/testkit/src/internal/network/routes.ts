@@ -1,6 +1,6 @@
 /**
- * Finds the transport for an address to which a peer sends. A transport can have several addresses, get a new address,
- * or be behind a NAT.
+ * Maps a destination address to the transport that receives the message. A transport can have several addresses, get a
+ * new address, or be behind a NAT.
  *
  * Links, partitions, counters and events refer to a transport by its identity: the address with which it was opened.
  */
@@ -9,7 +9,7 @@ import * as Address from "@effect-gossip/core/Address"
 type Address = Address.Address
 
 /**
- * After a datagram to a peer, a NAT accepts replies of that peer for this time, in milliseconds. Linux uses the same
+ * How long a NAT accepts replies from a peer after forwarding a datagram to it, in milliseconds. Linux uses the same
  * value.
  */
 export const natTimeout = 30_000

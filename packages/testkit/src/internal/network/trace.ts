@@ -1,4 +1,4 @@
-/** Hash and observers of the events on a simulated network. */
+/** Hashes the events on a simulated network and passes them to observers. */
 import type { Address } from "@effect-gossip/core/Address"
 import type * as MemoryTransport from "@effect-gossip/core/MemoryTransport"
 import type { DropReason, Event } from "../../SimulatedNetwork.ts"
@@ -78,7 +78,7 @@ export class NetworkTrace {
     for (const observer of this.observers) observer(event)
   }
 
-  /** Adds a text to the hash and passes it to the observers. */
+  /** Adds a note to the hash and passes it to the observers. */
   note(text: string): void {
     this.hash.int(codes.note)
     this.hash.millis(this.at())

@@ -22,13 +22,13 @@ import { checkSize } from "../conformance.ts"
 // -----------------------------------------------------------------------------
 
 /**
- * Time limits until all replicas are equal, in virtual time.
+ * Time limits for all replicas to converge, in virtual time.
  *
  * @category options
  * @since 0.1.0
  */
 export interface Bounds {
-  /** Maximum time after the last write, without loss and partitions. */
+  /** Maximum time after the last write, without loss or partitions. */
   readonly spread: Duration.Input
   /** Maximum time with loss, or after a node has joined or a partition has ended. */
   readonly repaired: Duration.Input
@@ -53,10 +53,10 @@ export interface Options {
   /** Time limits. Default: 5 seconds for `spread`, 1 minute for `repaired`. */
   readonly bounds?: Partial<Bounds> | undefined
 
-  /** Seed of all random decisions. Default: 0. */
+  /** Seed for all random decisions. Default: 0. */
   readonly seed?: string | number | undefined
 
-  /** Time limit of one test, in real time. Default: 1 minute. */
+  /** Time limit for one test, in real time. Default: 1 minute. */
   readonly timeout?: Duration.Input | undefined
 }
 
@@ -151,8 +151,8 @@ const harsh: Partial<Link> = {
 }
 
 /**
- * Duration of an outage. By default nodes keep recent changes for a shorter time, so that only anti-entropy can repair
- * the replicas.
+ * Duration of an outage. It is longer than the default retention of recent changes, so only anti-entropy can repair the
+ * replicas.
  */
 const outage = "3 minutes"
 

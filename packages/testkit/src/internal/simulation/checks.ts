@@ -40,7 +40,7 @@ export const start = Effect.fnUntraced(function*<R>(
       startedAt = undefined
       if (exit._tag === "Success") return
       const error = Cause.squash(exit.cause)
-      // a check that fails because a process has ended meanwhile says nothing about the invariant
+      // if a process ends during a check, the resulting failure is not a violation of the invariant
       const isNotRunning = error instanceof SimulationError && error.reason._tag === "NotRunning"
       if (isNotRunning && processes() !== before) return
       return yield* violated(name, describe(error))

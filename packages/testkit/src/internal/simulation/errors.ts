@@ -92,7 +92,7 @@ export class InvalidFault extends Schema.TaggedError<InvalidFault>()("InvalidFau
 }
 
 /**
- * The text is not a replay token.
+ * The given string is not a valid replay token.
  *
  * @category errors
  * @since 0.1.0
@@ -120,7 +120,7 @@ export class Violated extends Schema.TaggedError<Violated>()("Violated", {
 }
 
 /**
- * The reason of a {@link SimulationError}.
+ * The reason for a {@link SimulationError}.
  *
  * @category errors
  * @since 0.1.0
@@ -144,7 +144,7 @@ export const SimulationErrorReason = Schema.Union([
 export type SimulationErrorReason = typeof SimulationErrorReason.Type
 
 /**
- * The error of a simulation. The message of the error is the message of its `reason`.
+ * An error raised by a simulation. Its message comes from its `reason`.
  *
  * @category errors
  * @since 0.1.0

@@ -172,7 +172,7 @@ export const shrink = (schedule: Schedule, from = 0): ReadonlyArray<Schedule> =>
   const half = schedule.length >> 1
   if (half > 1) simpler.push(schedule.slice(0, half), schedule.slice(half))
   for (let i = 0; i < schedule.length; i++) simpler.push(schedule.toSpliced(i, 1))
-  // replace two faults by one whose duration is the sum of both
+  // merge two faults into one, and add up their durations
   if (schedule.length <= maxMerged) {
     schedule.forEach((fault, index) => {
       if (!("for" in fault) || fault.for === undefined) return
@@ -224,8 +224,8 @@ const smallerGroups = (group: Group): ReadonlyArray<Group> =>
   group.length <= 1 ? [] : group.map((_, index) => group.toSpliced(index, 1))
 
 /**
- * Returns durations that are shorter than `millis`, or rounded. Each is simpler than `millis`, so that shrinking cannot
- * continue forever.
+ * Returns shorter or rounder alternatives to the duration `millis`. Each is simpler than `millis`, so that shrinking
+ * cannot continue forever.
  */
 const simplerSpans = (millis: number, least = 0): ReadonlyArray<number> => {
   const grain = millis % 1000 === 0 ? 1000 : millis % 100 === 0 ? 100 : 1

@@ -30,7 +30,7 @@ interface Entry {
   readonly fault: Fault.Fault
   /** Ends the fault. Set while the fault is active. */
   end: Step | undefined
-  /** Timer for the start of the fault, then for its end. */
+  /** The timer that starts the fault or, once the fault is active, the timer that ends it. */
   timer: { readonly cancel: () => void } | undefined
 }
 
@@ -74,7 +74,7 @@ const decode = Schema.decodeUnknownEffect(Fault.Schedule)
 
 /**
  * Creates the service that injects faults. The service calls `onError` if a fault cannot be started or ended at its
- * time.
+ * scheduled time.
  */
 export const make = Effect.fnUntraced(function*<R>(
   nodes: Nodes<R>,
@@ -97,7 +97,7 @@ export const make = Effect.fnUntraced(function*<R>(
   // faults of one node
   // ---------------------------------------------------------------------------
 
-  /** Active faults of each kind and node, oldest first. */
+  /** Active faults by kind and node, oldest first. */
   const stacks = new Map<string, Set<Entry>>()
   const stackOf = ({ _tag }: Fault.Fault, { info }: Node<R>): Set<Entry> => {
     const key = `${_tag} ${info.name}`
@@ -107,7 +107,7 @@ export const make = Effect.fnUntraced(function*<R>(
   }
 
   /**
-   * Starts a fault of a node. If several faults of the same kind are active at a node, only the latest applies. `apply`
+   * Starts a fault on a node. If several faults of the same kind are active at a node, only the latest applies. `apply`
    * is called with that fault, or with `undefined` when the last one has ended.
    */
   const stacked = <F extends Fault.Fault>(
@@ -125,7 +125,7 @@ export const make = Effect.fnUntraced(function*<R>(
     return { end }
   }
 
-  // a pause ends with its process
+  // a pause is over when the paused process ends
   nodes.onEnd = (node) => {
     for (const entry of stacks.get(`Pause ${node.info.name}`) ?? []) forget(entry)
     stacks.delete(`Pause ${node.info.name}`)
@@ -183,8 +183,8 @@ export const make = Effect.fnUntraced(function*<R>(
   // ---------------------------------------------------------------------------
 
   /**
-   * Runs an effect without notes of the network to observers, because the event `FaultBegan` already describes the
-   * change.
+   * Runs an effect while hiding the network's notes from observers, because the `FaultBegan` event already describes
+   * the change.
    */
   const withoutNotes = <A, E>(effect: Effect.Effect<A, E>): Effect.Effect<A, E> =>
     Effect.suspend(() => {

@@ -1,6 +1,6 @@
 /**
- * The nodes of a simulation. A node is like a machine: it keeps its name, clocks and disk while its processes start and
- * end.
+ * The nodes of a simulation. A node is like a computer: it keeps its name, clocks and disk while its processes start
+ * and end.
  */
 import * as Address from "@effect-gossip/core/Address"
 import * as Gossip from "@effect-gossip/core/Gossip"
@@ -87,7 +87,7 @@ interface LeavingProcess {
 
 /** A node of the simulation, with or without a running process. */
 export interface Node<R> {
-  /** Name, id and addresses. A new process may have another id and other addresses. */
+  /** Name, id and addresses. A new process may have a different id and different addresses. */
   info: SimulatedNode
   /** The address by which the simulated network identifies the node. This address never changes. */
   readonly machine: Address.Address
@@ -96,11 +96,11 @@ export interface Node<R> {
   readonly disk: SimulatedDisk.SimulatedDisk
   /** The id for the next process. */
   id: string
-  /** Number of processes so far. */
+  /** Number of times the node has been started. */
   starts: number
   /** Whether the node reports false versions of its replicas. */
   isLying: boolean
-  /** Membership events that its processes saw, oldest first. */
+  /** Membership events that the node's processes saw, oldest first. */
   readonly events: Array<SeenEvent>
   starting: StartingProcess | undefined
   process: Process<R> | undefined
@@ -195,7 +195,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
   timing: Timing,
   trace: Trace,
   onDefect: (defect: unknown) => void,
-  /** Waits for a fiber and advances time meanwhile. */
+  /** Advances time while waiting for a fiber. */
   join: <A, E>(fiber: Fiber.Fiber<A, E>) => Effect.Effect<A, E>
 ) {
   const clock = yield* Clock.Clock
@@ -204,7 +204,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
   const seed = options.seed ?? 0
   const registry: Metric.MetricRegistry = new Map()
   const memoMap = yield* Layer.makeMemoMap
-  // build outside of the nodes, so that their pauses and crashes do not affect a shared layer
+  // build outside the nodes, so that their pauses and crashes do not affect a shared layer
   const forkOutside = Effect.runForkWith(yield* Effect.context<never>())
   const sharedLayers = SharedLayers.of({
     build: (layer) =>
@@ -495,7 +495,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
     traceChanges: Effect.sync(() => {
       if (isTraced) return
       isTraced = true
-      // start with the latest event of each node about each member
+      // start with the latest event that each node has seen about each member
       for (const { events, info, process } of all) {
         if (process === undefined) continue
         const latest = new Map(events.map((event) => [event._tag === "Conflict" ? event.id : event.member.id, event]))

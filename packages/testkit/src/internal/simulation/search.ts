@@ -56,7 +56,10 @@ export const checkShrinks = (maxShrinks: number): Effect.Effect<void, Simulation
     ? Effect.void
     : invalid("maxShrinks", `expected a whole number from 0 on, received ${maxShrinks}`)
 
-/** Returns the generator of schedules within bounds. Fails with `InvalidOption` if the bounds are invalid. */
+/**
+ * Returns a generator for fault schedules within the given bounds. Fails with `InvalidOption` if the bounds are
+ * invalid.
+ */
 export const faultsOf = (nodes: Fault.Group, bounds: Fault.Bounds) =>
   Effect.catch(
     Effect.try({ try: () => Fault.arbitraryUnsafe(nodes, bounds), catch: (error) => (error as Error).message }),
@@ -93,7 +96,7 @@ export const record = <A, E>(
   let end: number | undefined
   const exit = run(attempt, (event) => {
     if (event._tag === "RunEnded") end = event.at
-    // the timeline ends with the run, before the nodes stop
+    // the timeline ends when the run ends, so it does not show the nodes shutting down
     if (end === undefined) recorder.record(event)
   })
   const replay = formatReplay(attempt)
@@ -111,7 +114,7 @@ export interface Options {
   readonly faults: Arbitrary.Arbitrary<Fault.Schedule>
   readonly maxShrinks: number
   readonly onRun: ((attempt: Attempt) => void) | undefined
-  /** Runs between two attempts. */
+  /** An effect that the search runs between attempts. */
   readonly between: Effect.Effect<void>
 }
 
@@ -137,7 +140,7 @@ export const explore = Effect.fnUntraced(function*(options: Options, labels: Lab
         const failure = failureOf(run(attempt, undefined))
         if (failure === undefined) return true
         first ??= failure
-        // a failure of another kind does not count, because it has another cause
+        // ignore a different kind of failure, because it has a different cause
         return failure.kind !== first.kind
       }))
     const result = yield* Arbitrary.checkEffect(options.faults, holds, {

@@ -12,7 +12,7 @@ import { TraceHash } from "../traceHash.ts"
 type Observer = (event: SimulationEvent) => void
 
 export class Trace {
-  /** While this is above 0, observers get no notes of the network. */
+  /** While this is above 0, observers get no notes from the network. */
   muted = 0
   private readonly observers: Array<Observer> = []
   private readonly nodeEvents = new TraceHash()

@@ -1,10 +1,10 @@
 /**
- * The script of the page. The script draws the visible time window, handles zooming and moving, and describes the
+ * The script of the page. The script draws the visible time window, handles zooming and panning, and describes the
  * selected item.
  *
- * The script is a string, because this package does not depend on the types of the browser. The page defines `draw` and
- * `data` before it. Texts of the run are drawn on the canvas or assigned to `textContent`, so the browser never reads
- * them as HTML.
+ * The script is a string, because this package does not depend on the DOM types. The page defines `draw` and `data`
+ * before this script. Strings from the run are drawn on the canvas or assigned to `textContent`, so the browser never
+ * reads them as HTML.
  */
 export const script = String.raw`
 const sorts = ["Datagram", "Copy", "Request", "Response"], fates = ["Arrived", "Lost", "UnderWay"];

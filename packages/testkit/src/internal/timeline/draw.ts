@@ -113,7 +113,8 @@ export interface Drawing {
 /**
  * Draws a time window of a run.
  *
- * The page contains the source text of this function, which must therefore not use any other function or constant.
+ * The source text of this function is embedded in the page, so the function must not refer to anything else in this
+ * module.
  */
 export const draw = (model: Model, view: View): Drawing => {
   const { focus, from, hidden, to, width } = view
@@ -125,7 +126,7 @@ export const draw = (model: Model, view: View): Drawing => {
   // text
   // ---------------------------------------------------------------------------
 
-  // estimates the width of a text, so that the picture does not depend on the installed fonts
+  // estimates the width of a string, so that the picture does not depend on the installed fonts
   const widthOf = (text: string, size: number): number => {
     let total = 0
     for (let i = 0; i < text.length; i++) {
@@ -178,7 +179,8 @@ export const draw = (model: Model, view: View): Drawing => {
   const right = width - 18
   const scale = (right - left) / (to - from)
   const x = (at: number): number => left + (at - from) * scale
-  // horizontal position in a drawing of the whole run; rows are assigned by it, so that zooming does not change them
+  // horizontal position in a drawing of the whole run; rows are assigned by this position, so that items keep their
+  // rows when the user zooms
   const [first, last] = model.whole
   const wholeX = (at: number): number => left + (at - first) / (last - first) * (right - left)
 
@@ -298,7 +300,7 @@ export const draw = (model: Model, view: View): Drawing => {
       label(beneath, "not recorded", Math.max(x(0), left) + 10, top + 16, { c: "soft", halo: true })
     }
   }
-  // combines adjacent lanes into ranges of the first and last lane
+  // combines adjacent lanes into ranges, each given by its first and last lane
   const runs = (indexes: ReadonlyArray<number>): Array<[number, number]> => {
     const found: Array<[number, number]> = []
     for (const lane of indexes) {

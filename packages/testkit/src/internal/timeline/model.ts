@@ -16,12 +16,14 @@ import { count, many, printable, seconds, spaced } from "./text.ts"
 // model
 // -----------------------------------------------------------------------------
 
-/** A line of the drawing, for a node, or for an unknown address that received messages. */
+/** A horizontal line in the drawing. It represents a node, or an unknown address to which messages were sent. */
 export interface Lane {
   readonly name: string
   readonly address: string
   readonly isUnknown: boolean
-  /** Times in which a process was running. The process was leaving the cluster from `leaves` on. */
+  /**
+   * Periods during which a process was running. `leaves` is the time at which the process began to leave the cluster.
+   */
   readonly lives: ReadonlyArray<{ readonly from: number; readonly to: number; readonly leaves: number }>
   readonly pauses: ReadonlyArray<readonly [from: number, to: number]>
 }
@@ -37,7 +39,7 @@ export interface Kind {
 /** A datagram, a duplicate of one, or a request or response over a stream. */
 export interface Arrow {
   readonly sort: "Datagram" | "Copy" | "Request" | "Response"
-  /** Lanes. */
+  /** Lanes of the sender and the receiver. */
   readonly from: number
   readonly to: number
   readonly sent: number
@@ -54,10 +56,13 @@ export interface Arrow {
   readonly probe: number
 }
 
-/** Messages of an arrow: kind, index of a description, and lane of the member that the message is about, or -1. */
+/**
+ * The messages that an arrow represents. Each has a kind, the index of its description, and the lane of the member that
+ * it is about (-1 if none).
+ */
 export type Content = ReadonlyArray<readonly [kind: number, text: number, about: number]>
 
-/** An event of a node, or a change in its view of a member. */
+/** An event that happened to a node, or a change in the node's view of a member. */
 export interface Mark {
   readonly lane: number
   readonly at: number
@@ -75,7 +80,7 @@ export interface MarkLook {
   readonly glyph: Glyph
   readonly colour: Colour
   readonly weight: number
-  /** Whether it is an event of the node itself, and not a change in its view. */
+  /** True if the event happened to the node itself, and false if the node's view of a member changed. */
   readonly isFate: boolean
 }
 
@@ -101,16 +106,17 @@ export interface Model {
   readonly kinds: ReadonlyArray<Kind>
   readonly texts: ReadonlyArray<string>
   readonly contents: ReadonlyArray<Content>
-  /** In the order of sending. */
+  /** Sorted by the time at which they were sent. */
   readonly arrows: ReadonlyArray<Arrow>
   readonly looks: ReadonlyArray<MarkLook>
-  /** In the order of time. */
+  /** Sorted by time. */
   readonly marks: ReadonlyArray<Mark>
   readonly faults: ReadonlyArray<FaultSpan>
   readonly notes: ReadonlyArray<{ readonly at: number; readonly text: string }>
   readonly violations: ReadonlyArray<{ readonly at: number; readonly invariant: string; readonly problem: string }>
   /**
-   * Number of events that were not recorded, the time until which messages are missing, and events above the limits.
+   * What the drawing omits. `events` counts unrecorded events, and `undrawn` counts events beyond the drawing's limits.
+   * Messages sent before `until` may be missing.
    */
   readonly missing: { readonly events: number; readonly until: number; readonly undrawn: number }
   readonly totals: {
@@ -136,7 +142,7 @@ const maxText = 400
 const shorten = (text: string, most = maxText): string =>
   printable(text.length <= most ? text : `${text.slice(0, most - 1)}…`)
 
-// microseconds, to keep the page small
+// round to microseconds, to keep the page small
 const round = (millis: number): number => Math.round(millis * 1000) / 1000
 
 // -----------------------------------------------------------------------------
@@ -197,7 +203,7 @@ const describeMessage = (message: Wire.Message): string => {
   }
 }
 
-// for kinds of messages without a description of their own
+// fallback for message kinds that have no specific description
 const describeFields = (message: object): string =>
   Object.entries(message).flatMap(([name, value]) =>
     name === "_tag" || typeof value !== "string" && typeof value !== "number" ? [] : [`${name} ${value}`]
@@ -290,7 +296,7 @@ interface MutableLane {
   readonly lives: Array<{ from: number; to: number; leaves: number }>
   readonly pauses: Array<[from: number, to: number]>
   isRunning: boolean
-  /** Time of its last sent or received message. */
+  /** Time at which the node last sent or received a message. */
   active: number
 }
 
@@ -359,7 +365,7 @@ class Builder {
   private cease(lane: number, at: number): void {
     const node = this.lanes[lane]!
     const life = node.lives.at(-1)
-    // a leaving node runs until its last message
+    // a leaving node is drawn as running until its last message
     if (life !== undefined && life.to === Infinity) {
       life.to = life.leaves === Infinity ? at : Math.min(at, Math.max(life.leaves, node.active))
     }
@@ -608,7 +614,7 @@ class Builder {
     return lane === undefined ? undefined : this.lanes[lane]
   }
 
-  /** Replaces addresses in a note of the network by the names of nodes. */
+  /** Replaces the addresses in a network note with node names. */
   private named(text: string): string {
     return text.split(" ").map((word) => {
       const lane = this.laneOfAddress.get(word)
@@ -686,7 +692,7 @@ class Builder {
   }
 }
 
-// outcomes that arrive as a response of the peer
+// outcomes that arrive as a response from the peer
 const wasAnswered: ReadonlySet<string> = new Set(["TooLarge", "Refused", "Unreachable"])
 
 /** Makes the model of a run. Ignores events after the end of the run, when the nodes close. */

@@ -162,10 +162,10 @@ const beliefs =
 // page
 // -----------------------------------------------------------------------------
 
-// the page loads nothing, even if a text of the run contains HTML
+// the page must not load any resource, even if a string from the run contains HTML
 const policy = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'"
 
-// some bundlers wrap functions in calls of `__name`, so the page defines it
+// some bundlers wrap functions in calls to `__name`, so the page defines it
 const drawText = draw.toString()
 
 /** Returns the page of a run. */

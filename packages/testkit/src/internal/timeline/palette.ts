@@ -66,10 +66,10 @@ const kinds: Readonly<Record<string, Colour>> = {
 
 const others: ReadonlyArray<Colour> = ["other1", "other2", "other3"]
 
-/** Returns the colour of a kind of message. Kinds without their own colour are numbered by `nth`. */
+/** Returns the colour of a kind of message. If the kind has no colour of its own, `nth` selects a fallback colour. */
 export const kindColour = (kind: string, nth: number): Colour => kinds[kind] ?? others[nth % others.length]!
 
-/** Appearance of a mark. Of several marks at one place, the one with the highest weight comes first. */
+/** Appearance of a mark. If several marks overlap, the one with the highest weight comes first. */
 export interface Look {
   readonly glyph: Glyph
   readonly colour: Colour
@@ -89,7 +89,7 @@ export const changes: Readonly<Record<string, Look>> = {
   Conflict: { glyph: "bolt", colour: "broken", words: "conflict", weight: 8 }
 }
 
-/** Events of the nodes themselves. */
+/** Events that happen to the nodes themselves. */
 export const fates: Readonly<Record<string, Look>> = {
   Started: { glyph: "play", colour: "alive", words: "start", weight: 1 },
   Resumed: { glyph: "play", colour: "faultPause", words: "resume", weight: 2 },
@@ -104,7 +104,7 @@ export const lookOf = (kind: string): Look =>
 
 export type Glyph = keyof typeof glyphs
 
-/** SVG paths within -5 to 5 in both directions. `pen` is the line width, or 0 for a filled shape. */
+/** SVG paths with coordinates from -5 to 5. `pen` is the line width, or 0 for a filled shape. */
 export const glyphs = {
   disc: { path: "M-4 0A4 4 0 1 0 4 0A4 4 0 1 0-4 0Z", pen: 0 },
   ring: { path: "M-3.4 0A3.4 3.4 0 1 0 3.4 0A3.4 3.4 0 1 0-3.4 0Z", pen: 1.6 },

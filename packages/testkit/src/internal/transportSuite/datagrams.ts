@@ -177,7 +177,7 @@ export const datagrams = (test: Register): void => {
       const b = yield* open()
       const receiver = yield* b.datagrams
       for (let i = 0; i < 3; i++) {
-        // the network may report the error or not
+        // the network may or may not report the error
         const exit = yield* Effect.exit(reasonOf(a.send(unreachable, bytes(1))))
         if (Exit.isSuccess(exit)) assert.strictEqual(exit.value._tag, "Unreachable")
         yield* settle

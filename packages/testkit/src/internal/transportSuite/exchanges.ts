@@ -83,7 +83,7 @@ export const exchanges = (test: Register): void => {
     Effect.gen(function*() {
       const a = yield* open()
       const b = yield* open()
-      // later requests get earlier responses
+      // delay the responses so that they arrive in reverse order
       const serve = (from: Address.Address, request: Uint8Array) =>
         Effect.delay(echo(from, request), 2 * (32 - request[0]!))
       yield* a.serve(serve)

@@ -6,7 +6,7 @@ import type * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { Peer } from "./peer.ts"
 
-/** Options for a transport in a test. Absent options can have any value. */
+/** Options for a transport in a test. The transport may choose any value for an omitted option. */
 export interface OpenOptions {
   /** Number of the transport in the test, from 0. Transports with different numbers need different addresses. */
   readonly index: number
@@ -14,7 +14,7 @@ export interface OpenOptions {
   readonly address?: Address | undefined
   readonly maxDatagramSize?: number | undefined
   readonly maxExchangeSize?: number | undefined
-  /** Time limit of a request. */
+  /** Time limit for a request. */
   readonly streamTimeout?: Duration.Input | undefined
 }
 

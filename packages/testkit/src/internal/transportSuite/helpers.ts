@@ -34,7 +34,7 @@ export const take = Effect.fnUntraced(function*(receiver: Receiver, count: numbe
   return packets as unknown as NonEmptyReadonlyArray<Packet>
 })
 
-/** Returns the reason of the expected `TransportError`. */
+/** Returns the `reason` of the expected `TransportError`. */
 export const reasonOf = <A, R>(effect: Effect.Effect<A, TransportError, R>) =>
   Effect.matchEffect(effect, {
     onFailure: (error) => Effect.succeed(error.reason),

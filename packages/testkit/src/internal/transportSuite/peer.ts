@@ -6,7 +6,7 @@ import * as Queue from "effect/Queue"
 import type * as Scope from "effect/Scope"
 
 /**
- * Received datagrams of a {@link Peer}.
+ * Datagrams that a {@link Peer} has received.
  *
  * @category models
  * @since 0.1.0
