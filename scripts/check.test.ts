@@ -1,6 +1,5 @@
 /**
- * Tests that `pnpm check` refuses the globals of Node and of browsers in core and testkit, and reports Effect's
- * diagnostics.
+ * Tests that `pnpm check` rejects Node.js and browser globals in core and testkit, and reports Effect's diagnostics.
  */
 import { spawnSync } from "node:child_process"
 import * as fs from "node:fs"
@@ -28,7 +27,7 @@ const check = (packageName: string, code: string): string => {
 
 describe("pnpm check", () => {
   for (const name of ["core", "testkit"]) {
-    it(`refuses the globals of Node and of browsers in ${name}`, () => {
+    it(`rejects Node.js and browser globals in ${name}`, () => {
       const globals = ["process", "Buffer", "setTimeout", "performance", "console", "document", "fetch", "crypto"]
       const report = check(name, globals.map((name) => `export const ${name}_ = ${name}`).join("\n"))
       for (const [index, global] of globals.entries()) {

@@ -85,7 +85,7 @@ describe(`${seeds} seeds`, () => {
     })
   }
 
-  it("each seed gives the same hash as on the machine that has written `golden.txt`", () => {
+  it("each seed gives the same hash as on the machine that wrote `golden.txt`", () => {
     assert.include(
       fs.readFileSync(path.join(directory, "golden.txt"), "utf8").split("\n"),
       printed[0]!.at(-1),

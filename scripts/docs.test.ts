@@ -81,7 +81,7 @@ describe("docs/operations.md", () => {
     const [, lines = ""] = /\n## Log lines\n([^]*?)\n## /.exec(text)!
     const quoted = Array.from(lines.matchAll(/^\| `([^`]+)`/gm), ([, line]) => line!)
     assert.isAbove(quoted.length, 30)
-    // a long message is written as several strings, and the names in it as `${…}`
+    // in the source, a long message is split into several strings, and names appear as `${…}`
     const messages = source.replaceAll(/["`] \+\s+["`]/g, "").replaceAll(/\$\{[^}]*\}/g, "…")
     const parts = quoted.flatMap((line) => line.split("…")).map((part) => part.replaceAll(/^[\s:]+|[\s:]+$/g, ""))
     const unknown = parts.filter((part) => !messages.includes(part))

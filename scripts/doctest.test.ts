@@ -6,7 +6,7 @@ import { assertEqual } from "./doctestAssert.ts"
 const fence = "```"
 
 describe("doctest", () => {
-  it("extracts marked blocks of doc comments and Markdown", () => {
+  it("extracts marked blocks from doc comments and Markdown", () => {
     const source = [
       "const fence = 1",
       "/**",

@@ -1,6 +1,6 @@
 /**
  * Checks the `exports` of each package. Modules with a capitalized name, the modules `index` and the module `testing`
- * are public. All other modules are internal, and everything in the folders `internal` and `node` as well.
+ * are public. All other modules are internal, as is everything in the folders `internal` and `node`.
  */
 import { execFileSync } from "node:child_process"
 import * as fs from "node:fs"

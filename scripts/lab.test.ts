@@ -22,7 +22,7 @@ const trial = (options: Partial<Detection.Trial>): Detection.Trial => ({
 })
 
 describe("trials", () => {
-  it("a trial has the same result for the same seed, and another result for another seed", () => {
+  it("a trial has the same result for the same seed, and a different result for another seed", () => {
     const once = Detection.observe(trial({ loss: 0.1, paused: 2, pauseFor: 3000, pauseGap: 500 }))
     assert.deepStrictEqual(Detection.observe(trial({ loss: 0.1, paused: 2, pauseFor: 3000, pauseGap: 500 })), once)
     assert.notStrictEqual(
@@ -64,7 +64,7 @@ describe("trials", () => {
     assert.deepStrictEqual(falsePositives.aboutHealthy, { byHealthy: 0, byPaused: 0 })
   })
 
-  it("a trial counts the nodes that a stalled node wrongly declares dead, and with Lifeguard there are far fewer", () => {
+  it("a stalled node wrongly declares far fewer nodes dead with Lifeguard than without it", () => {
     const about = (variant: Protocols.Variant) =>
       Detection.observe(trial({
         settings: Protocols.variants[variant].settings,

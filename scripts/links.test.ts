@@ -48,7 +48,7 @@ describe("documents", () => {
       assert.deepStrictEqual(own.filter((link) => isDead(path.join(root, file), link)), [])
     })
 
-    // the other documents also name files of the reader
+    // the other documents also mention files that the reader creates
     if (!file.startsWith("docs/")) continue
     it(`${file} names existing source files`, () => {
       // the reader creates the file in "Save this as `main.ts`"

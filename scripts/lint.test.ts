@@ -123,7 +123,7 @@ const fixtures: ReadonlyArray<Fixture> = [
   ...imports("packages/testkit/src/TransportSuite.ts", "@effect-gossip/transport-udp", "node:net"),
   ...imports("packages/transport-udp/src/UdpTransport.ts", "@effect-gossip/testkit", "../../core/src/Transport.ts"),
 
-  // rooms: higher layers import lower ones, and protocols do not import each other
+  // import direction: higher layers import lower ones, and protocols do not import each other
   ...["wire/message", "Transport"].flatMap((file) =>
     imports(
       `packages/core/src/${file}.ts`,
@@ -201,7 +201,7 @@ const fixtures: ReadonlyArray<Fixture> = [
   },
   ...imports(stateMachine, "../../node/x.ts"),
 
-  // rules of style
+  // style rules
   ...imports("packages/core/src/Gossip.ts", "effect"),
   {
     file: "packages/core/src/Gossip.ts",
@@ -212,7 +212,7 @@ const fixtures: ReadonlyArray<Fixture> = [
   { file: "packages/core/src/Gossip.ts", code: "const x$ = 1", rule: "eslint(no-unused-vars)" },
   { file: "packages/transport-udp/src/Udp.ts", code: "console.log(1)", rule: "eslint(no-console)" },
 
-  // What must pass
+  // code that no rule may report
   ...runsInVirtualTime.flatMap((file) =>
     [
       "export const x$ = (p: Promise<void>) => p",
@@ -306,7 +306,7 @@ const lint = (): ReadonlyArray<ReadonlyArray<string>> => {
     const { diagnostics }: { diagnostics: ReadonlyArray<Diagnostic> } = JSON.parse(oxlint.stdout)
     const reported: Array<Array<string>> = fixtures.map(() => [])
     for (const { code, filename, labels } of diagnostics) {
-      if (code.startsWith("import(")) continue // about the files that fixtures import, not about these rules
+      if (code.startsWith("import(")) continue // unrelated reports about the files that fixtures import
       const owner = files.get(filename)?.owners[(labels[0]?.span.line ?? 0) - 1]
       if (owner === undefined) throw new Error(`${code} in ${filename} belongs to no fixture`)
       reported[owner]?.push(code)
@@ -326,7 +326,7 @@ interface Diagnostic {
 describe("lint", () => {
   const reported = lint()
   for (const [index, { code, file, rule }] of fixtures.entries()) {
-    it(`${rule === undefined ? "lets pass" : `${rule} reports`} ${code.replaceAll("\n", "; ")} in ${file}`, () => {
+    it(`${rule === undefined ? "allows" : `${rule} reports`} ${code.replaceAll("\n", "; ")} in ${file}`, () => {
       if (rule === undefined) assert.deepStrictEqual(reported[index], [])
       else assert.include(reported[index] ?? [], rule)
     })

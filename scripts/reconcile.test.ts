@@ -43,7 +43,7 @@ describe("the reconciliation of two replicas with 100,000 keys", () => {
     )
     assert.isBelow(symbolsPerDifference!, 1.5)
     assert.isAbove(symbolsPerDifference!, 1.3)
-    // all 500 versions of the other replica are pulled, and the 250 versions of this replica that are later are pushed
+    // all 500 versions of the other replica are pulled, and this replica's 250 newer versions are pushed
     assert.strictEqual(valueBytes, 750 * (64 + 12 + 9))
   })
 })

@@ -144,7 +144,7 @@ describe("processes that are killed while they write", () => {
     ] as const
   ) {
     it.live(
-      `a killed process loses no acknowledged commit in its ${name}, in ${times} kills`,
+      `a killed process loses no acknowledged commit in its ${name}, across ${times} kills`,
       () => Effect.asVoid(killing(medium, times))
     )
   }
@@ -311,7 +311,7 @@ describe("directories in use", () => {
       yield* end(yield* start(/^opened/))
     }))
 
-  it.live("a directory can be opened if the lock file is a copy, or if its process has ended or has another start time", () =>
+  it.live("a directory can be opened if the lock file is a copy, or if its process has ended or has a different start time", () =>
     Effect.gen(function*() {
       const directory = yield* temporary
       const lock = path.join(directory, "space@lock")
@@ -323,7 +323,7 @@ describe("directories in use", () => {
       // the copied file names this process, which is running but has not locked the copy
       yield* open(files(directory))
       const [system, pid, start] = holder
-      // without `/proc`, the check takes some seconds, so the test ends here
+      // without `/proc`, the check takes a few seconds, so the test ends here
       if (system === undefined) return
       for (const other of [[system, "999999999", start], [system, pid, "1"]]) {
         fs.writeFileSync(lock, "")
@@ -358,7 +358,7 @@ describe("directories in use", () => {
 const afterKill = Effect.fnUntraced(function*(directory: string) {
   const copy = path.join(yield* temporary, "copy")
   fs.cpSync(directory, copy, { recursive: true })
-  // remove the lock file: if it was created on a full disk, it is empty, and the next process would watch it for some
+  // remove the lock file: if it was created on a full disk, it is empty, and the next process would watch it for a few
   // seconds
   fs.rmSync(path.join(copy, "space@lock"), { force: true })
   const { count, losses } = yield* open(files(copy))
@@ -391,7 +391,7 @@ describe("stores whose files are changed while they are open", () => {
   }
 
   for (const [name, change] of Object.entries(changes)) {
-    it.live(`the store is written again if ${name}`, () =>
+    it.live(`the store is rewritten if ${name}`, () =>
       Effect.gen(function*() {
         const directory = path.join(yield* temporary, "store")
         // make the last record incomplete, so that the next process starts with a snapshot
@@ -409,7 +409,7 @@ describe("stores whose files are changed while they are open", () => {
       }).pipe(Effect.scoped, Effect.provideService(References.MinimumLogLevel, "None")))
   }
 
-  it.effect("the store is written again completely, even if the application writes nothing", () =>
+  it.effect("the store is completely rewritten, even if the application writes nothing", () =>
     Effect.gen(function*() {
       const directory = path.join(yield* temporary, "store")
       const problems: Array<string> = []
@@ -548,7 +548,7 @@ describe("snapshots", () => {
       assert.deepStrictEqual(of.slice(of.indexOf("flush .tmp"), of.indexOf("remove .log") + 1), [
         "flush .tmp",
         "rename .tmp",
-        // the directory
+        // this flush applies to the directory
         "flush ",
         "remove .log"
       ])

@@ -31,7 +31,7 @@ export interface Options {
   /** Size of a payload, in bytes. */
   readonly size: number
   readonly strategy: Strategy
-  /** Pause before the next message is published, after a message has reached all nodes. */
+  /** Delay between one message reaching all nodes and the next message being published. */
   readonly pause: Duration.Input
 }
 
@@ -132,7 +132,7 @@ export const measure = Effect.fnUntraced(
       Effect.repeat({ until: (isAgreed) => isAgreed, schedule: Schedule.spaced("100 millis") }),
       Effect.timeout("1 minute")
     )
-    // joining has ended
+    // wait until the traffic caused by joining has ended
     yield* Effect.sleep("3 seconds")
     const heard = yield* listen(nodes)
     const body = new Uint8Array(Math.max(0, size - overhead))
@@ -146,7 +146,7 @@ export const measure = Effect.fnUntraced(
       const times = yield* heard.timesOf(n, Effect.orDie(publisher.publish({ n, body })))
       cpu.push(cpuMillis() - cpuBefore)
       if (times.length === nodes.length) complete++
-      // a node that has not received the message counts with an infinite time
+      // use an infinite delay for each node that has not received the message
       while (times.length < nodes.length) times.push(Infinity)
       quantiles.t50.push(quantile(times, 0.5))
       quantiles.t99.push(quantile(times, 0.99))
@@ -165,7 +165,7 @@ export const measure = Effect.fnUntraced(
       t99Ms: round(median(quantiles.t99)),
       t100Ms: round(median(quantiles.t100)),
       t100WorstMs: round(Math.max(...quantiles.t100)),
-      // CPU time, because other processes hardly affect it
+      // measure CPU time, because other processes hardly affect it
       cpuMsPerPublish: round(median(cpu)),
       payloadPerNode: round((after.payloadMessages - before.payloadMessages) / each, 4),
       redundantPerNode: round((after.redundant - before.redundant) / each, 4),

@@ -38,7 +38,7 @@ class Entries extends ReplicatedMap.Service<Entries>()("bench/Entries", {
 
 type Node = Context.Context<Messages | Entries | Membership.Membership>
 
-/** Starts a node with a topic and a map on a free port of loopback. `GOSSIP_KEYS` makes it a sealed node. */
+/** Starts a node with a topic and a map on a free loopback port. `GOSSIP_KEYS` makes it a sealed node. */
 const start = (scope: Scope.Scope, name: string, seeds?: ReadonlyArray<string>, isSigned = false) =>
   Layer.mergeAll(Messages.layer, Entries.layer).pipe(
     Layer.provideMerge(Gossip.layerFromEnv({ name, seeds })),
@@ -179,7 +179,7 @@ const delivering = Effect.gen(function*() {
 })
 
 /**
- * The first cluster only warms up the process and is not measured, because the start of a process has its own figure.
+ * The first cluster only warms up the process and is not measured, because process startup is measured separately.
  */
 const joining = Effect.fnUntraced(function*(isSigned: boolean) {
   const nodes = 64

@@ -1,6 +1,4 @@
-/**
- * `pnpm bench`: measures the figures that the documentation gives, on this machine.
- */
+/** `pnpm bench`: measures the figures quoted in the documentation on this machine. */
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Console, Effect, Option } from "effect"

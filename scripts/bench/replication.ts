@@ -213,7 +213,7 @@ export const measure = Effect.fnUntraced(
     const { elapsed, last, written } = yield* write(nodes, options, options.seconds, latencies)
     const cpuOfWrites = cpuMillis() - cpuBeforeWrites
     const ended = performance.now()
-    /** Returns how many of the last writes a node lacks. */
+    /** Counts the keys whose latest write is missing, summed over all nodes. */
     const count = Effect.gen(function*() {
       let missing = 0
       for (const node of nodes) {

@@ -20,7 +20,7 @@ const round = (value: number, digits = 2): number => Number(value.toFixed(digits
 export const cluster = (options: { readonly nodes: number; readonly seconds: number; readonly seed: string }) => {
   const { nodes, seconds, seed } = options
   const heapBefore = heap()
-  // allow access to the host's clock, which measures the simulator
+  // allow access to the host's clock, which is needed to time the simulator
   const simulation = { nodes, seed, atMost: "10 hours", hostAccess: "allow" } as const
   return Simulation.runUnsafe(simulation, (sim) =>
     Effect.gen(function*() {
@@ -32,7 +32,7 @@ export const cluster = (options: { readonly nodes: number; readonly seconds: num
       }
       const formed = yield* sim.until(sim.isAgreed, { atMost: "60 seconds", every: "500 millis" })
       const formedWallMillis = lap()
-      // wait until the updates about the joins no longer spread
+      // wait until the join updates have stopped spreading
       yield* sim.advance("60 seconds")
       const bytesPerNode = (heap() - heapBefore) / nodes
       const before = sim.network.totals()
@@ -57,7 +57,7 @@ export const cluster = (options: { readonly nodes: number; readonly seconds: num
         idleSeconds: seconds,
         idleWallMillisPerSecond: round(idleWallMillis / seconds),
         nodeSecondsPerSecond: round(nodes * seconds / (idleWallMillis / 1000), 0),
-        // CPU time, because other processes hardly affect it
+        // measure CPU time, because other processes hardly affect it
         nodeSecondsPerCpuSecond: round(nodes * seconds / (idleCpuMillis / 1000), 0),
         idleDatagramsPerNodeSecond: round((after.datagramsSent - before.datagramsSent) / nodes / seconds),
         idleBytesPerNodeSecond: round((after.datagramBytesSent - before.datagramBytesSent) / nodes / seconds),

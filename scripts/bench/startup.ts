@@ -1,6 +1,6 @@
 /**
- * Measures the start of a program with a node: CPU time and memory until the node listens. The packages have the same
- * files as on npm.
+ * Measures the CPU time and memory that a program needs until its node is listening. The program uses the same package
+ * files that are published on npm.
  */
 import { spawn } from "node:child_process"
 import * as Fs from "node:fs/promises"
@@ -31,7 +31,7 @@ process.stdout.write = (text, ...rest) => {
 }
 `
 
-/** Copies the files of a package that are published. */
+/** Copies a package's published files. */
 const install = async (name: string, folder: string): Promise<void> => {
   const from = Path.join(root, "packages", name)
   const to = Path.join(folder, "node_modules/@effect-gossip", name)

@@ -37,7 +37,7 @@ const wrote = Effect.fnUntraced(function*(runtime: Runtime, process: Example, li
 
 /**
  * Starts the quickstart in `folder` on all runtimes. Then each node leaves the cluster and joins again, and all others
- * must notice both.
+ * must notice both events.
  */
 export const run = Effect.fnUntraced(function*(folder: string, runtimes: ReadonlyArray<Runtime>) {
   const nodes = new Map<Runtime, Node>()

@@ -1,8 +1,8 @@
 /**
- * `pnpm test:consumer`: installs the packages as a user does, and runs the programs of the READMEs.
+ * `pnpm test:consumer`: installs the packages as a user does, and runs the programs in the READMEs.
  *
- * The script publishes the packages to a registry on this machine, and installs them with npm in a folder outside of
- * this repository.
+ * The script publishes the packages to a registry on this machine, and installs them with npm in a folder outside this
+ * repository.
  */
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
@@ -25,7 +25,7 @@ const tools = {
   typescript7: "npm:typescript@7.0.2"
 }
 
-/** Prints a line with the duration when the effect has succeeded. */
+/** Runs an effect and, if it succeeds, prints how long it took. */
 const step = <A, E, R>(title: string, effect: Effect.Effect<A, E, R>) =>
   Effect.gen(function*() {
     const start = yield* Clock.currentTimeMillis

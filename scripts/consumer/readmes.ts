@@ -1,4 +1,4 @@
-/** Finds the install commands and the programs of the READMEs. */
+/** Finds the install commands and the programs in the READMEs. */
 import * as NodeFS from "node:fs"
 import * as Path from "node:path"
 import { extract } from "../doctest.ts"
@@ -30,7 +30,7 @@ const read = (path: string): Readme => {
   return { path, install, programs }
 }
 
-/** The README of the repository first, then that of each package. */
+/** The repository's README, followed by the README of each package. */
 export const readmes: ReadonlyArray<Readme> = [
   "README.md",
   ...NodeFS.globSync("packages/*/README.md", { cwd: root }).toSorted()

@@ -15,7 +15,7 @@ const incident = Effect.gen(function*() {
   return { node: `n${yield* Random.nextIntBetween(1, nodes - 2)}`, when: { at, for: lasting } }
 })
 
-/** Runs the cluster of a seed, and returns a hash of all its events. */
+/** Simulates the cluster with the given seed, and returns a hash of all events. */
 export const traceHash = (seed: number): string =>
   Simulation.runUnsafe({
     nodes,

@@ -9,7 +9,10 @@ import * as path from "node:path"
 import { parseArgs } from "node:util"
 import { traceHash } from "./cluster.ts"
 
-/** This file has a line for each number of seeds in `checked`: the number, and the hash of all runs. */
+/**
+ * This file has one line for each seed count in `checked`. A line contains the count and the combined hash of those
+ * runs.
+ */
 const golden = path.join(import.meta.dirname, "golden.txt")
 const checked = [20, 100]
 

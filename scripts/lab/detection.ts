@@ -7,10 +7,10 @@
  * 1. **join**: all nodes start at the same time, with the first one as their seed. The phase ends when each node knows
  *    all others.
  * 2. **settle**: the nodes spread their remaining updates.
- * 3. **idle**: nothing happens. The traffic in this phase is the load.
+ * 3. **idle**: nothing happens. The traffic in this phase is reported as the load.
  * 4. **window**: `paused` nodes stall together for `pauseFor`, run for `pauseGap`, and so on. Meanwhile healthy nodes
- *    crash, one after another, at random times. The first node and suspected nodes do not crash. A crashed node
- *    restarts when all healthy nodes have declared it dead, except for the last one.
+ *    crash, one after another, at random times. The first node and suspected nodes do not crash. Each crashed node
+ *    except the last one restarts once all healthy nodes have declared it dead.
  *
  * A stall affects either the whole process (`Fault.pause`) or only its messages, as in the experiments of the Lifeguard
  * paper. In the second case, the timers of the process continue, but its messages in both directions wait until the
@@ -90,7 +90,7 @@ export const defaults = {
   window: 60_000
 } satisfies Partial<Trial> as Omit<Trial, "protocol" | "seed">
 
-/** Number of events that healthy nodes have reported, and that paused nodes have reported. */
+/** Event counts, split by whether a healthy node or a paused node reported the event. */
 export interface Counts {
   readonly byHealthy: number
   readonly byPaused: number
@@ -122,7 +122,7 @@ export interface Observation {
   readonly detections: ReadonlyArray<Detection>
   /** Number of `Died` events about running processes. */
   readonly falsePositives: Falsehoods
-  /** The same, but several events about the same incarnation of a member count as one. */
+  /** Like `falsePositives`, but several events about the same incarnation of a member count as one. */
   readonly falseVerdicts: Falsehoods
   /** Sum of the time that each node was running while false positives were counted, in seconds. Stalls are included. */
   readonly nodeSeconds: number
@@ -288,7 +288,7 @@ const measureLoad = Effect.fnUntraced(function*(sim: Simulation.Simulation, { id
 
 type MemberChanged = Extract<SimulationEvent, { readonly _tag: "MemberChanged" }>
 
-/** When the other nodes have noticed that a node has stopped, in the time of the simulation. */
+/** The virtual times at which the other nodes noticed that a node had stopped. */
 interface Down {
   suspectedAt: number | undefined
   firstAt: number | undefined
@@ -347,7 +347,7 @@ class Truth {
   }
 
   hear({ at, change, incarnation, member, node }: MemberChanged & { readonly at: number }): void {
-    // ignore late events of a stopped process
+    // ignore late events from a stopped process
     if (this.#down.has(node) || member === node) return
     const live = entry(this.#live, node)
     const deadTo = entry(this.#deadTo, member)
@@ -410,7 +410,7 @@ const entry = <A>(map: Map<string, Set<A>>, key: string): Set<A> => {
 // figures
 // -----------------------------------------------------------------------------
 
-/** Statistics of a distribution, in milliseconds. `null` without values. */
+/** Statistics of a distribution, in milliseconds. The statistics are `null` if there are no samples. */
 export interface Summary {
   readonly mean: number | null
   readonly median: number | null
@@ -432,7 +432,7 @@ export interface Figures {
     readonly suspectedMillis: Summary
     readonly firstMillis: Summary
     readonly allMillis: Summary
-    /** Time from the first to the last node that detects the same crash. */
+    /** Time between the first and the last detection of the same crash. */
     readonly spreadMillis: Summary
   }
   /** False positives while nodes stall and crash. Rates are per node and hour. */

@@ -146,8 +146,8 @@ export const gaps: ReadonlyArray<number> = [64]
 export interface LifeguardTotal {
   readonly variant: Protocols.Variant
   /**
-   * Number of `Died` events about healthy nodes, how many of these were reported by healthy nodes, and the number of
-   * `Died` events about stalled nodes.
+   * `aboutHealthy` counts `Died` events about healthy nodes. The next two fields count those reported by healthy nodes,
+   * and the `Died` events about stalled nodes.
    */
   readonly aboutHealthy: number
   readonly aboutHealthyAtHealthy: number
@@ -202,7 +202,8 @@ export interface LoadKey {
 export const sizes: ReadonlyArray<number> = [8, 16, 32, 64, 128, 256, 512]
 
 /**
- * Measures the traffic of idle nodes for several cluster sizes. Trials with more than 64 nodes are shorter than `idle`.
+ * Measures the traffic of idle nodes for several cluster sizes. Trials with more than 64 nodes run for less time than
+ * `idle`.
  */
 export const load = (
   what: {

@@ -48,7 +48,7 @@ const comparedProtocols = several(
   ["all", Protocols.names]
 )
 
-/** Returns a valid trial, or the problem. */
+/** Validates the options of a trial, and reports the problem if they are invalid. */
 const check = (trial: Omit<Detection.Trial, "seed">, seed: string) =>
   Schema.decodeUnknownEffect(Detection.Trial)({ ...trial, seed }).pipe(
     Effect.mapError((error) => new BadArguments({ problem: error.message }))

@@ -72,7 +72,7 @@ export const runAll = Effect.fnUntraced(function*<Tag extends Job["_tag"]>(
   jobs: ReadonlyArray<Extract<Job, { readonly _tag: Tag }>>,
   { threads = defaultThreads, unit }: {
     readonly threads?: number | undefined
-    /** The name of the things that are counted in the progress message, in the plural. */
+    /** Plural noun for the items that the progress message counts. */
     readonly unit: string
   }
 ) {

@@ -1,6 +1,4 @@
-/**
- * The membership protocols that the lab compares, by their names in flags.
- */
+/** The membership protocols that the lab compares, keyed by their command-line names. */
 import type { GossipError } from "@effect-gossip/core/GossipError"
 import * as ClusterBus from "@effect-gossip/core/membership/ClusterBus"
 import * as Heartbeat from "@effect-gossip/core/membership/Heartbeat"

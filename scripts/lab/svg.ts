@@ -3,7 +3,7 @@ import { assert } from "vitest"
 
 /**
  * Checks an SVG without an XML parser. All elements must be closed, no attribute may contain NaN, and the SVG must
- * contain all given texts.
+ * contain all given strings.
  */
 export const checkSvg = (svg: string, ...texts: ReadonlyArray<string>): void => {
   assert.match(svg, /^<svg [^>]*xmlns="http:\/\/www\.w3\.org\/2000\/svg"/)

@@ -2,7 +2,7 @@
  * Prints figures as text.
  */
 
-/** Formats a table. Formats a table. The first column is aligned to the left, and all others to the right. */
+/** Formats a table. The first column is aligned to the left, and all others to the right. */
 export const table = (header: ReadonlyArray<string>, rows: ReadonlyArray<ReadonlyArray<string>>): string => {
   const widths = header.map((title, column) => Math.max(title.length, ...rows.map((row) => row[column]!.length)))
   const line = (cells: ReadonlyArray<string>) =>

@@ -1,6 +1,4 @@
-/**
- * Draws specifications of vega-lite as SVG.
- */
+/** Renders Vega-Lite specifications as SVG. */
 import { Effect } from "effect"
 import * as vega from "vega"
 import * as vegaLite from "vega-lite"
@@ -29,7 +27,7 @@ export const render = (spec: object) =>
 
 export const colors = ["#1565c0", "#e69500", "#2f7d32", "#c62828", "#6a1b9a", "#455a64"]
 
-/** The names of all series with a colour, in the order of `colors`. */
+/** Assigns a colour to each named series, in the order of `colors`. */
 export const colored = (field: string, titles: ReadonlyArray<string>, columns = titles.length) => ({
   field,
   type: "nominal",

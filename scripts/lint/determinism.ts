@@ -65,7 +65,7 @@ const globals: ReadonlyMap<string, string> = new Map([
   ["Function", "These rules cannot check the code that it runs."]
 ])
 
-/** Of anything. */
+/** Properties that are forbidden on any object. */
 const properties: ReadonlyMap<string, string> = new Map([
   ["then", promise],
   ...["localeCompare", "toLocaleString", "toLocaleDateString", "toLocaleTimeString"].map((name) =>
@@ -76,7 +76,7 @@ const properties: ReadonlyMap<string, string> = new Map([
 
 const host = "It runs a fiber on the host's clock and scheduler: use Effect.context and the `With` form, or fork."
 
-/** Of Effect's modules. */
+/** Forbidden exports of Effect's modules. */
 const members: ReadonlyMap<string, string> = new Map([
   ...["promise", "tryPromise", "runPromise", "runPromiseExit", "runPromiseWith", "runPromiseExitWith"].map((name) =>
     [`Effect.${name}`, promise] as const

@@ -1,9 +1,9 @@
 /**
  * An oxlint plugin that checks the direction of imports: `rooms/direction` and `rooms/pure-state-machines`.
  *
- * The source files are divided into rooms. A file belongs to the first room below whose pattern matches its path. A
- * file may import only from the rooms and packages that are listed for its room. `import()`, `export ... from` and
- * `import type` count as imports.
+ * The source files are divided into groups called rooms. A file belongs to the first room below whose pattern matches
+ * its path. A file may import only from the rooms and packages that are listed for its room. `import()`,
+ * `export ... from` and `import type` count as imports.
  */
 import * as fs from "node:fs"
 import * as path from "node:path"
@@ -24,8 +24,8 @@ const effectAndCore = /^(effect|@effect-gossip\/core)(\/|$)/
 
 /**
  * The files of the application layer, which is above the protocols. These files are the public services in `core/src`
- * and in its folders, and the internal modules of these services. All other modules directly in `core/src` belong to
- * the edge, for example `Transport`.
+ * and in its folders, and the internal modules of these services. All other modules directly in `core/src`, such as
+ * `Transport`, belong to the room `core/edge`.
  */
 const application = new RegExp(
   "^packages/core/src/(" + [
@@ -193,7 +193,7 @@ const impurity = (cwd: string, file: string, specifier: string, seen: Set<string
   const to = resolve(file, specifier)
   if (seen.has(to) || !fs.existsSync(path.join(cwd, to))) return undefined
   seen.add(to)
-  if (stateMachines.test(to)) return undefined // is checked itself
+  if (stateMachines.test(to)) return undefined // that module is checked separately
   for (const [, next = ""] of fs.readFileSync(path.join(cwd, to), "utf8").matchAll(valueImport)) {
     const found = impurity(cwd, to, next, seen)
     if (found !== undefined) return `${path.posix.relative("packages/core/src", to)} → ${found}`

@@ -33,7 +33,7 @@ const readPackage = (directory: string): ReadonlyArray<ModuleGroup> => {
   const manifest = JSON.parse(fs.readFileSync(path.join(source, "../package.json"), "utf8"))
   const files = fs.globSync("**/*.ts", { cwd: source }).toSorted()
 
-  // for each module that an `index.ts` exports: the import path of this `index.ts`. `src/index.ts` comes first
+  // maps each module to the import path of the `index.ts` that exports it; `src/index.ts` takes precedence
   const barrels = new Map<string, string>()
   for (const barrel of ["index.ts", ...files.filter((file) => file.endsWith("/index.ts"))]) {
     const folder = path.dirname(barrel)

@@ -12,7 +12,7 @@ const scope = "@effect-gossip"
  * stops and deletes its packages.
  *
  * To install packages from this registry, write `npmrc` to the file `.npmrc` of a folder. npm then gets these packages
- * from here, and all others from the registry of its own configuration.
+ * from here, and all others from its usual registry.
  */
 export const start = Effect.gen(function*() {
   const fs = yield* FileSystem.FileSystem

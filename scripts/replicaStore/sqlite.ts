@@ -1,6 +1,6 @@
 /**
- * Provides the SQLite of Node.js as Effect's `SqlClient`, with only those functions that the tests of a replica store
- * need. Applications should use one of Effect's driver packages instead.
+ * Provides Node.js's built-in SQLite as Effect's `SqlClient`, with only those functions that the tests of a replica
+ * store need. Applications should use one of Effect's driver packages instead.
  */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"

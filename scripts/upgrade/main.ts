@@ -1,10 +1,9 @@
 /**
- * `pnpm test:upgrade`: replaces the nodes of a running cluster one by one with later releases, while an application
- * writes.
+ * `pnpm test:upgrade`: upgrades the nodes of a running cluster one by one, while an application writes.
  *
  * A change of a message or storage format takes two releases (see `formatVersion.ts`). So the test uses three releases.
- * The first is the current source. The second can also read the next version of the formats. The third also writes it.
- * After each step all nodes must see each other and have all acknowledged writes.
+ * The first is the current source. The second can also read the next version of the formats. The third release also
+ * writes the new formats. After each step all nodes must see each other and have all acknowledged writes.
  */
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"

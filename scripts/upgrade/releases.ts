@@ -16,13 +16,13 @@ export interface FormatVersion {
 export interface Release {
   readonly version: string
   /**
-   * Returns the format versions of this release, from those of the current source. This function is called for the wire
+   * Derives the format versions of this release from those of the current source. This function is called for the wire
    * protocol and for the stored data.
    */
   readonly formats: (format: FormatVersion) => FormatVersion
 }
 
-/** A folder with the application `main.ts`, on one release. */
+/** A folder that contains the application `main.ts` and one installed release. */
 export interface Installed {
   readonly version: string
   readonly main: string

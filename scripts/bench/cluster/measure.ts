@@ -1,5 +1,5 @@
 /**
- * `pnpm bench cluster`: measures for how long entities do not answer after their runner was killed or frozen.
+ * `pnpm bench cluster`: measures how long entities are unavailable after their runner is killed or frozen.
  *
  * Three processes host 60 entities. When a runner is killed, 20 of its entities are handling calls. The result is the
  * time until other runners have answered all of these calls.
@@ -73,11 +73,11 @@ const cluster = Effect.fnUntraced(function*(setup: Setup, database: string, firs
   return {
     settled,
     call,
-    /** A text that changes if an entity starts again, at the same runner or at another one. */
+    /** A string that changes whenever an entity restarts, on the same runner or on another one. */
     instances: Effect.map(Effect.forEach(entities, (id) => call("r0", id, "instance")), String),
     /**
-     * Kills or freezes a runner, and waits until its entities answer at other runners. Then the runner starts or
-     * resumes again. Returns the time of the wait in seconds.
+     * Kills or freezes a runner, and waits until its entities respond from other runners. Then restarts or resumes the
+     * runner. Returns the waiting time in seconds.
      */
     outage: Effect.fnUntraced(function*(victim: string, signal: "SIGKILL" | "SIGSTOP") {
       const hosted = [...yield* settled].flatMap(([id, owner]) => owner === victim ? [id] : []).slice(0, 20)
@@ -172,7 +172,7 @@ export const measure = Effect.fnUntraced(function*({ trials }: { readonly trials
   const sqlSeconds = yield* outages(sql, ["SIGKILL", "SIGSTOP"])
   yield* report("gossip with locks in SQL: killed or frozen, at most", Math.max(...sqlSeconds), "s")
 
-  // entities must also answer while the database does not
+  // entities must keep responding while the database is stalled
   yield* sql.settled
   const beforeStall = yield* sql.instances
   const pauses: Array<number> = []

@@ -1,4 +1,6 @@
-/** One runner of `pnpm bench cluster`: a process that hosts entities, and calls any entity over HTTP. */
+/**
+ * One runner of `pnpm bench cluster`: a process that hosts entities, and has an HTTP endpoint for calling any entity.
+ */
 import { GossipCluster } from "@effect-gossip/cluster"
 import { Gossip } from "@effect-gossip/core"
 import { ClusterBus } from "@effect-gossip/core/membership"
@@ -13,7 +15,7 @@ import { HttpRouter, HttpServerResponse } from "effect/http"
 import { Rpc } from "effect/rpc"
 import { createServer } from "node:http"
 
-/** The ways to run Effect Cluster that the bench compares. */
+/** The Effect Cluster configurations that the benchmark compares. */
 export type Setup = "defaults" | "tuned" | "sql" | "none"
 
 const env = Effect.runSync(Config.all({

@@ -24,8 +24,8 @@ const modes = ["push", "pull", "pushPull"] as const
 // -----------------------------------------------------------------------------
 
 /**
- * Each of two nodes lacks a rumor that the other one has. Returns the number of datagrams until one anti-entropy
- * exchange has repaired this.
+ * Returns the number of datagrams that one anti-entropy exchange needs when each of two nodes lacks a rumor that the
+ * other one has.
  */
 export const messagesPerExchange = (mode: Theory.Mode): number => {
   const experiment = Experiment.makeUnsafe({

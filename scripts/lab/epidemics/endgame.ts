@@ -1,5 +1,6 @@
 /**
- * Compares the last rounds of a simple epidemic with the theory. In these rounds, only few nodes still lack the rumor.
+ * Compares the last rounds of a simple epidemic with the theory. In these rounds, only a few nodes still lack the
+ * rumor.
  */
 import { type Estimate, estimate } from "./figures.ts"
 import type { AntiEntropy } from "./keys.ts"
@@ -23,7 +24,7 @@ export const endgame = ({ mode, nodes, runs }: Cell<AntiEntropy>): ReadonlyArray
       const left = nodes - heard
       const after = curve[at + 1]
       if (after === undefined || left === 0 || left > nodes / 2) continue
-      // the share halves with every second group
+      // neighbouring groups differ in share by a factor of √2
       const bin = Math.round(2 * Math.log2(left / nodes))
       const steps = bins.get(bin)
       const step = [left / nodes, (nodes - after) / nodes] as const

@@ -45,7 +45,7 @@ const simple = (mode: Theory.Mode) => ({
 })
 
 describe("runs of an epidemic", () => {
-  it("a run has the same result for the same seed, and another result for another seed", () => {
+  it("a run has the same result for the same seed, and a different result for another seed", () => {
     for (const timing of ["synchronous", "asynchronous"] as const) {
       const setting = { ...Spread.defaults, nodes: 60, timing, loss: 0.1, strategy: rumor({ mode: "pushPull" }) }
       const once = Spread.observe(setting, "a")
@@ -54,7 +54,7 @@ describe("runs of an epidemic", () => {
     }
   })
 
-  it("a run counts rounds from the publication of the rumor, and messages until no node spreads it any more", () => {
+  it("a run counts rounds from the moment of publication, and counts messages until the rumor stops spreading", () => {
     const [run] = runs({ nodes: 2, strategy: rumor({ k: 3 }) }, 1)
     assert.deepStrictEqual(
       { ...run, payloadBytes: 0, controlBytes: 0, milestones: [] },
@@ -123,7 +123,7 @@ describe("simple epidemics", () => {
     })
 
     it(`simple epidemics reduce the share of nodes without the rumor as the recurrence predicts, with ${mode}`, () => {
-      // hardly two runs have the same share, so compare the mean difference over all runs
+      // two runs rarely have the same share, so compare the mean difference over all runs
       const steps = cells.get(mode)!.runs.flatMap(({ curve }) =>
         curve.slice(0, -1).map((heard, at) => [1 - heard / 1000, 1 - curve[at + 1]! / 1000] as const)
       ).filter(([p]) => p > 0 && p < 0.5)
@@ -148,7 +148,7 @@ describe("simple epidemics", () => {
 })
 
 describe("direct mail", () => {
-  it("misses nodes if messages are lost, but reaches all nodes together with anti-entropy", () => {
+  it("misses nodes if messages are lost, but reaches all nodes when combined with anti-entropy", () => {
     const alone = figures(runs({ nodes: 500, loss: 0.1, strategy: { name: "direct-mail", options: {} } }, 20), 500)
     assert.closeTo(alone.residue, 0.1, 4 * alone.standardErrors.residue + 0.001)
     assert.strictEqual(alone.traffic, 499 / 500)
@@ -245,7 +245,7 @@ describe("plots", () => {
     Effect.gen(function*() {
       const key = { ...plain, nodes: 1000, mode: "push", interest: "feedback", stop: "counter" } as const
       const ks = [1, 2].flatMap((k) =>
-        (["synchronous", "asynchronous"] as const).map((timing) => // as if they were the thousand nodes of the paper
+        (["synchronous", "asynchronous"] as const).map((timing) => // pretend that these are the paper's 1,000 nodes
         ({ ...cell({ nodes: 60 }, { timing, strategy: rumor({ k }) }, 3), ...key, k, timing }))
       )
       checkSvg(yield* Plots.rumor(ks), "synchronous", "asynchronous", "published")

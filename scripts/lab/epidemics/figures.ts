@@ -1,11 +1,11 @@
 /** Computes means and standard errors over runs that differ only in their seed. */
 import type { Run } from "./spread.ts"
 
-/** Means over runs. Counts are per node, times are in rounds. */
+/** Averages over all runs. Counts are per node, times are in rounds. */
 export interface Means {
   /** Share of nodes that the rumor did not reach. */
   readonly residue: number
-  /** Messages with the payload. Messages without it are `control`. */
+  /** Number of messages that carry the payload. All other messages are counted in `control`. */
   readonly traffic: number
   /** Payloads that arrived at nodes that already had the rumor. */
   readonly redundant: number

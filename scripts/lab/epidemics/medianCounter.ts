@@ -6,16 +6,17 @@
  * counter. A node is in one of four states for each rumor:
  *
  * - **A**: it does not have the rumor.
- * - **B**: it spreads the rumor. The counter of the rumor starts at 1. The median rule decides when it increases: after
- *   a round in which most partners had the same or a higher counter. Partners with a lower counter or without the rumor
- *   count against this.
+ * - **B**: it spreads the rumor. The counter of the rumor starts at 1. It increases after a round in which most
+ *   partners had the same or a higher counter (the median rule). A partner without the rumor counts as having a lower
+ *   counter.
  * - **C**: it spreads the rumor for `coolingRounds` more rounds. A node enters this state when its counter exceeds
  *   `counterMax`, or when it meets a node in this state.
  * - **D**: it no longer spreads the rumor. A node enters this state at the latest 4 log2 n rounds after it got the
  *   rumor.
  *
- * All nodes get the rumor within O(ln n) rounds with high probability, for O(n ln ln n) payloads. In practice, a node
- * sends 10 to 15 payloads, and only 1 with push-then-pull. Nodes call each other in every round, even without rumors.
+ * All nodes get the rumor within O(ln n) rounds with high probability, at a cost of O(n ln ln n) payloads. In practice,
+ * a node sends 10 to 15 payloads, compared with only 1 with push-then-pull. Nodes call each other in every round, even
+ * without rumors.
  */
 import type { Address } from "@effect-gossip/core/Address"
 import type { Host, Rumor, Strategy, StrategyInstance, StrategyMessage } from "@effect-gossip/core/broadcast/Strategy"
@@ -29,7 +30,7 @@ export interface Options {
   readonly roundInterval: number
 }
 
-// the number of this strategy when it was part of the library
+// the id that this strategy had when it was part of the library
 const kind = 5
 
 export const make = (options: Options): Strategy => ({
@@ -48,7 +49,7 @@ const cooling = 0xff
 /** A rumor in state B or C. */
 interface ActiveRumor {
   readonly rumor: Rumor
-  /** The round in which it arrived. The node spreads it from the next round on. */
+  /** The round in which the rumor arrived. The node spreads it from the next round on. */
   readonly arrivedIn: number
   counter: number
   /** Number of rounds for which the rumor has been in state C. */
@@ -111,11 +112,11 @@ class MedianCounter implements StrategyInstance {
     for (const id of ids) this.#active.delete(id)
   }
 
-  /** Handles the call of a peer. The rumors of the caller arrive before this message. */
+  /** Handles a call from a peer. The caller's rumors arrive before this message. */
   receive(message: StrategyMessage, from: Address): void {
     this.#updateRound()
     if (message._tag !== "Pull") return
-    // a rumor that the caller has not pushed counts as if the caller did not have it
+    // if the caller has not pushed a rumor, assume that the caller does not have it
     for (const active of this.#active.values()) if (active.from !== from) active.lower++
     this.#push(from)
   }

@@ -23,7 +23,7 @@ export const defaults: Options = { roundInterval: 200, gossipNodes: 3, retransmi
 
 export const make = (options: Partial<Options> = {}): Strategy => {
   const all = { ...defaults, ...options }
-  // the number of this strategy when it was part of the library
+  // the id that this strategy had when it was part of the library
   return { kind: 4, name: "piggyback", roundInterval: all.roundInterval, make: (host) => new Piggyback(all, host) }
 }
 

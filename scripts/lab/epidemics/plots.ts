@@ -72,7 +72,7 @@ const errorBars = (x: object, y: object, color: object) => ({
 
 const modeTitles: { readonly [mode in Theory.Mode]: string } = { push: "push", pull: "pull", pushPull: "push-pull" }
 
-/** Draws a table of Demers et al.: the published values beside those of the lab. */
+/** Plots the values from a table in Demers et al. next to the lab's results. */
 export const rumor = (cells: ReadonlyArray<Cell<Rumor>>): Effect.Effect<string> =>
   distinct(cells.map(({ k }) => k)).length === 1 ? rumorCurves(cells) : rumorTable(cells)
 
@@ -84,7 +84,7 @@ const rumorTable = (cells: ReadonlyArray<Cell<Rumor>>): Effect.Effect<string> =>
   const series = [...distinct(cells.map(seriesOf)), ...(isPublished ? [published] : [])]
   const color = colored("series", series)
   const ks = distinct(cells.map(({ k }) => k))
-  // side by side
+  // shift the series so that their marks appear side by side
   const offset = (at: number) => (at - (series.length - 1) / 2) * 0.2
   const values = (name: keyof Means) =>
     cells.map((cell) => ({
@@ -446,7 +446,7 @@ export const compare = (cells: ReadonlyArray<Cell<Compare<Name>>>): Effect.Effec
       share: at / milestoneSteps
     })).filter(({ millis }) => millis >= 5)
   )
-  // the smallest residue that can be measured is one node in all runs together
+  // the smallest residue that can be measured is a single missed node across all runs
   const floor = 10 ** Math.floor(Math.log10(1 / nodes / Math.max(...these.map(({ runs }) => runs.length))))
   const left = these.map((cell) => ({
     series: get(cell.strategy).title,

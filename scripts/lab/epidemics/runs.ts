@@ -45,8 +45,8 @@ export const run = Effect.fnUntraced(function*<Key extends { readonly nodes: num
 })
 
 /**
- * Returns the object to print. With a single setting, it contains the results of this setting directly, and otherwise a
- * list of settings.
+ * Returns the object to print. It contains the results directly if there is only one setting, and a list of settings
+ * otherwise.
  */
 export const printed = <Key extends object>(
   common: object,

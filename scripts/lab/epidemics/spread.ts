@@ -4,8 +4,9 @@
  *
  * - **Synchronous** runs follow the papers: the rounds of all nodes start at the same time, and messages take hardly
  *   any time. The origin publishes in round 0, and the first contacts are in round 1.
- * - **Asynchronous** runs are realistic: the rounds of each node start at another time, and with a delay of up to a
- *   tenth of a round. The median latency of a message is a twentieth of a round, and the 99th percentile is a quarter.
+ * - **Asynchronous** runs are realistic: each node starts its rounds at a different time, and each round is delayed by
+ *   up to a tenth of a round. The median latency of a message is a twentieth of a round, and the 99th percentile is a
+ *   quarter of a round.
  *
  * Times are in rounds. In synchronous runs, a time is the number of the round. In asynchronous runs, it is the time
  * divided by the duration of a round.
@@ -41,7 +42,7 @@ export interface Setting {
   /** If set, each node also runs anti-entropy with one peer per round. */
   readonly antiEntropy?: {
     readonly mode: Exclude<BroadcastOptions.Settings["antiEntropy"], "off">
-    /** Minimum age of a rumor for anti-entropy, in rounds. */
+    /** Minimum age that a rumor must reach before anti-entropy includes it, in rounds. */
     readonly settling: number
   } | undefined
   readonly selection: Selection
@@ -103,8 +104,8 @@ export const milestoneSteps = 50
 // -----------------------------------------------------------------------------
 
 /**
- * A run ends after this many rounds without a payload. Strategies that pull need more rounds, because by chance no node
- * may pull from a node with the rumor.
+ * A run ends after this many rounds without a payload. Strategies that pull need more rounds, because several rounds
+ * can pass in which no node happens to pull from a peer that has the rumor.
  */
 const quietRounds = { polling: 15, silent: 2 }
 

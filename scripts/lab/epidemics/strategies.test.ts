@@ -100,7 +100,7 @@ describe("the median counter", () => {
     host.receive(7, 3, b)
     call(host, b)
     assert.strictEqual(host.nextRound().counter, 2)
-    // one partner has a lower counter, and one has the same, so this is no majority
+    // one partner has a lower counter, and one has the same, so this is not a majority
     host.receive(7, 1, host.called)
     host.receive(7, 2, b)
     call(host, b)
@@ -124,7 +124,7 @@ describe("the median counter", () => {
     assert.deepStrictEqual([1, 2].map(() => other.nextRound().counter), [cooling, undefined])
   })
 
-  it("stops after 4 log2 n rounds in any case", () => {
+  it("stops after 4 log2 n rounds at the latest", () => {
     const host = infected()
     const counters = Array.from({ length: 40 }, () => host.nextRound().counter)
     assert.strictEqual(counters.filter((counter) => counter !== undefined).length, 27)

@@ -1,6 +1,4 @@
-/**
- * The strategies that the lab compares, by their names in flags.
- */
+/** The strategies that the lab compares, keyed by their command-line names. */
 import * as DirectMail from "@effect-gossip/core/broadcast/DirectMail"
 import * as PushThenPull from "@effect-gossip/core/broadcast/PushThenPull"
 import * as RumorMongering from "@effect-gossip/core/broadcast/RumorMongering"

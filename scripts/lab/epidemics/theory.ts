@@ -6,8 +6,8 @@ const log = (x: number, base: number) => Math.log(x) / Math.log(base)
 
 /**
  * Returns the number of rounds until all of `n` nodes have a rumor, without the constant term. In this simple epidemic,
- * each node contacts one peer per round and never stops. Pittel 1987 for push, Karp et al. 2000 and Demers et al. 1987
- * §1.3 for the others.
+ * each node contacts one peer per round and never stops. Sources: Pittel 1987 for push; Karp et al. 2000 and Demers et
+ * al. 1987 §1.3 for the others.
  */
 export const rounds = (mode: Mode, n: number): number => {
   switch (mode) {
@@ -27,7 +27,10 @@ export const formulas: { readonly [mode in Mode]: string } = {
   pushPull: "log₃n + log₂ln n"
 }
 
-/** Returns the share of nodes without the rumor after a round, for a share `p` before it (Demers et al. 1987 §1.3). */
+/**
+ * Returns the share of nodes without the rumor after a round, given the share `p` before that round (Demers et al. 1987
+ * §1.3).
+ */
 export const next = (mode: Mode, p: number, n: number): number => {
   const notPushed = (1 - 1 / n) ** (n * (1 - p))
   switch (mode) {

@@ -14,8 +14,8 @@ export interface Setting {
   /** Number of keys that differ. */
   readonly different: number
   /**
-   * Of the keys that differ, the share that exists in both replicas with different versions. The other keys exist in
-   * only one replica, half of them in each.
+   * Share of the differing keys that exist in both replicas, with different versions. Each remaining key exists in only
+   * one replica, and these keys are split evenly between the two.
    */
   readonly changed: number
   /** Size of a value in bytes. */
@@ -24,7 +24,7 @@ export interface Setting {
 
 /** Mean values over all sessions. */
 export interface Figures {
-  /** Size of all messages of both nodes without their entries, in bytes. */
+  /** Total size of the messages that both nodes send, excluding the entries, in bytes. */
   readonly metadataBytes: number
   /** Size of all transferred entries in bytes, with keys, versions and values. */
   readonly valueBytes: number
@@ -32,7 +32,7 @@ export interface Figures {
   readonly roundTrips: number
   /**
    * Number of received coded symbols, divided by the number of items that differ. A changed key counts as two items,
-   * because each replica has its own version. `null` if no symbols were used, or if the session changed to comparing
+   * because each replica has its own version. `null` if no symbols were used, or if the session switched to comparing
    * ranges.
    */
   readonly symbolsPerDifference: number | null

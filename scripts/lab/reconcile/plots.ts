@@ -6,7 +6,7 @@ import type { Figures, Setting } from "./measure.ts"
 /** A setting with its results. */
 export type Cell = Pick<Setting, "strategy" | "different"> & Figures
 
-/** Draws the size of the metadata and the number of round trips over the number of keys that differ. */
+/** Draws the size of the metadata and the number of round trips against the number of keys that differ. */
 export const reconcile = (cells: ReadonlyArray<Cell>, { keys }: { readonly keys: number }): Effect.Effect<string> => {
   const color = colored("strategy", [...new Set(cells.map(({ strategy }) => strategy))])
   const differences = [...new Set(cells.map(({ different }) => different))].sort((a, b) => a - b)
