@@ -21,7 +21,7 @@ export interface Example {
   /** The output so far. */
   readonly stdout: Effect.Effect<string>
   readonly stderr: Effect.Effect<string>
-  /** Waits for output that matches, on either stream. */
+  /** Waits until standard output or standard error matches the pattern. */
   readonly wrote: (pattern: RegExp) => Effect.Effect<RegExpExecArray>
   /** Running processes that the example has started, and the example itself. Needs `/proc`. */
   readonly living: Effect.Effect<ReadonlyArray<string>>

@@ -12,7 +12,7 @@ import * as NodePath from "node:path"
 const compileCache = process.env["NODE_COMPILE_CACHE"] ??
   NodePath.join(NodeOS.tmpdir(), "effect-gossip-compile-cache")
 
-/** Starts a process of Node.js. The process ends when the scope closes. */
+/** Starts a Node.js process. The process ends when the scope closes. */
 export const spawned = Effect.fnUntraced(function*(name: string, args: ReadonlyArray<string>) {
   const output = yield* SubscriptionRef.make("")
   const handle = yield* ChildProcess.make(process.execPath, args, {
@@ -32,7 +32,7 @@ export const spawned = Effect.fnUntraced(function*(name: string, args: ReadonlyA
     Effect.forkScoped
   )
   return {
-    /** Waits until the process has printed a matching text. */
+    /** Waits until the process prints output that matches the pattern. */
     wrote: (pattern: RegExp) =>
       SubscriptionRef.changes(output).pipe(
         Stream.map((text) => pattern.exec(text)),

@@ -1,6 +1,6 @@
 /**
- * Accounts as entities. Each account runs at one process of the cluster, and its balance is in a map that all processes
- * have.
+ * Accounts as entities. Each account runs in one process of the cluster, and its balance is in a map that all processes
+ * share.
  */
 import { ReplicatedMap } from "@effect-gossip/core"
 import { Effect, Option, Schema } from "effect"
@@ -9,7 +9,7 @@ import { Rpc } from "effect/rpc"
 
 const State = Schema.Struct({
   balance: Schema.Int,
-  /** The ids of the last payments. With them, the account recognizes a repeated payment. */
+  /** The ids of the most recent payments, which the account uses to detect duplicates. */
   payments: Schema.Array(Schema.String)
 })
 
@@ -29,8 +29,8 @@ const remembered = 100
  * Effect repeats a call when the runner dies before it has answered. So an account must ignore a payment that it has
  * already received.
  *
- * @param options.checksPayments whether the account does this. The test of this example sets the option to false, and
- * finds a payment that was made twice
+ * @param options.checksPayments whether the account ignores duplicate payments. The test of this example sets the
+ * option to false, and finds a payment that was made twice
  */
 export const layer = ({ checksPayments = true }: { readonly checksPayments?: boolean } = {}) =>
   Account.toLayer(Effect.gen(function*() {

@@ -9,7 +9,7 @@ import * as Accounts from "./accounts.ts"
 
 const names = Array.from({ length: 12 }, (_, index) => `account-${index}`)
 
-/** Pays 1 to an account again and again, and checks each new balance. */
+/** Repeatedly pays an amount of 1 into an account, and checks each new balance. */
 const pay = Effect.fnUntraced(function*(name: string) {
   const account = (yield* Accounts.Account.client)(name)
   for (let count = 1; count <= 20; count++) {
@@ -42,7 +42,7 @@ it("the search finds a double payment if the accounts do not check the ids of pa
   assert.strictEqual(Number(actual), Number(expected) + 1, found.problem)
 })
 
-it("the accounts make each payment once, although a runner crashes", () => {
+it("the accounts make each payment once, even if a runner crashes", () => {
   const found = search({ checksPayments: true })
   assert(found._tag === "Held", Simulation.format(found))
 })

@@ -21,7 +21,10 @@ const runner = (name: string, seeds: ReadonlyArray<string>) =>
     Effect.provide(Accounts.layer().pipe(Layer.provideMerge(Node.layer({ name, seeds }))))
   )
 
-/** Pays 10 to each account, all at the same time. Returns the time until the last account has answered, in seconds. */
+/**
+ * Pays an amount of 10 into each account, all at the same time. Returns the time until the last account has answered,
+ * in seconds.
+ */
 const payAll = Effect.fnUntraced(function*(round: number) {
   const account = yield* Accounts.Account.client
   const startedAt = yield* Clock.currentTimeMillis

@@ -20,7 +20,7 @@ export const layer = (
     Layer.provide(UdpTransport.layer({ host: "127.0.0.1", port: 0 }))
   )
 
-/** Prints the address of this process, for the others. */
+/** Prints the address of this process, so that the other processes can join through it. */
 export const announce = Effect.gen(function*() {
   const { address } = yield* (yield* Membership.Membership).self
   yield* Console.log(`address ${address}`)

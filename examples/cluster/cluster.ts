@@ -33,7 +33,7 @@ export interface Process {
   readonly name: string
   readonly pid: number
   readonly condition: Condition
-  /** Address of its node, after the node has started. */
+  /** Address of the process's node, after the node has started. */
   readonly address: Option.Option<Address>
   /** The state of each member as this process sees it, by the name of the member. */
   readonly view: ReadonlyMap<string, View>
@@ -85,7 +85,7 @@ export const layer = (protocol: Name) =>
       const spawner = yield* ChildProcessSpawner
       const fs = yield* FileSystem.FileSystem
       const processes = yield* SubscriptionRef.make<Processes>(new Map())
-      // only the first process has to compile the modules, which takes most of its start time
+      // only the first process has to compile the modules, which takes most of its startup time
       const compiled = yield* fs.makeTempDirectoryScoped({ prefix: "effect-gossip-demo-" })
       // all processes end together with the demo
       const scope = yield* Effect.acquireRelease(Scope.make("parallel"), Scope.close)
@@ -93,7 +93,7 @@ export const layer = (protocol: Name) =>
       const update = (name: string, pid: number, change: (process: Process) => Partial<Process>) =>
         SubscriptionRef.update(processes, (all) => {
           const process = all.get(name)
-          // ignore updates of an earlier process with this name
+          // ignore updates from an earlier process with this name
           if (process?.pid !== pid) return all
           return new Map(all).set(name, { ...process, ...change(process) })
         })

@@ -48,7 +48,7 @@ describe.concurrent("the demo", () => {
         }
         // a suspicion lasts at least four probe intervals
         if (protocol === "swim") assert.isAtLeast(crashKnownByAllMs! - crashSuspectedMs!, 3000)
-        // in a cluster of three, a single remaining node is no majority
+        // in a cluster of three, a single remaining node is not a majority
         if (protocol === "cluster-bus") assert.match(stderr, /1 of 3 nodes are no majority and declare no node dead/)
 
         for (const step of ["form", "crash", "pause", "restart", "leave"]) {
@@ -80,7 +80,7 @@ describe.concurrent("the demo", () => {
           Effect.filterOrFail(example.living, (living) => living.length === 0, (living) => ({ living })),
           { schedule: Schedule.spaced("100 millis"), times: 200 }
         )
-        // the output of its processes must not reach the terminal
+        // the output of the demo's child processes must not reach the terminal
         assert.notMatch(yield* example.stdout, /./)
       }).pipe(Effect.provide(NodeServices.layer))
   )

@@ -49,7 +49,7 @@ export const live = Effect.fnUntraced(function*<A, E, R>(use: Effect.Effect<A, E
   return yield* use
 }, Effect.scoped)
 
-/** Prints a line for each condition of a step, and for its result. */
+/** Prints a line for each condition that a step waits for, and a line for the step's result. */
 export const plain = Effect.fnUntraced(function*<A, E, R>(
   print: (line: string) => Effect.Effect<void>,
   use: Effect.Effect<A, E, R>

@@ -1,4 +1,4 @@
-/** Formats the state of the demo as the lines of a terminal. */
+/** Formats the state of the demo as lines for a terminal. */
 import type { Process, Processes } from "./cluster.ts"
 import { describe, type Snapshot, type Step } from "./progress.ts"
 import { groupBySeen, isWatching, letters, seconds, type Seen, seenBy, statuses } from "./text.ts"
@@ -52,7 +52,7 @@ const spread = (left: string, right: string, columns: number): string => {
   return pad(cut(left, room - 1), room) + right
 }
 
-/** Shortens a text to a width. */
+/** Truncates a string to the given width. */
 const cut = (text: string, width: number): string => {
   if (widthOf(text) <= width) return text
   let room = width - 1

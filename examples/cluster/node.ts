@@ -86,7 +86,7 @@ const program = Effect.gen(function*() {
 program.pipe(
   Effect.provide(Layer.mergeAll(NodeStdio.layer, Layer.succeed(Logger.LogToStderr, true))),
   NodeRuntime.runMain({
-    // SIGTERM is the normal end of the process
+    // SIGTERM is the normal way to stop this process
     teardown: (exit, onExit) =>
       Exit.isFailure(exit) && Cause.hasInterruptsOnly(exit.cause) ? onExit(0) : Runtime.defaultTeardown(exit, onExit)
   })

@@ -9,12 +9,12 @@ import * as SubscriptionRef from "effect/SubscriptionRef"
 export interface Waiting {
   readonly did: string
   readonly until?: string
-  /** The step waits until `of` processes see the condition. `done` of them already do. */
+  /** The step waits until `of` processes see the condition. `done` is the number of processes that already see it. */
   readonly done: number
   readonly of: number
 }
 
-/** A step of the demo. Times are in milliseconds of the monotonic clock. */
+/** A step of the demo. Times are read from the monotonic clock, in milliseconds. */
 export interface Step {
   readonly title: string
   readonly startedAt: number
@@ -43,7 +43,7 @@ export class Progress
     )
 }
 
-/** Milliseconds of the monotonic clock. */
+/** Current time on the monotonic clock, in milliseconds. */
 export const now: Effect.Effect<number> = Effect.map(Clock.monotonicTimeNanos, (nanos) => Number(nanos) / 1e6)
 
 /** Describes the condition in words. */

@@ -13,7 +13,7 @@ export interface Protocol {
   readonly about: string
   /** The layer of the protocol, with short timeouts, so that the demo is short. */
   readonly layer: Layer.Layer<MembershipProtocol, GossipError>
-  /** Maximum time for which a process stays paused after the first other process suspects it. */
+  /** How long a process stays paused, at most, after it is first suspected. */
   readonly pauseTimeout: Duration.Input
   /** Whether a suspected process always has a higher incarnation after it has resumed. */
   readonly refutes: boolean

@@ -58,8 +58,8 @@ export const emptyResult = (nodes: number, protocol: Protocols.Name): Result => 
 // -----------------------------------------------------------------------------
 
 /**
- * Assigns a role to each process. The first process is the seed of all others, and leaves at the end. So the demo shows
- * that a cluster does not need its seed later.
+ * Assigns a role to each process. The first process is the seed of all others, and leaves at the end. This shows that a
+ * cluster no longer needs its seed once it has formed.
  */
 export const rolesOf = (nodes: number) => {
   const names = Array.from({ length: nodes }, (_, index) => `n${index + 1}`)
@@ -77,7 +77,7 @@ export const titles = ["form", "crash", "pause", "restart", "leave"]
 interface Expectation {
   /** The cause, for example `n2 got SIGKILL`. */
   readonly did: string
-  /** The condition, in words that follow "until". */
+  /** A description of the condition that completes the phrase "waiting until …". */
   readonly until: string
   /** Processes that must see the condition. */
   readonly observers: (processes: Processes) => ReadonlyArray<Process>
@@ -130,7 +130,7 @@ const awaitSeen = Effect.fnUntraced(function*({ any, did, holds, observers, unti
 // steps
 // -----------------------------------------------------------------------------
 
-/** Time limit of the whole demo, in milliseconds. */
+/** Time limit for the whole demo, in milliseconds. */
 const limit = 57_000
 
 /** Runs a step with a time limit. `body` returns a description of the outcome, and a value. */
@@ -321,7 +321,7 @@ const leave = (leaver: string) =>
 export interface Options {
   readonly nodes: number
   readonly protocol: Protocols.Name
-  /** Time between two steps, so that people can follow. */
+  /** Time between two steps, so that viewers can follow the demo. */
   readonly pauseBetweenSteps: Duration.Input
   /** Called with the measurements of each step. */
   readonly onResult: (result: Partial<Result>) => void

@@ -1,4 +1,4 @@
-/** Texts about processes and members. */
+/** Text formatting for processes and members. */
 import type { Status } from "@effect-gossip/core/membership/Membership"
 import type { Process, Processes } from "./cluster.ts"
 

@@ -26,7 +26,7 @@ const startNode = Effect.fnUntraced(function*() {
 })
 
 describe.concurrent("the feature flags example", () => {
-  it.live("shares changes between processes, and restores them after kills", () =>
+  it.live("shares changes between processes, and restores them after the processes are killed", () =>
     Effect.gen(function*() {
       const example = yield* start(main)
       assert.strictEqual(yield* example.ended, 0, yield* example.stderr)

@@ -1,6 +1,6 @@
 /**
- * Three processes hold the same feature flags. Each change reaches all processes, and is still there after they were
- * killed and started again.
+ * Three processes hold the same feature flags. Each change reaches all processes, and is still there after the
+ * processes are killed and restarted.
  *
  *     npx --yes pnpm@12.21.0 example:feature-flags --help
  */
@@ -27,9 +27,9 @@ import * as Node from "./node.ts"
 
 interface Process {
   readonly name: string
-  /** Gossip address of its node. */
+  /** Gossip address of the process's node. */
   readonly address: string
-  /** URL of its HTTP API. */
+  /** URL of the process's HTTP API. */
   readonly url: string
   readonly kill: Effect.Effect<void>
 }

@@ -1,12 +1,12 @@
 /**
  * A rate limit for a whole cluster. Each node counts its admitted requests in a shared CRDT. The value of the CRDT is
- * the sum of all nodes.
+ * the sum over all nodes.
  *
- * A node decides by the counts that it has received so far, without asking other nodes. The cluster can therefore
- * exceed the limit while counts are in transit, which takes some milliseconds. During a partition each side can admit
- * the full limit. If a limit must never be exceeded, give each node its own share.
+ * A node bases its decision on the counts that it has received so far, without asking other nodes. The cluster can
+ * therefore exceed the limit while counts are in transit, which takes a few milliseconds. During a partition each side
+ * can admit the full limit. If a limit must never be exceeded, give each node its own share.
  *
- * Each node starts a new window by its own clock. If the clocks differ, the windows of the nodes overlap.
+ * Each node starts a new window according to its own clock. If the clocks differ, the windows of the nodes overlap.
  */
 import type { GossipError } from "@effect-gossip/core/GossipError"
 import * as ReplicatedCrdt from "@effect-gossip/core/ReplicatedCrdt"
@@ -34,7 +34,8 @@ export class Limiter extends Context.Service<Limiter, {
   /** Returns whether the limit allows another request. If so, the request is counted. */
   readonly take: Effect.Effect<boolean, GossipError>
   /**
-   * Gives back requests of the current window that were admitted but not used. Any node can then admit others instead.
+   * Gives back quota that was taken in the current window but not used. Any node can then use it to admit other
+   * requests.
    */
   readonly giveBack: (count: number) => Effect.Effect<void, GossipError>
   /** Number of admitted requests in the current window, as far as this node knows. */
@@ -54,7 +55,8 @@ export const layer = (options: Options) =>
       return Limiter.of({
         take: Effect.gen(function*() {
           const now = yield* window
-          // the update reads and writes in one step, so that requests at this node cannot interfere
+          // the update reads and writes in one step, so that concurrent requests on this node cannot interfere with
+          // each other
           const version = yield* admitted.update((state, writer) =>
             usedIn(state, now) >= options.limit
               ? Windows.empty
@@ -82,7 +84,7 @@ const removeOldWindows = ({ window }: Options) =>
     const remove = Effect.gen(function*() {
       const now = yield* Clock.currentTimeMillis
       for (const [start] of yield* admitted.value) {
-        // keep the last ten windows, because the clocks of the nodes can differ
+        // keep the last ten windows, because the nodes' clocks may disagree
         if (start + 10 * Duration.toMillis(window) < now) {
           yield* admitted.update((state) => Windows.remove(state, start))
         }

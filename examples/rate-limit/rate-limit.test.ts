@@ -7,7 +7,7 @@ import { start } from "../processes.ts"
 import * as Limiter from "./limiter.ts"
 
 describe("the rate limit example", () => {
-  it.live("admits the limit, and more only if all nodes get requests at the same time", () =>
+  it.live("exceeds the limit only if all nodes get requests at the same time", () =>
     Effect.gen(function*() {
       const example = yield* start(Path.join(import.meta.dirname, "main.ts"))
       assert.strictEqual(yield* example.ended, 0, yield* example.stderr)
@@ -24,7 +24,7 @@ describe("the rate limit example", () => {
       assert.deepStrictEqual(admitted.slice(-3), ["a", "b", "c"].map((name) => `${name} admits 0 of 10`))
     }).pipe(Effect.provide(NodeServices.layer)))
 
-  it("ignores requests that are returned after the end of their window", () => {
+  it("ignores quota that is given back after its window has ended", () => {
     const limiter = Limiter.layer({ limit: 10, window: "1 minute" })
     Simulation.runUnsafe({ nodes: 1, layer: limiter }, (sim) =>
       Effect.gen(function*() {

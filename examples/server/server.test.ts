@@ -24,13 +24,13 @@ const startNode = Effect.fnUntraced(function*(name: string, seeds = "") {
   return { ...process, get }
 })
 
-/** Repeats a request until its response contains a text. */
+/** Repeats a request until its response contains the given string. */
 const until = <E>(response: Effect.Effect<string, E>, text: string) =>
   Effect.repeat(response, { until: (body) => body.includes(text), schedule: Schedule.spaced("100 millis") })
 
 describe("the server example", () => {
   it.live(
-    "shows the death of a killed process in the log, in /members and in /metrics of the others",
+    "the other processes report a killed process as dead in their logs, /members and /metrics",
     () =>
       Effect.gen(function*() {
         const a = yield* startNode("a")

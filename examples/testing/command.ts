@@ -34,7 +34,7 @@ const makeOutput = Effect.gen(function*() {
     broken: (text: string) => Console.log(`${red("✗")} ${text}`),
     held: (text: string) => Console.log(`${green("✓")} ${text}`),
     hint: (what: string, how: string) => Console.log(`${dim(what)} ${how}`),
-    /** Prints progress, which the next line replaces. */
+    /** Prints a progress message, which the next line overwrites. */
     progress: (text: string) => canAnimate ? Effect.ignore(terminal.display(`${erase}${dim(text)}`)) : Effect.void,
     erase: canAnimate ? Effect.ignore(terminal.display(erase)) : Effect.void
   }
@@ -82,7 +82,7 @@ const program = Effect.fnUntraced(function*(input: Input) {
     const error = Cause.squash(exit.cause)
     const problem = error instanceof Error ? error.message : String(error)
     const isViolation = error instanceof Simulation.SimulationError && error.reason._tag === "Violated"
-    // for example if a fault names an unknown node
+    // a run can also fail for other reasons, for example if a fault names an unknown node
     if (!isViolation) return yield* new Unexpected({ problem: `cannot replay the run: ${problem}` })
     yield* output.broken(problem)
     return { held: false, timeline }

@@ -25,7 +25,8 @@ export const neverTwo = Invariant.always<Leader>("never two leaders", (sim) =>
 /**
  * There is a leader 50 s after the last fault, unless most nodes are down.
  *
- * The nodes see each other again within 31 s (`Swim.bounds`), and an old promise may last another 15 s.
+ * The nodes see each other again within 31 s (`Swim.bounds`), and a voter's promise to an earlier candidate may last
+ * another 15 s.
  */
 export const oneAtLast = Invariant.eventually<Leader>(
   "there is a leader in the end",

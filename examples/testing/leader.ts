@@ -64,18 +64,18 @@ export const layerByView = (options: Options): Layer.Layer<Leader, never, Member
 // the second version
 // -----------------------------------------------------------------------------
 
-/** If a majority votes for a bid, the node may lead for this time after the bid, by its own clock. */
+/** How long a node may lead after making a bid that wins a majority, measured by its own clock. */
 const lease = Duration.toMillis("3 seconds")
 
 /**
- * For this time after a vote, a node does not vote for another node, by its own clock.
+ * How long a node waits after a vote before it may vote for a different node, measured by its own clock.
  *
  * With perfect clocks the duration of the lease would be enough. Five times this duration is safe even if the leader's
  * clock runs at half the normal rate, and the clock of a voter at twice the normal rate.
  */
 const promise = 5 * lease
 
-/** A bid for leadership: a random id of the process, and the time by its clock. */
+/** A bid for leadership: the bidding process's random id, and a timestamp from its clock. */
 const Bid = Schema.Struct({ by: Schema.Int, at: Schema.Finite })
 
 /** Metadata of each node: its own bid, if it is the candidate, and the bid that it votes for. */
@@ -83,7 +83,7 @@ class Ballot extends Metadata.Service<Ballot>()("examples/testing/Ballot", {
   schema: Schema.Struct({ bid: Schema.optionalKey(Bid), vote: Schema.optionalKey(Bid) })
 }) {}
 
-/** Time of the monotonic clock, in milliseconds. */
+/** Current time on the monotonic clock, in milliseconds. */
 const now = Effect.map(Clock.monotonicTimeNanos, (nanos) => Number(nanos) / 1_000_000)
 
 /**
@@ -107,7 +107,8 @@ export const layerByLease = (options: Options): Layer.Layer<Leader, never, Membe
         return told._tag === "Some" ? told.value : undefined
       }
 
-      // a restarted process does not know the promises of the old one, and waits until they have ended
+      // a restarted process does not know what it promised before the restart, so it waits until all such promises have
+      // expired
       const process = yield* Random.nextInt
       let vote: typeof Bid.Type | undefined
       let promisedUntil = (yield* now) + promise
@@ -115,7 +116,7 @@ export const layerByLease = (options: Options): Layer.Layer<Leader, never, Membe
       const voteAndBid = Effect.gen(function*() {
         const { id } = yield* membership.self
         const chosen = candidate(yield* membership.members, options)
-        // read the time after the members, so that a promise never starts before its bid
+        // read the time after reading the members, so that a promise never starts before its bid
         const at = yield* now
         const bid = chosen?.id === id ? { by: process, at } : undefined
         const latest = bid ?? ballotOf(chosen)?.bid
@@ -136,7 +137,7 @@ export const layerByLease = (options: Options): Layer.Layer<Leader, never, Membe
             .filter(({ by }) => by === process)
             .map(({ at }) => at)
             .toSorted((a, b) => b - a)
-          // the latest bid for which a majority has voted, directly or by a later bid
+          // the latest bid that has a majority; a vote for a later bid also counts for the earlier ones
           const granted = bids.find((_, index) => isMajority(index + 1, options))
           return granted !== undefined && (yield* now) < granted + lease
         })

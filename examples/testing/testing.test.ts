@@ -33,7 +33,7 @@ for (const version of [byView, byLease]) {
       }))
 
     it.simulation(
-      "is the next node after the leader has crashed, until it restarts",
+      "is the next node after the leader has crashed, until the old leader restarts",
       options,
       (sim) =>
         Effect.gen(function*() {
@@ -45,7 +45,7 @@ for (const version of [byView, byLease]) {
         })
     )
 
-    it.simulation("is a node of the majority after a partition", options, (sim) =>
+    it.simulation("is on the majority side of a partition", options, (sim) =>
       Effect.gen(function*() {
         yield* until(sim, "n0")
         const cut = yield* sim.partition(["n0"])
