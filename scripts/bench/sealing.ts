@@ -1,10 +1,10 @@
-/** `pnpm bench sealing`: the costs of sealed nodes beside those of plain nodes. */
+/** `pnpm bench sealing`: compares the costs of sealed and plain nodes. */
 import { SealedTransport, Transport } from "@effect-gossip/core"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import { Console, Effect, Redacted } from "effect"
 import * as costs from "./costs.ts"
 
-/** Seals and opens datagrams of 100 bytes, without a network. Returns the added microseconds and bytes of each. */
+/** Seals and opens datagrams of 100 bytes, without a network. Returns the overhead per datagram in µs and bytes. */
 const perDatagram = Effect.gen(function*() {
   const udp = yield* Transport.Transport
   let receive: Transport.DatagramReceiver | undefined

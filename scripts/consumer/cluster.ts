@@ -9,7 +9,7 @@ export interface Runtime {
   readonly args: ReadonlyArray<string>
 }
 
-/** The cluster is sealed, so that the ciphers of all runtimes must understand each other. */
+/** The cluster is sealed, to check that encryption is compatible across all runtimes. */
 const key = randomBytes(32).toString("base64")
 
 /** A process has not written the expected line in time. */

@@ -130,7 +130,7 @@ export const measure = Effect.fnUntraced(function*({ trials }: { readonly trials
 
   /** Returns the number of transactions per second while the cluster is idle. */
   const rate = Effect.fnUntraced(function*(database: string) {
-    // an idle session reports its transactions up to 10 s late, so wait for those of the start
+    // an idle session reports its transactions up to 10 s late, so wait until the startup transactions are counted
     yield* Effect.sleep("12 seconds")
     const before = yield* postgres.transactions(database)
     yield* Effect.sleep("20 seconds")

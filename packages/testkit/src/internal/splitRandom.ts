@@ -63,7 +63,7 @@ class Sfc32 implements Random.Random {
 /** Creates the stream with this name. The name should start with the seed. */
 export const make = (name: string): Random.Random => new Sfc32(name)
 
-/** Like {@link make}, as a `SecureRandom`. The bytes are predictable, so use them only in tests. */
+/** Like {@link make}, but returns a `SecureRandom`. The bytes are predictable, so use them only in tests. */
 export const makeSecure = (name: string): SecureRandom.SecureRandom["Service"] => {
   const random = new Sfc32(name)
   return SecureRandom.make((length) => Uint8Array.from({ length }, () => random.nextDoubleUnsafe() * 256))
