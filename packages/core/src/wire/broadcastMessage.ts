@@ -30,7 +30,7 @@ const twoTo32 = 0x1_0000_0000
 /** The highest possible first byte of a packed id, because an id has 53 bits. */
 const maxFirstByte = 0x1f
 
-/** Packs ids of rumors, one after the other. */
+/** Packs rumor ids into a byte array. */
 export const packIds = (ids: ReadonlyArray<number>): Uint8Array => {
   const bytes = new Uint8Array(ids.length * rumorIdSize)
   let at = 0
@@ -55,7 +55,7 @@ const arePacked = (bytes: Uint8Array): boolean => {
   return true
 }
 
-/** Reads the ids that {@link packIds} wrote. Returns `undefined` for other bytes. */
+/** Reads the ids that {@link packIds} wrote. Returns `undefined` if the bytes are malformed. */
 export const unpackIds = (bytes: Uint8Array): Array<number> | undefined => {
   if (!arePacked(bytes)) return undefined
   const ids: Array<number> = []
@@ -85,15 +85,15 @@ export const Rumor = Schema.TaggedStruct("Rumor", {
   /** The name of the node that published the rumor. */
   origin: NodeId.pipe(fieldId(3)),
   /**
-   * Unix time in milliseconds, by the clock of `origin`. The time is only shown to users. No node uses it for a
-   * decision.
+   * Unix time in milliseconds, by the clock of `origin`. The time is only shown to users. The protocol does not depend
+   * on it.
    */
   publishedAt: Incarnation.pipe(fieldId(4)),
   /**
-   * Age of the rumor in milliseconds: the sum of the times for which each node on its way has held it. Absent for 0.
+   * Age of the rumor in milliseconds: the total time that nodes have held it before forwarding it. Omitted if 0.
    */
   age: Schema.optionalKey(Uint32).pipe(fieldId(5)),
-  /** Number of nodes that relayed the rumor on its way to the receiver. Absent for 0. */
+  /** Number of nodes that relayed the rumor on its way to the receiver. Omitted if 0. */
   hops: Schema.optionalKey(Uint32).pipe(fieldId(6)),
   strategy: StrategyKind.pipe(fieldId(7)),
   payload: Schema.Uint8Array.pipe(fieldId(8)),
@@ -126,7 +126,7 @@ export const IWant = Schema.TaggedStruct("IWant", {
   ids: RumorIds.pipe(fieldId(1))
 })
 
-/** Tells the sender of rumors which of them were new to the receiver: the feedback of Demers et al. */
+/** Tells a peer which of the rumors that it sent were new. Demers et al. call this feedback. */
 export const Feedback = Schema.TaggedStruct("Feedback", {
   strategy: StrategyKind.pipe(fieldId(1)),
   fresh: Schema.optionalKey(RumorIds).pipe(fieldId(2)),
@@ -151,11 +151,10 @@ export const Offer = Schema.TaggedStruct("Offer", {
   ids: RumorIds.pipe(fieldId(2))
 })
 
-/** Compares the recent rumors of two nodes: anti-entropy. */
+/** The anti-entropy message with which two nodes compare their recent rumors. */
 export const RumorDigest = Schema.TaggedStruct("RumorDigest", {
   /**
-   * Number and hash of all recent rumors of the sender. If the receiver has the same number and hash, it does not
-   * answer.
+   * Count and hash of the sender's recent rumors. The receiver does not answer if its own count and hash match.
    */
   count: Uint32.pipe(fieldId(1)),
   hash: Uint32.pipe(fieldId(2)),
@@ -174,8 +173,8 @@ export const RumorDigest = Schema.TaggedStruct("RumorDigest", {
 export const PullRequest = Schema.TaggedStruct("PullRequest", {
   ids: RumorIds.pipe(fieldId(1)),
   /**
-   * Number of bytes that the requester already has of the first rumor's payload. The response contains only this rumor,
-   * and continues its payload there.
+   * Number of bytes of the first rumor's payload that the requester already has. The response contains only that rumor,
+   * starting at this offset.
    */
   offset: Schema.optionalKey(Uint32).pipe(fieldId(2)),
   /**
@@ -197,6 +196,6 @@ export const PullResponse = Schema.TaggedStruct("PullResponse", {
    * Size of the whole payload in bytes. If present, `rumors` contains a single rumor with only a part of its payload.
    */
   size: Schema.optionalKey(Uint32).pipe(fieldId(3)),
-  /** The position in the payload at which this part begins. Absent for 0. */
+  /** The position in the payload at which this part begins. Omitted if 0. */
   offset: Schema.optionalKey(Uint32).pipe(fieldId(4))
 })

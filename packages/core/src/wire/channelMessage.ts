@@ -2,7 +2,7 @@
  * The messages of channels. A channel carries a stream of bytes in each direction between two members.
  *
  * Each of the two members chooses a random number for the channel. Each message contains the number that its receiver
- * has chosen. So an old or forged message does not match any channel.
+ * has chosen. These random numbers prevent an old or forged message from matching a channel.
  *
  * @since 0.1.0
  */
@@ -52,8 +52,7 @@ export const ChannelData = Schema.TaggedStruct("ChannelData", {
   channel: Uint32.pipe(fieldId(1)),
   sender: Uint32.pipe(fieldId(2)),
   /**
-   * Position of the piece in the stream. The first piece has the number 1. The number 0 follows after the highest
-   * number.
+   * Position of the piece in the stream. The first piece has the number 1. Piece numbers wrap around to 0.
    */
   number: Uint32.pipe(fieldId(3)),
   /**
@@ -71,7 +70,7 @@ export const ChannelData = Schema.TaggedStruct("ChannelData", {
 /** Acknowledges {@link ChannelData}. */
 export const ChannelAck = Schema.TaggedStruct("ChannelAck", {
   channel: Uint32.pipe(fieldId(1)),
-  /** This piece and all earlier ones have arrived. */
+  /** All pieces up to and including this number have arrived. */
   number: Uint32.pipe(fieldId(2))
 })
 

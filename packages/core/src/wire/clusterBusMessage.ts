@@ -1,5 +1,5 @@
 /**
- * Messages of `ClusterBus`, which are those of Redis Cluster's bus: MEET, PING, PONG and FAIL.
+ * The messages of `ClusterBus`. They match those of the Redis Cluster bus: MEET, PING, PONG and FAIL.
  *
  * @since 0.1.0
  */
@@ -16,14 +16,14 @@ export const maxSections = 4096
  * Describes another member, as the sender of a ping or pong sees it: Redis's `clusterMsgDataGossip`.
  *
  * Redis sends the time of the last answer, and relies on synchronized clocks. This message contains the age of the last
- * answer instead, and the uptime of the member at that moment. So the clocks of the nodes need not agree, and a
- * receiver recognizes an answer that it already knows.
+ * answer instead, and the uptime of the member at that moment. Because the age is relative, node clocks need not agree.
+ * The uptime lets a receiver recognize an answer that it already knows about.
  */
 export const Section = Schema.Struct({
   id: NodeId.pipe(fieldId(1)),
   address: Address.pipe(fieldId(2)),
   incarnation: Incarnation.pipe(fieldId(3)),
-  /** Milliseconds since the last answer of the member. Absent if the member is PFAIL. */
+  /** Milliseconds since the member last answered a ping. Absent if the member is PFAIL. */
   pong: Schema.optionalKey(Uint32).pipe(fieldId(4)),
   /** Uptime of the member at the time of its last answer. See {@link BusPong}. */
   uptime: Schema.optionalKey(Uint32).pipe(fieldId(5))
@@ -51,7 +51,7 @@ export const Met = Schema.TaggedStruct("Met", {
 /** PING: asks a member for a {@link BusPong}. */
 export const BusPing = Schema.TaggedStruct("BusPing", {
   self: Alive.pipe(fieldId(1)),
-  /** A random number that the pong repeats. */
+  /** A random number that the pong echoes. */
   nonce: Uint32.pipe(fieldId(2)),
   sections: sections.pipe(fieldId(3))
 })
@@ -65,7 +65,7 @@ export const BusPong = Schema.TaggedStruct("BusPong", {
   uptime: Uint32.pipe(fieldId(4))
 })
 
-/** FAIL: tells a node that a member is dead, because a majority of the voters does not reach it. */
+/** FAIL: tells a node that a member is dead, because a majority of the voters cannot reach that member. */
 export const Fail = Schema.TaggedStruct("Fail", {
   update: Dead.pipe(fieldId(1))
 })

@@ -10,14 +10,14 @@
  * ```
  *
  * The recipient is the hash of a member's name, or 0 for any node. If another node now has the address of that member,
- * it drops the frame. So two clusters with the same name do not merge when an address moves from one cluster to the
- * other.
+ * it drops the frame. This check keeps two clusters with the same name from merging when an address moves from one
+ * cluster to the other.
  *
  * Datagrams, requests and responses have the same form. A node drops the whole frame if it belongs to another cluster
  * or another protocol version. If a node cannot decode a message, it drops only this message.
  *
- * All protocol versions begin with the magic byte and the version, so that a node can name the version of a frame that
- * it cannot read.
+ * All protocol versions begin with the magic byte and the version, so that a node can report the version of a frame
+ * that it cannot read.
  *
  * @since 0.1.0
  */
@@ -56,7 +56,7 @@ export const DropReason = Schema.Literals([
 /** @since 0.1.0 */
 export type DropReason = typeof DropReason.Type
 
-/** The content of a frame. For a dropped frame, `messages` is empty, and `dropped` has one reason. */
+/** The content of a frame. For a dropped frame, `messages` is empty, and `dropped` has a single reason. */
 export interface Decoded {
   readonly messages: ReadonlyArray<Message>
   /** The encoded form of each message. These arrays are views of the frame, not copies. */
@@ -75,8 +75,8 @@ const decodeMessage = (bytes: Uint8Array): Message | undefined => {
 }
 
 /**
- * After this number of undecodable messages, the rest of a frame is dropped. An attacker could otherwise waste much
- * time, because a message of only two bytes can take 30 µs.
+ * After this many undecodable messages, the rest of a frame is dropped. An attacker could otherwise waste a lot of CPU
+ * time, because rejecting even a two-byte message can take 30 µs.
  */
 const maxUndecodable = 64
 
@@ -84,14 +84,15 @@ const none: ReadonlyArray<never> = []
 const refused = (reason: DropReason): Decoded => ({ messages: none, encoded: none, dropped: [reason] })
 
 /**
- * Encodes a message, with its length in front. The result is a view of a buffer that the next call overwrites. Copy the
- * result if you need it for longer. Throws a `SchemaError` if the message does not match its schema, which is a defect
- * of the sender.
+ * Encodes a message with a length prefix. The result is a view of a buffer that the next call overwrites. Copy the
+ * result if you need it for longer. Throws a `SchemaError` if the message does not match its schema, which is a bug in
+ * the sender.
  */
 export const encodeMessage = (message: Message): Uint8Array => probes.encode(message) ?? encodeSync(message)
 
 /**
- * Like {@link encodeMessage}, but fails and does not throw. Use it for messages that contain values of the application.
+ * Like {@link encodeMessage}, but fails instead of throwing. Use it for messages that contain values supplied by the
+ * application.
  */
 export const encodeMessageEffect: (message: Message) => Effect.Effect<Uint8Array, Schema.SchemaError> = Schema
   .encodeEffect(codec)
@@ -99,7 +100,7 @@ export const encodeMessageEffect: (message: Message) => Effect.Effect<Uint8Array
 /** Returns the hash of a cluster's name for the header. */
 export const clusterHash = (cluster: string): number => fnv1a(cluster)
 
-/** The recipient in the header if any node may handle the frame. */
+/** The recipient value that allows any node to handle the frame. */
 export const anyone = 0
 
 /** Returns the hash of a node's name for the header. */
@@ -135,17 +136,17 @@ export const assemble = (
 /** Encodes a frame with a single message. */
 export const encode = (cluster: number, message: Message): Uint8Array => assemble(cluster, [encodeMessage(message)])
 
-/** Skips messages that were already received before. */
+/** Skips messages that the node has already received. */
 export interface Deduplication {
   /** Returns whether to skip the message between `start` and `end`. */
   readonly isKnown: (bytes: Uint8Array, start: number, end: number) => boolean
-  /** Called with each decoded message. Before that, `isKnown` was called for the same message. */
+  /** Called with each decoded message. `isKnown` is always called for the message first. */
   readonly onDecoded: (message: Message) => void
 }
 
 /**
- * Decodes a frame. Never throws, whatever the frame contains. The necessary time and memory are at most proportional to
- * the size of the frame.
+ * Decodes a frame. Never throws, whatever the frame contains. Time and memory use are at most linear in the size of the
+ * frame.
  */
 export const decode = (cluster: number, frame: Uint8Array, deduplication?: Deduplication): Decoded => {
   const foreign = refusalOf(cluster, frame)
@@ -223,7 +224,7 @@ export const refusalOf = (cluster: number, frame: Uint8Array, own?: number): Dro
 export const versionOf = (frame: Uint8Array): number => frame[1]!
 
 /**
- * Returns the explanation for a node whose protocol version this release cannot read, and says which node to upgrade.
+ * Returns a message that explains a protocol version mismatch and says which node to upgrade.
  */
 export const describeForeignVersion = (version: number): string =>
   `it speaks version ${version} of the gossip protocol, and this node reads ${describeReadable(wireVersion)}. ` +

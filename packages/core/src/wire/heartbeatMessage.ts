@@ -1,8 +1,8 @@
 /**
  * Messages of `Heartbeat`: digests of heartbeat counters, and key-values that the receiver lacks.
  *
- * A digest is short, so that a datagram can contain the digests of many members. A digest identifies a member by a hash
- * of 48 bits.
+ * A digest is short, so that a datagram can contain the digests of many members. A digest identifies a member by a
+ * 48-bit hash.
  *
  * ```text
  *  fingerprint  generation  heartbeat  version
@@ -20,13 +20,13 @@ import { Incarnation, Signature, Uint32 } from "./internal/fields.ts"
 // -----------------------------------------------------------------------------
 
 /**
- * The newest data of a member that a node has received. All numbers except the fingerprint are 0 if the node has
- * received none.
+ * Summarizes the newest data that a node has received about a member. If the node has received no data, all numbers
+ * except the fingerprint are 0.
  */
 export interface Digest {
   /** Hash of the member's name and address. */
   readonly fingerprint: number
-  /** Identifies the process of the member. Heartbeats and versions start again in each generation. */
+  /** Identifies the process of the member. Heartbeats and versions are reset in each generation. */
   readonly generation: number
   readonly heartbeat: number
   /** The node has all key-values of the member up to this version. */
@@ -113,12 +113,12 @@ export const maxKeySize = 128
 /** Maximum size of a value in bytes of UTF-8. */
 export const maxValueSize = 512
 
-/** Maximum number of keys of one member. */
+/** Maximum number of keys per member. */
 export const maxKeyValues = 64
 
 const utf8 = new TextEncoder()
 
-/** Size of a text in bytes of UTF-8. */
+/** Returns the size of a string in UTF-8 bytes. */
 export const utf8Size = (text: string): number => utf8.encode(text).length
 
 const text = (minimum: number, maximum: number) =>
@@ -167,9 +167,9 @@ export type KeyValueDelta = typeof KeyValueDelta.Type
 // -----------------------------------------------------------------------------
 
 const fields = {
-  /** A random number that the answer repeats. */
+  /** A random number that the answer echoes. */
   nonce: Uint32.pipe(fieldId(1)),
-  /** The first digest is that of the sender. */
+  /** The first digest describes the sender itself. */
   digests: Digests.pipe(fieldId(2)),
   /** Hash of the sender's member table. */
   table: Uint32.pipe(fieldId(3))

@@ -1,8 +1,9 @@
 /**
- * The messages between voters and the nodes that ask for leases, and the packed form of the names of leases.
+ * The messages between voters and the nodes that ask for leases. This module also defines the packed format of lease
+ * names.
  *
- * Names of the form `prefix:number` need only one bit for each number. So a message can contain the names of hundreds
- * of shards: `default:1` to `default:300` need 52 bytes.
+ * Names of the form `prefix:number` need only one bit for each number. A single message can therefore contain the names
+ * of hundreds of shards: `default:1` to `default:300` need 52 bytes.
  *
  * @since 0.1.0
  */
@@ -23,14 +24,13 @@ const isLeaseName = Schema.is(LeaseName)
 /** Maximum size of the packed names in one message, in bytes. */
 export const maxLeaseNamesSize = 1024
 
-/** A number without leading zeros, so that unpacking gives the same text. */
+/** Matches names that end in a number. Leading zeros are excluded, so that unpacking restores the same name. */
 const numbered = /^(.*):(0|[1-9]\d{0,8})$/
 const maxNumber = 999_999_999
 
 /**
- * Packs names of leases. Names without a number come first, each with its length. Then follow groups of numbers with
- * the same prefix. A group consists of the prefix, the first number, and one bit for each number from the first to the
- * last.
+ * Packs lease names. Names without a number come first, each with its length. Numbered names follow, grouped by prefix.
+ * A group consists of the prefix, the first number, and one bit for each number from the first to the last.
  */
 export const packLeaseNames = (names: Iterable<string>): Uint8Array => {
   const plain: Array<Uint8Array> = []
@@ -45,8 +45,8 @@ export const packLeaseNames = (names: Iterable<string>): Uint8Array => {
   for (const name of plain) writer.bytes(name)
   for (const [text, all] of numbers) {
     const prefix = toUtf8(text)
-    // Start a new group after a larger gap, because the bits of the gap would need more space than the group. So
-    // removing names never makes the packed form larger.
+    // Start a new group after a large gap in the numbers, because the bits for the gap would take more space than a new
+    // group. This rule ensures that removing names never makes the packed form larger.
     const maxGap = 8 * (prefix.length + 10)
     const sorted = all.toSorted((a, b) => a - b)
     for (let start = 0, end = 1; start < sorted.length; start = end++) {
@@ -66,7 +66,7 @@ const readName = (reader: Reader): string => {
   return name
 }
 
-/** Reads the names that {@link packLeaseNames} wrote. Returns `undefined` for other bytes. */
+/** Reads the names that {@link packLeaseNames} wrote. Returns `undefined` if the bytes are malformed. */
 export const unpackLeaseNames = (bytes: Uint8Array): ReadonlyArray<string> | undefined =>
   attempt(bytes, (reader) => {
     const names: Array<string> = []
@@ -109,7 +109,7 @@ export const FencingToken = Incarnation
 /** The values of `action` in {@link LeaseRequest}. */
 export const leaseActions = { acquire: 0, refresh: 1, release: 2 } as const
 
-/** Asks a voter to grant, extend or end leases of the sender. */
+/** Asks a voter to grant, extend or release leases for the sender. */
 export const LeaseRequest = Schema.TaggedStruct("LeaseRequest", {
   sender: NodeId.pipe(fieldId(1)),
   /** A random number that identifies the process of the sender. */
@@ -120,7 +120,10 @@ export const LeaseRequest = Schema.TaggedStruct("LeaseRequest", {
   settings: Uint32.pipe(fieldId(4)),
   /** One of {@link leaseActions}. */
   action: Schema.Literals([0, 1, 2]).pipe(fieldId(5)),
-  /** The fencing token of new leases. In other requests, the highest token that the sender has seen. */
+  /**
+   * When acquiring, the fencing token for the new leases. In other requests, the highest token that the sender has
+   * seen.
+   */
   token: FencingToken.pipe(fieldId(6)),
   /** Packed by {@link packLeaseNames}. */
   names: LeaseNames.pipe(fieldId(7))
@@ -151,11 +154,11 @@ export const LeaseResponse = Schema.TaggedStruct("LeaseResponse", {
 /** @since 0.1.0 */
 export type LeaseResponse = typeof LeaseResponse.Type
 
-/** Refuses a {@link LeaseRequest}, because its sender has other settings than the voter. */
+/** Refuses a {@link LeaseRequest}, because the requester's settings differ from the voter's. */
 export const LeaseMismatch = Schema.TaggedStruct("LeaseMismatch", {
   sender: NodeId.pipe(fieldId(1)),
-  /** The voters in the settings of the sender. */
+  /** The voters that the sender is configured with. */
   voters: Schema.Array(NodeId).check(Schema.isMaxLength(maxVoters)).pipe(fieldId(2)),
-  /** The duration of leases in the settings of the sender, in milliseconds. */
+  /** The lease duration that the sender is configured with, in milliseconds. */
   duration: Uint32.pipe(fieldId(3))
 })

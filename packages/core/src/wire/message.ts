@@ -47,7 +47,7 @@ export {
   Uint32
 } from "./internal/fields.ts"
 
-/** Size of the field `buckets` of {@link SyncRequest} in bytes: 64 hashes of 32 bits. */
+/** Size of the `buckets` field in {@link SyncRequest}, in bytes. The field holds 64 hashes of 32 bits each. */
 export const bucketsSize = 256
 
 // -----------------------------------------------------------------------------
@@ -56,9 +56,9 @@ export const bucketsSize = 256
 
 export { Alive, Dead, Left, maxMemberUpdates, MemberUpdate, Suspect } from "./internal/memberUpdates.ts"
 
-/** Answers a request from a node of another cluster, to refuse it. */
+/** Refuses a request from a node that belongs to another cluster. */
 export const OtherCluster = Schema.TaggedStruct("OtherCluster", {
-  /** The cluster of the node that refuses. */
+  /** The cluster name of the refusing node. */
   cluster: ClusterName.pipe(fieldId(1))
 })
 
@@ -76,7 +76,7 @@ const tableField = {
 
 /** Asks the target for an {@link Ack}. */
 export const Ping = Schema.TaggedStruct("Ping", {
-  /** A random number that identifies the probe. The ack repeats it. */
+  /** A random number that identifies the probe. The ack echoes it. */
   nonce: Uint32.pipe(fieldId(1)),
   /** Name of the target, because another node may now have its address. With identities: a hash of name and key. */
   target: NodeId.pipe(fieldId(2)),
@@ -126,7 +126,7 @@ const syncFields = {
 /** Starts a push-pull sync. Contains either the sender's updates, or only the hashes of its table. */
 export const SyncRequest = Schema.TaggedStruct("SyncRequest", syncFields)
 
-/** Answers a {@link SyncRequest} with the updates in which the tables differ. */
+/** Answers a {@link SyncRequest} with the updates for the members on which the two tables disagree. */
 export const SyncResponse = Schema.TaggedStruct("SyncResponse", {
   ...syncFields,
   clock: refusingClock.pipe(fieldId(6))

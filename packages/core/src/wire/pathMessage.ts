@@ -21,7 +21,7 @@ const sender = Address.pipe(fieldId(1))
 /** Tests whether a datagram of this size arrives. The answer also shows which node has received it. */
 export const PathProbe = Schema.TaggedStruct("PathProbe", {
   sender,
-  /** A random number that the {@link PathAck} repeats. */
+  /** A random number that the {@link PathAck} echoes. */
   nonce: Uint32.pipe(fieldId(2)),
   /** Zeros that fill the datagram up to the size that the node wants to test. */
   padding: Schema.optionalKey(bytes).pipe(fieldId(3))

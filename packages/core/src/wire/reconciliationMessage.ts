@@ -17,7 +17,7 @@ import { Incarnation, Uint32 } from "./internal/fields.ts"
 /** Size of a packed item in bytes. */
 export const itemSize = 8
 
-/** Packs items. In the array, two 32-bit numbers form an item, and the higher half comes first. */
+/** Packs items. Each item occupies two 32-bit numbers in the array, high half first. */
 export const packItems = (items: Uint32Array): Uint8Array => {
   const writer = new Writer(items.length * 4)
   for (const word of items) writer.uint32(word)
@@ -49,7 +49,7 @@ export const packedEntrySize = (entry: Uint8Array): number => numberSize(entry.l
  */
 export const maxEntries = 1024
 
-/** Packs entries. The length of each entry comes before it. */
+/** Packs entries, each prefixed with its length. */
 export const packEntries = (entries: ReadonlyArray<Uint8Array>): Uint8Array => {
   const writer = new Writer(entries.reduce((size, entry) => size + packedEntrySize(entry), 0))
   for (const entry of entries) writer.bytes(entry)
@@ -79,13 +79,13 @@ export const forEachEntry = (bytes: Uint8Array, f: (entry: Uint8Array) => unknow
  * identify the range, and all other bits are zero.
  */
 export interface Path {
-  /** Number of groups that identify the range: 0 for the whole set, and at most {@link maxDepth}. */
+  /** Number of 4-bit groups that identify the range: 0 for the whole set, and at most {@link maxDepth}. */
   readonly depth: number
   /** The first 32 bits: a hash of the key. */
   readonly position: number
   /**
-   * The higher half of the item. `low` is the lower half. The item distinguishes entries that have the same hash of the
-   * key.
+   * The high 32 bits of the item. `low` holds the low 32 bits. The item distinguishes entries whose keys have the same
+   * hash.
    */
   readonly high: number
   readonly low: number
@@ -94,10 +94,10 @@ export interface Path {
 /** The depth at which a range contains at most one item. */
 export const maxDepth = 24
 
-/** Number of parts of a range. */
+/** Number of parts into which a range is split. */
 export const children = 16
 
-/** The kinds of a part: `empty` contains no item, `single` one item, and `several` more than one. */
+/** Classifies a part of a range: `empty` contains no item, `single` one item, and `several` more than one. */
 export const empty = 0
 export const single = 1
 export const several = 2
@@ -108,11 +108,11 @@ export interface Hashes {
   readonly path: Path
   /** The kind of each part: {@link empty}, {@link single} or {@link several}. */
   readonly kinds: Uint8Array
-  /** The XOR of the items in each part. Two numbers form a sum, and the higher half comes first. */
+  /** The XOR of the items in each part. Each XOR value occupies two 32-bit numbers, high half first. */
   readonly sums: Uint32Array
 }
 
-/** Describes a range by all items that the sender has in it. */
+/** Describes a range by listing all of the sender's items in that range. */
 export interface ItemList {
   readonly _tag: "Items"
   readonly path: Path
@@ -125,7 +125,9 @@ export interface Postponed {
   readonly path: Path
 }
 
-/** A range in which the requester lacks more entries. The responder has not sent them, because its message was full. */
+/**
+ * A range with further entries that the requester lacks. The responder has not sent them, because its message was full.
+ */
 export interface Unsent {
   readonly _tag: "Unsent"
   readonly path: Path
@@ -217,13 +219,12 @@ export const unpackRanges = (bytes: Uint8Array): ReadonlyArray<Range> | undefine
 /** Coded symbols of a set of items. Each field contains one number (or two) for each symbol. */
 export interface Symbols {
   /**
-   * For each symbol: the XOR of the items that map to it. Two numbers form a sum, and the higher half comes
-   * first.
+   * For each symbol: the XOR of the items that map to it. Each XOR value occupies two 32-bit numbers, high half first.
    */
   readonly sums: Uint32Array
-  /** For each symbol: the XOR of the check hashes of these items. */
+  /** For each symbol: the XOR of the check hashes of the items that map to it. */
   readonly checks: Uint32Array
-  /** For each symbol: the number of these items. */
+  /** For each symbol: the number of items that map to it. */
   readonly counts: Int32Array
 }
 
@@ -234,8 +235,8 @@ export const minSymbolSize = 13
 export const maxSymbolSize = minSymbolSize + 4
 
 /**
- * Returns how many of `total` items map on average to the symbol at an index. A packed symbol contains only the
- * difference from this number, which usually fits into one or two bytes (Yang et al. 2024, §6).
+ * Returns the expected number of items, out of `total`, that map to the symbol at `index`. A packed symbol contains
+ * only the difference from this number, which usually fits into one or two bytes (Yang et al. 2024, §6).
  */
 export const expectedCount = (total: number, index: number): number => Math.round(total * 2 / (index + 2))
 
@@ -309,13 +310,13 @@ export const CompareRanges = Schema.TaggedStruct("CompareRanges", {
 export const GetSymbols = Schema.TaggedStruct("GetSymbols", {
   /** The `instance` of the response that contained the first symbols. */
   instance: Uint32.pipe(fieldId(1)),
-  /** The number of the last change of the responder's set that the requester knows. */
+  /** The sequence number of the responder's latest change that the requester knows about. */
   sequence: Incarnation.pipe(fieldId(2)),
   from: Count.pipe(fieldId(3)),
   count: Count.pipe(fieldId(4))
 })
 
-/** Sends entries, and requests other entries by their items. */
+/** Sends entries, and requests other entries, identified by their items (hashes). */
 export const TransferEntries = Schema.TaggedStruct("TransferEntries", {
   wants: Schema.optionalKey(Items).pipe(fieldId(1)),
   entries: Schema.optionalKey(Schema.Uint8Array).pipe(fieldId(2))
@@ -349,7 +350,7 @@ export const CodedSymbols = Schema.TaggedStruct("CodedSymbols", {
   /** The number of items in the responder's set. */
   count: Count.pipe(fieldId(1)),
   symbols: Schema.Uint8Array.pipe(fieldId(2)),
-  /** The number of changes of the responder's set so far. */
+  /** The number of changes made to the responder's set so far. */
   sequence: Incarnation.pipe(fieldId(3)),
   /**
    * The items that the responder has added since the `sequence` of the request. `removed` contains those that it has

@@ -1,9 +1,9 @@
 /**
  * The messages of replication, which compare and transfer replicated collections, and find out which writes are stable.
  *
- * Each message except responses contains the name of its sender, because a datagram can come from another address than
- * the sender advertises. A responder stores nothing between two requests. `replication/internal` defines the format of
- * the packed lists.
+ * Every message that is not a response contains the name of its sender, because a datagram's source address can differ
+ * from the advertised address. A responder stores nothing between two requests. `replication/internal` defines the
+ * format of the packed lists.
  *
  * @since 0.1.0
  */
@@ -28,7 +28,7 @@ export const timeSize = 8
  */
 export const summarySize = 24
 
-/** A time of a hybrid logical clock: 6 bytes of Unix time in milliseconds, and 2 bytes of a counter. */
+/** A hybrid logical timestamp: 6 bytes of Unix time in milliseconds, followed by a 2-byte counter. */
 const Time = Schema.Uint8Array.check(
   Schema.makeFilter((bytes: Uint8Array) => bytes.length === timeSize || `a time of ${timeSize} bytes`)
 )
@@ -45,8 +45,7 @@ const Versions = Schema.Uint8Array
 // -----------------------------------------------------------------------------
 
 /**
- * Contains summaries of the sender's collections. If a collection of the receiver differs, the receiver opens a
- * session.
+ * Contains summaries of the sender's collections. The receiver opens a session if its own copy of a collection differs.
  */
 export const ReplicaSummary = Schema.TaggedStruct("ReplicaSummary", {
   /** The summaries. Empty in a response that only contains the sender's clock. */
@@ -69,8 +68,8 @@ export const SessionOpen = Schema.TaggedStruct("SessionOpen", {
 })
 
 /**
- * Answers {@link SessionOpen}. {@link SessionClosed} repeats the counts, to show whether anything has changed during
- * the session.
+ * Answers {@link SessionOpen}. {@link SessionClosed} reports the same counters again, to show whether anything has
+ * changed during the session.
  */
 export const SessionOpened = Schema.TaggedStruct("SessionOpened", {
   response: SessionResponse.pipe(fieldId(1)),
@@ -124,7 +123,7 @@ export const SessionClosed = Schema.TaggedStruct("SessionClosed", {
   refused: Uint32.pipe(fieldId(4))
 })
 
-/** Answers a request if the collection is not open, or if it is still getting its first entries from another node. */
+/** Tells the requester that the collection is not open, or is still loading its initial entries from another node. */
 export const CollectionNotReady = Schema.TaggedStruct("CollectionNotReady", {})
 
 // -----------------------------------------------------------------------------
@@ -138,24 +137,24 @@ export const StabilityReport = Schema.TaggedStruct("StabilityReport", {
   memberIncarnation: Incarnation.pipe(fieldId(2)),
   /** The incarnation of the sender's replica. Absent if the sender has not opened the collection. */
   incarnation: Schema.optionalKey(Incarnation).pipe(fieldId(3)),
-  /** The number of the report, which rises by 1 with each report. */
+  /** The sequence number of the report. */
   number: Uint32.pipe(fieldId(4)),
   /** The sender's version vector, or only the changes since the last report that was answered. See `partial`. */
   versions: Versions.pipe(fieldId(5)),
-  /** All later writes of the sender will have a higher time than this one. */
+  /** All future writes by the sender will have a timestamp later than this one. */
   clock: Time.pipe(fieldId(6)),
   /**
-   * The time of the earliest write that the sender has received out of order, before an earlier write of the same
-   * replica.
+   * The timestamp of the earliest write that the sender has received out of order, that is, ahead of an older write
+   * from the same replica.
    */
   outOfOrder: Schema.optionalKey(Time).pipe(fieldId(7)),
-  /** Whether the sender needs the answer, because it has tombstones or waits until a write is stable. */
+  /** Whether the sender needs the answer, because it has tombstones or is waiting for a write to become stable. */
   interested: Schema.optionalKey(Schema.Boolean).pipe(fieldId(8)),
   /** Whether the sender has refused entries since its last report. */
   refusing: Schema.optionalKey(Schema.Boolean).pipe(fieldId(9)),
-  /** The writes that the sender waits for until they are stable. */
+  /** The sender is waiting for these writes to become stable. */
   asked: Schema.optionalKey(Versions).pipe(fieldId(10)),
-  /** Names of dead members that may return. The length of each name comes before it. */
+  /** Names of dead members that may return. Each name is prefixed with its length. */
   dead: Schema.optionalKey(Schema.Uint8Array).pipe(fieldId(11)),
   sender: NodeId.pipe(fieldId(12)),
   /** Whether `versions` contains only changes. */
@@ -167,7 +166,7 @@ export const StabilityAnswer = Schema.TaggedStruct("StabilityAnswer", {
   collection: CollectionName.pipe(fieldId(1)),
   /** The incarnation of the tracker's own replica. */
   incarnation: Incarnation.pipe(fieldId(2)),
-  /** The number of the report. */
+  /** The sequence number of the report that this message answers. */
   number: Uint32.pipe(fieldId(3)),
   /** Hash of the live members that the tracker knows, with their incarnations. */
   members: Schema.Uint8Array.check(
@@ -176,8 +175,8 @@ export const StabilityAnswer = Schema.TaggedStruct("StabilityAnswer", {
   /** The time up to which all members have all writes. */
   stable: Schema.optionalKey(Time).pipe(fieldId(5)),
   /**
-   * For each write in `asked` of the report: the time up to which all members have the writes of the same replica, and
-   * the members that lag behind.
+   * One result for each write that the report lists in `asked`. A result gives the time up to which all members have
+   * the writes from that write's replica. It also lists the lagging members.
    */
   asked: Schema.optionalKey(Schema.Uint8Array).pipe(fieldId(6)),
   sender: NodeId.pipe(fieldId(7)),

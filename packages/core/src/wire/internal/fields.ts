@@ -1,4 +1,4 @@
-/** Fields that several kinds of messages have. */
+/** Fields that several kinds of messages share. */
 import * as Schema from "effect/Schema"
 import { keySize, signatureSize } from "../../security/internal/signer.ts"
 
@@ -36,21 +36,21 @@ export const NodeId = Schema.String.check(isName(maxNodeIdSize))
 /** The name of a cluster, with the same limits as a {@link NodeId}. */
 export const ClusterName = Schema.String.check(isName(maxClusterNameSize))
 
-/** An unsigned integer of 32 bits. */
+/** An unsigned 32-bit integer. */
 export const Uint32 = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 0xffff_ffff }))
 
 /**
  * The incarnation of a member, which orders the updates about it. Only the member itself raises its incarnation.
  *
- * The first incarnation of a process is its start time as Unix time in milliseconds, as in Cassandra's generation. So a
- * restarted member has a higher incarnation, although it stores nothing on disk. The maximum is 2^48 - 1, a time after
- * the year 10000.
+ * The first incarnation of a process is its start time as Unix time in milliseconds, as in Cassandra's generation. A
+ * restarted member therefore has a higher incarnation, although it stores nothing on disk. The maximum is 2^48 - 1, a
+ * time after the year 10000.
  */
 export const Incarnation = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 0xffff_ffff_ffff }))
 
 /**
- * A field of the answer to a joining node. The field is only present if the sender refuses the joining node, because
- * its incarnation is too far ahead of the sender's clock. The field then contains the time of the sender's clock.
+ * The sender's current time, in an answer to a joining node. Present only if the sender refuses the join because the
+ * joining node's incarnation is too far in the future.
  */
 export const refusingClock = Schema.optionalKey(Incarnation)
 

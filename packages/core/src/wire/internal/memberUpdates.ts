@@ -16,11 +16,11 @@ const memberFields = {
 }
 
 const ageField = {
-  /** Number of whole seconds since the sender learned about the death or the leave. Absent for 0. */
+  /** Number of whole seconds since the sender learned about the member's death or departure. Omitted if 0. */
   age: Schema.optionalKey(Uint32).pipe(fieldId(5))
 }
 
-/** A member runs. Only the member itself creates this update. Other nodes forward it. */
+/** Announces that a member is running. Only the member itself creates this update. Other nodes forward it. */
 export const Alive = Schema.TaggedStruct("Alive", {
   ...memberFields,
   metadata: Schema.optionalKey(Metadata).pipe(fieldId(4)),
@@ -55,8 +55,8 @@ export const Dead = Schema.TaggedStruct("Dead", {
 })
 
 /**
- * A member has left the cluster. Either the member itself creates this update, or a node on which an operator removes
- * the member.
+ * A member has left the cluster. The member normally creates this update itself. Another node creates it when an
+ * operator removes the member there.
  */
 export const Left = Schema.TaggedStruct("Left", {
   ...memberFields,

@@ -1,6 +1,6 @@
 /**
  * A fast codec for pings and acks, the most frequent messages of an idle cluster. This codec is ten times faster than
- * the schemas of these messages.
+ * schema-based encoding.
  *
  * This codec writes the same bytes as the codec of `Message`. The codec of `Message` handles the rare forms of pings
  * and acks.
@@ -11,8 +11,8 @@
  *  ....    0x20      0x0a     4 bytes  0x09 varint                      0x11 varint    Ack, its table optional
  * ```
  *
- * A varint has 7 bits per byte, the lowest bits first. The lowest bit of all is the sign, so a varint contains twice
- * the number.
+ * A varint has 7 bits per byte, the lowest bits first. The least significant bit is the sign, so the encoded value is
+ * twice the number.
  */
 import type { Ack, Message, Ping } from "../message.ts"
 
