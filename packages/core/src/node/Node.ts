@@ -5,9 +5,9 @@
  * handles it, one input at a time. The fiber never runs application code. Separate fibers, which end with the node,
  * send requests to peers and write log lines.
  *
- * A defect in a step is logged and counted. The node then drops the input that caused the defect, and restarts as
- * `defectRetryPolicy` says. When this schedule ends, the node gives up: it tries to leave the cluster, and `failure`
- * fails.
+ * A defect in a step is logged and counted. The node then drops the input that caused the defect, and restarts
+ * according to `defectRetryPolicy`. When this schedule ends, the node gives up: it tries to leave the cluster, and its
+ * `failure` effect fails.
  *
  * @since 0.1.0
  */
@@ -44,13 +44,13 @@ import type { LiveMembers, Machine, MemberChange, Protocol } from "./Protocol.ts
 
 /** Settings of a node. */
 export interface Options {
-  /** The name of the node: 1 to 128 bytes of UTF-8, without white space and control characters. */
+  /** The name of the node: 1 to 128 bytes of UTF-8, without white space or control characters. */
   readonly id: string
   /** The name of the cluster, with the same limits as the name of a node. The node ignores nodes of other clusters. */
   readonly cluster: string
   /**
    * Maximum number of datagrams and requests from peers that wait in the mailbox. When the mailbox is full, the node
-   * drops and counts new datagrams and requests. Commands of the application have a separate queue of the same size.
+   * drops and counts new datagrams and requests. Commands from the application have a separate queue of the same size.
    * When that queue is full, callers wait.
    */
   readonly mailboxCapacity: number
@@ -77,12 +77,13 @@ export const defaults = {
 export interface Attached<M> {
   /**
    * Runs an action on the state machine in a separate step, and waits until the action calls `complete`. If the state
-   * machine has a defect before `complete` is called, the action runs again on the new machine.
+   * machine has a defect before `complete` is called, the action runs again on the restarted state machine.
    */
   readonly run: <A>(action: (machine: M, complete: (result: A) => void) => void) => Effect.Effect<A, GossipError>
   /**
-   * Runs an action on the state machine immediately after the current step. Use this function in another protocol of
-   * the same node. Call it only within a step: in a state machine, or in a callback that a state machine has deferred.
+   * Runs an action on the state machine immediately after the current step. Protocols in the same node use this
+   * function to call each other. Call it only within a step: in a state machine, or in a callback that a state machine
+   * has deferred.
    */
   readonly tell: (action: (machine: M) => void) => void
   /** Returns the current state machine, for reading. A restart replaces the state machine. */
@@ -116,7 +117,7 @@ export class Node extends Context.Service<Node, {
   /**
    * Runs a protocol in the node until the scope closes.
    *
-   * @param options.onRestart called after a restart, with the machine that failed and the machine that replaces it
+   * @param options.onRestart called after a restart, with the failed state machine and its replacement
    */
   readonly attach: <M extends Machine>(
     protocol: Protocol<M>,
@@ -127,8 +128,8 @@ export class Node extends Context.Service<Node, {
   readonly members: LiveMembers
 
   /**
-   * Tells all protocols about a change of a member. Only the membership protocol may call this function, and only
-   * within a step.
+   * Tells all protocols that a member has changed. Only the membership protocol may call this function, and only within
+   * a step.
    */
   readonly updateMember: (change: MemberChange) => void
 
@@ -312,8 +313,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     return loop
   })
 
-  // The policy applies to consecutive defects. The policy starts from the beginning after the node has run without a
-  // defect for some time.
+  // The policy applies to consecutive defects. The policy is reset after the node has run without a defect for some
+  // time.
   const supervised = Effect.gen(function*() {
     let restart = yield* Schedule.toStepWithSleep(options.defectRetryPolicy)
     while (true) {
@@ -415,7 +416,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
             actor.detach(slot)
           })
         )
-        // the cast is safe, because a restart replaces the machine with a machine of the same protocol
+        // the cast is safe, because a restart replaces the state machine with a new one for the same protocol
         const machine = () => slot.machine as M
         return {
           machine,

@@ -2,10 +2,10 @@
  * The interface between a node and the protocols that it runs.
  *
  * A protocol is a state machine without I/O. The node calls its functions one at a time, and each call is a step. A
- * {@link ProtocolContext} provides time, randomness and all operations. So tests and simulations can run exactly the
- * same code as a real node.
+ * {@link ProtocolContext} provides time, randomness and all operations. This design lets tests and simulations run
+ * exactly the same code as a real node.
  *
- * A state machine must never throw because of a message from a peer. A state machine checks the messages of peers, and
+ * A state machine must never throw because of a message from a peer. A state machine validates messages from peers, and
  * ignores invalid ones.
  *
  * @since 0.1.0
@@ -13,7 +13,7 @@
 import type { Address } from "../Address.ts"
 import type { Message, Tag } from "../wire/message.ts"
 
-/** The part of Effect's `Random` that a machine needs. */
+/** The part of Effect's `Random` that a state machine needs. */
 export interface RandomSource {
   /** Returns a random number in [0, 1). All numbers are equally likely. */
   readonly nextDoubleUnsafe: () => number
@@ -38,13 +38,13 @@ export interface LiveMembers {
   readonly get: (id: string) => Peer | undefined
   readonly hasAddress: (address: Address) => boolean
   /**
-   * Sorts the members by name, and returns the member that comes `distance` places after the given name. After the last
-   * member the first one follows. Default distance: 1.
+   * Sorts the members by name, and returns the member that comes `distance` places after the given name. The order
+   * wraps around from the last member to the first. Default distance: 1.
    */
   readonly after: (id: string, distance?: number) => Peer | undefined
 }
 
-/** A change of a member that the membership protocol has found. */
+/** A change to a member, reported by the membership protocol. */
 export interface MemberChange extends Peer {
   readonly incarnation: number
   readonly status: "Alive" | "Dead" | "Left" | "Forgotten"
@@ -56,13 +56,13 @@ export interface MemberChange extends Peer {
  */
 export type Recipient = "Anyone" | "Seed"
 
-/** The problem that a request reports if it has reached this node itself. */
+/** The error message for a request that turns out to be addressed to this node itself. */
 export const ownAddress = "that is this node itself"
 
 /** The metrics that a state machine can count, each with a label: see `GossipMetrics`. */
 export type Counter = "drops" | "probes" | "suspicions" | "refutations" | "syncs"
 
-/** A timer that a machine has set. */
+/** A timer that a state machine has set. */
 export interface Timer {
   /** Prevents the timer from expiring. This call has no effect after the timer has expired. */
   readonly cancel: () => void
@@ -78,7 +78,8 @@ export type LogLevel = "Debug" | "Info" | "Warn" | "Error"
 /**
  * The operations and values that a node provides to a single state machine.
  *
- * Callbacks run in later steps of the same machine. After a restart the node drops the callbacks of the old machine.
+ * Callbacks run in later steps of the same state machine. After a restart the node drops the callbacks of the old state
+ * machine.
  */
 export interface ProtocolContext {
   /** The name of the node. */
@@ -90,10 +91,10 @@ export interface ProtocolContext {
   /** Maximum size of the message in a request or a response, in bytes. */
   readonly maxExchangeSize: number
   /**
-   * Number of consecutive restarts: 0 at first, 1 after a defect, and 2 if the new machine soon had a defect as well.
+   * Number of consecutive restarts: 0 at first, 1 after a defect, and 2 if a second defect followed soon after.
    */
   readonly restarts: number
-  /** The time of the current step, in milliseconds of a clock that never goes back. */
+  /** The time of the current step, in milliseconds on a monotonic clock. */
   readonly now: number
   /** Unix time in milliseconds. This time can jump when the clock of the computer is set. */
   readonly wallClock: number
@@ -102,7 +103,7 @@ export interface ProtocolContext {
 
   /** Maximum size of a request to a peer in bytes, derived from the measured speed of the link. */
   readonly requestLimit: (to: Address) => number
-  /** Returns whether this node has tried to reach an address, but has never got an answer from there. */
+  /** Returns whether this node has tried to reach an address, but has never received an answer from it. */
   readonly isMissing: (address: Address) => boolean
 
   /**
@@ -157,7 +158,7 @@ export interface Machine {
   /**
    * Handles a message that arrived in a datagram.
    *
-   * @param encoded the encoded message, so that the machine can forward it unchanged
+   * @param encoded the encoded message, so that the state machine can forward it unchanged
    */
   readonly receive: (from: Address, message: Message, encoded: Uint8Array) => void
 
@@ -175,13 +176,13 @@ export interface Machine {
    */
   readonly piggyback?: (room: number, to: Address) => ReadonlyArray<Uint8Array>
 
-  /** Called when a member has changed. A new machine first gets one call for each live member. */
+  /** Called when a member has changed. A new state machine first gets one call for each live member. */
   readonly onMember?: (change: MemberChange) => void
 
-  /** Called when the wall clock was set. */
+  /** Called when the wall clock jumps, for example because the system time was changed. */
   readonly onClockSet?: () => void
 
-  /** Runs as the last step. The node still sends the messages of this step. */
+  /** Runs as the state machine's last step. Messages sent in this step still go out. */
   readonly onStop?: () => void
 
   /**
@@ -208,6 +209,6 @@ export interface Protocol<M extends Machine> {
    * reach the peer.
    */
   readonly probes?: ReadonlyArray<Tag>
-  /** @param previous the machine that had a defect before a restart. Its state may be invalid */
+  /** @param previous after a restart, the state machine that is being replaced. Its state may be invalid */
   readonly make: (context: ProtocolContext, previous: M | undefined) => M
 }

@@ -1,6 +1,6 @@
 /**
  * The synchronous part of a node. The actor passes each input to the state machine that handles it, one at a time, and
- * queues the messages that the machines send. The fiber in `Node.ts` calls the actor.
+ * queues the messages that the state machines send. The fiber in `Node.ts` calls the actor.
  */
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
@@ -30,7 +30,7 @@ import { MemberList } from "./memberList.ts"
 import { pack } from "./packing.ts"
 import { Paths } from "./paths.ts"
 
-/** A command of the application, which runs on a state machine, and resumes its caller with `complete`. */
+/** A command from the application. It runs on a state machine, and calls `complete` to resume its caller. */
 type Action = (machine: Machine, complete: (result: unknown) => void) => void
 
 /** An input that waits in the mailbox. */
@@ -58,7 +58,7 @@ export type Mail =
 
 export type Command = Extract<Mail, { readonly _tag: "Command" }>
 
-/** A request that a machine has sent. */
+/** A request that a state machine has sent. */
 export interface Request {
   readonly context: MachineContext
   readonly to: Address
@@ -82,8 +82,8 @@ export interface LogLine {
 }
 
 /**
- * The functions by which the actor uses the asynchronous part of the node. `send` and `log` return false if their queue
- * is full.
+ * The functions through which the actor calls the asynchronous part of the node. `send` and `log` return false if their
+ * queue is full.
  */
 export interface Callbacks {
   readonly send: (to: Address, datagram: Uint8Array) => boolean
@@ -103,7 +103,7 @@ export interface Options {
   readonly maxDatagramSize: number
   readonly maxExchangeSize: number
   readonly requestLimit: (to: Address) => number
-  /** The current time in milliseconds. `wallClock` is Unix time, and `now` comes from a clock that never goes back. */
+  /** The current time in milliseconds. `wallClock` is Unix time, and `now` comes from a monotonic clock. */
   readonly now: number
   readonly wallClock: number
   readonly random: RandomSource
@@ -111,7 +111,7 @@ export interface Options {
   readonly callbacks: Callbacks
 }
 
-/** A protocol of a node with its current state machine. A restart replaces the machine. */
+/** A protocol and its current state machine. A restart replaces the state machine. */
 export interface Slot {
   readonly protocol: Protocol<Machine>
   readonly onRestart: (before: Machine, now: Machine) => void
@@ -130,13 +130,15 @@ const counterMetrics = {
 
 const none: ReadonlyArray<never> = []
 
-/** If the wall clock differs from its expected time by at least this number of milliseconds, it was set. */
+/**
+ * A deviation of at least this many milliseconds from the expected wall-clock time means that the clock was changed.
+ */
 const clockTolerance = 60_000
 
-/** A restarted node counts as healthy after it has handled this number of inputs without a defect. */
+/** A restarted node counts as healthy after it has handled this many inputs without a defect. */
 const stableAfter = 100
 
-/** The {@link ProtocolContext} of a single state machine. A restart creates a new machine with a new context. */
+/** The {@link ProtocolContext} of a single state machine. A restart creates a new state machine with a new context. */
 export class MachineContext implements ProtocolContext {
   readonly restarts: number
   /** Identifies the protocol. Messages of the same protocol to the same peer keep their order. */
@@ -233,7 +235,7 @@ export class Actor {
   /** The time of the current step. */
   now = 0
   readonly members = new MemberList()
-  /** The last change of each live member. A machine that starts later gets these changes. */
+  /** The latest change for each live member. These changes are replayed to state machines that start later. */
   readonly #memberChanges = new Map<string, MemberChange>()
   readonly timers = new Timers<{ readonly context: MachineContext; readonly onTimer: () => void }>()
   readonly #slots: Array<Slot> = []
@@ -246,7 +248,8 @@ export class Actor {
   #received: Array<Incoming> = []
   readonly #pathsSlot: Slot
   paths: Paths
-  // `flush` creates a new map, and does not call `clear`: in V8 the old content of a cleared map can stay in memory.
+  // `flush` creates a new map instead of calling `clear`, because in V8 the old content of a cleared map can stay in
+  // memory.
   #outbox = new Map<Address, Array<Uint8Array>>()
   /** The senders of the datagrams that were handled since the last flush. */
   #heard = new Set<Address>()
@@ -254,10 +257,10 @@ export class Actor {
   #encoded: { readonly message: Message; readonly bytes: Uint8Array } | undefined
   /** Actions that run after the current step. */
   #deferred: Array<() => void> = []
-  /** Commands that have no result yet. After a restart, the new machine runs these commands again. */
+  /** Commands that have no result yet. After a restart, the new state machine runs these commands again. */
   readonly #commands = new Set<Command>()
   readonly #replay: Array<Command> = []
-  /** The input that a machine is handling now. If this input causes a defect, the node drops it. */
+  /** The input that a state machine is handling now. If this input causes a defect, the node drops it. */
   #handling: Mail | { readonly _tag: "Message" | "Timer" | "ClockSet" } | undefined
   /** The request that is being handled. */
   #openRequest: Deferred.Deferred<Uint8Array | undefined> | undefined
@@ -285,7 +288,7 @@ export class Actor {
     for (const tag of protocol.handles) this.#owners.set(tag, this.#pathsSlot)
   }
 
-  /** Makes the first machine of a protocol. */
+  /** Creates the initial state machine for a protocol. */
   makeSlot<M extends Machine>(protocol: Protocol<M>, onRestart: (before: M, now: M) => void, now: number): Slot {
     this.now = now
     const context = new MachineContext(this, protocol, 0)
@@ -432,7 +435,7 @@ export class Actor {
     }
   }
 
-  /** Checks whether the wall clock was set, and tells the protocols about it. */
+  /** Checks whether the wall clock has jumped, and notifies the protocols if it has. */
   observeClock(now: number, wallClock: number): void {
     this.now = now
     if (Math.abs(wallClock - this.wallClock) < clockTolerance) return
@@ -442,7 +445,7 @@ export class Actor {
     this.#endStep()
   }
 
-  /** Tells all protocols about a change of a member. Call it only within a step. */
+  /** Tells all protocols that a member has changed. Call it only within a step. */
   updateMember(change: MemberChange): void {
     const { address, id, status } = change
     if (status === "Alive") {
@@ -513,7 +516,8 @@ export class Actor {
     if (name !== undefined) {
       const known = this.#recipientAt(to)
       const recipient = recipientHash(name)
-      // send the message separately, because queued messages for this address are for the member that had it before
+      // send the message separately, because the messages already queued are meant for the previous member at this
+      // address
       if (known !== anyone && known !== recipient) return this.#sendDatagram(to, [bytes], recipient)
     }
     if (message._tag === "PathProbe") return this.#sendDatagram(to, [bytes])
@@ -571,7 +575,7 @@ export class Actor {
     return messages
   }
 
-  /** Packs the queued messages into datagrams, and adds updates of the protocols in the remaining space. */
+  /** Packs the queued messages into datagrams, and fills the remaining space with piggybacked updates. */
   flush(now: number): void {
     this.now = now
     this.#encoded = undefined
@@ -579,8 +583,8 @@ export class Actor {
     if (this.#outbox.size > 0) {
       for (const [to, messages] of this.#outbox) {
         const limit = paths.limit(to)
-        // the limit is 0 if the path has stopped to carry datagrams: messages that are already queued are still sent in
-        // datagrams
+        // a limit of 0 means that the path has stopped carrying datagrams, but messages that are already queued still
+        // go out as datagrams
         const room = limit === 0 ? this.room : Math.min(this.room, limit - headerSize)
         for (const datagram of pack(messages, room, (room) => this.#fill(room, to))) this.#sendDatagram(to, datagram)
         if (paths.isCautious) paths.sent(to)
@@ -663,7 +667,7 @@ export class Actor {
     this.#restarts++
     this.#handled = 0
     this.timers.clear()
-    // if one of these commands causes a defect in the new machine, the others run after the next restart
+    // if one of these commands causes a defect in the new state machine, the others run after the next restart
     this.#replay.push(...this.#commands)
     this.#commands.clear()
     for (const slot of [this.#pathsSlot, ...this.#slots]) {
@@ -706,8 +710,8 @@ export class Actor {
   }
 }
 
-// Makes the machine that replaces `previous`. If that fails, starts without the old state, because the state may have
-// caused the defect.
+// Creates the state machine that replaces `previous`. If that fails, starts without the old state, because the state
+// may have caused the defect.
 const successor = ({ context, protocol }: Slot, previous: Machine): Machine => {
   try {
     return protocol.make(context, previous)

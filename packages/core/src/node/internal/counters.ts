@@ -1,6 +1,5 @@
 /**
- * Counts the events of a node in plain numbers, because this is fast. The metrics read the numbers only when they are
- * exported.
+ * Counts a node's events in plain number fields, for speed. The metrics read the numbers only when they are exported.
  */
 import type * as Context from "effect/Context"
 import { constVoid } from "effect/Function"
@@ -21,7 +20,7 @@ export class Counters {
   readonly #cells = new Map<Metric.Counter<number>, Map<string, Cell>>()
   readonly #registrations: Array<Metric.Registration> = []
 
-  // fields without a lookup, because they are updated for each datagram
+  // these counters are direct fields to avoid a map lookup for every datagram
   readonly datagramsIn: Cell
   readonly datagramsOut: Cell
   readonly datagramBytesIn: Cell

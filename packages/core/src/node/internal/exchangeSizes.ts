@@ -1,8 +1,9 @@
 /**
  * Calculates the maximum size of requests and responses from the measured speed of the link to each peer.
  *
- * An exchange fails if it takes longer than the timeout of the transport. So requests and responses are small enough
- * that the link transfers them in about `targetTime`. The speed of each direction is measured separately.
+ * An exchange fails if it takes longer than the timeout of the transport. To avoid this timeout, requests and responses
+ * are kept small enough that the link transfers them in about `targetTime`. The speed of each direction is measured
+ * separately.
  */
 import type { Address } from "../../Address.ts"
 
@@ -19,8 +20,8 @@ const targetTime = 1500
 const initialSize = 256 * 1024
 
 /**
- * The limit after the first exchange with a peer, in bytes, if that exchange was too small to show the speed. A link of
- * 64 kbit/s transfers this size in 4 s.
+ * The limit after the first exchange with a peer, in bytes, if that exchange was too small to measure the link speed. A
+ * link of 64 kbit/s transfers this size in 4 s.
  */
 const provenSize = 32 * 1024
 
@@ -28,8 +29,8 @@ const provenSize = 32 * 1024
 const leastSize = 16 * 1024
 
 /**
- * If an exchange fails in less than this time, in milliseconds, the failure does not lower the limit. The cause of such
- * a failure was not the speed of the link.
+ * If an exchange fails in less than this time, in milliseconds, the failure does not lower the limit. Such a quick
+ * failure cannot be caused by a slow link.
  */
 const failureTime = 2 * targetTime
 
@@ -53,7 +54,7 @@ export class ExchangeSizes {
    */
   #last: Limits
 
-  /** @param most maximum size of a request or a response of the transport, in bytes */
+  /** @param most maximum size of a request or a response that the transport allows, in bytes */
   constructor(most: number) {
     this.#most = most
     const initial = Math.min(initialSize, most)
@@ -65,7 +66,7 @@ export class ExchangeSizes {
     return (this.#peers.get(peer) ?? this.#last).request
   }
 
-  /** Returns the maximum size of a response of a peer, in bytes. */
+  /** Returns the maximum size of a response from a peer, in bytes. */
   answer(peer: Address): number {
     return (this.#peers.get(peer) ?? this.#last).answer
   }
@@ -81,13 +82,13 @@ export class ExchangeSizes {
   failed(peer: Address, request: number, millis: number): void {
     if (millis < failureTime) return
     const limits = this.#of(peer)
-    // if the request was large, it was probably too slow, and otherwise the response was probably too slow
+    // blame the request for the timeout if it was large; otherwise blame the response
     if (request > leastSize) limits.request = this.#bounded(Math.min(limits.request, request) / backOff)
     else limits.answer = this.#bounded(limits.answer / backOff)
   }
 
-  // The measured speed is a lower bound, because the duration includes the latency and the other direction. So a
-  // measurement lowers the limit only if the whole exchange took too long.
+  // The measured speed is a lower bound, because the duration includes the latency and the transfer in the other
+  // direction. A measurement therefore lowers the limit only if the whole exchange took too long.
   #adapted(limit: number, bytes: number, isMost: boolean, millis: number): number {
     const size = bytes * targetTime / Math.max(1, millis)
     return size > limit || isMost && millis > targetTime ? this.#bounded(size) : limit

@@ -1,5 +1,5 @@
 /**
- * Converts datagrams and requests to messages. This module refuses frames of other clusters, drops duplicates, and
+ * Converts datagrams and requests to messages. This module refuses frames from other clusters, drops duplicates, and
  * counts messages.
  */
 import { type Address, parts } from "../../Address.ts"
@@ -25,7 +25,7 @@ import type { Message, Tag } from "../../wire/message.ts"
 import type { RandomSource } from "../Protocol.ts"
 import type { Counters } from "./counters.ts"
 
-/** Minimum number of recent messages whose copies are recognized. */
+/** Minimum number of recent messages that the duplicate filter remembers. */
 const seenCapacity = 1024
 
 /** A message that a peer has sent in a datagram, or in a tunnel. */
@@ -172,7 +172,7 @@ export class Receiver {
   }
 
   /**
-   * Warns only once for each version, and not once for each address, because an attacker can forge the address of a
+   * Warns only once per protocol version rather than per address, because an attacker can forge the address of a
    * datagram.
    */
   #warnOfVersion(from: Address, frame: Uint8Array): void {

@@ -1,6 +1,6 @@
 /**
- * The mailbox of a node. Commands of the application have a separate queue. Otherwise an application that publishes in
- * a loop could fill the mailbox, so that the node would drop probes and requests from peers.
+ * The mailbox of a node. Commands from the application have a separate queue. Otherwise an application that publishes
+ * in a loop could fill the mailbox, so that the node would drop probes and requests from peers.
  */
 import * as Effect from "effect/Effect"
 import type * as Scheduler from "effect/Scheduler"
@@ -82,7 +82,7 @@ export class Mailbox {
     return this.#canSend() ? this.#nextCommand() : undefined
   }
 
-  /** Takes the next input after the node has ended. */
+  /** Takes the next input that was left in the mailbox when the node ended. */
   takeRest(): Mail | undefined {
     return this.#mail.shift() ?? this.#nextCommand()
   }

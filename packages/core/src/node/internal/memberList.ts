@@ -12,7 +12,7 @@ export class MemberList implements LiveMembers {
    */
   readonly #addresses = new Map<Address, number>()
   version = 0
-  /** The members of version `#sortedVersion`, sorted by name. */
+  /** The members sorted by name, cached at version `#sortedVersion`. */
   #sorted: ReadonlyArray<Peer> = []
   #sortedVersion = 0
 

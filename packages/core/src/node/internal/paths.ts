@@ -1,10 +1,11 @@
 /**
- * Finds out whether datagrams reach each peer, and up to which size. The node sends all other messages over streams.
+ * Finds out whether datagrams reach each peer, and up to what size. Messages that cannot travel in datagrams are sent
+ * over streams.
  *
  * A firewall can drop all datagrams, and a VPN can drop large ones, although streams work. The node assumes that
- * datagrams reach a peer until the peer does not answer a protocol's probe. The node then checks the path with its own
+ * datagrams reach a peer until the peer fails to answer a protocol's probe. The node then checks the path with its own
  * probes (`PathProbe`). From time to time the node also adds such a probe to a large datagram that it sends for another
- * reason. As long as a path works, there is no other traffic.
+ * reason. As long as a path works, this module causes no further traffic.
  */
 import { type Address, parts } from "../../Address.ts"
 import { encodeMessage, headerSize } from "../../wire/frame.ts"
@@ -23,40 +24,41 @@ const maxPaths = 4096
 const answerTimeout = 400
 
 /**
- * A check sends up to four probes, and waits for this time after each of them. If no ack arrives, the check has failed.
+ * A check sends up to four probes, and waits the corresponding delay after each one. If no ack arrives, the check has
+ * failed.
  */
 const attempts = [150, 300, 450, 600]
 const checkTime = 1500
 
-/** If any datagram reaches a peer, the node assumes that datagrams up to this size do so too. */
+/** If any datagram reaches a peer, the node assumes that datagrams up to this size also reach that peer. */
 const safeSize = 256
 
-/** The time for which the result of a successful check is valid. */
+/** How long the result of a successful check stays valid. */
 const validity = 60_000
 
 /**
  * Minimum time between two probes that are added to large datagrams. The limit does not apply after large datagrams
- * were lost on one path.
+ * were lost on any path.
  */
 const sizeProbeInterval = 5000
 
 /**
- * The delay until the node checks again a path that carries no datagrams. The delay starts at `firstRetry`, and doubles
+ * The delay before the node rechecks a path that carries no datagrams. The delay starts at `firstRetry`, and doubles
  * after each failed check up to `lastRetry`.
  */
 const firstRetry = 5000
 const lastRetry = 60_000
 
 /**
- * The delay until the next check if streams do not reach the peer either. This delay also doubles, from
+ * The delay until the next check if neither datagrams nor streams reach the peer. This delay also doubles, from
  * `firstPause` up to `lastPause`.
  */
 const firstPause = 1000
 const lastPause = 30_000
 
 /**
- * If the transport refuses to send to a peer, the node looks for another address of the peer for this time, and then
- * logs a warning.
+ * How long the node looks for another address for a peer after the transport refuses to send to it. The node then logs
+ * a warning.
  */
 const searchTime = 10_000
 
@@ -66,7 +68,7 @@ const maxConnected = 16
 /** A protocol's probe that the peer has not answered yet. */
 interface Question {
   readonly since: number
-  /** The size of the datagram that contains the probe, or 0 if it is small. */
+  /** The size of the datagram that contains the probe, or 0 if the datagram is small. */
   size: number
 }
 
@@ -87,7 +89,7 @@ class Path {
   /** The size of the largest datagram that was acknowledged, and the time of the last acknowledgement. */
   arrived = 0
   arrivedAt = -Infinity
-  /** The smallest size that was lost. Only defined while the node searches for the limit. */
+  /** The size of the smallest datagram that was lost. Only defined while the node searches for the limit. */
   lost: number | undefined
   /** The last check of this path. */
   check: Check | undefined
@@ -96,11 +98,11 @@ class Path {
   next = 0
   /** The earliest time of the next check. */
   checkAt = -Infinity
-  /** Number of consecutive failed checks since the node knows that the path carries no datagrams. */
+  /** Number of consecutive failed checks since the node found out that the path carries no datagrams. */
   retries = 0
   /** Number of consecutive failed tunnels. */
   failures = 0
-  /** Whether datagrams do not reach the peer, but a stream has reached it since. */
+  /** Whether a stream has reached the peer since datagrams stopped reaching it. */
   isStreamed = false
   isReported = false
   /** The reason why the transport refuses to send to the peer. */
@@ -117,20 +119,20 @@ export class Paths implements Machine {
   readonly senders = new Senders()
   readonly #context: ProtocolContext
   readonly #tunnels: Tunnels
-  /** The size of the largest datagram of the transport. */
+  /** The maximum datagram size that the transport allows. */
   readonly #maxSize: number
   readonly #nameOf: (address: Address) => string | undefined
   readonly #paths = new Map<Address, Path>()
-  /** The path that belongs to the nonce of each check. */
+  /** Maps the nonce of each check to the path that is being checked. */
   readonly #checks = new Map<number, Path>()
   /** The peers that have not answered a protocol's probe yet, the oldest probe first. */
   readonly #questions = new Map<Address, Question>()
-  /** The last addresses that have responded to a request, for example those of seeds. */
+  /** The addresses that most recently responded to a request, for example seed addresses. */
   readonly #connected = new Set<Address>()
   /** Until this time the node checks each path that it uses, because datagrams were lost on one of them. */
   #cautiousUntil = -Infinity
   #sizeProbeAt = -Infinity
-  /** The time for which the timer of the next tunnel is set. */
+  /** The time at which the timer for the next tunnel expires. */
   #tunnelAt = Infinity
 
   /** @param options.nameOf returns the name of the live member at an address */
@@ -153,7 +155,7 @@ export class Paths implements Machine {
     return this.#paths.size === 0 ? Infinity : this.#paths.get(to)?.limit ?? Infinity
   }
 
-  /** The number of peers that receive no datagrams of this node. */
+  /** The number of peers that this node cannot reach with datagrams. */
   get streamed(): number {
     let count = 0
     for (const { isReported, limit } of this.#paths.values()) if (isReported && limit === 0) count++
@@ -220,7 +222,7 @@ export class Paths implements Machine {
     }
   }
 
-  // do nothing if the path carries no datagrams, because the node checks such a path when it uses it
+  // skip a path that carries no datagrams, because such a path is rechecked when it is used
   #doubt(path: Path, size: number): void {
     if (path.limit === 0 || path.refusal !== undefined) return
     path.next = Math.max(path.next, size)
@@ -245,7 +247,7 @@ export class Paths implements Machine {
     this.#connected.delete(oldest!)
   }
 
-  // the missing peer may have responded at another address, so ask there which address it advertises
+  // the missing peer may have responded at another address, so ask recent responders which address they advertise
   #missed(to: Address): void {
     this.senders.missed(to)
     if (!this.senders.isMissing(to)) return
@@ -262,7 +264,7 @@ export class Paths implements Machine {
     return this.#context.now < this.#cautiousUntil
   }
 
-  /** Records a datagram that the node sends while it checks all paths that it uses. */
+  /** Records a sent datagram during a period in which the node checks every path that it uses. */
   sent(to: Address): void {
     const path = this.#path(to)
     if (this.#context.now - path.arrivedAt >= validity) this.#doubt(path, 0)
@@ -297,8 +299,7 @@ export class Paths implements Machine {
   // ---------------------------------------------------------------------------
 
   /**
-   * Queues a message for a stream. Without a message, the node opens a stream that contains only updates of the
-   * protocols.
+   * Queues a message for a stream. Without a message, the node opens a stream that contains only piggybacked updates.
    *
    * @param protocol identifies the protocol that sends the message. Messages of the same protocol keep their order
    */
@@ -357,8 +358,8 @@ export class Paths implements Machine {
   }
 
   /**
-   * Called when a stream has not reached the peer either. The peer may have crashed. So the node sends datagrams again,
-   * and the protocols can detect the crash.
+   * Called when neither datagrams nor a stream have reached the peer. The peer may have crashed. The node switches back
+   * to datagrams, so that the protocols can detect the crash.
    */
   #streamFailed(path: Path): void {
     this.#missed(path.to)
@@ -434,7 +435,7 @@ export class Paths implements Machine {
     switch (message._tag) {
       case "PathProbe": {
         const { address } = this.#context
-        // ignore a probe of this node itself, which can return if it was sent to a wrong address
+        // ignore this node's own probe, which can come back if it was sent to a wrong address
         if (message.sender === address) return
         this.senders.claims(source, message.sender)
         const to = this.senders.advertised(source)
@@ -454,10 +455,10 @@ export class Paths implements Machine {
       if (this.senders.introduced(source, nonce, sender)) this.#startDetour(source, sender)
       return
     }
-    // ignore the answer of another node that has this address now
+    // ignore the answer if a different node now has this address
     if (sender !== path.to) return
-    // the ack comes from another address than the advertised one, but its nonce proves that the peer receives datagrams
-    // there
+    // the ack comes from an address other than the advertised one, but its nonce proves that the peer receives
+    // datagrams there
     if (source !== sender && this.senders.advertised(source) !== sender) this.senders.learn(sender, source)
     this.senders.heard(sender)
     this.#succeeded(path, path.check!.size)
@@ -509,7 +510,7 @@ export class Paths implements Machine {
   }
 
   /**
-   * Searches for the size of the largest datagram that arrives. Each probe is a quarter smaller than the previous one.
+   * Searches for the size of the largest datagram that arrives. Each probe is 25% smaller than the previous one.
    */
   #search(path: Path): void {
     this.#cautiousUntil = this.#context.now + validity
@@ -530,8 +531,8 @@ export class Paths implements Machine {
   // ---------------------------------------------------------------------------
 
   /**
-   * Called when a peer does not answer at its advertised address, but at the source address of its datagrams. The node
-   * then sends to that address.
+   * Called when a peer answers at the source address of its datagrams, but not at its advertised address. The node then
+   * sends to the source address.
    */
   #startDetour(source: Address, to: Address): void {
     const path = this.#path(to)

@@ -19,7 +19,7 @@ import type { Actor, Lookup, MachineContext, Request } from "./actor.ts"
 import type { Counters } from "./counters.ts"
 import type { ExchangeSizes } from "./exchangeSizes.ts"
 
-/** Up to `waitingRequests * maxExchanges` requests can wait until others have ended. */
+/** Up to `waitingRequests * maxExchanges` requests can wait in the queue for a free slot. */
 const waitingRequests = 8
 
 /** The maximum duration of a lookup. The membership protocol looks up the name again later. */
@@ -34,7 +34,7 @@ interface Options {
   readonly actor: Actor
   readonly counters: Counters
   readonly exchangeSizes: ExchangeSizes
-  /** Runs a callback of a machine in a later step. */
+  /** Runs a state machine's callback in a later step. */
   readonly callback: (context: MachineContext, callback: () => void) => Effect.Effect<void>
   /** Logs a warning, at most one per minute for each subject. */
   readonly warn: (subject: string, text: string) => void

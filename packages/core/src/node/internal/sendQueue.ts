@@ -5,7 +5,7 @@ import type { Transport, Unreachable } from "../../Transport.ts"
 
 /**
  * Maximum number of datagrams that the node sends in one turn of the event loop. A process reads datagrams only between
- * two turns. So a larger burst could overflow the kernel's buffer of a receiver in the same process.
+ * two turns. A larger burst could overflow the kernel's receive buffer for another node in the same process.
  */
 const sendsPerTurn = 16
 
@@ -45,7 +45,7 @@ export class SendQueue {
   }
 
   /**
-   * Whether the node may handle commands, which cause further datagrams. The other half of the queue is reserved for
+   * Whether the node may handle commands, which cause further datagrams. Half of the send queue is reserved for
    * protocols.
    */
   get hasRoom(): boolean {
@@ -60,7 +60,7 @@ export class SendQueue {
     return true
   }
 
-  /** Call it at the start of each turn of the event loop. Sends waiting datagrams. */
+  /** Sends queued datagrams. Call this function at the start of each turn of the event loop. */
   nextTurn(): void {
     this.#left = sendsPerTurn
     for (let count = 0; count < sendsPerTurn && this.#queue.size > 0; count++) this.#send(this.#queue.shift()!)

@@ -3,8 +3,8 @@
  * the peer is behind NAT or has several network interfaces.
  *
  * Protocols know a peer by its advertised address. The node sends a probe to this address. If the answer comes from
- * another address, that one is the peer's source address. If no node has ever answered at the advertised address, the
- * node sends datagrams to the source address instead. This module calls such a path a detour.
+ * another address, the node records it as the peer's source address. If no node has ever answered at the advertised
+ * address, the node sends datagrams to the source address instead. This module calls such a path a detour.
  */
 import { type Address, parts } from "../../Address.ts"
 
@@ -22,7 +22,7 @@ export class Senders {
   /** The advertised address for each source address. `#sources` is the reverse map. */
   readonly #advertised = new Map<Address, Address>()
   readonly #sources = new Map<Address, Address>()
-  /** Advertised addresses of the peers to which datagrams go by their source address. */
+  /** Advertised addresses of the peers that this node reaches through their source address instead. */
   readonly #detours = new Set<Address>()
   readonly #heard = new Set<Address>()
   /** Advertised addresses from which no answer has ever arrived. */
@@ -44,9 +44,9 @@ export class Senders {
   }
 
   /**
-   * Returns the address of the sender of a tunnel. The function returns the advertised address if its host is also the
-   * host of the stream or of the peer's datagrams. Otherwise the claim may be false, so the function returns the
-   * address of the stream. For a missing peer, the node cannot check the claim, and accepts it.
+   * Returns the address of the sender of a tunnel. The function returns the advertised address if the stream or the
+   * peer's datagrams come from the same host. Otherwise the advertised address may be false, so the function returns
+   * the address of the stream. For a missing peer, the node cannot verify the advertised address, and accepts it.
    */
   ofStream(end: Address, advertised: Address): Address {
     if (this.isMissing(advertised)) return advertised
@@ -69,7 +69,7 @@ export class Senders {
     if (this.#missing.size < maxInquiries) this.#missing.add(to)
   }
 
-  /** Returns whether this node has tried to reach a peer, but has never got an answer. */
+  /** Returns whether this node has tried to reach a peer, but has never received an answer. */
   isMissing(to: Address): boolean {
     return this.#missing.size > 0 && this.#missing.has(to)
   }
@@ -98,8 +98,8 @@ export class Senders {
   }
 
   /**
-   * Called when the sender of a datagram has named its advertised address. If this is the source address itself, the
-   * address no longer belongs to the peer that had it before.
+   * Called when the sender of a datagram has reported its advertised address. If the advertised address equals the
+   * source address, the node stops mapping that source to another peer.
    */
   claims(source: Address, advertised: Address): void {
     const known = this.#advertised.get(source)
@@ -117,7 +117,8 @@ export class Senders {
 
   /**
    * Called when a peer no longer answers at its source address, for example because the mapping of its NAT has changed.
-   * The node then sends to the advertised address again. Returns false if it already did so.
+   * The node then sends to the advertised address again. Returns false if the node was already using the advertised
+   * address.
    */
   endDetour(advertised: Address): boolean {
     if (!this.#detours.has(advertised)) return false

@@ -1,8 +1,8 @@
 /**
- * Packs messages for peers that datagrams do not reach into `Tunnel` messages, which the node sends over streams.
+ * Packs messages into `Tunnel` messages, which the node sends over streams when datagrams do not reach a peer.
  *
- * Each protocol has its own exchange with a peer, and only one at a time. So the probes of one protocol do not wait for
- * the bulk data of another.
+ * Each protocol has its own exchange with a peer, and only one at a time. This separation keeps one protocol's probes
+ * from waiting behind another protocol's bulk data.
  */
 import type { Address } from "../../Address.ts"
 import { headerSize } from "../../wire/frame.ts"
@@ -10,25 +10,25 @@ import type { Message } from "../../wire/message.ts"
 import { maxTunnelSize } from "../../wire/pathMessage.ts"
 
 /**
- * Minimum time between the starts of two exchanges of a {@link Lane}, in milliseconds. Messages that arrive in the
- * meantime are sent together.
+ * Minimum time between the starts of two exchanges on the same {@link Lane}, in milliseconds. Messages that arrive in
+ * the meantime are sent together.
  */
 const interval = 50
 
 /** Maximum total size of the waiting messages for one peer, in bytes. */
 const maxQueued = 4 * maxTunnelSize
 
-/** Size of a `Tunnel` without its messages in bytes, rounded up. */
+/** The overhead of a `Tunnel` message in bytes, rounded up. */
 const overhead = 300
 
-/** Returns updates of the protocols for a peer, with a total size of at most `room` bytes. */
+/** Returns updates to piggyback on messages to a peer, with a total size of at most `room` bytes. */
 export type Fill = (room: number, to: Address) => ReadonlyArray<Uint8Array>
 
 /** The messages of one protocol for one peer. */
 interface Lane {
   messages: Array<Uint8Array>
   isBusy: boolean
-  /** Whether the node should start another exchange, for waiting messages or for updates of the protocols. */
+  /** Whether the node should start another exchange to send queued messages or piggybacked updates. */
   isWanted: boolean
   /** The earliest time of the next exchange. */
   readyAt: number
@@ -74,8 +74,8 @@ export class Tunnels {
   }
 
   /**
-   * Queues a message for a peer. Without a message, the exchange contains only updates of the protocols. Returns false
-   * if the message does not fit.
+   * Queues a message for a peer. Without a message, the exchange contains only piggybacked updates. Returns false if
+   * the message does not fit.
    *
    * @param by identifies the protocol that sends the message. Messages of the same protocol keep their order
    */
@@ -154,8 +154,8 @@ export class Tunnels {
   /**
    * Returns the answer to a peer's tunnel, with the messages that wait for this peer.
    *
-   * @param datagrams messages that wait to be sent to the peer in datagrams. The function moves those that fit into the
-   *   answer
+   * @param datagrams messages that wait to be sent to the peer in datagrams. The function moves as many of them as
+   * possible into the answer
    */
   answer(to: Address, datagrams: Array<Uint8Array>, fill: Fill): Message {
     const messages: Array<Uint8Array> = []
@@ -172,7 +172,7 @@ export class Tunnels {
   }
 
   /**
-   * Moves messages of a lane to `into`, as long as they fit into `room` bytes. Returns the remaining number of bytes.
+   * Moves messages from a lane to `into`, as long as they fit into `room` bytes. Returns the remaining number of bytes.
    */
   #take(queue: Queue, lane: Lane, room: number, into: Array<Uint8Array>): number {
     let left = room
