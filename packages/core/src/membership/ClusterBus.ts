@@ -3,11 +3,11 @@
  *
  * - **PFAIL** is the opinion of one node: a member has not answered it for `nodeTimeout`. Users see the member as
  *   `Suspect`.
- * - **FAIL** means that a majority of the voters reports the same. Users see the member as `Dead`. A member that still
- *   runs refutes its death with a higher incarnation.
+ * - **FAIL** means that a majority of the voters reports the member as PFAIL. Users see the member as `Dead`. A member
+ *   that still runs refutes its death with a higher incarnation.
  *
- * So the smaller part of a partitioned cluster declares no member dead. `Quorum` tells a node whether its part has the
- * majority.
+ * Because FAIL needs a majority, the minority side of a partition never declares a member dead. `Quorum` tells a node
+ * whether its side has the majority.
  *
  * **When to use**
  *
@@ -17,8 +17,8 @@
  * **Gotchas**
  *
  * - Run at least three nodes. In a cluster of two, neither node can declare the other dead.
- * - A dead voter still counts as a voter until `deadRetention` has passed. If you replace a dead voter with a node of
- *   another name, call `Membership.forget` for the dead voter.
+ * - A dead voter still counts as a voter until `deadRetention` has passed. If you replace a dead voter with a node that
+ *   has a different name, call `Membership.forget` for the dead voter.
  * - A node learns the voters from the first node that answers. If all nodes of a minority restart during a partition,
  *   they know only each other, and would consider themselves the majority. Set `minVoters` to prevent this.
  *
@@ -53,7 +53,7 @@ import { Quorum } from "./Quorum.ts"
 export const Options = Schema.Struct({
   /**
    * Time after which a member that does not answer is PFAIL, 200 ms to 1 h: Redis's `cluster-node-timeout`. Default: 15
-   * s. A node pings a member if no node has reported an answer of the member for half of this time.
+   * s. A node pings a member if no node has reported an answer from that member for half of `nodeTimeout`.
    */
   nodeTimeout: duration("15 seconds", { minimum: "200 millis", maximum: "1 hour" }),
   /** Whether this node is a voter, as Redis's masters are. Default: true. */
@@ -100,8 +100,8 @@ export interface Bounds {
    */
   readonly detection: Duration.Duration
   /**
-   * Longest time until all running nodes see each other after a partition or a restart: the time of four reconnection
-   * attempts. After a short partition, nodes reconnect sooner.
+   * Longest time until all running nodes see each other after a partition or a restart: the time needed for four
+   * reconnection attempts. After a short partition, nodes reconnect sooner.
    */
   readonly healing: Duration.Duration
 }
@@ -145,7 +145,7 @@ export const layer = (options: Options = {}): Layer.Layer<MembershipProtocol | Q
   }))
 
 /**
- * Reads the options from `Config`, where they have the same names.
+ * Reads the options from `Config`, using the option names as keys.
  *
  * @category options
  * @since 0.1.0

@@ -3,8 +3,8 @@
  *
  * Each node increments its heartbeat counter in each interval. The node then exchanges the newest counters of all
  * members with one random member. A member is suspected when its heartbeat has not changed for an unusually long time.
- * Heartbeats reach a node on many paths, so a single bad link causes no suspicion. Suspicion, gossip and syncs are
- * those of `Swim`.
+ * Heartbeats reach a node over many paths, so a single bad link causes no suspicion. Suspicion, gossip and syncs work
+ * as in `Swim`.
  *
  * Key-values of members are sent with the heartbeats, as in Scuttlebutt (van Renesse, Dumitriu, Gough, Thomas 2008).
  *
@@ -15,8 +15,8 @@
  *
  * **Gotchas**
  *
- * Each heartbeat datagram contains 16 bytes for each member, as long as they fit. So in a large cluster, Heartbeat
- * sends more bytes than Swim.
+ * Each heartbeat datagram contains 16 bytes for each member, up to the size limit of the datagram. In a large cluster,
+ * Heartbeat sends more bytes than Swim.
  *
  * @since 0.1.0
  */
@@ -56,8 +56,8 @@ export const Options = Schema.Struct({
   /** Time between two heartbeats, 10 ms to 1 h. Default: 1 s. */
   gossipInterval: duration("1 second", { minimum: "10 millis", maximum: "1 hour" }),
   /**
-   * φ at which a member is suspected, 1 to 16. Default: 8. A threshold that is higher by 1 makes false suspicions ten
-   * times less likely, but detection takes 2.3 intervals longer.
+   * φ at which a member is suspected, 1 to 16. Default: 8. Raising the threshold by 1 makes false suspicions ten times
+   * less likely, but detection takes 2.3 intervals longer.
    */
   phiThreshold: withDefault(number((phi) => phi >= 1 && phi <= 16, "a number from 1 to 16"), 8),
   /**
@@ -106,14 +106,14 @@ export const defaults: typeof Options.Type = defaultsOf(Options)
  */
 export interface Bounds {
   /**
-   * Longest time until all nodes know that a member has failed. In this time the last heartbeat of the member spreads,
-   * φ reaches the threshold, and the time for a refutation passes. The bound is higher if the digests of all members
-   * do not fit into a datagram.
+   * Longest time until all nodes know that a member has failed. The bound covers the time for the last heartbeat to
+   * spread, for φ to reach the threshold, and for the suspicion to expire. The bound is higher if the digests of all
+   * members do not fit into a datagram.
    */
   readonly detection: Duration.Duration
   /**
-   * Longest time until all running nodes see each other after a partition or a restart: the time of four reconnection
-   * attempts. After a short partition, nodes reconnect sooner.
+   * Longest time until all running nodes see each other after a partition or a restart: the time needed for four
+   * reconnection attempts. After a short partition, nodes reconnect sooner.
    */
   readonly healing: Duration.Duration
 }
@@ -180,7 +180,7 @@ export const layer = (
   }))
 
 /**
- * Reads the options from `Config`, where they have the same names.
+ * Reads the options from `Config`, using the option names as keys.
  *
  * @category options
  * @since 0.1.0

@@ -35,7 +35,7 @@ import type { Change } from "./internal/phi/keyValueState.ts"
 
 export type {
   /**
-   * A change of a value.
+   * A change to one of a member's values.
    *
    * @category models
    * @since 0.1.0
@@ -51,23 +51,23 @@ export type {
  */
 export class KeyValues extends Context.Service<KeyValues, {
   /**
-   * Sets a value of this node. A key has 1 to 128 bytes of UTF-8, and a value at most 512. A node has at most 64 keys.
-   * Fails with `InvalidOption`.
+   * Sets one of this node's values. A key has 1 to 128 bytes of UTF-8, and a value at most 512. A node has at most 64
+   * keys. Fails with `InvalidOption`.
    */
   readonly set: (key: string, value: string) => Effect.Effect<void, GossipError>
 
-  /** Removes a key of this node. */
+  /** Removes one of this node's keys. */
   readonly remove: (key: string) => Effect.Effect<void>
 
-  /** The value of a member. */
+  /** Returns the value that a member has set for a key. */
   readonly get: (id: string, key: string) => Effect.Effect<Option.Option<string>>
 
   /** Returns all values of a member by key. The map is empty for an unknown member. */
   readonly entries: (id: string) => Effect.Effect<ReadonlyMap<string, string>>
 
   /**
-   * Future changes of all members, this node included. If a subscriber falls behind by more than 1024 changes, it
-   * misses the oldest ones. The stream ends when the node is closed, and fails when the node gives up.
+   * Emits future changes to the values of any member, this node included. If a subscriber falls behind by more than
+   * 1024 changes, it misses the oldest ones. The stream ends when the node is closed, and fails when the node gives up.
    */
   readonly changes: Stream.Stream<Change, GossipError>
 }>()("@effect-gossip/core/membership/KeyValues") {}

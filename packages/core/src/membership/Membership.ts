@@ -59,8 +59,8 @@ export { MembershipEvent } from "./internal/membershipEvent.ts"
 /**
  * The members of the cluster.
  *
- * Each node has its own list. The lists of all nodes agree after the updates have spread. Reading sends no messages. The
- * service and its streams survive a restart of the node after a defect.
+ * Each node has its own list. The lists of all nodes agree after the updates have spread. Reading the list sends no
+ * messages. The service and its streams survive a restart of the node after a defect.
  *
  * @category services
  * @since 0.1.0
@@ -78,12 +78,12 @@ export class Membership extends Context.Service<Membership, {
    */
   readonly hasJoined: Effect.Effect<boolean>
 
-  /** The member with a name. */
+  /** Returns the member with the given name. */
   readonly get: (id: string) => Effect.Effect<Option.Option<Member>>
 
   /**
    * Starts with an event for each current member, and continues with each change. If a subscriber falls behind by more
-   * than `changesCapacity` events, it gets only the last event of each member. The stream ends when the node is
+   * than `changesCapacity` events, it gets only the latest event for each member. The stream ends when the node is
    * closed, and fails when the node gives up.
    */
   readonly changes: Stream.Stream<MembershipEvent, GossipError>
@@ -91,8 +91,8 @@ export class Membership extends Context.Service<Membership, {
   /**
    * Joins a cluster through the first of these addresses (`host:port`) that answers.
    *
-   * Each address is tried once. Fails with `NoSeeds`, `InvalidSeed` or `NoSeedAnswered`. After a `leave`, the node returns with a higher
-   * incarnation.
+   * Each address is tried once. Fails with `NoSeeds`, `InvalidSeed` or `NoSeedAnswered`. After a `leave`, the node
+   * returns with a higher incarnation.
    */
   readonly join: (seeds: ReadonlyArray<string>) => Effect.Effect<void, GossipError>
 
@@ -103,17 +103,17 @@ export class Membership extends Context.Service<Membership, {
   readonly leave: Effect.Effect<void, GossipError>
 
   /**
-   * Removes a dead member that will not return, at all nodes: serf's `force-leave`, Redis's `CLUSTER FORGET`.
+   * Removes a dead member that will not return, on all nodes, like serf's `force-leave` and Redis's `CLUSTER FORGET`.
    *
    * **When to use**
    *
-   * Call it on any node after you have replaced a dead node with a node of another name. Otherwise the dead member
-   * stays in the list until `deadRetention` has passed, and counts as a voter for `ClusterBus`.
+   * Call it on any node after you have replaced a dead node with a node that has a different name. Otherwise the dead
+   * member stays in the list until `deadRetention` has passed, and counts as a voter for `ClusterBus`.
    *
    * **Details**
    *
    * Fails with `MemberStillThere` for a live member, and with `UnknownMember` for an unknown name. If the member was
-   * already removed, the call succeeds. A removed member that returns is a member again.
+   * already removed, the call succeeds. A removed member that returns becomes a member again.
    */
   readonly forget: (id: string) => Effect.Effect<void, GossipError>
 
@@ -149,7 +149,7 @@ export class Membership extends Context.Service<Membership, {
   readonly awaitMembers: (count: number) => Effect.Effect<void, GossipError>
 
   /**
-   * Contacts members that an earlier process of this node knew. A member appears in the list only after it has
+   * Contacts members that this node knew before its process restarted. A member appears in the list only after it has
    * answered.
    *
    * **When to use**
@@ -162,8 +162,8 @@ export class Membership extends Context.Service<Membership, {
   ) => Effect.Effect<void, GossipError>
 
   /**
-   * Changes one section of this node's metadata, or removes it. Other sections stay as they are. If this node has left the cluster,
-   * other members see the change when it joins again. Fails with `MetadataTooLarge`.
+   * Changes one section of this node's metadata, or removes it. Other sections stay as they are. If this node has left
+   * the cluster, other members see the change when it joins again. Fails with `MetadataTooLarge`.
    *
    * **When to use**
    *
@@ -173,7 +173,7 @@ export class Membership extends Context.Service<Membership, {
 
   /**
    * Maximum size of all sections together, in bytes: 512, or less if the datagrams of the transport are small. A
-   * section takes the bytes of its id and its content, and 2 to 4 bytes more.
+   * section takes the bytes of its id and its content, plus 2 to 4 bytes of overhead.
    */
   readonly maxMetadataSize: number
 
@@ -186,14 +186,14 @@ export class Membership extends Context.Service<Membership, {
 // -----------------------------------------------------------------------------
 
 /**
- * Options that the node gives to its membership.
+ * Options that the node passes to its `Membership` service.
  *
  * @category options
  * @since 0.1.0
  */
 export interface Options {
   readonly seeds: ReadonlyArray<Address>
-  /** The first content of each section of the metadata. */
+  /** The initial content of each metadata section. */
   readonly metadata: { readonly [section: string]: Uint8Array }
   /** Maximum number of events that wait for a slow subscriber. */
   readonly changesCapacity: number
@@ -300,7 +300,7 @@ export const make: (
       const result = yield* command<ForgetResult>((machine, complete) => complete(machine.forget(id)))
       if (result._tag === "StillThere") return yield* fail(new MemberStillThere({ id, address: result.address }))
       if (result._tag === "Unknown") return yield* fail(new UnknownMember({ id }))
-      // sends the leave to other members, even if this process ends immediately afterwards
+      // wait until the leave has been sent, because the process may exit immediately afterwards
       yield* node.sent
     }),
     revoke,
@@ -361,7 +361,7 @@ const difference = (before: ReadonlyArray<Member>, now: ReadonlyArray<Member>): 
 }
 
 /**
- * Makes the membership of a node.
+ * Provides the `Membership` service of a node.
  *
  * @category layers
  * @since 0.1.0

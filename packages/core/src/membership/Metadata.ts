@@ -1,8 +1,8 @@
 /**
  * Typed metadata of members: facts that each node publishes about itself, such as its role.
  *
- * Each service of typed metadata owns a section. So an application and its plugins can publish metadata independently
- * of each other.
+ * Each `Metadata.Service` owns a section, so an application and its plugins can publish metadata independently of each
+ * other.
  *
  * **When to use**
  *
@@ -11,7 +11,7 @@
  *
  * **Gotchas**
  *
- * All metadata of a node together can have at most 512 bytes.
+ * A node's metadata is limited to 512 bytes in total.
  *
  * @since 0.1.0
  */
@@ -37,12 +37,12 @@ import { Membership } from "./Membership.ts"
  */
 export interface Metadata<A> {
   /**
-   * Returns the metadata of a member, or `InvalidMetadata` if the schema cannot decode them. The schema can reject them
-   * if the member runs another version of the application.
+   * Returns the metadata of a member, or `InvalidMetadata` if the schema cannot decode it. Decoding can fail if the
+   * member runs another version of the application.
    */
   readonly of: (member: Member) => Option.Option<A> | InvalidMetadata
 
-  /** The metadata of this node. Fails with `InvalidMetadata` if the schema cannot decode them. */
+  /** The metadata of this node. Fails with `InvalidMetadata` if the schema cannot decode it. */
   readonly get: Effect.Effect<Option.Option<A>, GossipError>
 
   /**
@@ -82,7 +82,7 @@ export interface Definition<Self, S extends Codec> extends Context.ServiceClass<
 export type Codec = Schema.Codec<any, any, never, never>
 
 /**
- * The schemas of the sections, for {@link toJson}. Each layer of typed metadata adds its own.
+ * The schemas of the sections, for {@link toJson}. Each `Metadata.Service` layer registers its schema here.
  */
 const schemas = new WeakMap<Membership["Service"], Map<string, Codec>>()
 
@@ -97,7 +97,7 @@ export const sections = (member: Member): Option.Option<ReadonlyMap<string, Uint
   Option.fromUndefinedOr(unpackSections(member.metadata))
 
 /**
- * Returns the metadata of a member as JSON, by section. A section is shown as base64 if no layer of typed metadata of
+ * Returns the metadata of a member as JSON, by section. A section is shown as base64 if no `Metadata.Service` layer on
  * this node can decode it.
  *
  * @category getters
@@ -122,7 +122,7 @@ export const toJson = (
  * Defines typed metadata. Each service owns one section of a member's metadata, and its id is the name of the section.
  * The id is sent with the metadata, so keep it short.
  *
- * Metadata are encoded with `SchemaBinary` in its evolvable mode, so a new version of the application can add fields
+ * Metadata is encoded with `SchemaBinary` in its evolvable mode, so a new version of the application can add fields
  * while old nodes still run.
  *
  * **Example** (Publishing the role of a node)

@@ -5,7 +5,7 @@
  * **When to use**
  *
  * `Membership` suspects a member when its φ reaches `phiThreshold`. Use φ itself to react earlier, or in several steps.
- * A load balancer may skip members above 2, while a database moves data only above 12.
+ * For example, a load balancer may skip a member when φ exceeds 2, while a database moves data only when φ exceeds 12.
  *
  * **Example** (Skipping slow members)
  *
@@ -49,7 +49,7 @@ export class PhiDetector extends Context.Service<PhiDetector, {
   readonly phi: (id: string) => Effect.Effect<Option.Option<number>>
 
   /**
-   * φ of all members, once immediately and then once in each `gossipInterval`. Ends when the node is closed, and fails
+   * Emits the φ of all members immediately, and then once per `gossipInterval`. Ends when the node is closed, and fails
    * when the node gives up.
    */
   readonly phis: Stream.Stream<Phis, GossipError>

@@ -4,7 +4,7 @@
  *
  * **When to use**
  *
- * Check it before the node does something that only one part of a partitioned cluster may do.
+ * Check the quorum before the node does something that only one part of a partitioned cluster may do.
  *
  * **Gotchas**
  *

@@ -3,8 +3,8 @@
  * Currey 2017).
  *
  * Each node probes one member in each period: directly, then through other members and over a stream. A member that
- * does not answer is suspected, and declared dead if it does not refute in time. Gossip spreads updates, and nodes sync
- * their tables from time to time.
+ * does not answer is suspected, and declared dead if it does not refute the suspicion in time. Gossip spreads updates,
+ * and nodes sync their tables from time to time.
  *
  * **When to use**
  *
@@ -16,7 +16,7 @@
  * - Lifeguard reduces false positives. A node with bad local health gives other members more time. A suspicion without
  *   confirmations lasts longer. The next probe tells a suspected member about the suspicion.
  * - A probe contains a hash of the member table. Two nodes sync when their tables have differed for some time.
- *   memberlist does not do this.
+ *   memberlist does not compare tables in this way.
  * - Nodes regularly try to reach dead members and absent seeds, so that partitions heal.
  * - A node detects that its process was paused. After a pause, the node gives other members more time to answer.
  *
@@ -64,19 +64,18 @@ export const Options = Schema.Struct({
    */
   streamProbe: boolean(true),
   /**
-   * Controls how long a suspected member can refute, 1 to 1000:
-   * `suspicionMultiplier * max(1, log10(n)) * probeInterval`, once `suspicionMultiplier - 2` other members have
-   * confirmed the suspicion. Default: 4.
+   * Controls how long a member has to refute a suspicion, 1 to 1000. Once `suspicionMultiplier - 2` other members have
+   * confirmed the suspicion, the timeout is `suspicionMultiplier * max(1, log10(n)) * probeInterval`. Default: 4.
    */
   suspicionMultiplier: integer(4, { minimum: 1, maximum: 1000 }),
   /**
-   * The factor by which a suspicion lasts longer if no other member confirms it, 1 to 100. With 1 the time is fixed, as
-   * in SWIM. Default: 6.
+   * The factor by which a suspicion lasts longer if no other member confirms it, 1 to 100. A value of 1 gives a fixed
+   * timeout, as in SWIM. Default: 6.
    */
   suspicionMaxMultiplier: integer(6, multiplier),
   /**
    * Upper bound for the local health multiplier, 1 to 100. A node at this score waits `localHealthMax * probeInterval`
-   * for an ack. With 1 local health is off, and the node does not notice pauses of its process. Default: 8.
+   * for an ack. A value of 1 turns local health off, and the node does not notice pauses of its process. Default: 8.
    */
   localHealthMax: integer(8, multiplier),
   /**
@@ -91,8 +90,8 @@ export const Options = Schema.Struct({
   /** Number of members that get updates in a round, 1 to 100. Default: 3. */
   gossipNodes: integer(3, multiplier),
   /**
-   * Time for which a dead member still gets updates, 0 to 24 h. So a member that was declared dead by mistake learns
-   * about it, and can refute it. Default: 30 s.
+   * How long a dead member still gets updates, 0 to 24 h. These updates let a member that was wrongly declared dead
+   * find out and refute its death. Default: 30 s.
    */
   gossipToTheDead: duration("30 seconds", { minimum: 0, maximum: "24 hours" }),
   /**
@@ -179,8 +178,8 @@ export interface Bounds {
    */
   readonly detection: Duration.Duration
   /**
-   * Longest time until all running nodes see each other after a partition or a restart: the time of four reconnection
-   * attempts. After a short partition, nodes reconnect sooner.
+   * Longest time until all running nodes see each other after a partition or a restart: the time needed for four
+   * reconnection attempts. After a short partition, nodes reconnect sooner.
    */
   readonly healing: Duration.Duration
 }
@@ -223,7 +222,7 @@ export const layer = (options: Options = {}): Layer.Layer<MembershipProtocol, Go
   )
 
 /**
- * Reads the options from `Config`, where they have the same names.
+ * Reads the options from `Config`, using the option names as keys.
  *
  * @category options
  * @since 0.1.0

@@ -19,7 +19,7 @@ export class ClockCheck {
    * clock is set back.
    */
   #offset: number
-  /** The same difference, but always according to the current wall clock. */
+  /** Difference between the current wall clock and the monotonic clock. Unlike `#offset`, this value can decrease. */
   #presentOffset: number
   #hasWarned = false
 
@@ -36,7 +36,7 @@ export class ClockCheck {
     return this.#offset + this.#context.now
   }
 
-  /** Called when the wall clock was set. Returns the number of milliseconds by which the clock moved forward. */
+  /** Called when the wall clock jumps. Returns the number of milliseconds by which the clock moved forward. */
   onClockSet(): number {
     const offset = this.#context.wallClock - this.#context.now
     const moved = offset - this.#presentOffset
@@ -77,7 +77,8 @@ export class ClockCheck {
   }
 
   /**
-   * Compares clocks with a node that has answered. Returns the problem if the two nodes cannot form a cluster.
+   * Compares clocks with a node that has answered. Returns a description of the problem if the two nodes cannot form a
+   * cluster.
    *
    * @param theirs the incarnation of the other node
    * @param clock the clock of the other node, if it refuses this node

@@ -1,4 +1,4 @@
-/** A buffer of membership events. A subscriber that falls behind gets only the last event of each member. */
+/** A buffer of membership events. A subscriber that falls behind gets only the latest event for each member. */
 import type { Buffer } from "../../internal/subscription.ts"
 import type { MembershipEvent } from "./membershipEvent.ts"
 
@@ -41,9 +41,9 @@ export class EventBuffer implements Buffer<MembershipEvent> {
   }
 
   /**
-   * Keeps the last event of each member, in order. Drops all events of a member that was removed from the table before
-   * the subscriber knew it. So the buffer holds at most one event for each member of the table, and one for each
-   * member that the subscriber knows.
+   * Keeps the latest event for each member, in order. Drops all events about a member that was removed from the table
+   * before the subscriber learned of it. Afterwards the buffer holds at most one event for each member in the table,
+   * and one for each member that the subscriber knows.
    */
   #compact(): void {
     const last = new Map<string, MembershipEvent>()

@@ -20,7 +20,7 @@ export interface FailureDetector {
   readonly onForgotten: (entry: Entry) => void
   /** Finds out whether a suspected member responds, and reports `responds`, `isHeard` or `isSilent`. */
   readonly check: (entry: Entry) => void
-  /** Asks a member directly whether it runs, and reports `responds` if it does. */
+  /** Probes a member directly, and reports `responds` if the member answers. */
   readonly probe: (entry: Entry) => void
   /** Probes a member. Reports `responds` if the member answers. If not, reports `suspect` and `isSilent`. */
   readonly examine: (entry: Entry) => void
@@ -30,8 +30,8 @@ export interface FailureDetector {
   /** Answers a request that came over a stream. */
   readonly respond: (from: Address, message: Message, limit: number) => Message | undefined
   /**
-   * Called when this process was paused for some milliseconds. Returns true if suspected members get the same number of
-   * milliseconds as additional time to refute.
+   * Called after this process was paused for `millis` milliseconds. Returns true if suspicion timeouts should be
+   * extended by the length of the pause.
    */
   readonly onPause: (millis: number) => boolean
   /**
@@ -55,17 +55,18 @@ export interface Verdicts {
   /** Reports that a member has answered this node. */
   readonly responds: (entry: Entry) => void
   /**
-   * Reports that new heartbeats of a member still arrive through other nodes. The member is then not declared dead.
+   * Reports that new heartbeats from a member still arrive through other nodes. The member is then not declared dead.
    * But these heartbeats do not show which process now has the member's name and address.
    */
   readonly isHeard: (entry: Entry) => void
-  /** Reports that a member has not answered this node, neither directly nor through other nodes. */
+  /** Reports that a member has not answered this node, either directly or through other nodes. */
   readonly isSilent: (entry: Entry) => void
   /**
    * Compares the hash of a peer's table with the hash of this node's table. A detector sends the hash of its own table
    * to a random member about once per second.
    *
-   * @param peer the member that sent the hash in an answer to this node. Otherwise anybody may have sent it
+   * @param peer the member that sent the hash in an answer to this node. If undefined, the sender of the hash is not
+   * verified
    */
   readonly compareTables: (from: Address, hash: number, peer?: Entry) => void
 }

@@ -12,12 +12,12 @@ import { type Entry, keyOf } from "./memberTable.ts"
 import { updatesOf } from "./memberUpdate.ts"
 import { isMissing, type UpdateRules } from "./updateRules.ts"
 
-/** Maximum number of members to which this node directly sends the removal of a member by an operator. */
+/** Maximum number of members that this node notifies directly when an operator removes a member. */
 const maxTold = 256
 
 /**
- * After an operator has removed a member, each node repeats this news for `repeatFor` milliseconds. So nodes that were
- * in the other part of a partition learn about it later. Every `repeatInterval` milliseconds, a node sends at most
+ * After an operator has removed a member, each node repeats the removal for `repeatFor` milliseconds. The repetition
+ * informs nodes that were on the other side of a partition. Every `repeatInterval` milliseconds, a node sends at most
  * `maxRepeated` removals to a random member.
  */
 const repeatFor = 60 * 60 * 1000
@@ -52,7 +52,7 @@ export class Forgetting {
   // removal by an operator
   // ---------------------------------------------------------------------------
 
-  /** Removes a dead member at all nodes. The member is added again if it returns in a higher incarnation. */
+  /** Removes a dead member on all nodes. The member is added again if it returns with a higher incarnation. */
   forget(id: string): ForgetResult {
     const { context, self, table } = this.#state
     const named = table.named(id)

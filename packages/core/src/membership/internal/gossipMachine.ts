@@ -136,8 +136,9 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
   }
 
   /**
-   * Turns the death of a member into a suspicion, unless this node has also got no answer from the member. The sender
-   * may have a bad connection, or may come from the other side of a partition. So the member gets time to refute.
+   * Treats a reported death as a suspicion, unless this node has also failed to reach the member. The sender may have a
+   * bad connection, or may come from the other side of a partition. The suspicion gives the member time to refute the
+   * report.
    */
   override interpret(update: MemberUpdate, source: Source, entry: Entry | undefined): MemberUpdate {
     if (update._tag !== "Dead" || entry === undefined || entry.isGone) return update
@@ -185,7 +186,7 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
   }
 
   override onSleep(millis: number): void {
-    // the updates in the queue are outdated after the sleep
+    // the queued updates became outdated while the computer was asleep
     this.#gossip.clear(this.state.self)
     this.#isAwake = false
     this.detector.onSleep(millis)

@@ -2,8 +2,8 @@
  * Joins a cluster through its seeds, and reconnects to missing members.
  *
  * As long as a node runs, it contacts the addresses of its seeds and of dead members, unless a live member has the
- * address. So partitions heal, and clusters that formed separately merge. The protocol decides which messages it sends
- * to an address.
+ * address. These attempts heal partitions, and merge clusters that formed separately. The protocol decides which
+ * messages it sends to an address.
  */
 import { type Address, isNumeric } from "../../Address.ts"
 import type { Recipient } from "../../node/Protocol.ts"
@@ -19,14 +19,14 @@ export interface SeedFailure {
 }
 
 /**
- * Called with an empty list if at least one seed has answered. Otherwise the list contains all seeds, with the reasons
- * of their failures.
+ * Called with an empty list if at least one seed has answered. Otherwise the list contains all seeds, each with the
+ * reason for its failure.
  */
 export type OnJoined = (failures: ReadonlyArray<SeedFailure>) => void
 
 /** An attempt to join, which contacts several seeds at the same time. */
 interface Attempt {
-  /** Undefined if the node joins automatically, and not because the application has called `join`. */
+  /** Undefined for an automatic join, as opposed to a call to `join` by the application. */
   readonly onJoined: OnJoined | undefined
   /** Number of seeds that have neither answered nor failed. */
   open: number
@@ -34,7 +34,7 @@ interface Attempt {
   readonly failures: Array<SeedFailure>
 }
 
-/** One seed of an attempt. The node contacts the addresses of a seed until one of them answers. */
+/** The state of one seed during a join attempt. The node contacts the addresses of a seed until one of them answers. */
 export interface SeedQuery {
   readonly seed: Address
   readonly attempt: Attempt
@@ -100,7 +100,7 @@ export class Joining {
     /** Live members from before a restart. */
     readonly formerPeers: ReadonlyArray<Member>
     /**
-     * Exchanges member tables with the node at an address. The protocol reports the result once, by `answered`,
+     * Exchanges member tables with the node at an address. The protocol reports the result once, by calling `answered`,
      * `answeredByItself` or `failed`, with the same query. The query is undefined if the node is looking for a missing
      * member.
      */
@@ -116,15 +116,15 @@ export class Joining {
     this.#contact = options.contact
   }
 
-  /** Whether no other node has ever answered, although the node has seeds. */
+  /** Whether the node has seeds, but has never received an answer from another node. */
   get isIsolated(): boolean {
     return !this.#hasMet && this.#seeds.all.some((seed) => !this.#seeds.isItself(seed))
   }
 
   /**
-   * Returns which node may answer a request to an address. A joining node accepts an answer from any node at its
-   * seeds. The address of a dead member may now belong to a node of another cluster. So only the dead member itself
-   * may answer there. If the address is also a seed, any node that has the same seed may answer as well.
+   * Returns which node may answer a request to an address. A joining node accepts an answer from any node at a seed
+   * address. The address of a dead member may now belong to a node of another cluster, so only the dead member itself
+   * may answer at that address. If the address is also a seed, any node that has the same seed may answer as well.
    */
   recipient(to: Address, query: SeedQuery | undefined, known: string | undefined): Recipient | undefined {
     if (query !== undefined) return "Anyone"
@@ -135,7 +135,7 @@ export class Joining {
   }
 
   start(): void {
-    // nodes that start together must not send at the same times
+    // add jitter, so that nodes that start together do not send at the same time
     this.#setReconnectTimer((0.5 + this.#state.context.random.nextDoubleUnsafe()) * this.#tick)
     this.join([...this.#seeds.all, ...this.#formerPeers], undefined)
   }
@@ -220,7 +220,7 @@ export class Joining {
 
   /**
    * Looks up host names again, and contacts addresses without a live member. The attempts are frequent at first. Later
-   * the whole cluster together makes one attempt in each `reconnectInterval`: each of n other members makes an attempt
+   * the whole cluster together makes one attempt per `reconnectInterval`. Each of the n other members makes an attempt
    * with a probability of 1/n, as in serf's `reconnect`.
    */
   reconnect(): void {
@@ -240,8 +240,8 @@ export class Joining {
   }
 
   /**
-   * Contacts recently missing addresses whose next attempt is due. Returns the addresses that have been missing for a
-   * long time.
+   * Contacts the addresses that went missing recently, if their next attempt is due. Returns the addresses that have
+   * been missing for a long time.
    */
   #contactRecent(): Array<Address> {
     const { context: { random }, now, settings: { reconnectInterval } } = this.#state
@@ -330,7 +330,7 @@ export class Joining {
     context.log("Info", `merged with other nodes through ${to}: ${clusterSize} live members, ${sizeBefore} before`)
   }
 
-  /** Logs that a seed answers after a failure. */
+  /** Logs that a seed has answered after an earlier failure. */
   #logReturn(to: Address): void {
     const seed = this.#seeds.seedAt(to)
     const failedAt = seed && this.#failedSeeds.get(seed)
@@ -371,7 +371,7 @@ export class Joining {
     attempt.onJoined?.([])
   }
 
-  // a seed without a problem leads to this node itself, which is not a failure
+  // if no problem was recorded, the seed is this node itself, which is not a failure
   #exhausted({ attempt, problem, seed }: SeedQuery): void {
     if (problem !== undefined) {
       attempt.failures.push({ seed, problem })

@@ -10,9 +10,9 @@ import type { UpdateRules } from "./updateRules.ts"
 export interface Participation {
   /** Starts the protocol's timers. `isRejoining` is true if the node had left the cluster before. */
   readonly participate: (isRejoining: boolean) => void
-  /** Immediately sends the leave to some members. */
+  /** Immediately announces this node's leave to some members. */
   readonly sendLeave: () => void
-  /** Returns whether the node has sent its leave often enough. */
+  /** Returns whether the node has announced its leave often enough. */
   readonly hasSentLeave: () => boolean
 }
 
@@ -39,7 +39,7 @@ export class Lifecycle {
     this.#participation = participation
   }
 
-  /** @param known updates that the machine before a restart knew, or undefined at the first start */
+  /** @param known the member table from before a restart, as updates, or undefined at the first start */
   start(known: ReadonlyArray<MemberUpdate> | undefined): void {
     const state = this.#state
     // After a restart, emit no events for members that subscribers already know. The `Membership` service publishes the
@@ -90,7 +90,7 @@ export class Lifecycle {
 
   /**
    * Completes the leave if the node has announced it often enough, or if no other member is live. Call this function
-   * each time after the leave was sent.
+   * after each announcement.
    */
   completeLeaveIfSent(): void {
     const state = this.#state
@@ -103,7 +103,7 @@ export class Lifecycle {
     for (const onLeft of this.#onLeft.splice(0)) onLeft()
   }
 
-  /** Sends the leave a single time, because the node stops immediately afterwards. */
+  /** Announces the leave only once, because the node stops immediately afterwards. */
   stop(): void {
     if (this.#state.phase === "running") this.#rules.refutation.announceLeave()
     this.#state.phase = "left"

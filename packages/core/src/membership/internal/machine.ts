@@ -38,7 +38,7 @@ export interface MembershipMachine extends Machine {
   readonly hasLeft: boolean
   /** Whether the node takes part in the cluster: the node has met another node, or it has no seeds. */
   readonly hasJoined: boolean
-  /** Lifeguard's local health: 0 is healthy. Undefined for protocols without it. */
+  /** Lifeguard's local health: 0 is healthy. Undefined for protocols that do not measure local health. */
   readonly localHealth: number | undefined
   readonly join: (seeds: ReadonlyArray<Address>, onJoined: OnJoined) => void
   readonly leave: (onLeft: () => void) => void
@@ -48,7 +48,7 @@ export interface MembershipMachine extends Machine {
    * name. In all other cases, `onProbed` is called once.
    */
   readonly probeNow: (id: string, onProbed: OnProbed) => boolean
-  /** Removes a dead member at all nodes. */
+  /** Removes a dead member on all nodes. */
   readonly forget: (id: string) => ForgetResult
   /** Returns the key of a member, if nodes have identities. */
   readonly publicKeyOf: (id: string) => Uint8Array | undefined
@@ -175,7 +175,8 @@ export abstract class BaseMachine implements MembershipMachine, Handlers, Partic
 
   members(): Array<Member> {
     const { self, table } = this.state
-    // another process may also claim this node's name, but the local application always sees this node under it
+    // another process may also claim this node's name, but for the local application the name always refers to this
+    // node
     return table.members().map((member) => member.id === self.state.id ? self.member! : member)
   }
 
@@ -247,8 +248,8 @@ export abstract class BaseMachine implements MembershipMachine, Handlers, Partic
   // ---------------------------------------------------------------------------
 
   /**
-   * Returns the table as updates, up to `room` bytes. If not all updates fit, the list starts at a random entry, so that
-   * each entry is sent in one of the next syncs.
+   * Returns the table as updates, up to `room` bytes. If not all updates fit, the list starts at a random entry, so
+   * that each entry is sent in one of the next syncs.
    */
   updates(room = this.context.maxExchangeSize, isIncluded?: (entry: Entry) => boolean): Array<MemberUpdate> {
     const { context, now, settings, table } = this.state

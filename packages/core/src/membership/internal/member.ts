@@ -35,7 +35,7 @@ export type Status = typeof Status.Type
 export const Member = Schema.Struct({
   /** Name of the node. No two live members have the same name. */
   id: NodeId,
-  /** Address at which other members reach it. */
+  /** Address at which other members reach this member. */
   address: Address,
   status: Status,
   /** The incarnation grows when the member restarts, and when it refutes a suspicion. */

@@ -7,8 +7,8 @@ import { compareBytes } from "./memberUpdate.ts"
 const gone = (member: Member): MembershipEvent => ({ _tag: member.status === "Left" ? "Left" : "Died", member })
 
 /**
- * Returns the events for a change of an entry. Users see only one member for each name. If a node at another address
- * takes over the name, users see a new address for the same member.
+ * Returns the events for a change to a table entry. Users see only one member for each name. If a node at another
+ * address takes over the name, users see a new address for the same member.
  *
  * @param before the member that had the name before the change
  * @param after the member that has it now

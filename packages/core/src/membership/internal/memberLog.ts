@@ -2,7 +2,7 @@
  * Logs a line when a member joins, is suspected, refutes a suspicion, dies or leaves.
  *
  * Many members can change at once, for example when this node joins a large cluster. In this case, only the first
- * changes get a line each. One more line contains the number of all other changes.
+ * changes get a line each. A summary line counts the remaining changes.
  */
 import type { ProtocolContext } from "../../node/Protocol.ts"
 import type { MemberUpdate } from "../../wire/message.ts"
@@ -42,8 +42,7 @@ export class MemberLog {
    * Logs a change.
    *
    * @param before the member with this name before the change
-   * @param update the update that caused the change. Undefined if this node has found out by itself whether the member
-   * answers
+   * @param update the update that caused the change. Undefined if the change results from this node's own observation
    */
   changed(event: MembershipEvent, before: Member | undefined, update: MemberUpdate | undefined): void {
     if (event._tag === "Conflict" || !isLogged(event._tag)) return

@@ -19,8 +19,8 @@ export const bucketCount = bucketsSize / 4
 const maxAddressesPerName = 8
 
 /**
- * Two claims of the same name within this time, in milliseconds, count as simultaneous, because nodes may receive the
- * two updates in different orders. A member that returns after a shorter absence keeps its name.
+ * Two claims to the same name within this time, in milliseconds, count as simultaneous, because nodes may receive the
+ * two updates in different orders. A member that returns after an absence shorter than this time keeps its name.
  */
 const sameTime = 3000
 
@@ -125,7 +125,7 @@ export class MemberTable {
   readonly #entries = new Map<string, Entry>()
   readonly #byId = new Map<string, Array<Entry>>()
   readonly #byAddress = new Map<Address, Entry>()
-  /** For each address without a live member: the last member that had the address. */
+  /** Maps each address without a live member to the last member that had the address. */
   readonly #goneAt = new Map<Address, Entry>()
   /** Addresses at which several members with different names are live. */
   readonly #shared = new Set<Address>()
@@ -137,7 +137,7 @@ export class MemberTable {
   #hash = 0
   readonly #buckets = new Uint32Array(bucketCount)
 
-  /** @param evict removes a member, because the table needs its place */
+  /** @param evict removes a member to make space in the table */
   constructor(capacity: number, evict: (entry: Entry) => void = (entry) => this.remove(entry)) {
     this.#capacity = capacity
     this.evict = evict
@@ -179,7 +179,10 @@ export class MemberTable {
     return this.#live
   }
 
-  /** All members that are dead or have left. The member that died or left first comes first, with rare exceptions. */
+  /**
+   * All members that are dead or have left. They are ordered by the time at which they died or left, with rare
+   * exceptions.
+   */
   get gone(): ReadonlySet<Entry> {
     return this.#gone
   }
@@ -204,13 +207,14 @@ export class MemberTable {
   }
 
   /**
-   * The live members with a name. Several nodes can have the same name by mistake, or for a short time after a move.
+   * The live members with the given name. Several nodes can have the same name by mistake, or for a short time after a
+   * node changes its address.
    */
   liveNamed(id: string): ReadonlyArray<Entry> {
     return this.#byId.get(id)?.filter((entry) => !entry.isGone) ?? []
   }
 
-  /** Returns all entries with a name. Each of them has a different address. */
+  /** Returns all entries with the given name. Each of them has a different address. */
   named(id: string): ReadonlyArray<Entry> {
     return this.#byId.get(id) ?? []
   }
@@ -222,9 +226,9 @@ export class MemberTable {
   /**
    * Returns the entry that users see for a name.
    *
-   * If several members with this name are live, the member that has had the name for the longest time owns it. But
-   * members that answer this node come before members that do not. If two members claimed the name at nearly the same
-   * time, the lower incarnation wins, so that all nodes choose the same member. If no member is live, the highest
+   * If several members with this name are live, the member that has had the name for the longest time owns it. However,
+   * members that answer this node take priority over members that do not. If two members claimed the name at nearly the
+   * same time, the lower incarnation wins, so that all nodes choose the same member. If no member is live, the highest
    * incarnation wins.
    */
   ownerOf(id: string): Entry | undefined {
@@ -255,7 +259,7 @@ export class MemberTable {
    * If the table is full, a new member replaces the member that has been dead or absent for the longest time. Returns
    * `"Full"` if all members are live, and `"NameTaken"` if too many live members have the same name.
    *
-   * @param since the time at which the update became true, calculated from its age
+   * @param since the time at which the reported change happened, calculated from the update's age
    */
   apply(update: MemberUpdate, since: number): Change | "Full" | "NameTaken" | undefined {
     const key = keyOf(update)
@@ -363,7 +367,7 @@ export class MemberTable {
   }
 }
 
-// the hash includes the whole profile, so that two nodes notice when they have different profiles of a member
+// the hash includes the whole profile, so that two nodes notice when they have different profiles for a member
 const mixProfile = (hash: number, { incarnation, metadata, protocolVersion, votes }: Profile): number =>
   mix(mix(hash, incarnation + 1), fnv1aBytes(metadata) * 512 + protocolVersion * 2 + (votes ? 1 : 0))
 

@@ -23,7 +23,7 @@ export interface Proof {
 
 /** Properties that a member announces about itself. */
 export interface Profile {
-  /** The incarnation in which the member announced them. */
+  /** The incarnation in which the member announced these properties. */
   readonly incarnation: number
   readonly metadata: Uint8Array
   readonly protocolVersion: number
@@ -85,7 +85,7 @@ export const fromUpdate = (update: MemberUpdate): MemberState => ({
 
 /**
  * Returns whether a member is a voter. A member without a known profile is a voter, unless another node has reported
- * the opposite.
+ * that it does not vote.
  */
 export const votes = ({ abstains, profile }: Pick<MemberState, "abstains" | "profile">): boolean =>
   profile?.votes ?? !abstains

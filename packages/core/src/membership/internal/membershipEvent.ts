@@ -1,5 +1,5 @@
 /**
- * Changes of members, as one node sees them.
+ * Events that describe membership changes, as one node sees them.
  *
  * @since 0.1.0
  */
@@ -68,7 +68,7 @@ export const Left = event("Left")
 export const Reaped = event("Reaped")
 
 /**
- * Two running nodes have the same name. The node at the first address has had the name for a longer time.
+ * Two running nodes have the same name. The node at the first address has had the name longer.
  *
  * @category events
  * @since 0.1.0
@@ -79,7 +79,7 @@ export const Conflict = Schema.TaggedStruct("Conflict", {
 })
 
 /**
- * A change of a member.
+ * A change to a member.
  *
  * @category events
  * @since 0.1.0

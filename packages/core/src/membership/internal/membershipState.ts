@@ -12,14 +12,13 @@ import { PauseDetector } from "./pauseDetector.ts"
 import type { Settings } from "./settings.ts"
 
 /**
- * The way in which an update arrived: `gossip` for a new update that nodes spread, and `sync` for a part of a peer's
- * whole table.
+ * How an update arrived: `gossip` for a new update that nodes spread, and `sync` for a part of a peer's whole table.
  */
 export type Source = "gossip" | "sync"
 
 /**
- * The phase of a node. In the phase `leaving` it sends its leave to other members. The phase `left` begins when it has
- * told enough of them.
+ * The phase of a node. While `leaving`, the node announces its leave to other members. The `left` phase begins once it
+ * has told enough of them.
  */
 export type Phase = "running" | "leaving" | "left"
 
@@ -34,17 +33,17 @@ export interface Handlers {
   readonly onGone: (entry: Entry) => void
   /** Called when a member was removed from the table. */
   readonly onForgotten: (entry: Entry) => void
-  /** Called when `isDoubted` of a member has changed. */
+  /** Called when a member's `isDoubted` flag has changed. */
   readonly onDoubt: () => void
   /** Called when an update arrived that does not change the table. Such an update can confirm a suspicion. */
   readonly onKnown: (update: MemberUpdate, encoded?: Uint8Array) => void
   /** Called when this node has refuted an update. */
   readonly onRefuted: (update: MemberUpdate) => void
-  /** Called when this process was paused for some milliseconds. */
+  /** Called after this process was paused for `millis` milliseconds. */
   readonly onPause: (millis: number) => void
   /**
-   * Called when the computer of this node has slept for a long time. Other nodes may have already removed members that
-   * left during the sleep from their tables.
+   * Called when the computer of this node has slept for a long time. Other nodes may have already forgotten the members
+   * that left in the meantime.
    */
   readonly onSleep: (millis: number) => void
   /** Changes an update before it enters the table. */
@@ -60,7 +59,7 @@ export interface StateOptions {
   readonly identity?: NodeIdentity | undefined
   /** Whether this node counts for a quorum. */
   readonly votes: boolean
-  /** If a timer is late by more than this number of milliseconds, the process counts as paused. */
+  /** If a timer is late by more than this many milliseconds, the process counts as paused. */
   readonly pauseTolerance: number
   readonly onEvent: (event: MembershipEvent) => void
   /** The state of this node before a restart of the state machine. */
@@ -78,7 +77,7 @@ export class MembershipState {
   phase: Phase = "running"
   /** Metadata that this node announces, or will announce when it joins again. */
   metadata: Uint8Array
-  /** Whether no events are emitted, because subscribers already got them before a restart. */
+  /** Whether events are suppressed, because subscribers already received them before a restart. */
   isQuiet = false
   readonly #onEvent: (event: MembershipEvent) => void
   readonly #handlers: Handlers
@@ -89,8 +88,8 @@ export class MembershipState {
   #lastAlive: { readonly metadata: Uint8Array; readonly update: typeof Alive.Type } | undefined
   /**
    * Live members that nobody has confirmed since the computer of this node slept for a long time. Such a member may
-   * have left during the sleep, and other nodes may have removed it from their tables since. So this node does not send
-   * these members to other nodes.
+   * have left during the sleep, and other nodes may have removed it from their tables since. This node therefore sends
+   * no updates about unconfirmed members.
    */
   readonly #unconfirmed = new Set<Entry>()
 
@@ -155,7 +154,7 @@ export class MembershipState {
   // steps
   // ---------------------------------------------------------------------------
 
-  /** Detects pauses. Call it at the start of each step that handles a message of a peer. */
+  /** Detects pauses. Call this method at the start of each step that handles a message from a peer. */
   beginStep(): void {
     const { now } = this.context
     const idle = now - this.#lastStepAt
@@ -167,7 +166,7 @@ export class MembershipState {
 
   /**
    * Reacts if the computer of this node slept for at least half of `deadRetention`. After `deadRetention`, other nodes
-   * remove members that left during the sleep from their tables.
+   * forget the members that left while the computer was asleep.
    */
   detectSleep(millis: number): void {
     if (millis < this.settings.deadRetention / 2) return
@@ -221,7 +220,7 @@ export class MembershipState {
     this.#unconfirmed.delete(entry)
   }
 
-  /** Called when a peer has the same table, which confirms all members. */
+  /** Called when a peer turns out to have an identical member table. All members then count as confirmed. */
   confirmAll(): void {
     this.#unconfirmed.clear()
   }
@@ -256,7 +255,7 @@ export class MembershipState {
     const { live } = this.table
     const chosen: Array<Entry> = []
     const isCandidate = (entry: Entry) => entry !== this.self && isEligible(entry) && !chosen.includes(entry)
-    // in a large cluster, a few random draws are faster than a list of all candidates
+    // in a large cluster, a few random draws are faster than building a list of all candidates
     if (live.length > 4 * (count + 2)) {
       for (let draws = 8 * count; draws > 0 && chosen.length < count; draws--) {
         const entry = live[this.draw(live.length)]!

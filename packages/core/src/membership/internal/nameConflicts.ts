@@ -1,10 +1,10 @@
 /**
  * Decides which address owns a name that several live members claim.
  *
- * A killed process can return at a new address before other nodes notice its crash. So this node probes all members
- * that have the name. If the owner does not answer, the name passes to the next member. If two members answer, two
- * running processes have the same name. The member that has had the name for longer keeps it, and users get a
- * `Conflict` event.
+ * A killed process can return at a new address before other nodes notice its crash. This node therefore probes all
+ * members that claim the same name. If the owner does not answer, the name passes to the next member. If two members
+ * answer, two running processes have the same name. The member that has had the name for longer keeps it, and users get
+ * a `Conflict` event.
  */
 import type { Handlers, MembershipState } from "./membershipState.ts"
 import type { Entry } from "./memberTable.ts"
@@ -16,7 +16,7 @@ const interval = 250
 const minProbeTime = 4 * interval
 
 /**
- * If a timer is late by more than this number of milliseconds, unread answers may wait in the mailbox. The probe then
+ * If a timer is late by more than this many milliseconds, unread answers may be waiting in the mailbox. The probe then
  * does not count as unanswered.
  */
 const tolerance = 125
@@ -48,7 +48,7 @@ export class NameConflicts {
     this.#doubt = doubt
   }
 
-  /** Called when a live member announces itself in a new incarnation. */
+  /** Called when a live member announces itself with a new incarnation. */
   claimed(entry: Entry): void {
     const claimants = this.#state.table.liveNamed(entry.state.id)
     if (claimants.length < 2) return
@@ -75,7 +75,7 @@ export class NameConflicts {
     })
   }
 
-  /** Called when a member has answered no probe of the failure detector. */
+  /** Called when a member has not answered any of the failure detector's probes. */
   silent(entry: Entry): void {
     const claimant = this.#claimants.get(entry)
     if (claimant === undefined || claimant.hasAnswered || claimant.probes === 0) return
@@ -105,7 +105,7 @@ export class NameConflicts {
     this.#claimants.delete(entry)
   }
 
-  /** Reports that two processes have the same name. `first` has had the name for a longer time. */
+  /** Reports that two processes have the same name. `first` has had the name longer. */
   report(first: Entry, second: Entry): void {
     const { id } = first.state
     const addresses = [first.state.address, second.state.address] as const
@@ -124,7 +124,7 @@ export class NameConflicts {
     const { now } = this.#state
     if (now - this.#announcedAt < announceInterval) return
     this.#announcedAt = now
-    // Wait until the table of the seed has arrived. Send the announcement twice, because datagrams can be lost.
+    // Wait until the seed's member table has arrived. Send the announcement twice, because datagrams can be lost.
     for (const delay of [50, 300]) this.#state.setRoundTimer(delay, () => this.#announce())
   }
 

@@ -2,15 +2,15 @@
  * Detects that this process was paused, for example by a debugger or by garbage collection.
  *
  * After a pause the node may run its timers before it has read the messages that arrived meanwhile. Without this
- * detector, the node would declare members dead although their answers wait in its mailbox. Slow handling of messages
- * does not count as a pause.
+ * detector, the node would declare members dead although their answers are waiting in its mailbox. Slow handling of
+ * messages does not count as a pause.
  */
 export class PauseDetector {
   readonly #tolerance: number
   #expectedAt = Infinity
   #lastStepAt = -Infinity
 
-  /** @param tolerance how late a timer can be without a pause, in milliseconds */
+  /** @param tolerance how late a timer can be before the delay counts as a pause, in milliseconds */
   constructor(tolerance: number) {
     this.#tolerance = tolerance
   }
@@ -20,7 +20,10 @@ export class PauseDetector {
     this.#expectedAt = at
   }
 
-  /** Returns the duration of a pause before this step, in milliseconds, or 0. Call it at the start of each step. */
+  /**
+   * Returns the duration of a pause before this step, in milliseconds, or 0. Call this method at the start of each
+   * step.
+   */
   step(now: number): number {
     const pause = now - Math.max(this.#expectedAt, this.#lastStepAt)
     this.#lastStepAt = now

@@ -1,7 +1,7 @@
-/** The application's probes of members that have no result yet. */
+/** Tracks the pending probes that the application has requested. */
 import type { Entry } from "./memberTable.ts"
 
-/** Receives whether the member has answered. */
+/** Called with the result of a probe: whether the member has answered. */
 export type OnProbed = (hasAnswered: boolean) => void
 
 export class ProbeResults {

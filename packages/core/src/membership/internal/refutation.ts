@@ -9,8 +9,8 @@ import { fromUpdate, isSameProfile } from "./memberUpdate.ts"
 import type { NameConflicts } from "./nameConflicts.ts"
 
 /**
- * Maximum number of refutations of an `Alive` within {@link window} milliseconds. If more were necessary, another
- * running process must have this node's name and address.
+ * Maximum number of refutations of an `Alive` within {@link window} milliseconds. Needing more refutations means that
+ * another running process has this node's name and address.
  */
 const maxRefutations = 3
 const window = 30_000
@@ -27,7 +27,7 @@ export class Refutation {
     this.#names = names
   }
 
-  /** Announces that this node runs, with its current metadata. */
+  /** Announces that this node is running, with its current metadata. */
   announceAlive(incarnation: number): void {
     const state = this.state
     const { incarnation: before, status } = state.self.state
@@ -37,7 +37,7 @@ export class Refutation {
     else if (incarnation > before) state.emit({ _tag: "Updated", member })
   }
 
-  /** Announces that this node leaves. */
+  /** Announces that this node is leaving. */
   announceLeave(incarnation: number = this.state.self.state.incarnation): void {
     const { address, id } = this.state.context
     this.#announce(this.state.sign({ _tag: "Left", id, address, incarnation }))
@@ -50,14 +50,14 @@ export class Refutation {
     this.#handlers.spread(self, update)
   }
 
-  /** Handles an update of a peer about this node. */
+  /** Handles a peer's update about this node. */
   receive(update: MemberUpdate): void {
     const { context, phase, self } = this.state
     const { incarnation, profile } = self.state
     if (update.incarnation < incarnation) return
     if (update._tag === "Alive" && isSameProfile(fromUpdate(update).profile!, profile!)) return
     if (phase !== "running") {
-      // in the same incarnation, the leave of this node already wins over all other updates
+      // in the same incarnation, this node's `Left` update already wins over all other updates
       if (update.incarnation > incarnation) this.announceLeave(update.incarnation)
       return
     }

@@ -1,15 +1,15 @@
 /**
  * The seeds of a node, and the addresses that their names resolve to.
  *
- * A host name can have several addresses. Each lookup can return different ones, and this node's own address can be
- * one of them. So the node looks up the names again and again as long as it runs.
+ * A host name can have several addresses. Each lookup can return different ones, and this node's own address can be one
+ * of them. The node therefore repeats the lookups for as long as it runs.
  */
 import { type Address, isNumeric } from "../../Address.ts"
 
 /** Maximum number of addresses that are kept for a name. */
 const maxAddresses = 256
 
-/** A node forgets an address when lookups have not returned it for this number of intervals. */
+/** A node forgets an address when lookups have not returned it for this many intervals. */
 const intervalsKept = 5
 
 interface Name {
@@ -25,7 +25,8 @@ export const firstDelay = (interval: number): number => Math.max(interval / 30, 
 
 /**
  * Returns the time until the next attempt, in milliseconds: a quarter of the time since the first attempt (`age`), but
- * at most `interval`. So a node reconnects quickly after a short failure, and makes few attempts during a long one.
+ * at most `interval`. With this delay, a node reconnects quickly after a short failure, and makes few attempts during a
+ * long one.
  */
 export const retryDelay = (age: number, interval: number): number =>
   Math.min(interval, Math.max(firstDelay(interval), age / 4))
@@ -65,7 +66,7 @@ export class Seeds {
     yield* this.resolvedAddresses()
   }
 
-  /** The seed that has an address. */
+  /** Returns the seed that resolves to the given address. */
   seedAt(address: Address): Address | undefined {
     return this.all.find((seed) => seed === address || this.#names.get(seed)?.addresses.has(address) === true)
   }

@@ -1,6 +1,6 @@
-/** Settings that all membership protocols have. Times are in milliseconds. */
+/** Settings that all membership protocols share. Times are in milliseconds. */
 export interface Settings {
-  /** Time for which members that are dead or have left stay in the list. */
+  /** How long members that are dead or have left stay in the list. */
   readonly deadRetention: number
   /** Maximum number of known members, dead ones included. */
   readonly maxMembers: number

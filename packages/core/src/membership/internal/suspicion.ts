@@ -1,12 +1,11 @@
 /**
- * Suspicions (SWIM §4.2): a suspected member is declared dead if it does not refute in time.
+ * Suspicions (SWIM §4.2): a suspected member is declared dead if it does not refute the suspicion in time.
  *
- * The time to refute is long at first, and gets shorter with each node that confirms the suspicion (Lifeguard §IV-B).
- * If no other node confirms it, the node that started the suspicion probably has a problem itself.
+ * The suspicion timeout is long at first, and gets shorter with each node that confirms the suspicion (Lifeguard
+ * §IV-B). If no other node confirms a suspicion, the node that started it probably has a problem itself.
  *
  * A node also checks each suspect itself. If the suspect answers, the node never declares it dead, regardless of the
- * reports of other nodes. The check runs while the suspect has time to refute, so it does not delay the detection of a
- * crash.
+ * reports of other nodes. The check runs during the suspicion timeout, so it does not delay the detection of a crash.
  */
 import { ln, log10 } from "../../internal/math.ts"
 import type { MembershipState } from "./membershipState.ts"
@@ -20,13 +19,13 @@ export interface SuspicionSettings extends GossipSettings {
   readonly suspicionMaxMultiplier: number
 }
 
-/** The shortest time to refute, as in memberlist: `multiplier * max(1, log10(n)) * probeInterval`. */
+/** The minimum suspicion timeout, as in memberlist: `multiplier * max(1, log10(n)) * probeInterval`. */
 export const suspicionTimeout = (multiplier: number, clusterSize: number, probeInterval: number): number =>
   multiplier * Math.max(1, log10(Math.max(1, clusterSize))) * probeInterval
 
 /**
- * Number of confirmations after which the time to refute is shortest. Returns 0 if the cluster does not have enough
- * other members for this number.
+ * Number of confirmations after which the suspicion timeout reaches its minimum. Returns 0 if the cluster is too small
+ * to provide that many confirmations.
  */
 export const expectedConfirmations = (multiplier: number, clusterSize: number): number => {
   const expected = Math.max(0, multiplier - 2)
@@ -34,7 +33,7 @@ export const expectedConfirmations = (multiplier: number, clusterSize: number): 
 }
 
 /**
- * Returns the time to refute after `c` of `k` expected confirmations: `max - (max - min) * log(c + 1) / log(k + 1)`.
+ * Returns the suspicion timeout after `c` of `k` expected confirmations: `max - (max - min) * log(c + 1) / log(k + 1)`.
  */
 export const confirmedTimeout = (confirmations: number, expected: number, min: number, max: number): number =>
   confirmations >= expected
@@ -47,7 +46,7 @@ interface Suspicion {
   readonly expectedConfirmations: number
   /** The names of the nodes that suspect the member. */
   readonly accusers: Set<string>
-  /** The start of the time to refute. */
+  /** The time at which the suspicion timeout started. */
   since: number
   deadline: number
   /** The number of the current timer. Timers with other numbers are outdated, and do nothing. */
@@ -57,7 +56,7 @@ interface Suspicion {
   /** Whether this node has checked the suspect, and got no answer. */
   isSilent: boolean
   /**
-   * Whether the time to refute has passed, or another node has declared the member dead. The member is then dead,
+   * Whether the suspicion timeout has expired, or another node has declared the member dead. The member is then dead,
    * unless it answers this node.
    */
   isExpired: boolean
@@ -114,7 +113,7 @@ export class Suspicions {
   }
 
   /**
-   * Records that another node suspects the member too. Returns true if the confirmation shortens the time to refute.
+   * Records that another node suspects the member too. Returns true if the confirmation shortens the suspicion timeout.
    * This node must then send the confirmation to other members.
    *
    * If this node has bad local health, it waits for a refutation even after many confirmations. Without this rule,
@@ -133,8 +132,8 @@ export class Suspicions {
   }
 
   /**
-   * Called when this process was paused. Suspects get the lost time again, because unread refutations may have arrived
-   * during the pause.
+   * Called when this process was paused. Extends the suspicion timeouts by the length of the pause, because unread
+   * refutations may have arrived during the pause.
    */
   extend(pause: number): void {
     const { now } = this.#state
@@ -151,7 +150,7 @@ export class Suspicions {
     this.#state.setTimer(Math.max(0, at - this.#state.now), () => this.expire(entry, timer))
   }
 
-  /** Called when a timer has expired. Checks the suspect, or ends its time to refute. */
+  /** Called when a timer has expired. Checks the suspect, or lets the suspicion expire. */
   expire(entry: Entry, timer: number): void {
     const { now, phase } = this.#state
     const suspicion = this.#suspicions.get(entry)
@@ -213,8 +212,8 @@ export class Suspicions {
   }
 
   /**
-   * Called when a member has answered this node. If the time to refute has already passed, the member gets more time,
-   * because it may not have received the suspicion yet.
+   * Called when a member has answered this node. If the suspicion timeout has already expired, the member gets more
+   * time, because it may not have received the suspicion yet.
    */
   responds(entry: Entry): void {
     this.rules.authentication?.accusers.responds(entry)

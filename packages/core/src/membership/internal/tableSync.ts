@@ -26,13 +26,13 @@ import type { UpdateRules } from "./updateRules.ts"
 type Reason = "join" | "periodic" | "divergence" | "reconnect" | "push"
 
 /**
- * Maximum number of syncs that different tables can cause in a `syncInterval`. Without periodic syncs, the limit
- * applies to 30 s.
+ * Maximum number of syncs that table mismatches can trigger per `syncInterval`. Without periodic syncs, the limit
+ * applies per 30 s.
  */
 const maxDivergenceSyncs = 6
 const defaultPeriod = 30_000
 
-/** After this number of peers have shown the same table as this node, it drops its queued updates. */
+/** This node drops its queued updates once this many peers have reported the same table hash as its own. */
 const agreeingPeers = 3
 
 export interface SyncSettings extends GossipSettings {
@@ -97,8 +97,8 @@ export class TableSync {
     // If this node knows no other member but gets a probe, it was probably restarted. A restarted node syncs
     // immediately, and does not wait until other nodes notice the restart.
     const isLost = state.clusterSize === 1
-    // Do not sync with a node that is not a member here. If this node is a member there, the other node sees the
-    // different hash and starts a sync.
+    // Do not sync with an unknown node. If the other node lists this node as a member, it will notice the different
+    // hash and start a sync itself.
     if (!isLost && state.table.liveAt(from) === undefined) return
     if (isEqual) {
       this.#differsSince = undefined
@@ -112,8 +112,8 @@ export class TableSync {
   }
 
   /**
-   * Records that a peer has the same table, and so needs no update of this node. After several such peers, this node
-   * drops its queued updates, as in rumor mongering with feedback (Demers et al. 1987 §1.4). This rule saves much
+   * Records that a peer has the same table, and so needs no updates from this node. After several such peers, this node
+   * drops its queued updates, as in rumor mongering with feedback (Demers et al. 1987 §1.4). This rule saves a lot of
    * traffic after many nodes have joined. A node that still lacks an update has a different hash, and so it syncs. Only
    * answers to this node's probes count, because any host can send a ping.
    */
@@ -146,7 +146,7 @@ export class TableSync {
   // requests
   // ---------------------------------------------------------------------------
 
-  /** Exchanges tables with the node at a seed, or at the address of a missing member. */
+  /** Exchanges tables with the node at a seed address, or at the address of a missing member. */
   contact(to: Address, query: SeedQuery | undefined): void {
     this.#request(query === undefined ? "reconnect" : "join", to, () => true, query)
   }

@@ -66,7 +66,7 @@ export class TransmitQueue {
     search: for (const entries of this.#byTransmits) {
       for (const entry of entries) {
         if (entry.bytes.length > room) {
-          // stop after some updates that do not fit, because most updates have a similar size
+          // give up once several updates have failed to fit, because most updates have a similar size
           if (++misfits > 8) break search
           continue
         }

@@ -19,7 +19,7 @@ export interface GossipSettings {
 }
 
 /**
- * A node forwards a received update unchanged if it has at most this size in bytes. Otherwise the node encodes the
+ * A node forwards a received update unchanged if its size is at most this many bytes. Otherwise the node encodes the
  * update again, because a peer could have added unknown fields to make it larger.
  */
 const maxForwarded = 300
@@ -41,7 +41,7 @@ export class UpdateGossip {
   readonly #queue = new TransmitQueue()
   /**
    * Members that were declared dead a short time ago. Such members still get the update about their death. If such a
-   * member runs after all, it refutes the update.
+   * member is in fact still running, it refutes the update.
    */
   readonly #recentlyDead = new Set<Entry>()
   #hasTimer = false
@@ -87,8 +87,8 @@ export class UpdateGossip {
 
   /** Called when another member has become live. */
   onAlive(entry: Entry): void {
-    // This is the first live peer, so the queued updates mostly come from a connection problem of this node itself.
-    // Drop them, because the next sync transfers the correct state.
+    // This is the first live peer, so the queued updates were mostly caused by this node's own connection problem. Drop
+    // them, because the next sync transfers the correct state.
     if (this.#state.clusterSize === 2) this.clear(this.#state.self, entry)
     if (!this.isEmpty) this.#setTimer(this.#state.context.random.nextDoubleUnsafe() * this.#settings.gossipInterval)
   }

@@ -81,7 +81,7 @@ export class UpdateRules {
   /**
    * Applies an update about another member, and reacts to the change.
    *
-   * @param age milliseconds since the update became true
+   * @param age milliseconds since the reported change happened
    */
   apply(update: MemberUpdate, age = 0, encoded?: Uint8Array): void {
     const { context, table } = this.state
@@ -124,7 +124,7 @@ export class UpdateRules {
     }
   }
 
-  /** Records whether this node doubts that a member runs. Other nodes do not learn about this. */
+  /** Records whether this node doubts that a member is running. The flag is local to this node. */
   setDoubt(entry: Entry, isDoubted: boolean): void {
     if (entry.isDoubted === isDoubted) return
     const { table } = this.state

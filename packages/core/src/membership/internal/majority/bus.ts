@@ -24,7 +24,7 @@ export class Bus {
     for (const entry of table.live) if (entry !== self) context.send(entry.state.address, message)
   }
 
-  /** Sends a node the state of a member, if that node may not know it yet: a death, a leave, or a newer incarnation. */
+  /** Sends a member's state to a node that may not know it yet: a death, a leave, or a newer incarnation. */
   sendState(entry: Entry, to: Address): void {
     const { context, now, settings } = this.state
     const [update] = updatesOf(entry, context.id, now, settings.deadRetention)

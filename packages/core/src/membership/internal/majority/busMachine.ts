@@ -37,7 +37,7 @@ export class BusMachine extends BaseMachine {
   #openMeets = 0
   /** The time at which this node last asked a member for the list of voters. */
   #askedAt = -Infinity
-  /** The number of voters. Undefined after a change that can affect it: it is then calculated again. */
+  /** The cached number of voters. Reset to undefined after any change that can affect the count. */
   #voters: number | undefined
   #isQuorumTold = false
 
@@ -84,7 +84,7 @@ export class BusMachine extends BaseMachine {
     return this.state.phase === "running" && !this.joining.isIsolated ? quorum : { ...quorum, status: "Lost" }
   }
 
-  /** Called when the voters may have changed, or when this node may have begun or stopped to reach some of them. */
+  /** Called when the set of voters, or their reachability from this node, may have changed. */
   override onDoubt(): void {
     this.#voters = undefined
     if (this.#isQuorumTold) return
@@ -101,7 +101,7 @@ export class BusMachine extends BaseMachine {
 
   participate(): void {
     this.#pinging.start()
-    // nodes that start together must not ping at the same times
+    // add jitter, so that nodes that start together do not ping at the same time
     this.#setTickTimer(this.context.random.nextDoubleUnsafe() * tickOf(this.#settings))
   }
 
@@ -116,7 +116,7 @@ export class BusMachine extends BaseMachine {
     })
   }
 
-  /** Starts to repeat the leave. The node has already broadcast it once, when it announced the leave. */
+  /** Starts repeating the leave announcement, which the node has already broadcast once. */
   sendLeave(): void {
     this.#leavesSent = 1
     this.#setLeaveTimer()
@@ -173,7 +173,7 @@ export class BusMachine extends BaseMachine {
   /** Pings a member. If the member does not answer within `nodeTimeout`, it becomes PFAIL. */
   protected override examine(entry: Entry): void {
     this.probe(entry)
-    // if the member is already PFAIL, no event shows that it does not answer, so report this after a fixed time
+    // a member that is already PFAIL causes no new event when it stays silent, so report the failure after a fixed time
     if (!this.#pinging.pfails.has(entry)) return
     this.state.setTimer(this.#settings.nodeTimeout / 2, () => {
       if (this.#pinging.pfails.has(entry)) this.probeResults.complete(entry, false)
@@ -237,12 +237,12 @@ export class BusMachine extends BaseMachine {
     const entry = table.get(keyOf(update))
     if (entry === self) {
       this.rules.receive(update, "gossip")
-      // The refutation went to all live members. The sender may not be a live member here, because one of the two nodes
-      // has declared the other dead.
+      // The refutation went to all live members. This node may not list the sender as live, because one of the two
+      // nodes has declared the other dead.
       if (phase === "running" && table.liveAt(from) === undefined) this.context.send(from, this.state.alive())
       return
     }
-    // as in Redis, only members can declare members FAIL
+    // as in Redis, accept a FAIL only from a known member
     if (entry === undefined || table.liveNamed(update.from).length === 0) return this.context.count("drops", "Unknown")
     if (this.state.identity === undefined) return this.rules.receive(update, "gossip")
     // with identities, a FAIL is only an accusation, and the member must be PFAIL here too
@@ -262,7 +262,7 @@ export class BusMachine extends BaseMachine {
     const { self, table } = this.state
     const entry = table.get(keyOf(sender))
     // A member that is FAIL must complete a handshake as well. Otherwise a node that can send but not receive would
-    // return and become FAIL again and again.
+    // keep alternating between alive and FAIL.
     const isBack = entry?.state.status === "Dead" && sender.incarnation > entry.state.incarnation
     if (entry === undefined || isBack) {
       this.#handshakes.start(sender)
@@ -293,8 +293,8 @@ export class BusMachine extends BaseMachine {
   }
 
   /**
-   * Asks a member for the list of voters if no seed has answered. Such a node can still know members, because they may
-   * have contacted it first.
+   * Asks a member for the list of voters if no seed has answered. Even without a seed, a node can still know members,
+   * because they may have contacted it first.
    */
   #askForVoters(): void {
     const { now } = this.state
@@ -323,7 +323,7 @@ export class BusMachine extends BaseMachine {
   #onMet(to: Address, query: SeedQuery | undefined, response: Message | undefined, failure: string): void {
     const { context, joining, rules, state } = this
     this.#openMeets--
-    // the first answer can change the quorum, because the quorum is lost until a node has answered
+    // the first answer can change the quorum, because the quorum has the status `Lost` until another node has answered
     this.onDoubt()
     const problem = response === undefined
       ? failure
@@ -350,9 +350,9 @@ export class BusMachine extends BaseMachine {
   /**
    * Merges the table of another node.
    *
-   * If the other node reports the death of a member that is live here, this node ignores the report, because it may
-   * come from the other side of a partition. A joining node must know all voters, so it also adds members that the
-   * other node suspects, and suspects them too. A node that is not joining ignores such members.
+   * This node ignores a reported death if it considers the member live, because the report may come from the other side
+   * of a partition. A joining node must know all voters, so it also adds members that the other node suspects, and
+   * suspects them too. A node that is not joining ignores such members.
    */
   #receiveTable(updates: ReadonlyArray<MemberUpdate>, isJoining: boolean): void {
     const { rules, state: { self, table } } = this
@@ -405,7 +405,7 @@ export const makeProtocol = (
 ): Protocol<MembershipMachine> => ({
   name: "clusterBus",
   handles: ["Meet", "Met", "BusPing", "BusPong", "Fail", "Alive", "Left"],
-  // `Fail` is not in this list: a node ignores it while it does not know the sender, so a repeated one can have an
+  // `Fail` is not in this list: a node ignores a `Fail` from an unknown sender, so a later copy can still have an
   // effect
   idempotent: ["Alive", "Left"],
   probes: ["BusPing"],

@@ -14,7 +14,7 @@ interface Report {
   readonly at: number
 }
 
-/** Maximum number of reports, for each member that the table can hold. */
+/** Maximum number of stored reports per slot in the member table. */
 const reportsPerMember = 64
 
 export class FailureReports {
@@ -67,7 +67,7 @@ export class FailureReports {
     return this.#reports.has(subject)
   }
 
-  /** Declares a member FAIL if it does not answer this node, and a majority reports the same. */
+  /** Declares a member FAIL if it does not answer this node, and a majority of the voters reports it as PFAIL. */
   judge(subject: Entry): void {
     const { rules, state: { context, phase, votes: isVoter } } = this.#bus
     if (!this.#isPfail(subject) || subject.isGone || phase !== "running") return
@@ -117,7 +117,7 @@ export class FailureReports {
     return !by.isGone && votes(by.state) && this.#bus.state.now - at <= reportValidity(this.#bus.settings)
   }
 
-  /** Removes outdated reports. This function does nothing if it last did so less than `nodeTimeout` ago. */
+  /** Removes outdated reports. This function does nothing if the last sweep was less than `nodeTimeout` ago. */
   sweep(): void {
     const { settings, state: { now } } = this.#bus
     if (now - this.#sweptAt < settings.nodeTimeout) return

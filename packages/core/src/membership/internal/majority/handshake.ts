@@ -2,9 +2,9 @@
  * Handshakes with nodes that are not members yet. A handshake starts when such a node sends a ping, or when a member
  * reports it.
  *
- * This node pings such a node until it answers. A node becomes a member only by its own answer, so wrong names or
- * addresses never enter the table. If the other node does not answer, this node tells the members that have reported
- * it. The members that have reported a node may need this information to declare it FAIL.
+ * This node pings such a node until it answers. A node becomes a member only after it has answered a ping itself, so
+ * wrong names or addresses never enter the table. If the other node does not answer, this node tells the members that
+ * have reported it. The members that have reported a node may need this information to declare it FAIL.
  */
 import type { Address } from "../../../Address.ts"
 import type { BusPong, Section } from "../../../wire/clusterBusMessage.ts"
@@ -66,8 +66,8 @@ export class Handshakes {
   }
 
   /**
-   * Called when this process was paused. Handshakes get the lost time again, because unread answers may have arrived
-   * during the pause.
+   * Called when this process was paused. Extends the handshake timeouts by the length of the pause, because unread
+   * answers may have arrived during the pause.
    */
   extend(pause: number): void {
     for (const candidate of this.#candidates.values()) candidate.since += pause

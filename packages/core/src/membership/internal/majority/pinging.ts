@@ -1,7 +1,7 @@
 /**
  * Pings members, and marks members that do not answer as PFAIL, as Redis's `clusterCron` does.
  *
- * Only an answer to a ping of this node shows that a member responds. Other datagrams are no proof: they can be
+ * Only an answer to a ping from this node shows that a member responds. Other datagrams are no proof: they can be
  * forged, or come from a member that can send but not receive.
  */
 import type { BusPong } from "../../../wire/clusterBusMessage.ts"
@@ -13,7 +13,7 @@ import { retriesPerTimeout } from "./settings.ts"
 const randomPingInterval = 1000
 const randomPingCandidates = 5
 
-/** The answers of a live member. */
+/** Tracks the pings to a live member and its answers. */
 export interface Peer {
   readonly entry: Entry
   /** When the member last answered this node. */
@@ -22,7 +22,7 @@ export interface Peer {
   pongAt: number
   /** Uptime of the member at the time of that answer, as reported by the member. */
   uptime: number
-  /** The ping that the member has not answered yet. Redis calls `since` `ping_sent`. */
+  /** The ping that the member has not answered yet. The field `since` corresponds to Redis's `ping_sent`. */
   ping: { readonly nonce: number; since: number; sentAt: number } | undefined
   /**
    * The key of the last failing member that this node has reported to this peer. The next message continues after this
@@ -83,7 +83,7 @@ export class Pinging {
 
   start(): void {
     this.#randomPingAt = this.#bus.state.now + this.#bus.state.context.random.nextDoubleUnsafe() * randomPingInterval
-    // forget pings from before a leave, because this node has ignored the answers
+    // forget pings sent before this node left the cluster, because it ignored their answers
     for (const peer of this.#peers.values()) if (!this.pfails.has(peer.entry)) peer.ping = undefined
   }
 
@@ -140,8 +140,8 @@ export class Pinging {
   }
 
   /**
-   * Called when this process was paused. The pause does not count as silence of a member, because unread answers may
-   * have arrived.
+   * Called when this process was paused. The pause does not count towards a member's timeout, because unread answers
+   * may have arrived.
    */
   extend(pause: number): void {
     for (const { ping } of this.#peers.values()) if (ping !== undefined) ping.since += pause
@@ -151,13 +151,13 @@ export class Pinging {
   // answers
   // ---------------------------------------------------------------------------
 
-  /** Returns whether the pong answers the last ping of this node. */
+  /** Returns whether the pong answers this node's latest ping. */
   onPong(entry: Entry, { nonce, self, uptime }: typeof BusPong.Type): boolean {
     const { rules, state: { context, now } } = this.#bus
     const peer = this.#peers.get(entry)
     if (peer === undefined) return false
     if (peer.ping?.nonce !== nonce || self.incarnation < entry.state.incarnation) {
-      // do not count the first pong of a new member as late, because it answers a handshake
+      // do not count the first pong from a new member as late, because it answers a handshake
       if (peer.answeredAt !== -Infinity) context.count("drops", "LatePong")
       return false
     }
@@ -172,9 +172,8 @@ export class Pinging {
   }
 
   /**
-   * Handles a report of another node about the last answer of a member. The member's uptime identifies the answer, so
-   * that each answer counts only once. Otherwise two nodes could keep an old answer fresh by reporting it to each
-   * other.
+   * Handles another node's report about when a member last answered. The member's uptime identifies the answer, so that
+   * each answer counts only once. Otherwise two nodes could keep an old answer fresh by reporting it to each other.
    */
   onReportedPong(entry: Entry, age: number, uptime: number): void {
     const peer = this.#peers.get(entry)

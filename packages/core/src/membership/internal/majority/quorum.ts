@@ -17,8 +17,8 @@ export interface State {
 }
 
 /**
- * Counts voters by name, so that a member that has moved counts once. Dead voters count, as in Redis: otherwise a small
- * part of a partition could become a majority by declaring the others dead.
+ * Counts voters by name, so that a member that has moved counts once. Dead voters count, as in Redis: otherwise the
+ * minority side of a partition could become a majority by declaring the others dead.
  */
 export const quorumOf = (table: MemberTable, minVoters: number): State => {
   const isReachable = new Map<string, boolean>()

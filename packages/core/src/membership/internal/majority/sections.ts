@@ -10,7 +10,7 @@ import type { FailureReports } from "./failureReports.ts"
 import type { Handshakes } from "./handshake.ts"
 import type { Pinging } from "./pinging.ts"
 
-/** As in Redis, a message has sections for a tenth of the members, but at least for 3 members. */
+/** As in Redis, a message has sections for a tenth of the members, but for at least 3 members. */
 const share = 10
 const minSections = 3
 
@@ -23,7 +23,7 @@ export const headerOverhead = 72
 
 const maxUint32 = 0xffff_ffff
 
-/** Upper bound for the size of a text in bytes of UTF-8. */
+/** Upper bound for the size of a string in UTF-8 bytes. */
 const sizeOfText = (text: string): number => {
   let size = text.length
   for (let i = 0; i < text.length; i++) if (text.charCodeAt(i) > 0x7f) size += 2
@@ -113,7 +113,7 @@ export class Sections {
     return { id, address, incarnation, pong, uptime }
   }
 
-  /** Handles the sections of a live member. */
+  /** Handles the gossip sections received from a live member. */
   receive(sections: ReadonlyArray<Section>, by: Entry): void {
     for (const section of sections) this.#receive(section, by)
   }

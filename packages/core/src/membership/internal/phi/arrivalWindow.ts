@@ -2,13 +2,13 @@
  * Calculates φ of a member (Hayashibara et al. 2004): -log10 of the probability that its next heartbeat is still to
  * come.
  *
- * Heartbeats that travel by gossip arrive irregularly. So the calculation assumes that the intervals have an
+ * Heartbeats that travel by gossip arrive irregularly, so the calculation assumes that the intervals have an
  * exponential distribution, as in Cassandra: φ = elapsed / (mean * ln 10). φ is 8 when 18.4 mean intervals have passed
  * without a heartbeat.
  */
 
 /**
- * Weight of the expected interval in the mean: it counts as much as this number of samples. chitchat uses the same
+ * Weight of the expected interval in the mean, expressed as a number of samples. The chitchat library uses the same
  * value.
  */
 const priorWeight = 5
@@ -16,18 +16,18 @@ const priorWeight = 5
 /** Bounds for the mean interval in a cluster of the current size, in milliseconds. */
 export interface Expected {
   /**
-   * The expected interval before there are samples, and the upper bound of the mean. Without this bound, a failure
-   * would be detected late after the cluster has become smaller, because heartbeats arrived less often before.
+   * The expected interval before there are samples, and the upper bound of the mean. Without this bound, failures would
+   * be detected late after the cluster shrinks, because the old samples contain longer intervals.
    */
   readonly prior: number
   /**
    * The lower bound of the mean. Without this bound, all members would be suspected after the cluster has grown,
-   * because heartbeats arrived more often before.
+   * because the old samples contain shorter intervals.
    */
   readonly floor: number
 }
 
-/** The intervals between the last heartbeats of a member. */
+/** The intervals between a member's most recent heartbeats. */
 export class ArrivalWindow {
   readonly #capacity: number
   #intervals: Array<number> = []

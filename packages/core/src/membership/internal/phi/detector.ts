@@ -35,7 +35,7 @@ import { gossipSettings, type HeartbeatSettings, messageOverhead, roundsForAll, 
  */
 const lastHeartbeat = 0x8000_0000
 
-/** A member that this node examines must answer within this number of rounds. */
+/** Number of rounds within which a member must answer a probe sent by `examine`. */
 const examinationRounds = 2
 
 /** Upper bounds for the size of a delta and of a key-value in bytes, without the keys and values themselves. */
@@ -85,7 +85,7 @@ export class AccrualDetector implements FailureDetector {
   #nonce: number | undefined
   /** Total time for which this process was paused, in milliseconds. The node received no messages in that time. */
   #paused = 0
-  /** The members that this node examines, with the nonce of the request to each of them. */
+  /** Maps each member that `examine` is probing to the nonce of the request. */
   readonly #examined = new Map<Entry, number>()
   #isCatchingUp = false
   /** The time at which the computer of this node last woke up from a long sleep. */
@@ -192,8 +192,8 @@ export class AccrualDetector implements FailureDetector {
   }
 
   /**
-   * Handles the response to a probe. The first digest must be that of the member, because another node may have the
-   * address now.
+   * Handles the response to a probe. The first digest must describe the probed member, because another node may have
+   * the address now.
    */
   #onAnswer(entry: Entry, { digests }: typeof HeartbeatResponse.Type): void {
     const [responder] = unpackDigests(digests) ?? []
@@ -244,7 +244,7 @@ export class AccrualDetector implements FailureDetector {
 
   start(): void {
     for (const { window } of this.#peers.values()) window.restart(this.#clock)
-    // nodes that start together must not send at the same times
+    // add jitter, so that nodes that start together do not send at the same time
     this.#setTimer(this.#state.context.random.nextDoubleUnsafe() * this.#settings.gossipInterval)
   }
 
@@ -343,8 +343,8 @@ export class AccrualDetector implements FailureDetector {
   }
 
   /**
-   * @param isMember whether the requester is a member. The response to any other node is not larger than its request,
-   *   because the sender address may be forged
+   * @param isMember whether the requester is a member. The response to a non-member is never larger than its request,
+   * because the sender address may be forged
    */
   #respond(request: typeof HeartbeatRequest.Type, isMember: boolean, room: number): typeof HeartbeatResponse.Type {
     const { table } = this.#state
@@ -429,7 +429,7 @@ export class AccrualDetector implements FailureDetector {
     peer.generation = generation
     peer.heartbeat = heartbeat
     peer.window.add(this.#clock, prior)
-    // A member that has restarted without key-values sends no delta. So its former values must be removed here.
+    // A member that has restarted without key-values sends no delta, so its former values must be removed here.
     if (isRestarted && version === 0) {
       this.#mergeDeltas([{ fingerprint, generation, since: 0, version: 0, keyValues: [] }])
     }
@@ -439,8 +439,8 @@ export class AccrualDetector implements FailureDetector {
   }
 
   /**
-   * Returns whether a new heartbeat proves that a missing member runs again. A heartbeat that arrives soon after the
-   * member went missing is no proof: the last heartbeats from before a crash still spread for some time.
+   * Returns whether a new heartbeat proves that a missing member is running again. A heartbeat that arrives soon after
+   * the member went missing is no proof: the last heartbeats from before a crash still spread for some time.
    */
   #isNews(entry: Entry): boolean {
     const missingSince = Math.max(this.#awakeSince, entry.isDoubted ? entry.doubtedAt : -Infinity)
@@ -448,8 +448,8 @@ export class AccrualDetector implements FailureDetector {
   }
 
   /**
-   * Handles the digest that another node has of this node. If the digest has higher numbers than this node, this node
-   * continues with numbers above them. The reason for such a digest can be a corrupted datagram.
+   * Handles a peer's digest about this node. If the digest is ahead of this node's own counters, this node moves its
+   * counters past it. A corrupted datagram can cause such a digest.
    */
   continueFrom(theirs: Digest): void {
     const { generation, version } = this.#own.state
@@ -532,8 +532,8 @@ const digestOf = ({ fingerprint, generation, heartbeat, keyValues }: Peer): Dige
 })
 
 /**
- * Compares which key-values of a member the two nodes have. Adds the member to `missing` if the other node lacks some.
- * Returns whether this node lacks some.
+ * Compares the two nodes' versions of a member's key-values. Adds the member to `missing` if the other node is behind.
+ * Returns whether this node is behind.
  *
  * @param generation the current generation of the member
  */

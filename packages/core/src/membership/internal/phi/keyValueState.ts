@@ -1,7 +1,7 @@
 /** Versioned key-values of members, which spread with heartbeats (Scuttlebutt, van Renesse et al. 2008). */
 import { type KeyValue, type KeyValueDelta, maxKeyValues } from "../../../wire/heartbeatMessage.ts"
 
-/** A change of a value. */
+/** A change to one of a member's values. */
 export interface Change {
   /** The member that has changed its value. */
   readonly id: string
@@ -22,8 +22,8 @@ export class KeyValueState {
   generation = 0
   version = 0
   /**
-   * The key-values, and removed keys without a value. A removed key stays in the map, so that this node can tell others
-   * about the removal.
+   * The key-values, including removed keys, which have no value. A removed key stays in the map, so that this node can
+   * tell others about the removal.
    */
   readonly entries = new Map<string, Versioned>()
 
@@ -35,8 +35,8 @@ export class KeyValueState {
   }
 
   /**
-   * Returns the key-values that have changed after a version. The oldest changes come first, so that a receiver can use
-   * an incomplete list.
+   * Returns the key-values that have changed since the given version. The oldest changes come first, so that a receiver
+   * can use an incomplete list.
    */
   after(version: number): Array<KeyValue> {
     const keyValues: Array<KeyValue> = []

@@ -18,7 +18,7 @@ const digestSize = 16
 export const messageOverhead = 40
 
 /**
- * Average number of rounds in which a node sends the digest of each member once. The result is 1 if all digests fit
+ * Average number of rounds that a node needs to send the digest of each member once. The result is 1 if all digests fit
  * into one datagram.
  */
 export const roundsForAll = (clusterSize: number, maxDatagramSize: number): number =>
@@ -26,8 +26,8 @@ export const roundsForAll = (clusterSize: number, maxDatagramSize: number): numb
 
 /**
  * Number of rounds until a heartbeat has reached all members with near certainty. In each round, the number of members
- * that have the heartbeat grows by more than half (Karp et al. 2000). To reach the last few members takes the same
- * number of rounds again.
+ * that have the heartbeat grows by more than half (Karp et al. 2000). Reaching the last few members doubles the number
+ * of rounds.
  */
 export const spreadRounds = (clusterSize: number): number => 2 * (32 - Math.clz32(Math.max(1, clusterSize - 1))) + 2
 

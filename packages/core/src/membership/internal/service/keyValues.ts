@@ -23,7 +23,7 @@ const Entry = Schema.Struct({ key: Key.check(isWellFormed), value: Value.check(i
 
 /**
  * Makes the `KeyValues` service of a node. In the result, `own` holds the key-values of this node, and `onChange`
- * publishes a change of another member.
+ * publishes a change made by another member.
  */
 export const makeKeyValues = Effect.fnUntraced(function*(running: RunningMachine<GossipMachine<AccrualDetector>>) {
   const changes = yield* PubSub.sliding<Change>(changesCapacity)

@@ -1,4 +1,4 @@
-/** Options that all membership protocols have. */
+/** Options that all membership protocols share. */
 import { duration, integer } from "../../../internal/optionSchema.ts"
 
 /**
@@ -8,8 +8,8 @@ import { duration, integer } from "../../../internal/optionSchema.ts"
 export const reconnectInterval = duration("30 seconds", { minimum: "100 millis", maximum: "24 hours" })
 
 /**
- * Time for which members that are dead or have left stay in the list, 1 s to 365 d. Default: 24 h. After that time the
- * node still tries to reach the last 32 dead members, so that partitions of any length heal.
+ * How long members that are dead or have left stay in the list, 1 s to 365 d. Default: 24 h. After that time the node
+ * still tries to reach the last 32 dead members, so that partitions of any length heal.
  */
 export const deadRetention = duration("24 hours", { minimum: "1 second", maximum: "365 days" })
 

@@ -14,7 +14,7 @@ const maxProbes = 1024
 
 interface IndirectProbe {
   readonly requester: Address
-  /** The nonce that the requester has chosen. The ack of this node contains the same nonce. */
+  /** The nonce that the requester has chosen. This node echoes the nonce in its ack. */
   readonly nonce: number
   readonly target: Entry
   readonly expiresAt: number
@@ -92,7 +92,7 @@ export class IndirectProbes {
     const probe = this.#probes.get(nonce)
     if (probe === undefined) return false
     this.#probes.delete(nonce)
-    // leave out the hash of the member table: the requester would take it for the hash of this node's table
+    // leave out the hash of the member table: the requester would mistake it for the hash of this node's table
     this.state.context.send(probe.requester, { _tag: "Ack", nonce: probe.nonce })
     if (table !== undefined) this.#verdicts.compareTables(probe.target.state.address, table, probe.target)
     return true

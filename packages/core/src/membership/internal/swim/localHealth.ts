@@ -28,7 +28,7 @@ export class LocalHealth {
     this.#score = Math.max(0, this.#score - 1)
   }
 
-  /** Returns a timeout multiplied by the score plus 1. */
+  /** Returns a timeout multiplied by `score + 1`. */
   scale(timeout: number): number {
     return timeout * (this.#score + 1)
   }

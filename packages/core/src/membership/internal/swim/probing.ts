@@ -1,9 +1,9 @@
 /**
- * Probes one member in each interval. The node first sends a ping to the member. If no ack arrives, it asks other
- * members to probe it (SWIM §3.1), and also tries a stream.
+ * Probes one member in each interval. The node first sends a ping to the member. If no ack arrives, the node asks other
+ * members to probe the target (SWIM §3.1), and also tries a stream.
  *
- * The members take turns in a random order (§4.3). A member that does not answer is suspected (§4.2). A node that
- * probably has a problem itself gives members more time to answer (Lifeguard §IV-A).
+ * Members are probed in random order (§4.3). A member that does not answer is suspected (§4.2). A node that probably
+ * has a problem itself gives members more time to answer (Lifeguard §IV-A).
  */
 import type { Address } from "../../../Address.ts"
 import type { Timer } from "../../../node/Protocol.ts"
@@ -19,24 +19,27 @@ import type { SwimSettings } from "./settings.ts"
 const maxStreams = 8
 
 /**
- * Maximum number of open stream probes for checks of suspected members. The others are reserved for the periodic probe.
+ * Maximum number of streams that checks on suspected members may use. The remaining streams are reserved for the
+ * periodic probe.
  */
 const maxCheckStreams = 4
 
 /**
- * If a member has refuted a suspicion but never answers this node, this node does not suspect it again for this time,
- * in milliseconds.
+ * How long this node waits before it suspects an unreachable member again, in milliseconds. A member is unreachable if
+ * it has refuted a suspicion but never answers this node.
  */
 const unreachableTime = 10 * 60_000
 
 interface Probe {
   readonly nonce: number
   readonly target: Entry
-  /** The incarnation of the target when the probe began. A failed probe suspects this incarnation. */
+  /**
+   * The incarnation of the target when the probe began. If the probe fails, the suspicion applies to this incarnation.
+   */
   readonly incarnation: number
   /** True if {@link Probing.check} has started this probe, and false for the periodic probe. */
   readonly isCheck: boolean
-  /** Whether this node suspects the target if this check fails. */
+  /** Whether a failed check makes this node suspect the target. */
   isExamination: boolean
   /** The time at which this node asks other members to probe the target. */
   askAt: number
@@ -63,9 +66,9 @@ export class Probing {
   #current: Probe | undefined
   /** Open checks, at most one for each member. */
   readonly #checks = new Map<Entry, Probe>()
-  /** The peer through which a member last answered, for each member that did not answer directly. */
+  /** Maps each member that did not answer directly to the peer that last forwarded its ack. */
   readonly #relays = new Map<Entry, Entry>()
-  /** The peer that last forwarded an ack of any member. */
+  /** The peer that last forwarded an ack from any member. */
   #lastRelay: Entry | undefined
   #periodEndsAt = Infinity
   /** Open probes over streams. */
@@ -83,7 +86,7 @@ export class Probing {
   // ---------------------------------------------------------------------------
 
   start(): void {
-    // nodes that start together must not probe at the same times
+    // add jitter, so that nodes that start together do not probe at the same time
     this.#setPeriodTimer(this.#state.context.random.nextDoubleUnsafe() * this.#settings.probeInterval)
   }
 
@@ -104,7 +107,8 @@ export class Probing {
    * Ends a period: evaluates its probe, and probes the next member.
    *
    * A node with bad local health waits up to several intervals for an ack. After an ack it continues with the next
-   * period, as in memberlist. `probeTimeout` stays the same, because a lost datagram does not arrive later.
+   * period, as in memberlist. Local health does not scale `probeTimeout`, because waiting longer does not recover a
+   * lost datagram.
    */
   #endPeriod(): void {
     const { probeInterval } = this.#settings
@@ -191,7 +195,10 @@ export class Probing {
     })
   }
 
-  /** Called when no ack has arrived in time: asks other members to probe the target, and tries a stream at the same time. */
+  /**
+   * Called when no ack has arrived in time: asks other members to probe the target, and tries a stream at the same
+   * time.
+   */
   #askOthers(probe: Probe): void {
     const { nonce, target } = probe
     const { probeName, state: { address } } = target
@@ -205,8 +212,8 @@ export class Probing {
 
   /**
    * Chooses members for an indirect probe. The peer through which the target last answered comes first, then the peer
-   * through which any member last answered. Without this preference, a node with few working links would often choose the
-   * wrong peers and suspect members.
+   * through which any member last answered. Without this preference, a node with few working links would often choose
+   * the wrong peers and suspect members.
    */
   #chooseRelays(target: Entry): Array<Entry> {
     const { indirectProbes } = this.#settings
@@ -239,7 +246,7 @@ export class Probing {
     })
   }
 
-  /** Handles an ack. Returns false if it does not belong to an open probe of this node. */
+  /** Handles an ack. Returns false if it does not belong to one of this node's open probes. */
   onAck(from: Address, { nonce, table }: typeof Ack.Type): boolean {
     const { context, table: members } = this.#state
     const probe = this.#find(nonce)
@@ -281,7 +288,10 @@ export class Probing {
     return this.#health.scale(Math.min(probeInterval, 2 * probeTimeout))
   }
 
-  /** Probes a member immediately. Checks do not change the local health. Only the periodic probe measures it. */
+  /**
+   * Probes a member immediately. Checks do not change the local health. Only the periodic probe affects the health
+   * score.
+   */
   check(target: Entry): void {
     if (this.#state.phase !== "running" || target.isGone || this.#checks.has(target)) return
     const { probeInterval, probeTimeout } = this.#settings
@@ -291,8 +301,8 @@ export class Probing {
   }
 
   /**
-   * Probes a member immediately, and suspects it if it does not answer. The time to answer is the same as for a
-   * periodic probe, so that this probe does not cause more false suspicions.
+   * Probes a member immediately, and suspects it if it does not answer. The timeout is the same as for a periodic
+   * probe, so that this probe does not cause more false suspicions.
    */
   examine(target: Entry): void {
     this.check(target)
@@ -365,7 +375,7 @@ export class Probing {
   }
 
   /**
-   * Returns whether a member runs although it never answers this node, for example because it advertises a wrong
+   * Returns whether a member is running although it never answers this node, for example because it advertises a wrong
    * address. A new suspicion would be useless, because the member has already refuted the last one.
    */
   #isUnreachable(target: Entry): boolean {
@@ -381,8 +391,8 @@ export class Probing {
   }
 
   /**
-   * Called when this process was paused. Open probes get the lost time again, because unread answers may have arrived
-   * during the pause.
+   * Called when this process was paused. Extends the timeouts of open probes by the length of the pause, because unread
+   * answers may have arrived during the pause.
    */
   onPause(pause: number): void {
     const { now } = this.#state
