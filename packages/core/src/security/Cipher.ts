@@ -3,7 +3,7 @@
  *
  * **When to use**
  *
- * Most applications do not need this module. `UdpTransport.layer` provides the cipher of the runtime. Without this
+ * Most applications do not need this module. `UdpTransport.layer` provides the runtime's native cipher. Without this
  * service, a node uses {@link portable}.
  *
  * @since 0.1.0
@@ -12,13 +12,13 @@ import * as Context from "effect/Context"
 import { chacha20Poly1305 } from "effect/crypto/Aead"
 
 /**
- * A cipher with a key. A nonce has 12 bytes. The tag also authenticates `aad`, the additional data.
+ * A cipher that is bound to a key. A nonce has 12 bytes. The tag also authenticates `aad`, the additional data.
  *
  * @category models
  * @since 0.1.0
  */
 export interface Keyed {
-  /** Returns the ciphertext, followed by a tag of 16 bytes. */
+  /** Returns the ciphertext, followed by a 16-byte authentication tag. */
   readonly seal: (nonce: Uint8Array, plaintext: Uint8Array, aad: Uint8Array) => Uint8Array
   /** Returns the plaintext, or `undefined` if the tag is wrong. `sealed` has at least 16 bytes. */
   readonly open: (nonce: Uint8Array, sealed: Uint8Array, aad: Uint8Array) => Uint8Array | undefined
@@ -31,7 +31,7 @@ export interface Keyed {
  * @since 0.1.0
  */
 export class Cipher extends Context.Service<Cipher, {
-  /** Prepares a key of 32 bytes. */
+  /** Returns a cipher for a 32-byte key. */
   readonly withKey: (key: Uint8Array) => Keyed
 }>()("@effect-gossip/core/security/Cipher") {}
 

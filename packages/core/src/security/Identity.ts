@@ -1,7 +1,7 @@
 /**
  * Gives a node an Ed25519 key, so that no other member can forge its records or take its name.
  *
- * Either all nodes of a cluster have an identity, or none. See `docs/identities.md` for the guarantees and limits.
+ * Either all nodes of a cluster have an identity, or none does. See `docs/identities.md` for the guarantees and limits.
  *
  * **Example** (A node with a new key for each start)
  *
@@ -59,7 +59,7 @@ const PrivateKey = Schema.declare(
 )
 
 /**
- * Options of an identity. Keys, certificates and revocations are texts in Base64.
+ * Options of an identity. Keys, certificates and revocations are Base64 strings.
  *
  * @category options
  * @since 0.1.0
@@ -76,7 +76,7 @@ export const Options = Schema.Struct({
   authorities: withDefault(Schema.Array(PublicKey).check(Schema.isMaxLength(maxAuthorities)), []),
   /** Whether the node refuses members without a certificate. Has no effect without `authorities`. Default: true. */
   requireCertificates: boolean(true),
-  /** Revocations that the node knows from its start, at most 1024. {@link revocation} creates one. Default: none. */
+  /** Revocations that the node knows at startup, at most 1024. {@link revocation} creates one. Default: none. */
   revocations: withDefault(Schema.Array(base64Of(revocationSize)).check(Schema.isMaxLength(maxRevocations)), [])
 })
 
@@ -101,7 +101,10 @@ export class Identity extends Context.Service<Identity, {
   readonly publicKey: string
   /** The revoked public keys that this node knows, in Base64. */
   readonly revokedKeys: Effect.Effect<ReadonlyArray<string>>
-  /** The interface for the protocols of the node. Do not use it in an application: any release can change it. */
+  /**
+   * The interface that the node's protocols use to sign and verify. Do not use it in an application: any release can
+   * change it.
+   */
   readonly signer: Signer
 }>()("@effect-gossip/core/security/Identity") {}
 
@@ -164,7 +167,7 @@ const keyPairOf = (privateKey: Redacted.Redacted<string>) =>
   Signatures.useSync((signatures) => signatures.keyPair(bytesOf(Redacted.value(privateKey))))
 
 /**
- * Returns the public key of a private key. Fails with `InvalidOption`.
+ * Returns the public key that corresponds to a private key. Fails with `InvalidOption`.
  *
  * @category keys
  * @since 0.1.0
@@ -193,8 +196,8 @@ export const certify: (
 })
 
 /**
- * Creates the revocation of a public key, for `Membership.revoke` and the option `revocations`. `authority` is the
- * private key of the operator. Fails with `InvalidOption`.
+ * Creates a revocation for a public key, to use with `Membership.revoke` and the option `revocations`. `authority` is
+ * the private key of the operator. Fails with `InvalidOption`.
  *
  * @category keys
  * @since 0.1.0

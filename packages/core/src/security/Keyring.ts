@@ -3,14 +3,15 @@
  *
  * **When to use**
  *
- * Use it for a routine rotation. All nodes need {@link layer}. Run the operations at one node, one after the other.
+ * Use this module for routine key rotation. All nodes need {@link layer}. Run the operations on a single node, one at a
+ * time.
  *
  * **Gotchas**
  *
- * Do not use it after a leak, because `install` seals the new key with the current one. The guide "Security" describes
- * the rotation after a leak.
+ * Do not use this module after a key has leaked, because `install` seals the new key with the current one. The guide
+ * "Security" describes how to rotate keys after a leak.
  *
- * Nodes keep the changes only in memory. Update their configuration before `keyRetention` ends.
+ * Nodes keep the changes only in memory. Update the configuration of each node before `keyRetention` ends.
  *
  * **Example** (Rotating the key)
  *
@@ -55,12 +56,12 @@ import { SealedTransport } from "./SealedTransport.ts"
  * @since 0.1.0
  */
 export const Status = Schema.Struct({
-  /** The id of the key with which the node seals. */
+  /** The id of the key with which the node seals outgoing messages. */
   primary: Schema.String,
   /** The ids of all keys that the node accepts. */
   installed: Schema.Array(Schema.String).check(Schema.isMaxLength(maxKeys)),
   mode: Schema.Literals(modes),
-  /** Whether a key of the node is marked as leaked. */
+  /** Whether any of the node's keys is marked as leaked. */
   hasLeak: Schema.Boolean
 })
 
@@ -75,13 +76,13 @@ export type Status = typeof Status.Type
 // -----------------------------------------------------------------------------
 
 /**
- * The keys of all live members.
+ * Manages the cluster keys on all live members.
  *
  * **Details**
  *
- * Each operation first checks all members, and then changes them. It fails with `MembersNotReady`, which lists the
- * members that are not ready or do not answer within 10 s. You can repeat a failed operation. Keys can change only if
- * all members are in the mode `require`, and have no leaked key.
+ * Each operation first checks that all members are ready, and then applies the change. An operation can fail with
+ * `MembersNotReady`, which lists the members that are not ready or do not answer within 10 s. You can repeat a failed
+ * operation. Keys can change only if all members are in the mode `require`, and have no leaked key.
  *
  * @category services
  * @since 0.1.0
@@ -93,11 +94,14 @@ export class Keyring extends Context.Service<Keyring, {
   readonly members: Effect.Effect<ReadonlyMap<string, Option.Option<Status>>>
   /** Makes all members accept a key, and returns its id. Fails with `InvalidOption` for an invalid key. */
   readonly install: (key: Redacted.Redacted<string>) => Effect.Effect<string, GossipError>
-  /** Makes all members seal with a key. All members must have the key. */
+  /** Makes all members seal their messages with the given key. The key must already be installed on all members. */
   readonly use: (keyId: string) => Effect.Effect<void, GossipError>
-  /** Makes all members refuse a key. No member may still seal with the key. */
+  /** Removes a key from all members. Fails if any member still seals its messages with the key. */
   readonly remove: (keyId: string) => Effect.Effect<void, GossipError>
-  /** Moves all members to the next step of a migration. Only a restart can take a node back. */
+  /**
+   * Moves all members to the next step of the migration to sealed messages. A node can return to an earlier mode only
+   * by restarting.
+   */
   readonly setMode: (mode: "send" | "require") => Effect.Effect<void, GossipError>
 }>()("@effect-gossip/core/security/Keyring") {}
 
@@ -119,10 +123,10 @@ class Requests extends RpcGroup.make(Rpc.make("Run", { payload: { command: Comma
 
 const endpoint = "effect-gossip/keyring"
 
-/** A condition for a member, and the text for members that do not meet it. */
+/** A condition that each member must meet, and the error message for members that do not. */
 type Condition = readonly [isMet: (status: Status) => boolean, problem: string]
 
-// in all other states an attacker could send the command, or read the new key
+// without `require` mode, or with a leaked key, an attacker could forge the command or read the new key
 const isPrivate = ({ hasLeak, mode }: Status): boolean => mode === "require" && !hasLeak
 
 const mayChangeKeys: Condition = [
@@ -176,7 +180,7 @@ const make = Effect.gen(function*() {
       (exits) => new Map(Array.from(exits, ([name, exit]) => [name, Exit.getSuccess(exit)]))
     )
 
-  /** Runs a command at all members, and fails unless all of them then meet the conditions. */
+  /** Runs a command on all members, and fails unless all of them then meet the conditions. */
   const expect = Effect.fnUntraced(function*(command: Command, ...conditions: ReadonlyArray<Condition>) {
     const results = [...yield* runEverywhere(command)]
     const hasAnswered: Condition = [() => true, "do not answer. Add Keyring.layer to all nodes, and try again"]
@@ -219,7 +223,7 @@ const make = Effect.gen(function*() {
 })
 
 /**
- * Provides the keyring, and answers the keyrings of other members. Provide the layer of `SealedTransport` with
+ * Provides the keyring, and serves keyring requests from other members. Provide the layer of `SealedTransport` with
  * `Layer.provideMerge`, or provide it to this layer and to `Gossip.layer` together.
  *
  * @category layers

@@ -9,12 +9,13 @@
  *
  * **Details**
  *
- * The cipher is ChaCha20-Poly1305 (RFC 8439), with a key for each process from HKDF (RFC 5869). A datagram grows by 30
- * bytes, and a request by 78 bytes. Random bytes come from the `SecureRandom` of the context, or from WebCrypto.
+ * The cipher is ChaCha20-Poly1305 (RFC 8439), with a per-process key derived by HKDF (RFC 5869). A datagram grows by 30
+ * bytes, and a request by 78 bytes. Random bytes come from the `SecureRandom` service in the context, or from
+ * WebCrypto.
  *
  * **Gotchas**
  *
- * Each owner of the key can act as any member, unless the cluster uses `Identity`. A leaked key also opens recorded
+ * Anyone who has the key can act as any member, unless the cluster uses `Identity`. A leaked key also decrypts recorded
  * traffic. The guide "Security" lists all limits.
  *
  * **Example** (Keys from a file)
@@ -60,16 +61,19 @@ import { Sessions } from "./internal/sessions.ts"
 
 const settings = {
   /**
-   * The step of a migration from plain messages. Only `require` protects the cluster. Default: `require`.
+   * The current step in a migration from plain to sealed messages. Only `require` protects the cluster. Default:
+   * `require`.
    *
-   * - `accept`: the node accepts plain and sealed messages, and seals only for peers that seal;
+   * - `accept`: the node accepts plain and sealed messages, and sends sealed messages only to peers that have sent it
+   *   sealed messages;
    * - `send`: the node accepts both, and seals all its messages;
    * - `require`: the node refuses plain messages.
    */
   mode: literals(modes, "require"),
   /**
-   * Time after the removal of a key in which a peer with that key still gets the current one, 0 to 30 days. With 0, the
-   * transport neither gives keys to peers nor takes keys from them. Default: 1 hour.
+   * Grace period after a key is removed, 0 to 30 days. During this period, the node sends the current key to peers that
+   * still use the removed key. With a period of 0, the transport neither gives keys to peers nor takes keys from them.
+   * Default: 1 hour.
    */
   keyRetention: duration("1 hour", { minimum: 0, maximum: "30 days" })
 }
@@ -82,9 +86,9 @@ const settings = {
  */
 export const Options = Schema.Struct({
   /**
-   * 1 to 8 cluster keys, each 32 random bytes in base64. One text can contain several keys, separated by commas or
+   * 1 to 8 cluster keys, each 32 random bytes in base64. One string can contain several keys, separated by commas or
    * white space. The node seals with the first key, and accepts all of them. Write `leaked:` before a key that an
-   * attacker may know: the node then gives no key to any peer.
+   * attacker may know: the node then never sends keys to peers.
    */
   keys: KeyTexts,
   ...settings
@@ -132,7 +136,7 @@ export const generateKey: Effect.Effect<Redacted.Redacted<string>> = Effect.map(
 const toError = (reason: InvalidOption) => new TransportError({ reason })
 
 /**
- * Seals the transport of the context. Fails with `InvalidOption`.
+ * Seals the `Transport` from the context. Fails with `InvalidOption`.
  *
  * @category constructors
  * @since 0.1.0
@@ -161,7 +165,7 @@ const toContext = (sealed: SealedTransport["Service"]) =>
   Context.add(Context.make(SealedTransport, sealed), Transport, sealed.transport)
 
 /**
- * Replaces a transport by a sealed one. Put this layer between `Gossip.layer` and the layer of the transport.
+ * Replaces a transport with a sealed one. Put this layer between `Gossip.layer` and the layer of the transport.
  *
  * @category layers
  * @since 0.1.0
@@ -170,7 +174,7 @@ export const layer = (options: Options): Layer.Layer<Transport | SealedTransport
   Layer.effectContext(Effect.map(make(options), toContext))
 
 /**
- * Reads the options from `Config`, where they have the same names.
+ * Reads the options from `Config`, using the option names as keys.
  *
  * @category options
  * @since 0.1.0
@@ -192,13 +196,13 @@ export const layerConfig = (
   Layer.unwrap(Effect.map(Config.unwrap(options), layer))
 
 /**
- * {@link layer} with the keys of a file, one in each line. `#` begins a comment.
+ * Like {@link layer}, but reads the keys from a file, one per line. `#` begins a comment.
  *
  * **Details**
  *
- * The node reads the file once per second. After a change, the keys of the file replace all keys of the node. If the
- * file becomes unreadable or invalid, the node keeps its keys and logs a warning. Replace the file by a rename, so that
- * the node never reads only a part of it.
+ * The node reads the file once per second. After a change, the keys in the file replace all keys of the node. If the
+ * file becomes unreadable or invalid, the node keeps its keys and logs a warning. Replace the file atomically with a
+ * rename, so that the node never reads only a part of it.
  *
  * @category layers
  * @since 0.1.0
@@ -214,7 +218,7 @@ export const layerFile = (
     const warn = yield* makeWarn({ path })
     let applied = yield* Effect.mapError(read, toError)
     const sealed = yield* make({ ...options, keys: applied })
-    // poll, because a watcher misses the exchange of symbolic links by which Kubernetes updates a secret
+    // poll, because Kubernetes updates a secret by swapping symbolic links, which a file watcher misses
     yield* Effect.gen(function*() {
       yield* Effect.sleep("1 second")
       const text = yield* read

@@ -1,9 +1,9 @@
 /**
  * Synchronous Ed25519 signatures, as a service that `Identity.layer` requires.
  *
- * State machines cannot wait for the asynchronous functions of `effect/crypto`. `NodeSignatures.layer` of
- * `@effect-gossip/transport-udp` provides this service on Node, Bun and Deno. `SimulatedSignatures.layer` of the testkit
- * provides it in simulations.
+ * State machines cannot wait for the asynchronous functions of `effect/crypto`. `NodeSignatures.layer` from
+ * `@effect-gossip/transport-udp` provides this service on Node, Bun and Deno. `SimulatedSignatures.layer` from the
+ * testkit provides it in simulations.
  *
  * @since 0.1.0
  */
@@ -16,7 +16,7 @@ import * as Context from "effect/Context"
  * @since 0.1.0
  */
 export interface KeyPair {
-  /** 32 bytes. */
+  /** The 32-byte public key. */
   readonly publicKey: Uint8Array
   /** Returns a signature of 64 bytes. The same message always has the same signature. */
   readonly sign: (message: Uint8Array) => Uint8Array

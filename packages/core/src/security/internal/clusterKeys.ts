@@ -28,12 +28,18 @@ export const makeKey = (secret: Uint8Array, isLeaked = false): Key => ({
 
 export type KeyTexts = Redacted.Redacted<string> | ReadonlyArray<Redacted.Redacted<string>>
 
-/** Accepts every value, because the error of an option shows the value. {@link parseKeys} checks the keys. */
+/**
+ * This schema accepts any value, because a validation error would print the secret keys. {@link parseKeys} checks the
+ * keys.
+ */
 export const KeyTexts = Schema.declare((_input: unknown): _input is KeyTexts => true)
 
 const leaked = "leaked:"
 
-/** Reads keys in base64. Commas or white space separate them, and `#` begins a comment. No error contains a key. */
+/**
+ * Reads keys in base64. Commas or white space separate them, and `#` begins a comment. Error messages never contain a
+ * key.
+ */
 export const parseKeys = Effect.fnUntraced(function*(input: KeyTexts) {
   const invalid = (problem: string) => new InvalidOption({ option: "keys", problem })
   const texts: ReadonlyArray<unknown> = Arr.ensure(input)
@@ -55,9 +61,9 @@ export const parseKeys = Effect.fnUntraced(function*(input: KeyTexts) {
 })
 
 export class ClusterKeys {
-  /** The node accepts messages with all of these keys, and seals with the first one. */
+  /** The node accepts messages sealed with any of these keys, and seals with the first one. */
   installed: Arr.NonEmptyReadonlyArray<Key>
-  /** Until the time `until`, a peer with a removed key gets the primary key. */
+  /** Removed keys. A peer that still uses one of them is sent the primary key, up to the time in `until`. */
   #removed: ReadonlyArray<{ readonly key: Key; readonly until: number }> = []
   readonly #retention: number
   readonly #now: () => number
@@ -90,7 +96,7 @@ export class ClusterKeys {
     return Math.max(0, (this.#removed.find(({ key }) => key.id === id)?.until ?? -Infinity) - this.#now())
   }
 
-  /** The installed keys, and the removed keys within their retention. */
+  /** The installed keys, and the removed keys whose retention period has not ended. */
   get readable(): ReadonlyArray<Key> {
     if (this.#removed.length === 0) return this.installed
     return [...this.installed, ...this.#removed.map(({ key }) => key).filter(({ id }) => this.retentionOf(id) > 0)]
@@ -101,28 +107,28 @@ export class ClusterKeys {
     const former = this.installed.map((key) => ({ key, until: this.#now() + retention }))
     this.installed = keys
     this.#removed = [...former, ...this.#removed].filter(({ key }) => !this.has(key.id)).slice(0, maxKeys)
-    // an attacker with a leaked key may know all keys of that time
+    // an attacker with a leaked key may also know the other keys that were in use at the same time
     if (hadLeak || this.hasLeak) this.#removed = this.#removed.map(({ key }) => ({ key, until: -Infinity }))
   }
 
-  /** Has no effect if the node has {@link maxKeys} keys. */
+  /** Installs a key, unless the node already has {@link maxKeys} keys. */
   install(key: Key): void {
     if (!this.has(key.id) && this.installed.length < maxKeys) this.replace(Arr.append(this.installed, key))
   }
 
-  /** Has no effect if the key is not installed. */
+  /** Makes a key the primary key, if it is installed. */
   use(id: string): void {
     const key = this.installed.find((key) => key.id === id)
     if (key !== undefined) this.replace([key, ...this.installed.filter((other) => other !== key)])
   }
 
-  /** Has no effect on the primary key. */
+  /** Removes a key, unless it is the primary key. */
   remove(id: string, retention = this.#retention): void {
     this.replace([this.primary, ...this.installed.slice(1).filter((key) => key.id !== id)], retention)
   }
 
   /**
-   * Takes the primary key of a peer.
+   * Installs the primary key that a peer has sent.
    *
    * @param previous the key with which the peer has sealed its message
    * @param retention the remaining retention of `previous` at the peer, or 0 if the peer has not removed that key

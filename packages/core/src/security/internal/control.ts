@@ -5,7 +5,10 @@ import { type ClusterKeys, type Key, keySize, makeKey } from "./clusterKeys.ts"
 import { cookieSize } from "./sessions.ts"
 
 export type Control =
-  /** A proof answers a challenge with the same cookie. Both have the same size, so an answer amplifies nothing. */
+  /**
+   * A proof answers a challenge with the same cookie. Both messages have the same size, so they cannot be used for an
+   * amplification attack.
+   */
   | { readonly _tag: "Challenge" | "Proof"; readonly cookie: Uint8Array }
   /** The primary key of the sender: see {@link ClusterKeys.accept}. */
   | { readonly _tag: "NewKey"; readonly key: Key; readonly retention: number }
@@ -29,7 +32,10 @@ export const decodeControl = (bytes: Uint8Array): Control | undefined => {
     : { _tag, cookie: body }
 }
 
-/** Returns the message for a peer that seals with `key`, if this peer may lack the primary key and may get it. */
+/**
+ * Returns the `NewKey` message for a peer that seals with `key`, if the peer might lack the primary key and is allowed
+ * to receive it.
+ */
 export const newKeyFor = (keys: ClusterKeys, { id }: Key): Control | undefined => {
   if (id === keys.primary.id || !keys.sharesKeys) return undefined
   const retention = keys.retentionOf(id)

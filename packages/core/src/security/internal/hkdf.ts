@@ -1,11 +1,11 @@
-/** HKDF with SHA-256 (RFC 5869). Effect's `Kdf` is asynchronous, but a datagram must be opened in one step. */
+/** HKDF with SHA-256 (RFC 5869). Effect's `Kdf` is asynchronous, but a datagram must be decrypted synchronously. */
 import * as Bytes from "effect/Bytes"
 import { toUtf8 } from "../../internal/bytes.ts"
 import { sha256 } from "../../internal/sha256.ts"
 
 const blockSize = 64
 
-/** Returns the hash of a key that is padded to one block, and of a message. */
+/** Pads the key to one block, and hashes it together with the message. */
 const hashWithKey = (key: Uint8Array, padding: number, message: Uint8Array): Uint8Array => {
   const block = new Uint8Array(blockSize).fill(padding)
   key.forEach((byte, index) => block[index] = byte ^ padding)

@@ -1,12 +1,12 @@
 /** Decides which messages may be plain while a cluster moves to sealed messages. */
 import { type Address, parts } from "../../Address.ts"
 
-/** The steps of a migration, in their order. */
+/** The steps of the migration to sealed messages, in order. */
 export const modes = ["accept", "send", "require"] as const
 
 export type Mode = typeof modes[number]
 
-/** A peer counts as sealed for this number of milliseconds after its last sealed message. */
+/** A peer counts as sealed for this many milliseconds after its last sealed message. */
 const memory = 600_000
 
 const capacity = 65_536
@@ -34,7 +34,8 @@ export class Migration {
     return this.mode !== "require" && !this.#isSealed(kind === "datagram" ? from : parts(from).host)
   }
 
-  // a peer that seals may remember sealed messages of an earlier process at this node's address
+  // always seal messages to a peer that seals: it may refuse plain ones if an earlier process at this node's address
+  // sent sealed ones
   sendsPlain(to: Address): boolean {
     return this.mode === "accept" && !this.#isSealed(to)
   }

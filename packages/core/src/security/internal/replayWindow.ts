@@ -1,4 +1,4 @@
-/** A message counts as a replay if this number of later messages has overtaken it. */
+/** A message counts as a replay if this many later messages have overtaken it. */
 const capacity = 4096
 
 /** A message counts as a replay if it is this much older than the newest message, in microseconds. */

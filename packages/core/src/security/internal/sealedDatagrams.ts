@@ -1,4 +1,7 @@
-/** Sends each datagram as one envelope. A datagram waits at the receiver while its session is challenged. */
+/**
+ * Sends each datagram as one envelope. The receiver holds a datagram back while it waits for the sender to answer a
+ * challenge.
+ */
 import type { Address } from "../../Address.ts"
 import { type DatagramReceiver, TooLarge, type Transport } from "../../Transport.ts"
 import { magic } from "../../wire/frame.ts"

@@ -9,8 +9,8 @@
  * ```
  *
  * The preamble authenticates a stream before a large request has arrived. The preamble is also the additional data of
- * the request and of the response, which binds the response to this request. After a control message, the client
- * repeats its request. The server has not executed the request in that case.
+ * the request and of the response, which binds the response to this request. If the server responds with a control
+ * message, the client repeats its request. The server has not executed the request in that case.
  */
 import * as Bytes from "effect/Bytes"
 import * as Effect from "effect/Effect"
@@ -28,7 +28,10 @@ const preambleSize = headerSize + envelopeOverhead + cookieSize
 const requestOverhead = preambleSize + envelopeOverhead
 const responseOverhead = 2 + envelopeOverhead
 
-/** The second byte of a response. Refusals are not authenticated, so they never lead to less protection. */
+/**
+ * The second byte of a response. Refusals are not authenticated, so a client never lowers its protection because of
+ * one.
+ */
 const status = { Sealed: 0, PlainPeer: 1, UnknownKey: 2, ForeignVersion: 3 }
 
 /** Enough attempts for a challenge, a new key, a challenge with the new key, and the request itself. */
@@ -97,7 +100,7 @@ export const make = (sealing: Sealing): Pick<Transport["Service"], "maxExchangeS
   // server
   // ---------------------------------------------------------------------------
 
-  /** The id of the key that each session has got over a stream. */
+  /** The id of the key that was sent to each session over a stream. */
   const givenKeys = new WeakMap<Session, string>()
 
   const keyIdOf = (request: Uint8Array) => toText(request.subarray(2, headerSize)).replace(/[^0-9a-f]/g, "?")

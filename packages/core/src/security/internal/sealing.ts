@@ -16,7 +16,7 @@ export interface Sealing {
   onRefusal: RefusalReceiver | undefined
 }
 
-/** The reasons of refusals, each with the text for the log. */
+/** The reasons for refusing a message, each with its log message. */
 const explanations = {
   PlainPeer: "the message is not sealed. Give the peer the cluster key, or begin a migration with the mode \"accept\"",
   UnknownKey: "this node does not have the key of the peer. Give all nodes the same keys",

@@ -2,7 +2,7 @@ import * as SecureRandom from "effect/crypto/SecureRandom"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 
-/** Returns random bytes from the `SecureRandom` of the context, or from WebCrypto if there is none. */
+/** Returns random bytes from the `SecureRandom` service in the context, or from WebCrypto if there is none. */
 export const secretBytes = (size: number): Effect.Effect<Uint8Array> =>
   Effect.flatMap(
     Effect.serviceOption(SecureRandom.SecureRandom),

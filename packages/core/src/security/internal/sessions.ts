@@ -9,8 +9,8 @@
  * ```
  *
  * A process has one session for each cluster key. HKDF derives the key of the session from the cluster key and the
- * random id. The timestamp is Unix time in microseconds, modulo 2^48. It grows with each envelope, so it serves as the
- * nonce. An odd timestamp marks a control message.
+ * random id. The timestamp is Unix time in microseconds, modulo 2^48. The timestamp grows with each envelope, so it
+ * serves as the nonce. An odd timestamp marks a control message.
  */
 import type { Clock } from "effect/Clock"
 import * as Redacted from "effect/Redacted"
@@ -37,7 +37,7 @@ export type Purpose = keyof typeof purposes
 /** Largest accepted difference between a timestamp and the expected time, in microseconds. */
 const tolerance = 30_000_000
 
-/** Time in which a peer must answer a challenge, in microseconds. */
+/** Time within which a peer must answer a challenge, in microseconds. */
 const challengeTimeout = 10_000_000
 
 const timestamps = 2 ** 48
@@ -54,14 +54,14 @@ interface OwnSession {
   timestamp: number
 }
 
-/** A session of a peer. */
+/** The state of a peer's session. */
 export interface Session {
   readonly key: Key
   readonly cipher: Keyed
   readonly windows: { [P in Purpose]?: ReplayWindow }
   /** The timestamp of the session at time 0 of this node's monotonic clock. Undefined until the session is accepted. */
   offset: number | undefined
-  /** An earlier process of this node may have received the envelopes before this timestamp. */
+  /** Envelopes older than this timestamp are refused, because this node may have received them before it restarted. */
   notBefore: number
   challenge: { readonly cookie: Uint8Array; readonly at: number } | undefined
 }
@@ -74,7 +74,7 @@ export interface Opened {
   readonly plaintext: Uint8Array
 }
 
-/** With `Unproven` and `StaleClock`, the session must answer a challenge first. */
+/** `Unproven` and `StaleClock` mean that the sender must first answer a challenge. */
 export type Freshness = "Fresh" | "Replay" | "Unproven" | "StaleClock"
 
 export class Sessions {
@@ -134,7 +134,7 @@ export class Sessions {
     return envelope
   }
 
-  /** Returns the session for a key, with a new even timestamp. Starts a new session if the wall clock was set. */
+  /** Returns the session for a key, with a new even timestamp. Starts a new session if the wall clock has jumped. */
   #advance(key: Key): OwnSession {
     const now = this.#now()
     const wallClock = this.#wallClock()
@@ -144,7 +144,7 @@ export class Sessions {
       if (session.timestamp < timestamps && Math.abs(session.timestamp - wallClock) < tolerance / 2) return session
     }
     let id = this.#random(idSize)
-    // a datagram that begins with this byte is not sealed
+    // the id must not begin with the magic byte, which marks a datagram as unsealed
     while (id[0] === magic) id = this.#random(idSize)
     const started = { id, cipher: this.#cipherOf(key, id), offset: wallClock - now, timestamp: even(wallClock) }
     this.#own.set(key, started)
@@ -166,7 +166,7 @@ export class Sessions {
     const timestamp = readTimestamp(envelope, idSize)
     const nonce = this.#nonceOf(purpose, timestamp)
     for (const candidate of key === undefined ? this.#keys.readable : [key]) {
-      // the name contains the key, so that the owner of a removed key cannot occupy the id of another session
+      // include the key id, so that someone who holds a removed key cannot take over the id of another session
       const name = candidate.id + toText(id)
       const known = this.#peers.get(name)
       const cipher = known?.cipher ?? this.#cipherOf(candidate, id)
@@ -180,7 +180,7 @@ export class Sessions {
 
   #add(name: string, key: Key, cipher: Keyed): Session {
     if (this.#peers.size >= maxSessions) {
-      // continue as after a restart
+      // too many sessions: forget them all, as if this node had restarted
       this.#peers.clear()
       this.#completeSince = this.#now()
     }
@@ -199,7 +199,8 @@ export class Sessions {
     const offset = session.offset ?? this.#wallClock() - now
     if (Math.abs(timestamp - offset - now) > tolerance) return "StaleClock"
     if (session.offset === undefined) {
-      // the clock of the peer may be ahead, so envelopes up to this timestamp can be older than the replay windows
+      // the clock of the peer may be ahead, so envelopes up to this timestamp may have been sent before this node began
+      // to track replays
       const notBefore = offset + this.#completeSince + tolerance
       if (timestamp < notBefore || now < this.#completeSince + tolerance) return "Unproven"
       session.offset = offset
@@ -209,7 +210,7 @@ export class Sessions {
     return timestamp >= session.notBefore && window.accept(timestamp) ? "Fresh" : "Replay"
   }
 
-  /** Returns the cookie that the session must send back to prove that it is running now. */
+  /** Returns the cookie that the peer must send back to prove that it is running now. */
   challenge(session: Session): Uint8Array {
     const now = this.#now()
     if (session.challenge === undefined || now - session.challenge.at > challengeTimeout) {
@@ -218,13 +219,14 @@ export class Sessions {
     return session.challenge.cookie
   }
 
-  /** Checks the answer to a challenge. After a right answer, this node knows the clock of the session. */
+  /** Checks the answer to a challenge. A correct answer tells this node the clock offset of the peer's session. */
   prove({ session, timestamp }: Opened, cookie: Uint8Array): void {
     const now = this.#now()
     const { challenge } = session
     if (challenge === undefined || now - challenge.at > tolerance) return
     if (toText(challenge.cookie) !== toText(cookie)) return
-    // the peer has sealed its answer after `challenge.at`, so it has sealed later timestamps after `completeSince`
+    // the peer sealed its answer after `challenge.at`, so envelopes from `notBefore` onwards were sealed after
+    // `completeSince`
     if (session.offset === undefined) session.notBefore = timestamp - (challenge.at - this.#completeSince)
     session.offset = timestamp - now
     session.challenge = undefined

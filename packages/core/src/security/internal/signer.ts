@@ -38,8 +38,9 @@ export class Signer {
   /** Whether each member needs a certificate. */
   readonly requiresCertificates: boolean
   /**
-   * Returns the key of the member with a name, which may be this node. The key of a member that is dead or has left is
-   * known only if this node has seen the member alive. The membership replaces this function when it starts.
+   * Returns the key of the member with the given name, which may be this node. The key of a member that is dead or has
+   * left is known only if this node has seen the member alive. The membership protocol replaces this function when it
+   * starts.
    */
   keyOf: (name: string) => Uint8Array | undefined = () => undefined
   readonly #signatures: Signatures["Service"]
