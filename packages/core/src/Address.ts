@@ -44,8 +44,8 @@ export interface Parts {
 const hostOf = (text: string): string | undefined => {
   if (text.startsWith("[")) {
     if (!text.endsWith("]")) return undefined
-    // parse the text with a port: Effect's parser then also accepts a zone such as `%2`, which addresses of sockets can
-    // contain
+    // parse the text with a port, so that Effect's parser also accepts an IPv6 zone such as `%2`, which socket
+    // addresses can contain
     const inet = NetAddress.inetAddressFromString(`${text}:1`)
     return Result.isSuccess(inet) ? NetAddress.formatInet(NetAddress.toCanonical(inet.success)).slice(0, -2) : undefined
   }
@@ -141,7 +141,7 @@ export const fromStringOption = (text: string): Option.Option<Address> =>
 export const fromStringUnsafe: (text: string) => Address = Schema.decodeSync(AddressFromString)
 
 /**
- * Makes an address from a host and a port. An IPv6 address has no brackets here. Throws if the result is not a valid
+ * Makes an address from a host and a port. Pass an IPv6 host without brackets. Throws if the result is not a valid
  * address.
  *
  * @category constructors

@@ -66,8 +66,8 @@ export const Options = Schema.Struct({
    *
    * All nodes can have the same seeds, because a node skips its own address. A host name can have several addresses,
    * like the name of a headless service in Kubernetes. As long as the node runs, it looks up the host names again, and
-   * contacts each address without a live member. If no seed answers, the node logs a warning, runs alone, and tries
-   * again.
+   * contacts each address at which it knows no live member. If no seed answers, the node logs a warning, runs alone,
+   * and tries again.
    */
   seeds: withDefault(
     Texts.check(Schema.isMaxLength(maxSeeds, { expected: `at most ${maxSeeds} addresses` })).pipe(
@@ -79,10 +79,13 @@ export const Options = Schema.Struct({
   cluster: withDefault(ClusterName, "default"),
   /**
    * The cluster keys: see `SealedTransport.Options`. With a key, the node encrypts and authenticates all messages.
-   * Default: none, so everybody on the network can control the cluster.
+   * Default: none, so anyone on the network can control the cluster.
    */
   keys: Schema.optional(KeyTexts),
-  /** The `mode` of `SealedTransport.Options`, for a cluster that still has plain nodes. Needs `keys`. */
+  /**
+   * Lets the node work in a cluster in which some nodes do not encrypt yet: see `mode` in `SealedTransport.Options`.
+   * Needs `keys`.
+   */
   sealing: Schema.optional(Schema.Literals(modes)),
   /**
    * Metadata that other members see from the start, by section. `Metadata.Service` encodes a section, and
@@ -103,8 +106,8 @@ export const Options = Schema.Struct({
   /** Maximum number of requests over streams that the node has open at the same time, 1 to 10,000. Default: 32. */
   maxExchanges: integer(Node.defaults.maxExchanges, { minimum: 1, maximum: 10_000 }),
   /**
-   * Controls when the node restarts after a defect. Default: it always restarts, after 0.5 s at first. The delay grows
-   * up to 10 s if there are more defects.
+   * Controls when the node restarts after a defect. Default: the node always restarts. The delay starts at 0.5 s, and
+   * grows to 10 s with repeated defects.
    */
   defectRetryPolicy: withDefault(
     Schema.declare((input: unknown): input is Schedule.Schedule<unknown, unknown> => Schedule.isSchedule(input), {
@@ -146,10 +149,10 @@ export type Services =
  * optional. Each of them changes one part of the node:
  *
  * - `PushThenPull`, `RumorMongering` or `DirectMail`: the strategy that spreads messages
- * - `PeerSelection`: the way in which the node chooses peers
- * - `BroadcastOptions`: the time for which messages are kept, and other limits
- * - `ReplicaStore`: the place where replicated data are stored
- * - `Replication`: the way in which replicas are compared
+ * - `PeerSelection`: how the node chooses peers
+ * - `BroadcastOptions`: how long messages are kept, and other limits
+ * - `ReplicaStore`: where replicated data is stored
+ * - `Replication`: how replicas are compared
  *
  * @category layers
  * @since 0.1.0
@@ -179,10 +182,10 @@ export const layer = (
   )
 
 /**
- * Leaves the cluster before the other parts of the node close. So the node can still send its last messages.
+ * Leaves the cluster before the other parts of the node close, so that the node can still send its last messages.
  *
- * A leave takes several gossip rounds. `TestClock` does not advance while a scope closes. So with `TestClock`, the node
- * does not wait for these rounds, and announces its leave only once.
+ * A leave takes several gossip rounds. With `TestClock`, the node announces its leave only once and does not wait,
+ * because that clock does not advance while a scope closes.
  */
 const leaving = (timeout: number): Layer.Layer<never, never, Membership.Membership> =>
   Layer.effectDiscard(Effect.gen(function*() {
@@ -211,7 +214,7 @@ const { defectRetryPolicy: _policy, keys: _keys, metadata: _metadata, ...textual
 const readKeys = (name: string) => Config.withDefault(Config.Redacted(name), undefined)
 
 /**
- * Reads {@link Options} from `Config`, where they have the same names. Commas separate seeds. `metadata` and
+ * Reads {@link Options} from `Config`, using the option names as keys. Seeds are separated by commas. `metadata` and
  * `defectRetryPolicy` cannot be written as text, so they are not read.
  *
  * @category config
@@ -224,8 +227,8 @@ export const config = Config.map(
 
 /**
  * Like {@link layer}, but reads the options from environment variables: `GOSSIP_NAME`, `GOSSIP_SEEDS` (separated by
- * commas), `GOSSIP_KEYS`, `GOSSIP_LEAVE_TIMEOUT` and so on. If an option is in the argument, its variable is
- * ignored.
+ * commas), `GOSSIP_KEYS`, `GOSSIP_LEAVE_TIMEOUT` and so on. An option passed to this function overrides its environment
+ * variable.
  *
  * @category layers
  * @since 0.1.0

@@ -1,6 +1,6 @@
 /**
- * The errors of a node and of its services. Each error is a {@link GossipError} with a
- * `reason`. Only transports fail with another error, the `TransportError`.
+ * The errors of a node and of its services. Each error is a {@link GossipError} with a `reason`. Transports are the
+ * only exception: they fail with a `TransportError`.
  *
  * **Example** (Handling one reason)
  *
@@ -65,7 +65,7 @@ export class GaveUp extends Schema.TaggedError<GaveUp>()("GaveUp", {
 }
 
 /**
- * The operation has caused a defect of the node, and the node has restarted.
+ * The operation caused a defect in the node, and the node has restarted.
  *
  * @category errors
  * @since 0.1.0
@@ -184,7 +184,7 @@ export class EndpointTaken extends Schema.TaggedError<EndpointTaken>()("Endpoint
 }
 
 /**
- * With this section, the metadata of this node would not fit into a datagram. Nothing was changed.
+ * The new section would make this node's metadata too large for a datagram. Nothing was changed.
  *
  * @category errors
  * @since 0.1.0
@@ -192,9 +192,9 @@ export class EndpointTaken extends Schema.TaggedError<EndpointTaken>()("Endpoint
 export class MetadataTooLarge extends Schema.TaggedError<MetadataTooLarge>()("MetadataTooLarge", {
   /** Id of the section that was changed. */
   section: Schema.String,
-  /** Size of all sections in bytes. */
+  /** Total size of all metadata sections in bytes. */
   size: Schema.Int,
-  /** Bytes. */
+  /** The maximum allowed size in bytes. */
   limit: Schema.Int
 }) {
   override get message() {
@@ -227,9 +227,9 @@ export class InvalidMetadata extends Schema.TaggedError<InvalidMetadata>()("Inva
  * @since 0.1.0
  */
 export class PayloadTooLarge extends Schema.TaggedError<PayloadTooLarge>()("PayloadTooLarge", {
-  /** Bytes. */
+  /** The actual size in bytes. */
   size: Schema.Int,
-  /** Bytes. */
+  /** The maximum allowed size in bytes. */
   limit: Schema.Int
 }) {
   override get message() {
@@ -286,7 +286,7 @@ export class CollectionTaken extends Schema.TaggedError<CollectionTaken>()("Coll
 
 /**
  * The map or CRDT cannot be opened, because its limits are higher than those of the node, or because the stored data
- * are of another kind.
+ * belongs to a different data type.
  *
  * @category errors
  * @since 0.1.0
@@ -323,9 +323,9 @@ export class CollectionClosed extends Schema.TaggedError<CollectionClosed>()("Co
 export class EntryTooLarge extends Schema.TaggedError<EntryTooLarge>()("EntryTooLarge", {
   collection: Schema.String,
   what: Schema.Literals(["key", "value"]),
-  /** Bytes. */
+  /** The actual size in bytes. */
   size: Schema.Int,
-  /** Bytes. */
+  /** The maximum allowed size in bytes. */
   limit: Schema.Int
 }) {
   override get message() {
@@ -397,11 +397,11 @@ const explanations = { Behind: "", NotHeld: " (it has not opened it)", Refusing:
  */
 export class NotStable extends Schema.TaggedError<NotStable>()("NotStable", {
   collection: Schema.String,
-  /** Milliseconds. */
+  /** The timeout in milliseconds. */
   timeout: Schema.Number,
   /** Number of live members that may lack the write. Undefined if the number is unknown. */
   count: Schema.UndefinedOr(Schema.Int),
-  /** Some of these members. */
+  /** A sample of the members that may lack the write. */
   lagging: Schema.Array(LaggingMember)
 }) {
   override get message() {
@@ -472,7 +472,7 @@ export class UnreadableState extends Schema.TaggedError<UnreadableState>()("Unre
   crdt: Schema.String,
   /** Number of writes that cannot be read. */
   count: Schema.Int,
-  /** The reason why the first of these writes cannot be read. */
+  /** The reason why the first unreadable write could not be decoded. */
   problem: Schema.String
 }) {
   override get message() {
@@ -481,7 +481,7 @@ export class UnreadableState extends Schema.TaggedError<UnreadableState>()("Unre
 }
 
 /**
- * The counter would exceed 2^53 - 1, because JavaScript cannot represent larger integers exactly. Nothing was written.
+ * The counter would exceed 2^53 - 1, the largest safe integer in JavaScript. Nothing was written.
  *
  * @category errors
  * @since 0.1.0
@@ -499,7 +499,8 @@ export class CounterOverflow extends Schema.TaggedError<CounterOverflow>()("Coun
 // -----------------------------------------------------------------------------
 
 /**
- * The node has lost the lease, because no majority of the voters has extended it in time. The effect was interrupted.
+ * The node has lost the lease, because it could not get a majority of the voters to extend the lease in time. The
+ * effect was interrupted.
  *
  * @category errors
  * @since 0.1.0
@@ -513,7 +514,7 @@ export class LeaseLost extends Schema.TaggedError<LeaseLost>()("LeaseLost", {
 }
 
 /**
- * No majority of the voters has answered. The leases of the node stay valid until they expire.
+ * Too few voters answered to form a majority. The leases that the node already holds stay valid until they expire.
  *
  * @category errors
  * @since 0.1.0
@@ -535,7 +536,7 @@ export class NoMajority extends Schema.TaggedError<NoMajority>()("NoMajority", {
 // -----------------------------------------------------------------------------
 
 /**
- * An operation of `Keyring` has failed because of some members.
+ * A `Keyring` operation failed because some members were not ready for it.
  *
  * @category errors
  * @since 0.1.0
@@ -587,7 +588,7 @@ export class StoreFull extends Schema.TaggedError<StoreFull>()("StoreFull", stor
 }
 
 /**
- * Another process, or another node of this process, uses the store.
+ * Another process, or another node in this process, is already using the store.
  *
  * @category errors
  * @since 0.1.0
@@ -611,8 +612,8 @@ export const Loss = Schema.Struct({
   piece: Schema.String,
   problem: Schema.String,
   /**
-   * Whether only the end is lost, for example because of an unfinished commit. The data are then the result of all
-   * commits up to an earlier one.
+   * Whether only the end of the data is lost, for example because of an unfinished commit. If so, the remaining data is
+   * a consistent earlier state.
    */
   isTail: Schema.Boolean
 })
@@ -624,7 +625,7 @@ export const Loss = Schema.Struct({
 export type Loss = typeof Loss.Type
 
 /**
- * Stored data were changed, cut off or removed. The store was not opened, and the data were not changed.
+ * Stored data was modified, truncated or removed. The node did not open the store, and left the data untouched.
  *
  * @category errors
  * @since 0.1.0
@@ -640,8 +641,8 @@ export class StoreDamaged extends Schema.TaggedError<StoreDamaged>()("StoreDamag
 }
 
 /**
- * Another release of this library has stored the data in a format that this release cannot read. The store was not
- * opened, and the data were not changed.
+ * Another release of this library has stored the data in a format that this release cannot read. The node did not open
+ * the store, and left the data untouched.
  *
  * @category errors
  * @since 0.1.0
@@ -650,7 +651,7 @@ export class StoreVersionUnknown extends Schema.TaggedError<StoreVersionUnknown>
   collection: Schema.String,
   /** The name of the file or the key. */
   piece: Schema.String,
-  /** The version of the format of the stored data. */
+  /** The format version of the stored data. */
   version: Schema.Int
 }) {
   override get message() {
@@ -666,7 +667,7 @@ export class StoreVersionUnknown extends Schema.TaggedError<StoreVersionUnknown>
 // -----------------------------------------------------------------------------
 
 /**
- * The reasons of a {@link GossipError}.
+ * The possible reasons for a {@link GossipError}.
  *
  * @category errors
  * @since 0.1.0
@@ -717,7 +718,7 @@ export const GossipErrorReason = Schema.Union([
 export type GossipErrorReason = typeof GossipErrorReason.Type
 
 /**
- * The error of all operations, except those of a transport. A `GossipError` has the same message as its `reason`.
+ * The error type of all operations except transport operations. A `GossipError` has the same message as its `reason`.
  *
  * @category errors
  * @since 0.1.0
@@ -731,7 +732,7 @@ export class GossipError extends Schema.TaggedError<GossipError>()("GossipError"
 }
 
 /**
- * Fails with a reason.
+ * Fails with a `GossipError` that wraps the given reason.
  *
  * @category errors
  * @since 0.1.0

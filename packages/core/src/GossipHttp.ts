@@ -1,5 +1,6 @@
 /**
- * HTTP routes that show the state of a node. Orchestrators such as Kubernetes, Prometheus and operators can use them.
+ * HTTP routes that show the state of a node. They are meant for operators, for Prometheus, and for orchestrators such
+ * as Kubernetes.
  *
  * | route          | response                                                                                                 |
  * | -------------- | -------------------------------------------------------------------------------------------------------- |
@@ -97,7 +98,8 @@ export const layer = (
     const status = (isWell: boolean, text: string) =>
       HttpServerResponse.text(`${text}\n`, { status: isWell ? 200 : 503 })
 
-    // a section is decoded if a layer of typed metadata for it runs in this process, and shown as base64 otherwise
+    // a metadata section is decoded if its `Metadata.Service` layer runs in this process; otherwise it is shown as
+    // base64
     const members = Effect.flatMap(
       membership.members,
       (members) => membersJson(members.map((member) => ({ ...member, metadata: Metadata.toJson(membership, member) })))

@@ -1,6 +1,6 @@
 /**
- * The metrics of a node. Each metric has the attribute `node` with the name of the node. The descriptions below name
- * its other attributes.
+ * The metrics of a node. Each metric has the attribute `node` with the name of the node. The descriptions below list
+ * any additional attributes.
  *
  * A metric appears when something is counted for the first time, and disappears when the node ends.
  *
@@ -59,9 +59,9 @@ export const exchanges = Metric.counter("gossip_exchanges", { description: "Requ
  * - a frame or a message cannot be decoded: `Malformed`, `ForeignVersion`, `ForeignCluster`, `UndecodableMessage`;
  * - a sealed transport has refused a message: `PlainPeer`, `UnknownKey`, `RemovedKey`, `BadSeal`, `StaleClock`,
  *   `Replay`, `Unproven`;
- * - a queue or table is full: `ReceiveBufferFull`, `MailboxFull`, `SendQueueFull`, `LogsFull`, `TableFull`, `NameTaken`,
- *   `RelaysFull`, `StrangersFull`, `ReportsFull`, `RumorsFull`, `PiecesFull`, `RequestsFull`, `PublishQueueFull`, `DigestsFull`, `TooManyPulls`,
- *   `TopicBufferFull`;
+ * - a queue or table is full: `ReceiveBufferFull`, `MailboxFull`, `SendQueueFull`, `LogsFull`, `TableFull`,
+ *   `NameTaken`, `RelaysFull`, `StrangersFull`, `ReportsFull`, `RumorsFull`, `PiecesFull`, `RequestsFull`,
+ *   `PublishQueueFull`, `DigestsFull`, `TooManyPulls`, `TopicBufferFull`;
  * - a message cannot be used: `Unexpected`, `Misdirected` (for another node), `LateAck`, `LatePong`,
  *   `FutureIncarnation`, `FutureToken`, `Unknown` (from or about an unknown node),
  *   `Forgotten` (about a process that this node has forgotten), `Inconsistent`, `Stranger` (the sender is not a
@@ -74,7 +74,7 @@ export const exchanges = Metric.counter("gossip_exchanges", { description: "Requ
  * - an entry from a peer was refused: `ReplicaClockAhead`, `ReplicaFull`, `ReplicaTooLarge`, `ReplicaMalformed`; or
  *   anti-entropy must transfer it later: `ReplicaBehind`;
  * - a subscriber of a map was too slow, and starts again with all current entries: `ReplicaFeedLagged`;
- * - a message caused a defect of the node (`Defect`) or of a subscriber (`SubscriberDefect`);
+ * - a message caused a defect in the node (`Defect`) or in a subscriber (`SubscriberDefect`);
  * - a message could not be sent (`SendFailed`), or is too large (`TooLarge`).
  *
  * @category metrics
@@ -179,8 +179,8 @@ export const sendQueuePeak = Metric.gauge("gossip_send_queue_peak", {
 export const streamPeers = Metric.gauge("gossip_stream_peers", { description: "Peers that datagrams do not reach" })
 
 /**
- * Open channels to members, which carry requests of `MemberRpc`. If this node and a member have each opened a channel
- * to the other, these count as two channels.
+ * Open channels to members, which carry `MemberRpc` requests. If this node and a member have each opened a channel to
+ * the other, these count as two channels.
  *
  * @category metrics
  * @since 0.1.0
@@ -227,7 +227,7 @@ export const rumorsDelivered = Metric.counter("gossip_rumors_delivered", {
 })
 
 /**
- * Sent messages with a payload, by `strategy`. `anti-entropy` counts as a strategy here.
+ * Number of payload-carrying messages sent, by `strategy`. `anti-entropy` counts as a strategy here.
  *
  * To get the average number of copies that a node receives, divide the sum over all nodes by the sum of
  * `gossip_rumors_delivered`.
@@ -240,7 +240,7 @@ export const payloadMessages = Metric.counter("gossip_payload_messages", {
 })
 
 /**
- * Bytes of sent messages with a payload, by `strategy`.
+ * Bytes sent in messages that carry a payload, by `strategy`.
  *
  * @category metrics
  * @since 0.1.0
@@ -250,7 +250,7 @@ export const payloadBytes = Metric.counter("gossip_payload_bytes", {
 })
 
 /**
- * Received payloads of rumors that the node already had, by `strategy`.
+ * Number of times that the node received a rumor payload that it already had, by `strategy`.
  *
  * @category metrics
  * @since 0.1.0
@@ -260,7 +260,7 @@ export const payloadsRedundant = Metric.counter("gossip_payloads_redundant", {
 })
 
 /**
- * Sent broadcast messages without a payload, by `strategy`.
+ * Number of control messages sent (broadcast messages without a payload), by `strategy`.
  *
  * @category metrics
  * @since 0.1.0
@@ -270,7 +270,7 @@ export const controlMessages = Metric.counter("gossip_control_messages", {
 })
 
 /**
- * Bytes of sent broadcast messages without a payload, by `strategy`.
+ * Bytes sent in control messages (broadcast messages without a payload), by `strategy`.
  *
  * @category metrics
  * @since 0.1.0
@@ -280,8 +280,8 @@ export const controlBytes = Metric.counter("gossip_control_bytes", {
 })
 
 /**
- * Sum of the ages of all rumors at their delivery in milliseconds, by
- * `strategy`. To get the mean delay without the time in transit, divide it by `gossip_rumors_delivered`.
+ * Sum of the ages that rumors had when they were delivered, in milliseconds, by `strategy`. Divide this sum by
+ * `gossip_rumors_delivered` to get the mean delay, excluding network transit time.
  *
  * @category metrics
  * @since 0.1.0
@@ -291,7 +291,7 @@ export const deliveryDelay = Metric.counter("gossip_delivery_delay_millis", {
 })
 
 /**
- * Highest age of a rumor at its delivery in milliseconds, by `strategy`.
+ * Highest age that a rumor had when it was delivered, in milliseconds, by `strategy`.
  *
  * @category metrics
  * @since 0.1.0
@@ -301,7 +301,7 @@ export const deliveryDelayMax = Metric.gauge("gossip_delivery_delay_max_millis",
 })
 
 /**
- * The highest number of hops of a rumor until its delivery at this node, by `strategy`.
+ * The highest number of hops that a rumor took to reach this node, by `strategy`.
  *
  * @category metrics
  * @since 0.1.0
@@ -321,7 +321,7 @@ export const rumorsHeld = Metric.gauge("gossip_rumors_held", {
 })
 
 /**
- * Total size of the payloads of these rumors in bytes.
+ * Total payload size of the rumors that this node stores, in bytes.
  *
  * @category metrics
  * @since 0.1.0
@@ -410,8 +410,7 @@ export const clockSkew = Metric.gauge("gossip_clock_skew", {
 })
 
 /**
- * Number of times that the node has written a store again, because another program had removed or changed the stored
- * data.
+ * Number of times that the node has rewritten a store because another program had removed or changed the stored data.
  *
  * @category metrics
  * @since 0.1.0
@@ -429,7 +428,7 @@ export const replicaRewritten = Metric.counter("gossip_replica_rewritten", {
 export const leases = Metric.gauge("gossip_leases", { description: "Leases that this node holds" })
 
 /**
- * Leases that this node got or that ended here, by `change` (`Granted`, `Lost`, `Released`).
+ * Number of times that this node acquired, lost or released a lease, by `change` (`Granted`, `Lost`, `Released`).
  *
  * @category metrics
  * @since 0.1.0

@@ -151,14 +151,15 @@ const failure = ({ endpoint, member, wasOpen }: Channel, reason: EndReason): Rpc
 const tooLarge = (size: number): string => `the message has ${size} bytes, and the limit is ${maxSize}`
 
 /**
- * Makes a client protocol that sends all requests to one member. `RpcClient.make` uses it. Most applications use {@link client}.
+ * Makes a client protocol that sends all requests to one member. `RpcClient.make` uses it. Most applications use
+ * {@link client}.
  *
  * **Details**
  *
  * The first request opens a channel to the member. The channel closes when the scope closes. If the channel ends
  * earlier, all open requests fail, and the next request opens a new channel. The protocol never repeats a request.
  *
- * The `RpcSerialization` must mark where each message ends: `layerSchemaBinary` or `layerNdjson`.
+ * The `RpcSerialization` must mark where each message ends, so use `layerSchemaBinary` or `layerNdjson`.
  *
  * @category protocols
  * @since 0.1.0
@@ -178,7 +179,7 @@ export const makeClientProtocol = (
     interface Connection {
       readonly channel: Channel
       readonly parser: RpcSerialization.Parser
-      /** The id of the client that has sent each open request. The key is the id of the request. */
+      /** Maps the id of each open request to the id of the client that sent it. */
       readonly requests: Map<string | number, number>
       error: RpcClientError | undefined
     }
@@ -242,7 +243,7 @@ export const makeClientProtocol = (
       send: (clientId, request) =>
         Effect.suspend(() => {
           if (request._tag !== "Request") {
-            // nothing to do for a request of an earlier connection, because the request has ended with that connection
+            // ignore a request from an earlier connection, because the request ended with that connection
             if (connection === undefined || "requestId" in request && !connection.requests.has(request.requestId)) {
               return Effect.void
             }
@@ -276,10 +277,11 @@ const encode = (parser: RpcSerialization.Parser, message: FromClientEncoded | Fr
 }
 
 /**
- * Makes a server protocol for requests of members. `RpcServer.make` uses it. Most applications use {@link layerServer}.
+ * Makes a server protocol that receives requests from members. `RpcServer.make` uses it. Most applications use
+ * {@link layerServer}.
  *
- * Fails with
- * `EndpointTaken` if this node already serves the endpoint. The server and its clients must use the same `RpcSerialization`.
+ * Fails with `EndpointTaken` if this node already serves the endpoint. The server and its clients must use the same
+ * `RpcSerialization`.
  *
  * @category protocols
  * @since 0.1.0
@@ -417,14 +419,14 @@ const serialization = RpcSerialization.layerSchemaBinary()
 // -----------------------------------------------------------------------------
 
 /**
- * Calls the RPCs of a group at members.
+ * A client that calls a group of RPCs on other members.
  *
  * @category models
  * @since 0.1.0
  */
 export interface Client<Rpcs extends Rpc.Any> {
   /**
-   * Returns the RPCs of one member, which can be this node itself.
+   * Returns an RPC client for one member, which can be this node itself.
    *
    * A call fails with the errors of its RPC, or with an `RpcClientError`:
    *
@@ -440,13 +442,13 @@ export interface Client<Rpcs extends Rpc.Any> {
     call: (client: RpcClient.RpcClient<Rpcs, RpcClientError>, member: string) => Effect.Effect<A, E, R>
   ) => Effect.Effect<ReadonlyMap<string, Exit.Exit<A, E>>, never, R>
 
-  /** Like `toEach`, for all live members. This node is included. */
+  /** Like `toEach`, but calls all live members, including this node. */
   readonly toAll: <A, E, R>(
     call: (client: RpcClient.RpcClient<Rpcs, RpcClientError>, member: string) => Effect.Effect<A, E, R>
   ) => Effect.Effect<ReadonlyMap<string, Exit.Exit<A, E>>, never, R>
 }
 
-/** If the handler had a defect or was interrupted, returns a typed error instead. */
+/** Converts a defect or an interruption of the handler into a typed error. */
 const typed = <E>(member: string, cause: Cause.Cause<E>): Cause.Cause<E | RpcClientError> => {
   if (Cause.hasFails(cause)) return cause
   const reason = Cause.hasDies(cause)
@@ -455,11 +457,11 @@ const typed = <E>(member: string, cause: Cause.Cause<E>): Cause.Cause<E | RpcCli
   return Cause.fail(new RpcClientError({ reason }))
 }
 
-/** A connection is closed after it was unused for this time. */
+/** A connection is closed after it has been idle for this long. */
 const idleTimeToLive = "1 minute"
 
 /**
- * Makes a client that can call the RPCs of a group at each member that serves the group.
+ * Makes a client that can call a group of RPCs on any member that serves the group.
  *
  * @category constructors
  * @since 0.1.0

@@ -3,7 +3,8 @@
  * limits as a real network: datagrams have a maximum size, and requests can time out.
  *
  * The transports share a {@link MemoryNetwork}. The {@link NetworkModel} of the network decides when datagrams and
- * streams arrive. By default they arrive immediately. The simulated network of the testkit is another model.
+ * streams arrive. By default they arrive immediately. The simulated network of the testkit is an alternative
+ * `NetworkModel`.
  *
  * **When to use**
  *
@@ -52,7 +53,7 @@ const positive = { minimum: 1, maximum: Number.MAX_SAFE_INTEGER }
  * @since 0.1.0
  */
 export const Options = Schema.Struct({
-  /** The address of the transport. No other transport of the network may use the address. */
+  /** The address of the transport. No other transport on the network may use the address. */
   address: Schema.toType(Address.Address),
   /** Maximum size of a datagram in bytes, at least 1. Default: 1400. */
   maxDatagramSize: integer(defaultMaxDatagramSize, positive),
@@ -85,8 +86,8 @@ export interface Packet {
 }
 
 /**
- * The result of a datagram. `Received`: the transport at the address has received it. `NotReceiving`: this transport
- * has no receiver, and has dropped it. `NoSuchAddress`: there is no transport at the address.
+ * The outcome of delivering a datagram. `Received`: the transport at the address has received it. `NotReceiving`: this
+ * transport has no receiver, and has dropped it. `NoSuchAddress`: there is no transport at the address.
  *
  * @category models
  * @since 0.1.0
@@ -148,12 +149,12 @@ export interface NetworkModel {
   readonly opened: (stream: Stream) => void
 
   /**
-   * Called when a request or a response of this size is sent. The data arrive when the model calls `arrive`. The model
-   * may call it only once.
+   * Called when a request or a response is sent. The data arrives when the model calls `arrive`. The model may call
+   * `arrive` only once.
    */
   readonly leg: (stream: Stream, leg: Leg, bytes: number, arrive: () => void) => void
 
-  /** Called when a stream has closed. Data that are still in transit will not arrive. */
+  /** Called when a stream has closed. Data that is still in transit will not arrive. */
   readonly closed: (stream: Stream, outcome: Outcome) => void
 }
 
@@ -180,7 +181,7 @@ export class MemoryNetwork extends Context.Service<MemoryNetwork, {
 // -----------------------------------------------------------------------------
 
 /**
- * A network without delay and loss.
+ * A network without delay or loss.
  *
  * @category constructors
  * @since 0.1.0
@@ -213,7 +214,7 @@ export const makeNetwork = (model: NetworkModel = idealNetwork): MemoryNetwork["
 // -----------------------------------------------------------------------------
 
 /**
- * Provides a network without delay and loss.
+ * Provides a network without delay or loss.
  *
  * @category layers
  * @since 0.1.0
@@ -221,7 +222,7 @@ export const makeNetwork = (model: NetworkModel = idealNetwork): MemoryNetwork["
 export const layerNetwork: Layer.Layer<MemoryNetwork> = Layer.sync(MemoryNetwork, () => makeNetwork())
 
 /**
- * Provides a transport of the {@link MemoryNetwork}. Fails with `AddressInUse` or `InvalidOption`.
+ * Provides a transport that is attached to the {@link MemoryNetwork}. Fails with `AddressInUse` or `InvalidOption`.
  *
  * @category layers
  * @since 0.1.0

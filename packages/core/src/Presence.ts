@@ -1,6 +1,7 @@
 /**
- * Entries that end with the process that published them, such as the players of a game server, or the documents that a
- * process has open. Each node publishes entries of its own, and all nodes see the entries of all live members.
+ * Shares entries that exist only while the process that published them is running, such as the players of a game
+ * server, or the documents that a process has open. Each node publishes entries of its own, and all nodes see the
+ * entries of all live members.
  *
  * **Example** (Players that are online)
  *
@@ -31,9 +32,10 @@
  *
  * **Consistency**
  *
- * An entry is visible at a node while the node considers the owner live. A suspected owner keeps its entries. After a
- * crash they disappear when the owner is declared dead, and after a leave immediately. During a partition, each part
- * sees only the entries of its own members. Several nodes can publish the same key, so presence is not a lock.
+ * An entry is visible at a node while the node considers the owner live. A suspected owner keeps its entries. The
+ * entries of a crashed owner disappear when it is declared dead. The entries of an owner that leaves disappear
+ * immediately. During a partition, each side sees only the entries of its own members. Several nodes can publish the
+ * same key, so presence is not a lock.
  *
  * @since 0.1.0
  */
@@ -89,7 +91,7 @@ export interface Entry<K, V> {
 }
 
 /**
- * An event of `changes`.
+ * An event emitted by `changes`.
  *
  * @category models
  * @since 0.1.0
@@ -103,31 +105,31 @@ export type Change<K, V> =
   | { readonly _tag: "Left"; readonly owner: string; readonly key: K }
 
 /**
- * A presence service. Reading returns what this node knows, and sends no messages.
+ * A presence service. Reads use this node's local copy, and send no messages.
  *
- * The schemas of this node may reject entries of another version of the application. `entries`, `of` and `changes` leave
- * out such entries, and `get` fails. The node logs and counts them.
+ * The schemas of this node may reject entries written by another version of the application. `entries`, `of` and
+ * `changes` leave out such entries, and `get` fails. The node logs and counts rejected entries.
  *
  * @category models
  * @since 0.1.0
  */
 export interface Presence<K, V> {
   /**
-   * Publishes an entry of this node, or replaces its value. Completes when this node can read the entry. Fails with
-   * `InvalidKey`, `InvalidValue`, `EntryTooLarge` or `ReplicaFull`, or if the node has ended.
+   * Publishes an entry owned by this node, or replaces its value. Completes when this node can read the entry. Fails
+   * with `InvalidKey`, `InvalidValue`, `EntryTooLarge` or `ReplicaFull`, or if the node has ended.
    */
   readonly set: (key: K, value: V) => Effect.Effect<void, GossipError>
 
   /**
-   * Publishes several entries of this node in one write. Only new and changed entries are sent. Other entries of this
-   * node stay as they are. Fails with the same errors as `set`.
+   * Publishes several entries in one write. Only new and changed entries are sent. Other entries of this node stay as
+   * they are. Fails with the same errors as `set`.
    */
   readonly setAll: (entries: Iterable<readonly [key: K, value: V]>) => Effect.Effect<void, GossipError>
 
-  /** Deletes an entry of this node. Does nothing if this node has no entry with this key. */
+  /** Deletes an entry that this node has published. Does nothing if this node has no entry with this key. */
   readonly delete: (key: K) => Effect.Effect<void, GossipError>
 
-  /** Deletes several entries of this node in one write. */
+  /** Deletes several of this node's entries in one write. */
   readonly deleteAll: (keys: Iterable<K>) => Effect.Effect<void, GossipError>
 
   /** The entries of all live members, in no particular order. */
@@ -172,8 +174,8 @@ export const Settings = Schema.Struct({
   /** Maximum size of an encoded value, 1 B to 256 KiB. Default: 16 KiB. */
   maxValueSize: integer(16 * kibibyte, { minimum: 1, maximum: 256 * kibibyte }),
   /**
-   * Maximum number of entries of all nodes, 1 to 16,777,216. Entries of dead members count for some minutes. Default:
-   * 1,000,000.
+   * Maximum number of entries across all nodes, 1 to 16,777,216. Entries of dead members still count towards the limit
+   * for a few minutes. Default: 1,000,000.
    */
   maxEntries: integer(defaultLimits.maxKeys, { minimum: 1, maximum: 2 ** 24 }),
   /** Maximum total size of all entries, 1 KiB to 64 GiB. Default: 256 MiB. */
@@ -188,8 +190,8 @@ export const Settings = Schema.Struct({
  */
 export type Options<K extends Codec, V extends Codec> = typeof Settings.Encoded & {
   /**
-   * Schema of the keys. Equal keys must have equal encodings. Strings, numbers and literals fulfil this condition, and
-   * so do tuples and structs of them.
+   * Schema of the keys. Equal keys must have equal encodings. Strings, numbers and literals can be used as keys, and so
+   * can tuples and structs of them.
    */
   readonly key: K
   /** Schema of the values. You can add optional fields while nodes with the old schema still run. */
@@ -209,10 +211,10 @@ export interface Definition<Self, K extends Codec, V extends Codec>
   readonly valueSchema: V
 
   /**
-   * Takes part in the presence service. When the layer closes, the entries of this node disappear.
+   * Connects this node to the presence service. When the layer closes, the entries of this node disappear.
    *
-   * Fails with `CollectionTaken` if the node already has a map, CRDT or presence service with this name. Also fails with
-   * `InvalidOption`, `CollectionRefused` and `MetadataTooLarge`.
+   * Fails with `CollectionTaken` if the node already has a map, CRDT or presence service with this name. Also fails
+   * with `InvalidOption`, `CollectionRefused` and `MetadataTooLarge`.
    */
   readonly layer: Layer.Layer<Self, GossipError, Replica | Membership>
 }
@@ -222,8 +224,8 @@ export interface Definition<Self, K extends Codec, V extends Codec>
 // -----------------------------------------------------------------------------
 
 /**
- * Defines a presence service. All nodes must define it with the same name, which is the name of the service: 1 to 120
- * bytes without white space. Each node also publishes this name in a section of its metadata, so keep it short.
+ * Defines a presence service. All nodes must use the same service name: 1 to 120 bytes without white space. Each node
+ * also publishes this name in a section of its metadata, so keep it short.
  *
  * Keys and values are encoded with `SchemaBinary` in its evolvable mode.
  *
@@ -248,22 +250,22 @@ export const Service =
 // internals
 // -----------------------------------------------------------------------------
 
-/** Number of entries to decode before other fibers can run, which takes a few milliseconds. */
+/** Number of entries to decode before yielding to other fibers. Such a batch takes a few milliseconds. */
 const yieldAfter = 256
 
 /**
  * Minimum time between two repairs of this node's entries. If two nodes have the same name by mistake, each overwrites
- * the entries of the other, but not more often than this.
+ * the entries of the other, but at most once per interval.
  */
 const repairInterval = "1 second"
 
-/** Time between two searches for entries of absent owners. */
+/** Interval between scans for entries whose owner is no longer a live member. */
 const cleanInterval = "1 minute"
 
-/** After this number of consecutive searches have found an owner absent, its entries are deleted. */
+/** An owner's entries are deleted once the owner has been absent in this many consecutive scans. */
 const searchesBeforeCleaning = 5
 
-/** Maximum number of entries of absent owners that are deleted in one write. */
+/** Maximum number of entries that one write deletes when it cleans up after absent owners. */
 const maxDeletes = 1024
 
 const make = Effect.fnUntraced(function*<K, V>(
@@ -282,7 +284,7 @@ const make = Effect.fnUntraced(function*<K, V>(
   yield* subscriptions.endWith(replica.failure)
   const index = new PresenceIndex((entry) => subscriptions.publish(entry))
 
-  /** The entries that this node publishes. The collection must contain exactly these entries of this node. */
+  /** The entries that this node publishes. Repairs keep the replicated collection in line with this map. */
   const own = new Map<string, Uint8Array>()
   /** Entries of this node that another node has changed, or that this node may have lost. */
   const doubtful = new Set<string>()
@@ -373,7 +375,7 @@ const make = Effect.fnUntraced(function*<K, V>(
   })
 
   const changes = Stream.suspend(() => {
-    /** The entries that the subscriber knows. */
+    /** The entries that have already been reported to the subscriber. */
     const reported = new Map<string, OwnedEntry>()
     const toChange = (id: string): ReadonlyArray<Change<K, V>> => {
       const before = reported.get(id)
@@ -456,8 +458,8 @@ const make = Effect.fnUntraced(function*<K, V>(
   // ---------------------------------------------------------------------------
 
   /**
-   * Writes entries of this node again that other nodes have deleted during a partition. Deletes the entries of an earlier
-   * process of this node.
+   * Restores this node's entries if other nodes deleted them during a partition. Also deletes entries that this node
+   * published before its process restarted.
    */
   const repair = Effect.gen(function*() {
     yield* needsRepair.await
@@ -485,9 +487,9 @@ const make = Effect.fnUntraced(function*<K, V>(
     yield* Effect.sleep(repairInterval)
   })
 
-  /** Number of consecutive searches that have found an owner absent. The key is the name of the owner. */
+  /** Maps the name of each absent owner to the number of consecutive scans in which it was absent. */
   let absences = new Map<string, number>()
-  /** Deletes the entries of owners that have been absent for some minutes. Only one live node does this. */
+  /** Deletes the entries of owners that have been absent for a few minutes. Only one live node does this. */
   const clean = Effect.gen(function*() {
     yield* Effect.sleep(cleanInterval)
     absences = new Map(index.absentOwners().map((owner) => [owner, (absences.get(owner) ?? 0) + 1]))
@@ -504,7 +506,7 @@ const make = Effect.fnUntraced(function*<K, V>(
 
   const attributes = { presence: id }
   return {
-    // no span for a single entry, because a span would take a quarter of the time of a write
+    // single writes are not traced, because a tracing span would take a quarter of the write's time
     set: (key, value) => setAll([[key, value]]),
     setAll: (entries) => Effect.withSpan(setAll(entries), "Presence.setAll", { attributes }),
     delete: (key) => deleteAll([key]),

@@ -1,6 +1,6 @@
 /**
  * A conflict-free replicated data type (CRDT) that all nodes share: a counter, set, register or map. Each node can
- * write at any time, and no write is lost. The module `Crdt` describes the kinds.
+ * write at any time, and no write is lost. The module `Crdt` describes the available types.
  *
  * **When to use**
  *
@@ -111,15 +111,15 @@ export interface UpdateOptions {
 }
 
 /**
- * A replicated data type as a service. Reading returns the copy of this node, and sends no messages.
+ * A replicated data type as a service. Reads use this node's local copy, and send no messages.
  *
  * @category models
  * @since 0.1.0
  */
 export interface ReplicatedCrdt<C extends Crdt.Any> {
   /**
-   * The current value. Fails with `UnreadableState` if the schemas of this version of the application cannot read a
-   * part of it, and with `CounterOverflow` if the sum of a counter exceeds 2^53 - 1.
+   * The current value. Fails with `UnreadableState` if this version of the application cannot decode part of the value.
+   * Fails with `CounterOverflow` if the sum of a counter exceeds 2^53 - 1.
    */
   readonly value: Effect.Effect<Crdt.ValueOf<C>, GossipError>
 
@@ -130,9 +130,9 @@ export interface ReplicatedCrdt<C extends Crdt.Any> {
   readonly state: Effect.Effect<Crdt.StateOf<C>>
 
   /**
-   * Writes the delta that a mutator returns. Completes when this node can read the write, and with a durable store,
-   * when the write is stored. Returns `None` if the mutator changes nothing. Several updates on one node can run at the
-   * same time.
+   * Writes the delta that a mutator returns. Completes when this node can read the write. With a durable store, it also
+   * waits until the write is stored. Returns `None` if the mutator changes nothing. Several updates on one node can run
+   * at the same time.
    *
    * **Details**
    *
@@ -156,7 +156,7 @@ export interface ReplicatedCrdt<C extends Crdt.Any> {
    */
   readonly changes: Stream.Stream<Crdt.ValueOf<C>, GossipError>
 
-  /** Waits until every live member has a write. See `awaitStable` of `ReplicatedMap`. */
+  /** Waits until every live member has received the given write. See `ReplicatedMap.awaitStable`. */
   readonly awaitStable: (
     version: Version,
     options: { readonly timeout: Duration.Input }
@@ -177,8 +177,8 @@ export interface ReplicatedCrdt<C extends Crdt.Any> {
  */
 export const Settings = Schema.Struct({
   /**
-   * Maximum size of the encoded state, 1 KiB to 1 MiB. The maximum size must be less than `maxChunk` of `Replication`.
-   * Default: 256 KiB.
+   * Maximum size of the encoded state, 1 KiB to 1 MiB. The maximum size must be less than the `maxChunk` option of
+   * `Replication`. Default: 256 KiB.
    */
   maxSize: integer(256 * 1024, { minimum: 1024, maximum: maxStateSize })
 })
@@ -218,8 +218,7 @@ export interface Definition<Self, C extends Crdt.Any> extends Context.ServiceCla
 // -----------------------------------------------------------------------------
 
 /**
- * Defines a replicated data type. All nodes must define it with the same name, which is the name of the service: 1 to
- * 120 bytes without white space.
+ * Defines a replicated data type. All nodes must use the same service name: 1 to 120 bytes without white space.
  *
  * @category constructors
  * @since 0.1.0
@@ -237,16 +236,16 @@ export const Service =
 // internals
 // -----------------------------------------------------------------------------
 
-/** If a node has at least this number of ended incarnations, it combines their writes to save space. */
+/** Once the state holds writes from this many past incarnations of a node, the node merges them to save space. */
 const retireThreshold = 16
 
 /**
- * Number of the latest ended incarnations that are never combined. A process that was replaced during a partition may
- * still run.
+ * Number of recent past incarnations whose writes are never merged, because a process that was replaced during a
+ * partition may still be running.
  */
 const keptIncarnations = 8
 
-/** The key of the state, which is the only entry of its collection. */
+/** The key under which the CRDT state is stored. The collection has no other entries. */
 const stateKey = new Uint8Array(0)
 
 /** The function that only an `LWWRegister` has. */
@@ -292,11 +291,12 @@ const make = Effect.fnUntraced(function*<C extends Crdt.Any>(id: string, { crdt,
 
   /** The time of the last write. */
   let last = HybridLogicalClock.make("")
-  /** Returns a time for a new write, which is later than the last write of the register that this node has seen. */
+  /** Returns a timestamp for a new write. It is later than the register's latest write known to this node. */
   const nextTime = (state: State): HybridLogicalClock.Time => {
     const now = clock.currentTimeMillisUnsafe()
     const seen = "timestamp" in crdt ? (crdt as unknown as WithTimestamp).timestamp(state) : Option.none()
-    // the clock does not follow a time that is too far ahead, so a write with such a time still wins over the new one
+    // the clock ignores a timestamp that is too far in the future, so a write with such a timestamp still wins over the
+    // new write
     if (Option.isSome(seen)) last = Result.getOrElse(HybridLogicalClock.receive(last, seen.value, now), () => last)
     return last = HybridLogicalClock.send(last, now)
   }
@@ -343,8 +343,8 @@ const make = Effect.fnUntraced(function*<C extends Crdt.Any>(id: string, { crdt,
       let delta: State | undefined
       let problem: UnreadableState | CounterOverflow | undefined
       const version = yield* collection.update(stateKey, (current, replica) => {
-        // This function runs again if the node was restarted during the update. Return the same delta then. The first
-        // one may have already reached other nodes, so a second one would count twice.
+        // This function runs again if the node was restarted during the update. The second run must return the same
+        // delta. The first delta may have already reached other nodes, so a new delta would apply the update twice.
         if (delta !== undefined) return delta
         problem = undefined
         const state = (current as State | undefined) ?? crdt.empty

@@ -119,7 +119,7 @@ export interface Unreadable<K> {
 export const isReadable = <K, V>(entry: readonly [K, V] | Unreadable<K>): entry is readonly [K, V] => !("_tag" in entry)
 
 /**
- * An event of `changes`.
+ * An event emitted by `changes`.
  *
  * @category models
  * @since 0.1.0
@@ -132,8 +132,8 @@ export type Change<K, V> =
   /** The key has a value that cannot be read. */
   | Unreadable<K>
   /**
-   * The subscriber was too slow, and has missed events. Forget all earlier events. Events for all current entries
-   * follow.
+   * The subscriber was too slow, and has missed events. Discard any state built from earlier events. The stream then
+   * emits an event for every current entry.
    */
   | { readonly _tag: "Lagged" }
 
@@ -145,8 +145,8 @@ export type Change<K, V> =
  */
 export interface WriteOptions {
   /**
-   * Whether the write may replace an entry that this version of the application cannot read. Default: false. The write
-   * then fails with `UnreadableEntry`, because another version of the application probably uses the entry.
+   * Whether the write may replace an entry that this version of the application cannot read. Default: false. If false,
+   * such a write fails with `UnreadableEntry`, because another version of the application probably uses the entry.
    */
   readonly overwriteUnreadable?: boolean | undefined
 }
@@ -159,14 +159,14 @@ export interface WriteOptions {
  */
 export interface SetOptions extends WriteOptions {
   /**
-   * Time after which the entry expires at all nodes: 1 ms to 10 years, or `Infinity`. A later write to the key also
-   * replaces this time. Default: the `timeToLive` of the map.
+   * Time after which the entry expires on all nodes: 1 ms to 10 years, or `Infinity`. A later write to the key also
+   * replaces the time to live. Default: the `timeToLive` of the map.
    */
   readonly timeToLive?: Duration.Input | undefined
 }
 
 /**
- * A replicated map as a service. Reading returns the copy of this node, and sends no messages.
+ * A replicated map as a service. Reads use this node's local copy, and send no messages.
  *
  * @category models
  * @since 0.1.0
@@ -188,12 +188,12 @@ export interface ReplicatedMap<K, V> {
   readonly size: Effect.Effect<number>
 
   /**
-   * Sets the value of a key at all nodes. Completes when this node can read the value, and with a durable store, when
-   * the value is stored.
+   * Sets the value of a key on all nodes. Completes when this node can read the value. With a durable store, it also
+   * waits until the value is stored.
    *
    * Fails with `InvalidKey`, `InvalidValue`, `UnreadableEntry`, `EntryTooLarge` or `ReplicaFull`, or if the node has
-   * ended. Also fails with `StoreFull` or `StoreFailed`. The value is then only in memory, and the node stores it when
-   * the store works again.
+   * ended. Also fails with `StoreFull` or `StoreFailed`. After these store errors, the value is only in memory, and the
+   * node stores it when the store works again.
    */
   readonly set: (key: K, value: V, options?: SetOptions) => Effect.Effect<Version, GossipError>
 
@@ -207,16 +207,17 @@ export interface ReplicatedMap<K, V> {
   ) => Effect.Effect<Option.Option<Version>, GossipError>
 
   /**
-   * Deletes a key at all nodes. The node writes a tombstone even if this node does not have the key, because another
-   * node may have it. The tombstone counts towards `maxKeys` until it is removed, after some seconds, or after a minute
-   * if a member is absent. Fails with the same errors as `set`.
+   * Deletes a key on all nodes. The node writes a tombstone even if this node does not have the key, because another
+   * node may have it. The tombstone counts towards `maxKeys` until it is removed. Removal takes a few seconds, or a
+   * minute if a member is absent. Fails with the same errors as `set`.
    */
   readonly delete: (key: K, options?: WriteOptions) => Effect.Effect<Version, GossipError>
 
   /**
    * Replaces the value of a key with the result of a function. If the function returns `None`, the key is deleted. The
    * function runs again if another write to the key arrives in the meantime. If two nodes update a key at the same
-   * time, only the later update remains. Fails with the same errors as `set`. If the function throws, this is a defect.
+   * time, only the later update remains. Fails with the same errors as `set`. If the function throws, the exception
+   * becomes a defect.
    */
   readonly update: (
     key: K,
@@ -232,19 +233,21 @@ export interface ReplicatedMap<K, V> {
   readonly dropped: Effect.Effect<ReadonlyArray<readonly [K, V] | Unreadable<K>>>
 
   /**
-   * Writes all `dropped` entries again at all nodes, and returns their number. Use it if the entries were not really
-   * deleted. In a cluster of two nodes, a single faulty member can cause this. Fails with the same errors as `setAll`.
+   * Restores all `dropped` entries on all nodes, and returns how many were restored. Use it if the entries were not
+   * really deleted. In a cluster of two nodes, a single faulty member can cause entries to be dropped by mistake. Fails
+   * with the same errors as `setAll`.
    */
   readonly restoreDropped: Effect.Effect<number, GossipError>
 
   /**
-   * The changes after the start of the stream. With `withPresent`, the stream begins with all current entries.
+   * Emits the changes that happen after the stream starts. With `withPresent`, the stream begins with all current
+   * entries.
    *
    * **Details**
    *
    * A slow subscriber gets only one event for each changed key, with the current value. A subscriber that is too far
-   * behind (see `changesCapacity`) gets `Lagged`, and then all current entries. The same happens after a restart of the
-   * node. The stream ends when the node stops, and fails when the node gives up.
+   * behind (see `changesCapacity`) gets `Lagged`, and then all current entries. Subscribers also get `Lagged` and all
+   * entries after the node restarts. The stream ends when the node stops, and fails when the node gives up.
    */
   readonly changes: (
     options?: { readonly withPresent?: boolean | undefined }
@@ -299,11 +302,11 @@ export const Settings = Schema.Struct({
   maxKeys: integer(defaultLimits.maxKeys, { minimum: 1, maximum: 2 ** 24 }),
   /** Maximum total size of all keys and values, 1 KiB to 64 GiB. Default: 256 MiB. */
   maxBytes: integer(defaultLimits.maxBytes, { minimum: kibibyte, maximum: 64 * kibibyte * mebibyte }),
-  /** Time after which entries expire at all nodes: 1 ms to 10 years, or `Infinity`. Default: `Infinity`. */
+  /** Time after which entries expire on all nodes: 1 ms to 10 years, or `Infinity`. Default: `Infinity`. */
   timeToLive: duration(Infinity, lifetimeBounds),
   /**
-   * Number of changed keys that can wait for a slow subscriber in addition to the number of current keys, 1 to
-   * 1,000,000. Default: 1024.
+   * Limits the backlog of a slow subscriber, 1 to 1,000,000. The backlog can hold as many changed keys as the map has
+   * keys, plus this number. Default: 1024.
    */
   changesCapacity: integer(1024, { minimum: 1, maximum: 1_000_000 })
 })
@@ -316,8 +319,8 @@ export const Settings = Schema.Struct({
  */
 export type Options<K extends Codec, V extends Codec> = typeof Settings.Encoded & {
   /**
-   * Schema of the keys. Equal keys must have equal encodings. Strings, numbers and literals fulfil this condition, and
-   * so do tuples and structs of them. Do not change this schema later, because a key with an additional field is a
+   * Schema of the keys. Equal keys must have equal encodings. Strings, numbers and literals can be used as keys, and so
+   * can tuples and structs of them. Do not change this schema later, because a key with an additional field is a
    * different key.
    */
   readonly key: K
@@ -354,8 +357,8 @@ export interface Definition<Self, K extends Codec, V extends Codec>
 // -----------------------------------------------------------------------------
 
 /**
- * Defines a replicated map. All nodes must define it with the same name, which is the name of the service: 1 to 120
- * bytes without white space. Keys and values are encoded with `SchemaBinary` in its evolvable mode.
+ * Defines a replicated map. All nodes must use the same service name: 1 to 120 bytes without white space. Keys and
+ * values are encoded with `SchemaBinary` in its evolvable mode.
  *
  * @category constructors
  * @since 0.1.0
@@ -436,7 +439,7 @@ const make = Effect.fnUntraced(function*<K, V>(
     })
   const unreadable = (key: Uint8Array, problem: string) => new UnreadableEntry({ map: id, key: keyText(key), problem })
 
-  /** The version of each unreadable entry that was already reported. The key is the key of the entry. */
+  /** Maps the key of each unreadable entry to the version that has already been reported. */
   const reported = new Map<string, string>()
   /** Logs and counts an unreadable entry, but only once for each version of the entry. */
   const report = <A>(entry: Present, result: Result.Result<A, string>): Result.Result<A, string> => {
@@ -559,8 +562,8 @@ const make = Effect.fnUntraced(function*<K, V>(
         if (writes.push({ key, value, timeToLive, expects: "None" }) === yieldAfter) break
       }
       if (writes.length === 0) return count
-      // `Outdated` means that a key was written again in the meantime. `dropped` no longer contains the entry of this
-      // key, so try again with the others.
+      // `Outdated` means that a key was written again in the meantime. That key is no longer in `dropped`, so retry
+      // with the remaining entries.
       if ((yield* collection.write(writes)) !== "Outdated") count += writes.length
     }
   })
@@ -572,7 +575,7 @@ const make = Effect.fnUntraced(function*<K, V>(
     dropped: readAll(collection.dropped),
     restoreDropped,
     size: Effect.sync(() => collection.size().keys),
-    // no span, because a span would take a quarter of the time of a write
+    // not traced, because a tracing span would take a quarter of the write's time
     set: Effect.fnUntraced(function*(key: K, value: V, options?: SetOptions) {
       const one = {
         key: yield* encodeKey(key),

@@ -1,11 +1,11 @@
 /**
- * Typed messages to all nodes of the cluster.
+ * Broadcasts typed messages to all nodes of the cluster.
  *
  * **When to use**
  *
  * Use a topic for events that are only useful for a short time, such as cache invalidations. A node misses messages if
- * it is unreachable for longer than the retention. For state that must become the same on all nodes, use a replicated
- * map.
+ * it is unreachable for longer than the retention period. For state that must become the same on all nodes, use a
+ * replicated map.
  *
  * **Example** (Invalidating a cache on all nodes)
  *
@@ -79,7 +79,7 @@ export interface Message<A> {
    * The time of publication, by the clock of `origin`. The clock of `origin` can differ from the clock of this node.
    */
   readonly publishedAt: DateTime.Utc
-  /** Number of hops from the origin: 0 at the origin, 1 at a node that got the message from there. */
+  /** Number of hops from the origin: 0 at the origin, 1 at a node that got the message directly from the origin. */
   readonly hops: number
 }
 
@@ -139,7 +139,7 @@ export interface Options<S extends Codec> {
 const Settings = Schema.Struct({ topic: TopicName, capacity: integer(16_384, { minimum: 1, maximum: 1_000_000 }) })
 
 /**
- * Maximum total size of the payloads that wait for a slow subscriber, which is the same as the default of
+ * Maximum total size of the payloads that wait for a slow subscriber. The value equals the default of
  * `BroadcastOptions.maxBytes`.
  */
 const maxBufferedBytes = 16 * 1024 * 1024
@@ -155,8 +155,8 @@ export interface Definition<Self, S extends Codec> extends Context.ServiceClass<
   readonly schema: S
 
   /**
-   * Subscribes the node to the topic. If you provide a `Strategy` to this layer, this node uses it for the messages
-   * that it publishes in the topic.
+   * Subscribes the node to the topic. If you provide a `Strategy` to this layer, this node uses that strategy when it
+   * publishes to the topic.
    *
    * Fails with `TopicTaken` if the node already has a topic with this name, and with `InvalidOption`.
    */

@@ -1,10 +1,11 @@
 /**
- * Transfers bytes between nodes. A transport has datagrams, which can be lost, and requests, which get a response or
- * fail.
+ * Transfers bytes between nodes. A transport supports datagrams, which can be lost, and requests, which get a response
+ * or fail.
  *
- * A transport knows nothing about messages or members, and it does not repeat anything. The other parts of a node are
- * the same for UDP, in memory and in a simulation. A node relies on the rules in this module. `TransportSuite` of the
- * testkit checks them for any transport. To define the options of a transport, use `OptionSchema`.
+ * A transport knows nothing about messages or members, and it never retransmits. The other parts of a node work the
+ * same way over UDP, in memory and in a simulation. A node relies on the rules in this module. The testkit's
+ * `TransportSuite` checks that a transport follows these rules. To define the options of a transport, use
+ * `OptionSchema`.
  *
  * @since 0.1.0
  */
@@ -34,7 +35,7 @@ import type { Closed, TooLarge, TransportError, Unreachable } from "./internal/t
 export type DatagramReceiver = (from: Address, payload: Uint8Array) => void
 
 /**
- * Learns that the transport has refused a datagram or a request. A node counts `reason` in `gossip_drops`, and logs
+ * Called when the transport has refused a datagram or a request. A node counts `reason` in `gossip_drops`, and logs
  * `text` at most once per minute for each reason.
  *
  * @category models
@@ -43,8 +44,8 @@ export type DatagramReceiver = (from: Address, payload: Uint8Array) => void
 export type RefusalReceiver = (reason: string, text: string) => void
 
 /**
- * Authenticates a stream by the first bytes of its request. A transport can use it to give strangers fewer resources.
- * The handler must still check the whole request.
+ * Authenticates a stream by the first bytes of its request. A transport can use it to give unauthenticated peers fewer
+ * resources. The handler must still check the whole request.
  *
  * @category models
  * @since 0.1.0
@@ -57,9 +58,9 @@ export interface StreamGuard {
 }
 
 /**
- * Responds to a request of a peer. If the handler dies or is interrupted, the peer's `exchange` fails with `Refused`.
+ * Responds to a request from a peer. If the handler dies or is interrupted, the peer's `exchange` fails with `Refused`.
  *
- * `from` can be the peer's end of the stream. No transport listens at that port.
+ * `from` can contain the peer's ephemeral port, on which no transport listens.
  *
  * @category models
  * @since 0.1.0
@@ -90,8 +91,8 @@ export const defaultMaxExchangeSize = 4 * 1024 * 1024
 /**
  * The connection of a node to its network.
  *
- * The layer opens the sockets, and closes them when its scope closes. All waiting and all later operations then fail
- * with `Closed`.
+ * The layer opens the sockets, and closes them when its scope closes. After the sockets close, pending and new
+ * operations fail with `Closed`.
  *
  * @category services
  * @since 0.1.0
@@ -118,7 +119,7 @@ export class Transport extends Context.Service<Transport, {
    *
    * The address must be numeric. For a host name the result is `Unreachable`, so resolve it first. The result is
    * `TooLarge` if the datagram is larger than `maxDatagramSize`. If the system reports a failure later, the transport
-   * can return it for the next datagram to the same address.
+   * can return that failure when the next datagram is sent to the same address.
    */
   readonly send: (to: Address, datagram: Uint8Array) => TooLarge | Unreachable | Closed | undefined
 
@@ -136,12 +137,12 @@ export class Transport extends Context.Service<Transport, {
    *
    * Fails with `Unreachable`, `Refused` (the peer has closed the stream without a response), `TimedOut` or `Closed`. If
    * the request or the response is larger than the limit of this node, the error is `TooLarge`. If the request is
-   * larger than the limit of the peer, it is `Refused`. Interruption closes the stream.
+   * larger than the limit of the peer, the error is `Refused`. Interruption closes the stream.
    */
   readonly exchange: (to: Address, request: Uint8Array) => Effect.Effect<Uint8Array, TransportError>
 
   /**
-   * Responds to the requests of peers until the scope closes. There is only one handler at a time. Another call waits
+   * Responds to requests from peers until the scope closes. There is only one handler at a time. Another call waits
    * until the current handler has ended. While there is no handler, requests are refused. When the peer closes the
    * stream, the handler of its request is interrupted.
    */
@@ -161,8 +162,8 @@ export class Transport extends Context.Service<Transport, {
  */
 export interface MessageChannel<E = never> {
   /**
-   * The address by which peers know this node. An address has the form `host:port`, but only the channel must
-   * understand its meaning.
+   * The address by which peers know this node. An address has the form `host:port`, but only the channel needs to
+   * interpret it.
    */
   readonly address: Address
   /** Sends a message to a peer. A failure means that the peer cannot be reached. */
@@ -172,8 +173,8 @@ export interface MessageChannel<E = never> {
   /** Maximum size of a datagram, in bytes. Default: {@link defaultMaxDatagramSize}. */
   readonly maxDatagramSize?: number
   /**
-   * Maximum size of a request or a response, in bytes. The channel must accept messages that are 11 bytes larger.
-   * Default: {@link defaultMaxExchangeSize}.
+   * Maximum size of a request or a response, in bytes. The channel must accept messages that are 11 bytes larger than
+   * this limit. Default: {@link defaultMaxExchangeSize}.
    */
   readonly maxExchangeSize?: number
   /** The time after which a request fails with `TimedOut`. Default: 10 seconds. */
@@ -186,8 +187,7 @@ export interface MessageChannel<E = never> {
  *
  * **When to use**
  *
- * Use it for a kind of network for which there is no transport yet. Check your transport with `TransportSuite` of the
- * testkit.
+ * Use it when no existing transport supports your network. Check your transport with the testkit's `TransportSuite`.
  *
  * **Example** (Nodes in worker threads that share a `BroadcastChannel`)
  *
