@@ -24,9 +24,9 @@ import { RunnerInfo, runnerOf } from "./internal/runnerInfo.ts"
 // -----------------------------------------------------------------------------
 
 const Holdings = Schema.Struct({
-  /** Shards such as `default:17`. */
+  /** The ids of the runner's shards, such as `default:17`. */
   shards: Schema.Array(Schema.String),
-  /** Other leases, such as those of `Lease.withLease`. */
+  /** Leases other than shard locks, such as those acquired with `Lease.withLease`. */
   leases: Schema.Array(Schema.Struct({ name: Schema.String, token: Schema.Int }))
 })
 
@@ -56,7 +56,7 @@ export type Runner = typeof Runner.Type
 // -----------------------------------------------------------------------------
 
 /**
- * The runners of the cluster, as this node sees them. `GossipCluster.layer` provides it.
+ * The runners of the cluster, as this node sees them. `GossipCluster.layer` provides this service.
  *
  * @category services
  * @since 0.1.0
@@ -64,7 +64,7 @@ export type Runner = typeof Runner.Type
 export class ClusterStatus extends Context.Service<ClusterStatus, {
   /** All live runners, ordered by name. */
   readonly runners: Effect.Effect<ReadonlyArray<Runner>>
-  /** Starts with the current runners, and continues with all of them after each change. */
+  /** Emits the current list of runners, and then the full list again after each change. */
   readonly changes: Stream.Stream<ReadonlyArray<Runner>, GossipError>
 }>()("@effect-gossip/cluster/ClusterStatus") {}
 
@@ -157,7 +157,8 @@ const make = Effect.gen(function*() {
 })
 
 /**
- * Provides the status of the cluster, and a `RunnerStorage` that reports the shards of this runner. `GossipCluster.layer` includes it.
+ * Provides the status of the cluster, and a `RunnerStorage` that reports the shards of this runner.
+ * `GossipCluster.layer` includes this layer.
  *
  * @category layers
  * @since 0.1.0

@@ -1,16 +1,19 @@
 /**
- * Tests Effect Cluster in a simulation: `Sharding` runs on each simulated node, with your entities, singletons and crons.
+ * Tests Effect Cluster in a simulation: `Sharding` runs on each simulated node, with your entities, singletons and
+ * crons.
  *
- * Calls between the nodes use the simulated network. Time, faults, search and replay work as in every other `Simulation`.
+ * Calls between the nodes use the simulated network. Time, faults, search and replay work as in every other
+ * `Simulation`.
  *
  * **When to use**
  *
- * Test what your entities do when a runner crashes, pauses or loses its connection. To test the handlers of one entity alone,
- * `Entity.makeTestClient` is enough.
+ * Test what your entities do when a runner crashes, pauses or loses its connection. To test the handlers of one entity
+ * alone, `Entity.makeTestClient` is enough.
  *
  * **Gotchas**
  *
- * This module needs `@effect-gossip/testkit`, which is an optional peer dependency. The index module therefore does not export it.
+ * This module needs `@effect-gossip/testkit`, which is an optional peer dependency. The index module therefore does not
+ * export it.
  *
  * **Example** (An entity moves to another node after a crash)
  *
@@ -80,7 +83,7 @@ import { RunnerInfo, runnerOf as registeredRunner } from "./internal/runnerInfo.
  * @since 0.1.0
  */
 export interface ClusterOptions {
-  /** Names of the nodes that grant the locks of shards: see `Lease.Options`. Default: `n0`, `n1` and `n2`. */
+  /** Names of the nodes that grant shard locks: see `Lease.Options`. Default: `n0`, `n1` and `n2`. */
   readonly voters?: ReadonlyArray<string> | undefined
   /** Time until the shards of a failed runner can move: see `Lease.Options`. Default: 3 s. */
   readonly leaseDuration?: Duration.Input | undefined
@@ -117,7 +120,7 @@ export type Services = Sharding | Runners | ClusterStatus | MessageStorage.Messa
 // layers
 // -----------------------------------------------------------------------------
 
-/** The settings and the registration of the runner of a node. */
+/** The settings and the registration of a node's runner. */
 class Runner extends Context.Service<Runner, {
   readonly config: ShardingConfig["Service"]
   /** The shards that this runner can host. */
@@ -142,14 +145,18 @@ class Runner extends Context.Service<Runner, {
   ).pipe(Layer.provide(RunnerInfo.layer))
 }
 
-/** The messages are shared. Each process has its own storage service, because the service knows the waiting callers. */
+/**
+ * All nodes share the stored messages. Each process still has its own storage service, because the service tracks the
+ * callers that are waiting for replies.
+ */
 const sharedMessages = Layer.effect(
   MessageStorage.MessageStorage,
   MessageStorage.MemoryDriver.use(({ encoded }) => MessageStorage.makeEncoded(encoded))
 ).pipe(Layer.provide([Simulation.shared(MessageStorage.MemoryDriver.layer), Snowflake.layerGenerator]))
 
 /**
- * The membership protocol that the guide recommends for Effect Cluster. Use it as the option `protocol` of a simulation.
+ * The membership protocol that the guide recommends for Effect Cluster. Use it as the option `protocol` of a
+ * simulation.
  *
  * @category layers
  * @since 0.1.0
@@ -181,7 +188,8 @@ export const layer = <R, E>(
 /**
  * Like `Simulation.run`, with Effect Cluster on each node.
  *
- * The nodes find failed ones with `ClusterBus` and a `nodeTimeout` of one second, unless the option `protocol` replaces it.
+ * By default, the nodes detect failures with `ClusterBus` and a `nodeTimeout` of one second. The `protocol` option
+ * overrides this default.
  *
  * @category running
  * @since 0.1.0
@@ -203,7 +211,8 @@ export const run = <A, E, R = never, E2 = never>(
 type ClusterSimulation = Simulation.Simulation<Services>
 
 /**
- * Whether all nodes have joined, and each shard is served by the node to which it is assigned, and by no other. Use it with `sim.until`.
+ * Whether all nodes have joined, and each shard is served by the node to which it is assigned, and by no other. Use it
+ * with `sim.until`.
  *
  * @category observations
  * @since 0.1.0
@@ -260,8 +269,8 @@ export const runnerOf = Effect.fnUntraced(function*(
  *
  * **Details**
  *
- * A paused process cannot notice that it has lost its locks. So the invariant ignores a node during a pause, and for
- * two refresh intervals afterwards: 600 ms with the default duration of leases.
+ * A paused process cannot notice that it has lost its locks. The invariant therefore ignores a node during a pause, and
+ * for two refresh intervals afterwards: 600 ms with the default lease duration.
  *
  * @category invariants
  * @since 0.1.0
@@ -293,7 +302,7 @@ export const oneOwner: Invariant.Invariant<Services> = Invariant.watching(
 )
 
 /**
- * Each shard is served when the time `within` has passed after the last fault: see {@link isServed}.
+ * All shards must be served again no later than `within` after the last fault: see {@link isServed}.
  *
  * @category invariants
  * @since 0.1.0

@@ -29,12 +29,13 @@
  *
  * **Details**
  *
- * An entity is listed everywhere within milliseconds after its registration, and until it stops. The entities of a crashed runner disappear
- * when the runner is declared dead.
+ * An entity is listed everywhere within milliseconds of its registration, and stays listed until it stops. The entities
+ * of a crashed runner disappear when the runner is declared dead.
  *
  * **Gotchas**
  *
- * While an entity moves, it can be listed for a moment at both runners, or at none. Do not use the registry as a lock.
+ * While an entity moves, it can be listed for a moment on both runners, or on neither. Do not use the registry as a
+ * lock.
  *
  * @since 0.1.0
  */
@@ -67,7 +68,7 @@ export interface Registered<V> {
 }
 
 /**
- * A change of the list.
+ * A change to the list of entities.
  *
  * @category models
  * @since 0.1.0
@@ -80,13 +81,13 @@ export type Change<V> =
   | { readonly _tag: "Stopped"; readonly id: string; readonly runner: string }
 
 /**
- * The registry of one type of entities.
+ * The registry for one entity type.
  *
  * @category models
  * @since 0.1.0
  */
 export interface EntityRegistry<V> {
-  /** Lists the current entity until it stops. Call it in the layer of the entity. */
+  /** Adds the current entity to the registry until the entity stops. Call this function in the entity's layer. */
   readonly register: (value: V) => Effect.Effect<
     { readonly set: (value: V) => Effect.Effect<void> },
     never,
@@ -109,7 +110,10 @@ export interface EntityRegistry<V> {
 export interface Definition<Self, V extends Presence.Codec>
   extends Context.ServiceClass<Self, string, EntityRegistry<V["Type"]>>
 {
-  /** Takes part in the registry. All processes that register or list entities need it. Fails with the errors of `Presence`. */
+  /**
+   * Connects this node to the registry. All processes that register or list entities need this layer. Fails with the
+   * errors of `Presence`.
+   */
   readonly layer: Layer.Layer<
     Self,
     GossipError,
@@ -143,11 +147,11 @@ export const Service =
 const make = <I, V>(Entries: Context.Key<I, Presence.Presence<string, V>>) =>
   Effect.gen(function*() {
     const presence = yield* Entries
-    /** Changes that are not published yet. Undefined removes an entity. */
+    /** Changes that are not published yet. A value of `undefined` removes an entity. */
     let waiting = new Map<string, { readonly value: V } | undefined>()
     const hasWaiting = yield* Latch.make(false)
 
-    // thousands of entities can start at once, so publish all changes of a turn together
+    // thousands of entities can start at once, so publish all changes from one turn of the event loop together
     yield* Effect.gen(function*() {
       yield* hasWaiting.await
       yield* Effect.yieldNow

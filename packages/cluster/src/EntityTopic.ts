@@ -1,10 +1,10 @@
 /**
- * Typed messages to entities that have subscribed to a channel, such as the rooms of a chat.
+ * Sends typed messages to entities that have subscribed to a channel, such as the rooms of a chat.
  *
  * **When to use**
  *
- * Use it when few runners have subscribers: each of them gets one message, and the others get none. For messages to all nodes use `Topic` of
- * `@effect-gossip/core`.
+ * Use it when few runners have subscribers: each of them gets one message, and the others get none. For messages to all
+ * nodes use `Topic` from `@effect-gossip/core`.
  *
  * **Example** (Entities that follow a stock price)
  *
@@ -31,8 +31,8 @@
  *
  * **Gotchas**
  *
- * Each message is delivered at most once, to the subscribers that the publisher knows. A new subscription is known everywhere within
- * milliseconds. An entity that moves to another runner can miss messages meanwhile.
+ * Each message is delivered at most once, to the subscribers that the publisher knows. A new subscription is known
+ * everywhere within milliseconds. An entity that moves to another runner can miss messages during the move.
  *
  * @since 0.1.0
  */
@@ -64,14 +64,14 @@ import * as Stream from "effect/Stream"
  */
 export interface EntityTopic<A> {
   /**
-   * Subscribes to a channel until the scope closes, which is the end of the entity. A subscriber that falls behind by more than 1024 messages
-   * misses the oldest ones. The name of a channel has at most 1 KiB: a longer one is a defect.
+   * Subscribes to a channel until the scope closes, which happens when the entity stops. A subscriber that falls behind
+   * by more than 1024 messages misses the oldest ones. A channel name longer than 1 KiB causes a defect.
    */
   readonly subscribe: (channel: string) => Effect.Effect<Stream.Stream<A>, never, Scope.Scope>
 
   /**
-   * Sends a message to all subscribers of a channel. Returns the number of runners that have received it. A runner that dies meanwhile
-   * does not get it. Fails with `InvalidPayload`.
+   * Sends a message to all subscribers of a channel. Returns the number of runners that have received it. A runner that
+   * dies during the call does not get the message. Fails with `InvalidPayload`.
    */
   readonly publish: (channel: string, payload: A) => Effect.Effect<number, GossipError>
 }
@@ -85,7 +85,10 @@ export interface EntityTopic<A> {
 export interface Definition<Self, S extends Presence.Codec>
   extends Context.ServiceClass<Self, string, EntityTopic<S["Type"]>>
 {
-  /** Takes part in the topic. All processes that publish or subscribe need it. Fails with the errors of `Presence`. */
+  /**
+   * Connects this node to the topic. All processes that publish or subscribe need this layer. Fails with the errors of
+   * `Presence`.
+   */
   readonly layer: Layer.Layer<Self, GossipError, Gossip.Services>
 }
 
@@ -93,7 +96,7 @@ export interface Definition<Self, S extends Presence.Codec>
 // constructors
 // -----------------------------------------------------------------------------
 
-/** Number of messages that wait for a slow subscriber. */
+/** Maximum number of messages that wait for a slow subscriber. */
 const capacity = 1024
 
 class Requests extends RpcGroup.make(

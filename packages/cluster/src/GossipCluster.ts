@@ -1,9 +1,11 @@
 /**
- * Effect Cluster on gossip: entities (actors), singletons and shards that move to another runner within seconds after a crash.
+ * Effect Cluster on gossip: entities (actors), singletons and shards that move to another runner within seconds after a
+ * crash.
  *
  * **When to use**
  *
- * Use it in place of `NodeClusterSocket.layer`. Runners talk over the port of the gossip node, so they need no port of their own.
+ * Use it in place of `NodeClusterSocket.layer`. Runners talk over the port of the gossip node, so they need no port of
+ * their own.
  *
  * **Example** (A runner that keeps its shard locks and messages in SQL)
  *
@@ -51,7 +53,8 @@ import { config, layerLeases, runner } from "./internal/runner.ts"
 
 export {
   /**
-   * The application name that a node's `PgClient` should have, so that others can end the sessions of this node after its death.
+   * The application name that a node's `PgClient` should have, so that other nodes can terminate its database sessions
+   * after it dies.
    *
    * @category postgresql
    * @since 0.1.0
@@ -66,7 +69,7 @@ export {
 interface Common {
   /** Whether this process only calls entities, and hosts none. Default: false. */
   readonly clientOnly?: boolean | undefined
-  /** Options of Effect Cluster. Environment variables replace the defaults, and these options replace both. */
+  /** Options of Effect Cluster. Environment variables override the defaults, and these options override both. */
   readonly shardingConfig?: Partial<ShardingConfig.ShardingConfig["Service"]> | undefined
 }
 
@@ -81,26 +84,26 @@ export interface Sql extends Common {
 }
 
 /**
- * Needs no database. A majority of the voters grants the locks of shards as leases.
+ * Needs no database. A majority of the voters grants shard locks as leases.
  *
  * **Gotchas**
  *
- * Messages are lost with their runner, so `ClusterCron`, workflows and persisted RPCs do not work. Use `Lease.withLease` for scheduled
- * jobs.
+ * Messages are lost when their runner dies, so `ClusterCron`, workflows and persisted RPCs do not work. Use
+ * `Lease.withLease` for scheduled jobs.
  *
  * @category options
  * @since 0.1.0
  */
 export interface WithoutDatabase extends Common {
   readonly storage: "none"
-  /** Names of the nodes that grant the locks, the same at all nodes: see `Lease.Options`. */
+  /** Names of the nodes that grant the locks. The list must be the same on all nodes: see `Lease.Options`. */
   readonly voters: ReadonlyArray<string>
   /** Time until the shards of a failed runner can move: see `Lease.Options`. Default: 3 s. */
   readonly leaseDuration?: Duration.Input | undefined
 }
 
 /**
- * Takes the locks from the `RunnerStorage` of the context, and the messages from its `MessageStorage`.
+ * Uses the `RunnerStorage` in the context for locks, and the `MessageStorage` in the context for messages.
  *
  * @category options
  * @since 0.1.0
@@ -119,7 +122,8 @@ export type Options = Sql | WithoutDatabase | Custom
 
 export {
   /**
-   * Settings of Effect Cluster that differ from its own defaults, because the list of runners costs no query here.
+   * Overrides for Effect Cluster's default settings. With gossip, listing the runners needs no database query, so it
+   * can be done more often.
    *
    * @category options
    * @since 0.1.0

@@ -1,10 +1,11 @@
 /**
- * Effect's `RunnerStorage` on gossip: the members of the cluster are the runners, so a dead runner leaves within seconds.
+ * Effect's `RunnerStorage` on gossip: the members of the cluster are the runners, so a dead runner is removed within
+ * seconds.
  *
  * **When to use**
  *
- * `GossipCluster.layer` includes it. Use this module for runners that talk over sockets or HTTP: `NodeClusterSocket.layer` with
- * `storage: "byo"`, and `NodeClusterHttp.layer`.
+ * `GossipCluster.layer` already includes this storage. Use this module for runners that talk over sockets or HTTP:
+ * `NodeClusterSocket.layer` with `storage: "byo"`, and `NodeClusterHttp.layer`.
  *
  * @since 0.1.0
  */
@@ -37,7 +38,7 @@ const over = ({ isMixed }: { readonly isMixed: boolean }) =>
 const storedTimeToLive = "3 seconds"
 
 /**
- * Takes the runners from the membership, and the locks and machine ids from the `RunnerStorage` of the context.
+ * Takes the runners from the membership, and the locks and machine ids from the `RunnerStorage` in the context.
  *
  * @category layers
  * @since 0.1.0
@@ -47,7 +48,10 @@ export const layerOver: Layer.Layer<RunnerStorage, GossipError, RunnerStorage | 
     isMixed: false
   })
 
-/** Time that a statement about locks may take. A shorter one would end the session, and the locks with it. */
+/**
+ * Timeout for SQL statements on locks. It is generous, because a timeout ends the database session and releases its
+ * locks.
+ */
 const statementTimeout = "10 seconds"
 
 const sql = (options: { readonly isMixed: boolean }) =>
@@ -64,12 +68,14 @@ const sql = (options: { readonly isMixed: boolean }) =>
   )
 
 /**
- * Takes the runners from the membership, and keeps locks and machine ids in SQL, in the tables of Effect's `SqlRunnerStorage`.
+ * Takes the runners from the membership, and keeps locks and machine ids in SQL, in the tables of Effect's
+ * `SqlRunnerStorage`.
  *
  * **Details**
  *
- * PostgreSQL ends the sessions of runners that the cluster has declared dead, if each node sets the `applicationName` of its `PgClient`
- * to `GossipCluster.applicationName(name)`. Otherwise the shards of a frozen machine move after `shardLockExpiration`.
+ * PostgreSQL ends the sessions of runners that the cluster has declared dead, if each node sets the `applicationName`
+ * of its `PgClient` to `GossipCluster.applicationName(name)`. Otherwise the shards of a frozen host move only after
+ * `shardLockExpiration`.
  *
  * @category layers
  * @since 0.1.0
@@ -79,11 +85,12 @@ export const layerSql: Layer.Layer<RunnerStorage, GossipError, SqlClient | Shard
 })
 
 /**
- * Like {@link layerSql}, while some runners of the cluster still use Effect's own `SqlRunnerStorage`.
+ * Like {@link layerSql}, but for a cluster in which some runners still use Effect's own `SqlRunnerStorage`.
  *
  * **When to use**
  *
- * Use it to move a running cluster to gossip, one runner after the other. When all runners use it, replace it by {@link layerSql}.
+ * Use this layer to migrate a running cluster to gossip, one runner at a time. Once all runners use gossip, switch to
+ * {@link layerSql}.
  *
  * @category layers
  * @since 0.1.0
@@ -99,7 +106,7 @@ export const layerSqlMixed: Layer.Layer<RunnerStorage, GossipError, SqlClient | 
  *
  * **Details**
  *
- * Set `shardLockExpiration` of the `ShardingConfig` to the `duration` of the leases.
+ * Set `shardLockExpiration` in the `ShardingConfig` to the `duration` of the leases.
  *
  * @category layers
  * @since 0.1.0

@@ -21,7 +21,7 @@ const Counters = Counter.toLayer(Effect.sync(() => {
 const next = Effect.flatMap(Counter.client, (counter) => counter("a").Next())
 
 it.simulation(
-  "an entity answers calls of all nodes, and moves after a crash",
+  "an entity answers calls from all nodes, and moves after a crash",
   { nodes: 3, layer: ClusterTest.layer(Counters) },
   (sim) =>
     Effect.gen(function*() {
@@ -46,7 +46,7 @@ const writeName = Effect.gen(function*() {
   journal.push((yield* (yield* Membership).self).id)
 })
 
-it.simulation("a singleton runs at one node, and at another one after a crash", {
+it.simulation("a singleton runs on one node, and moves to another after a crash", {
   nodes: 3,
   protocol: ClusterTest.protocol,
   layer: ClusterTest.layer(
@@ -64,7 +64,7 @@ it.simulation("a singleton runs at one node, and at another one after a crash", 
     }
   }))
 
-it.simulation("a cron job runs once in each period, also after a crash", {
+it.simulation("a cron job runs once per period, even after a crash", {
   nodes: 3,
   protocol: ClusterTest.protocol,
   layer: ClusterTest.layer(

@@ -89,7 +89,7 @@ it.simulation(
     })
 )
 
-it.simulation("10 runners with 10,000 entities list all of them within a second", {
+it.simulation("a registry lists 10,000 entities on 10 runners within a second", {
   nodes: 10,
   layer: Rooms.layer
 }, (sim) =>

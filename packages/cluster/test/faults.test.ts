@@ -83,7 +83,7 @@ const withDatabase = {
   )
 }
 
-/** Starts calls that never end, and returns the counter of those at n2. */
+/** Starts calls that never end, and returns the counter of the calls that node n2 is handling. */
 const busy = Effect.fnUntraced(function*(sim: Simulation.Simulation<Calls | Effect.Services<typeof Worker.client>>) {
   yield* sim.advance("12 seconds")
   yield* sim.on("n2", work)
@@ -106,7 +106,7 @@ it.simulation("a runner stops its entities before its leases end, even if its cl
   }))
 
 it.simulation(
-  "a runner that is cut off from gossip notices that its session has ended",
+  "a runner that is cut off from gossip notices that its database session has ended",
   withDatabase,
   (sim) =>
     Effect.gen(function*() {

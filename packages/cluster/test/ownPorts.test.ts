@@ -1,4 +1,4 @@
-/** Runners that talk over Effect's own sockets or HTTP, and take only their list from gossip. */
+/** Runners that talk over Effect's own sockets or HTTP, and use gossip only to discover each other. */
 import { Address, Gossip, MemoryTransport } from "@effect-gossip/core"
 import { Swim } from "@effect-gossip/core/membership"
 import * as NodeClusterHttp from "@effect/platform-node/NodeClusterHttp"

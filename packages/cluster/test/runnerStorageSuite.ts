@@ -1,4 +1,4 @@
-/** Checks what Effect's documentation promises for `RunnerStorage`. All storages of a cluster must pass it. */
+/** Checks what Effect's documentation promises for `RunnerStorage`. Every implementation must pass this suite. */
 import { assert, describe, it } from "@effect/vitest"
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import * as Runner from "effect/cluster/Runner"
@@ -13,7 +13,7 @@ import * as TestClock from "effect/testing/TestClock"
 
 type Storage = RunnerStorage["Service"]
 
-/** Starts the storages of several runners of one cluster. */
+/** Starts a storage for each of several runners in the same cluster. */
 export type Start<E> = (count: number) => Effect.Effect<ReadonlyArray<Storage>, E, Scope.Scope>
 
 const addressOf = (index: number) => RunnerAddress.make("10.0.0.1", 4000 + index)
@@ -79,7 +79,7 @@ export const suite = <E>(name: string, start: Start<E>) => {
         yield* b!.register(runnerOf(1), true)
         assert.deepStrictEqual(text(yield* a!.acquire(addressOf(0), shards(1, 2, 3))), text(shards(1, 2, 3)))
         assert.deepStrictEqual(text(yield* b!.acquire(addressOf(1), shards(3, 4))), text(shards(4)))
-        // the owner can ask again
+        // the owner can acquire its own locks again
         assert.deepStrictEqual(text(yield* a!.acquire(addressOf(0), shards(1, 2))), text(shards(1, 2)))
       }))
 

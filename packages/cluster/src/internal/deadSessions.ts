@@ -1,8 +1,8 @@
 /**
  * Ends the PostgreSQL sessions of runners that are dead.
  *
- * The locks of a runner belong to its session. If its machine is frozen or cut off, PostgreSQL keeps the session, and with it the
- * locks, until `shardLockExpiration` has passed.
+ * The locks of a runner belong to its session. If the runner's host is frozen or cut off, PostgreSQL keeps the session,
+ * and with it the locks, until `shardLockExpiration` has passed.
  */
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import * as Effect from "effect/Effect"
@@ -10,17 +10,22 @@ import { SqlClient } from "effect/sql/SqlClient"
 import * as Stream from "effect/Stream"
 import { majority, RunnerInfo } from "./runnerInfo.ts"
 
-/** The application name of the sessions of a node. */
+/** Returns the PostgreSQL application name for a node's sessions. */
 export const applicationName = (node: string): string => `effect-gossip ${node}`
 
-/** Ends the sessions of each runner that dies, until the scope closes. Does nothing for databases other than PostgreSQL. */
+/**
+ * Ends the sessions of each runner that dies, until the scope closes. Does nothing for databases other than PostgreSQL.
+ */
 export const endDeadSessions = Effect.gen(function*() {
   const sql = yield* SqlClient
   if (!sql.onDialectOrElse({ pg: () => true, orElse: () => false })) return
   const membership = yield* Membership
   const info = yield* RunnerInfo
 
-  /** Whether this node is the one that acts: the live runner with the lowest name, on the side of the majority. */
+  /**
+   * Whether this node is responsible for ending sessions. The task falls to the live runner whose name sorts first, on
+   * the majority side of a partition.
+   */
   const isResponsible = Effect.gen(function*() {
     const [first] = majority(info, yield* membership.members)
     return first === (yield* membership.self).id

@@ -1,8 +1,8 @@
 /**
  * Shard locks and machine ids as leases, which a majority of the voters grants. No database is necessary.
  *
- * This module extends the leases itself, and answers Effect's frequent questions from the clock of this node. So a lease survives lost
- * messages for nearly its whole duration.
+ * This module extends the leases in the background. It answers Effect Cluster's frequent lock checks locally, by
+ * comparing expiry times with the clock. A lease therefore survives lost messages for nearly its whole duration.
  */
 import { Lease } from "@effect-gossip/core/lease/Lease"
 import * as Clock from "effect/Clock"
@@ -18,13 +18,13 @@ import { lockError, type Locks, lockTimes } from "./locks.ts"
 /** Machine ids have 10 bits. */
 const machineIds = 1024
 
-/** Number of machine ids that a runner asks for at a time. It keeps one of them. */
+/** Number of machine ids that a runner asks for at a time. The runner keeps one id and releases the rest. */
 const candidates = 4
 
-/** Begins the name of a lease of a machine id. */
+/** The name prefix for leases on machine ids. */
 export const machinePrefix = "machine-id:"
 
-/** Milliseconds for which Effect repeats a failed refresh before it stops the entities. */
+/** How long Effect Cluster retries a failed refresh before it stops the entities, in milliseconds. */
 const retryTime = 300
 
 export const make = Effect.gen(function*() {
@@ -43,7 +43,10 @@ export const make = Effect.gen(function*() {
     Effect.forkScoped
   )
 
-  /** The leases that are valid until Effect asks the next time and has stopped the entities. */
+  /**
+   * The leases that will stay valid long enough for Effect Cluster to check them again and, if necessary, stop the
+   * entities.
+   */
   const safe = Effect.gen(function*() {
     const until = (yield* Clock.currentTimeMillis) + margin
     const held = yield* lease.held
@@ -82,7 +85,8 @@ export const make = Effect.gen(function*() {
       yield* release([...granted].filter((name) => !isSafe.has(name)))
       const acquired = all.filter((shard) => isSafe.has(String(shard)))
       for (const shard of acquired) shards.add(String(shard))
-      // Effect asks again immediately when its call times out after `interval`, but waits a second after an answer
+      // let the call time out: Effect Cluster retries immediately after a timeout, but waits a second after an empty
+      // result
       if (acquired.length === 0) yield* Effect.sleep(2 * interval)
       return acquired
     }),

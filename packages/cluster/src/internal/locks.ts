@@ -22,8 +22,8 @@ export const lockError = (text: string) => new PersistenceError({ cause: new Err
 /**
  * Makes each `refresh` of a lost lock fail, until Effect releases the lock.
  *
- * After a failure, Effect stops all entities at once. If the shard is only missing in the answer, its entities can run
- * for 15 more seconds, while another runner already hosts them.
+ * After a failed refresh, Effect Cluster stops all entities at once. If the shard were merely left out of the result,
+ * its entities could run for 15 more seconds, while another runner already hosts them.
  */
 export const failOnLoss = (locks: Locks): Locks => {
   const acquired = new Set<string>()

@@ -20,7 +20,10 @@ import * as ClusterStatus from "../ClusterStatus.ts"
 import type { Options, WithoutDatabase } from "../GossipCluster.ts"
 import * as GossipRunnerStorage from "../GossipRunnerStorage.ts"
 
-/** Settings of Effect Cluster that differ from its own defaults, because the list of runners costs no query here. */
+/**
+ * Overrides for Effect Cluster's default settings. With gossip, listing the runners needs no database query, so it can
+ * be done more often.
+ */
 export const shardingDefaults = {
   refreshAssignmentsInterval: "100 millis",
   shardLockRefreshInterval: "1 second"
@@ -45,7 +48,7 @@ const clientProtocol = Layer.effect(
   })
 )
 
-/** The options of Effect Cluster, for the runner of this node. */
+/** The Effect Cluster options for this node's runner. */
 export const config = (options: Options) =>
   Layer.effect(
     ShardingConfig.ShardingConfig,
@@ -70,7 +73,7 @@ export const config = (options: Options) =>
 
 /** A runner whose locks come from this `RunnerStorage`. */
 export const runner = <E, R>({ clientOnly = false }: Options, storage: Layer.Layer<RunnerStorage, E, R>) => {
-  // this layer also provides a `RunnerStorage`, which observes the other one
+  // this layer also provides a `RunnerStorage`, which observes the calls to the underlying storage
   const observed = Layer.provide(ClusterStatus.layer, storage)
   const sharding = clientOnly
     ? RunnerServer.layerClientOnly

@@ -1,11 +1,11 @@
-/** The runner of a member, in the member's metadata. */
+/** Describes a member's runner in the member's metadata. */
 import { isLive, type Member } from "@effect-gossip/core/membership/Membership"
 import * as Metadata from "@effect-gossip/core/membership/Metadata"
 import * as Runner from "effect/cluster/Runner"
 import * as RunnerAddress from "effect/cluster/RunnerAddress"
 import * as Schema from "effect/Schema"
 
-/** The metadata of a member that hosts entities. A member without them is only a client. */
+/** The metadata of a member that hosts entities. A member without this metadata is only a client. */
 export class RunnerInfo extends Metadata.Service<RunnerInfo>()("@effect-gossip/cluster/Runner", {
   schema: Schema.Struct({
     host: Schema.String,
@@ -32,10 +32,10 @@ export const toInfo = ({ address, groups, weight }: Runner.Runner): Info => ({
 export const runnerOf = (info: RunnerInfo["Service"], member: Member): Runner.Runner | undefined =>
   isLive(member) ? formerRunnerOf(info, member) : undefined
 
-// Effect lists the runners ten times per second, so the metadata of each state of a member is decoded only once
+// cache the decoded metadata, because Effect Cluster lists the runners ten times per second
 const decoded = new WeakMap<Member, Runner.Runner>()
 
-/** Returns the runner of a member, which can be dead. */
+/** Returns the runner of a member, even if the member is dead. */
 export const formerRunnerOf = (info: RunnerInfo["Service"], member: Member): Runner.Runner | undefined => {
   const known = decoded.get(member)
   if (known !== undefined) return known

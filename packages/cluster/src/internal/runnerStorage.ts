@@ -19,11 +19,15 @@ export class Unhealthy extends ReplicatedMap.Service<Unhealthy>()("@effect-gossi
   timeToLive: "1 hour"
 }) {}
 
-/** Time that a new runner waits for the other members, so that it does not take all shards and hand them back. */
+/**
+ * How long a new runner waits to discover other members. Without this wait, it would take all shards and then have to
+ * hand them back.
+ */
 const joinTimeout = "3 seconds"
 
 /**
- * @param stored the runners in the storage of the locks, if some of them do not use gossip yet
+ * @param stored the runners that are registered in the lock storage, for clusters in which some runners do not use
+ * gossip yet
  */
 export const make = Effect.fnUntraced(
   function*(locks: Locks, stored?: RunnerStorage.RunnerStorage["Service"]["getRunners"]) {
@@ -34,7 +38,7 @@ export const make = Effect.fnUntraced(
       Effect.asVoid(PersistenceError.refail(
         isHealthy ? unhealthy.delete(String(address)) : unhealthy.set(String(address), {})
       ))
-    /** The runner of this node, from its registration on. Effect must see it at once. */
+    /** This node's own runner, once it has registered. Effect Cluster must see the runner in the list immediately. */
     let own: Runner | undefined
 
     const joined = membership.hasJoined.pipe(
@@ -71,7 +75,8 @@ export const make = Effect.fnUntraced(
           if (runner !== undefined) runners.push(withHealth(runner))
         }
         if (stored === undefined) return runners
-        // the membership knows better than the storage whether its members are alive
+        // for runners that are members, trust the membership protocol rather than the storage about whether they are
+        // alive
         const known = new Set(
           [...runners.map(([runner]) => runner), ...members.map((member) => formerRunnerOf(info, member))]
             .map((runner) => String(runner?.address))

@@ -1,9 +1,9 @@
 /**
- * Shard locks of another `RunnerStorage`, for example in SQL.
+ * Shard locks that are kept in another `RunnerStorage`, for example in SQL.
  *
- * Effect often asks whether this runner still has its locks. This module repeats the last answer of the storage for
- * some seconds, and for longer if the storage stalls. The last answer does not count if other members may have declared
- * this runner dead, because they then end its database sessions.
+ * Effect often asks whether this runner still has its locks. This module caches the storage's last answer for a few
+ * seconds, and for longer if the storage stalls. The cached answer is ignored if other members may have declared this
+ * runner dead, because they then end its database sessions.
  */
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import * as Clock from "effect/Clock"
@@ -17,10 +17,13 @@ import * as Fiber from "effect/Fiber"
 import { type Locks, lockTimes } from "./locks.ts"
 import { majority, RunnerInfo } from "./runnerInfo.ts"
 
-/** The storage is asked again after this part of the expiration time. */
+/** Fraction of the lock expiration time after which the storage is queried again. */
 const askAfter = 0.3
 
-/** An answer counts for this part of the expiration time. The rest of the time is for stopping the entities. */
+/**
+ * Fraction of the lock expiration time for which a cached answer is valid. The remaining time is reserved for stopping
+ * the entities.
+ */
 const validFor = 0.6
 
 export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"]) {
@@ -31,13 +34,15 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
   const { expiration, interval } = lockTimes(yield* ShardingConfig)
   const now = () => Number(clock.monotonicTimeNanosUnsafe()) / 1_000_000
 
-  /** The locks that the storage has granted. Each grant is a new object, so a late answer cannot end a later grant. */
+  /**
+   * The locks that the storage has granted. Each grant is a new object, so a late answer cannot revoke a newer grant.
+   */
   const grants = new Map<string, { readonly shard: ShardId }>()
   /** The start of the last request that the storage has answered, and the incarnation of this node at that time. */
   let confirmed = { at: -Infinity, incarnation: 0 }
   let background: Fiber.Fiber<void, PersistenceError> | undefined
 
-  /** Asks the storage for all locks of this runner. */
+  /** Asks the storage to refresh all of this runner's locks. */
   const confirm = Effect.fnUntraced(function*(address: RunnerAddress) {
     const started = { at: now(), incarnation: (yield* membership.self).incarnation }
     const asked = [...grants]
@@ -62,7 +67,8 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
     }),
     refresh: Effect.fnUntraced(function*(address, shards) {
       const all = [...shards]
-      // Effect asks for one shard before it stores a reply, and for none to check the storage
+      // bypass the cache: Effect Cluster refreshes a single shard before it stores a reply, and an empty list to test
+      // the storage
       if (all.length <= 1) return yield* storage.refresh(address, all)
       const age = now() - confirmed.at
       if (age + interval >= validFor * expiration || (yield* mayCountAsDead)) {
