@@ -118,8 +118,9 @@ export class Membership extends Context.Service<Membership, {
   readonly forget: (id: string) => Effect.Effect<void, GossipError>
 
   /**
-   * Revokes a key at all nodes. The nodes declare the member with this key dead, and refuse the key from then on.
-   * `Identity.revocation` creates the argument. Fails with `InvalidOption` unless an authority of this node has signed it.
+   * Revokes a key on all nodes. The nodes declare the member with this key dead, and refuse the key from then on.
+   * `Identity.revocation` creates the argument. Fails with `InvalidOption` unless an authority that this node trusts
+   * has signed the revocation.
    *
    * **Gotchas**
    *
@@ -128,8 +129,8 @@ export class Membership extends Context.Service<Membership, {
   readonly revoke: (revocation: string) => Effect.Effect<void, GossipError>
 
   /**
-   * Checks immediately whether a member answers this node. If it does not answer, this node suspects it now, and not
-   * only after the next regular probe. The member then has the usual time to refute the suspicion.
+   * Checks immediately whether a member answers this node. If the member does not answer, this node suspects it without
+   * waiting for the next regular probe. The member then has the usual time to refute the suspicion.
    *
    * **When to use**
    *

@@ -140,7 +140,7 @@ export const KeyValue = Schema.Struct({
   version: Uint32.pipe(fieldId(3)),
   /** Whether the member has removed the key. */
   removed: Schema.optionalKey(Schema.Boolean).pipe(fieldId(4)),
-  /** With identities: the signature of the member. */
+  /** The member's signature, if the cluster uses identities. */
   signature: Schema.optionalKey(Signature).pipe(fieldId(5))
 })
 

@@ -78,7 +78,10 @@ const tableField = {
 export const Ping = Schema.TaggedStruct("Ping", {
   /** A random number that identifies the probe. The ack echoes it. */
   nonce: Uint32.pipe(fieldId(1)),
-  /** Name of the target, because another node may now have its address. With identities: a hash of name and key. */
+  /**
+   * Name of the target, because another node may now have its address. If the cluster uses identities, this field is a
+   * hash of the name and the key.
+   */
   target: NodeId.pipe(fieldId(2)),
   table: tableField.table.pipe(fieldId(3))
 })

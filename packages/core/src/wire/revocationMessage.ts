@@ -1,5 +1,5 @@
 /**
- * Messages that spread the revocations of keys.
+ * Messages that spread key revocations.
  *
  * @since 0.1.0
  */
@@ -8,7 +8,9 @@ import * as Schema from "effect/Schema"
 import { maxRevocations, revocationSize } from "../security/internal/signer.ts"
 import { bytesOfSize, Uint32 } from "./internal/fields.ts"
 
-/** A hash of the sender's revocations. A receiver with another hash exchanges {@link Revocations} with the sender. */
+/**
+ * A hash of the sender's revocations. A receiver with a different hash exchanges {@link Revocations} with the sender.
+ */
 export const RevocationDigest = Schema.TaggedStruct("RevocationDigest", { hash: Uint32.pipe(fieldId(1)) })
 
 /** Revocations that the sender knows. Over a stream, the receiver answers with its own revocations. */

@@ -78,7 +78,8 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
         this.rules.receive(message, "gossip", encoded)
         const entry = this.state.table.get(keyOf(message))
         const isSuspect = entry?.state.status === "Suspect" && entry.state.incarnation === message.incarnation
-        // another node has declared the suspect dead, but this node follows only if the suspect does not respond here
+        // another node has declared the suspect dead, but this node accepts the death only if it gets no response from
+        // the suspect either
         if (isSuspect) this.#suspicions.reportedDead(entry)
         return
       }
@@ -237,7 +238,7 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
     this.rules.names.silent(entry)
     this.probeResults.complete(entry, false)
     if (!this.#isAwake || entry.isGone || !this.state.isUnconfirmed(entry)) return
-    // other nodes have forgotten the member during the sleep, so none of them can confirm a suspicion
+    // other nodes have forgotten the member while this computer was asleep, so none of them can confirm a suspicion
     this.rules.declareDead(entry)
   }
 

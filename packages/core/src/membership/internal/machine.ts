@@ -54,7 +54,7 @@ export interface MembershipMachine extends Machine {
   readonly publicKeyOf: (id: string) => Uint8Array | undefined
   /** Declares all members with a revoked key dead. */
   readonly expelRevoked: () => void
-  /** Looks for members that an earlier process of this node knew. */
+  /** Looks for members that this node knew before its process restarted. */
   readonly recall: (members: ReadonlyArray<Pick<Member, "id" | "address">>) => void
   /** Returns the member table. After a defect, the node passes it to the state machine that replaces this one. */
   readonly updates: () => ReadonlyArray<MemberUpdate>

@@ -67,8 +67,9 @@ export class Entry {
   }
 
   /**
-   * The name by which probes address the member. With identities this is a hash of name and key. Otherwise a new process
-   * with the same name and address but another key would answer for the old one, and the name would never become free.
+   * The name by which probes address the member. With identities this is a hash of name and key. Otherwise a new
+   * process with the same name and address but another key would answer for the old one, and the name would never
+   * become free.
    */
   get probeName(): string {
     return this.publicKey === undefined ? this.state.id : fnv1a(this.state.id + toText(this.publicKey)).toString(36)

@@ -14,7 +14,7 @@ import type { Alive, MemberUpdate } from "../../wire/message.ts"
 import type { Status } from "./member.ts"
 import type { Entry } from "./memberTable.ts"
 
-/** With identities: the fields that prove the author of an `Alive`. */
+/** With identities: the fields that prove who created an `Alive`. */
 export interface Proof {
   readonly publicKey: Uint8Array
   readonly signature: Uint8Array
@@ -63,7 +63,7 @@ const proofOf = ({ certificate, publicKey, signature }: typeof Alive.Type) =>
 
 const signatureOf = ({ signature }: MemberUpdate | MemberState) => signature && { signature }
 
-/** Returns the state of a member from a single update. */
+/** Returns the member state that a single update describes. */
 export const fromUpdate = (update: MemberUpdate): MemberState => ({
   id: update.id,
   address: update.address,

@@ -130,7 +130,7 @@ export class MembershipState {
     return this.table.live.length
   }
 
-  /** The `Alive` of this node. */
+  /** Returns an `Alive` update about this node. */
   alive(incarnation: number = this.self.state.incarnation): typeof Alive.Type {
     const { metadata, votes } = this
     if (this.#lastAlive?.metadata !== metadata || this.#lastAlive.update.incarnation !== incarnation) {

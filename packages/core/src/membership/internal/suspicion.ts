@@ -167,7 +167,10 @@ export class Suspicions {
     this.#setTimer(entry, suspicion)
   }
 
-  /** Called when another node has declared the suspect dead. With identities, the shortest time to refute remains. */
+  /**
+   * Called when another node has declared the suspect dead. With identities, the suspect still gets the minimum
+   * suspicion timeout.
+   */
   reportedDead(entry: Entry): void {
     const suspicion = this.#suspicions.get(entry)
     if (suspicion === undefined || this.#state.identity === undefined) return this.condemn(entry)
@@ -175,7 +178,7 @@ export class Suspicions {
     this.#setTimer(entry, suspicion)
   }
 
-  /** Ends the time to refute. The suspect is declared dead, unless it answers this node. */
+  /** Marks the suspicion as expired. The suspect is declared dead, unless it answers this node. */
   condemn(entry: Entry): void {
     const suspicion = this.#suspicions.get(entry)
     if (suspicion === undefined) return

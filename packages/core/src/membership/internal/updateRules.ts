@@ -16,7 +16,7 @@ import { NameConflicts } from "./nameConflicts.ts"
 import { Refutation } from "./refutation.ts"
 
 export class UpdateRules {
-  /** Undefined without identities. */
+  /** Undefined if the cluster does not use identities. */
   readonly authentication: Authentication | undefined
   readonly clock: ClockCheck
   readonly names: NameConflicts
@@ -73,7 +73,7 @@ export class UpdateRules {
     return false
   }
 
-  /** Declares a member dead in the name of this node. */
+  /** Declares a member dead with this node as the accuser. */
   declareDead({ state: { address, id, incarnation } }: Entry): void {
     this.apply(this.state.sign({ _tag: "Dead", id, address, incarnation, from: this.state.context.id }))
   }

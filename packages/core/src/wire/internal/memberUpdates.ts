@@ -11,7 +11,9 @@ const memberFields = {
   id: NodeId.pipe(fieldId(1)),
   address: Address.pipe(fieldId(2)),
   incarnation: Incarnation.pipe(fieldId(3)),
-  /** With identities: the signature of the member for `Alive` and `Left`, and of the accuser for other updates. */
+  /**
+   * Present if the cluster uses identities. The member signs `Alive` and `Left`, and the accuser signs other updates.
+   */
   signature: Schema.optionalKey(Signature).pipe(fieldId(10))
 }
 
@@ -26,9 +28,9 @@ export const Alive = Schema.TaggedStruct("Alive", {
   metadata: Schema.optionalKey(Metadata).pipe(fieldId(4)),
   /** Version of the wire protocol that the member uses. */
   protocolVersion: Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: 255 })).pipe(fieldId(6)),
-  /** Whether the member is a voter of `ClusterBus`. Absent for a voter. */
+  /** Whether the member is a voter in `ClusterBus`. Omitted if it is a voter. */
   votes: Schema.optionalKey(Schema.Boolean).pipe(fieldId(7)),
-  /** With identities: the key of the member. */
+  /** The member's public key, if the cluster uses identities. */
   publicKey: Schema.optionalKey(PublicKey).pipe(fieldId(11)),
   /** The signature with which an authority binds the name to the key. */
   certificate: Schema.optionalKey(Signature).pipe(fieldId(12))

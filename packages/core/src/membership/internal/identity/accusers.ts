@@ -1,14 +1,16 @@
 /**
- * With identities, a death needs two accusers: this node, and another member that has signed an accusation.
+ * With identities, declaring a member dead requires two accusers: this node, and another member that has signed an
+ * accusation.
  *
- * Two other members are not enough, because an attacker without certificates can create any number of identities.
+ * Two other members are not enough, because an attacker can create any number of identities unless certificates are
+ * required.
  */
 import type { MembershipState } from "../membershipState.ts"
 import type { Entry } from "../memberTable.ts"
 
 /**
- * Time for which this node waits for a second accuser, in milliseconds. Without this limit, a crashed member that no
- * other node knows would stay in the table forever.
+ * How long this node waits for a second accuser, in milliseconds. Without this limit, a crashed member that no other
+ * node knows would stay in the table forever.
  */
 const maxWait = 60_000
 
@@ -35,7 +37,7 @@ export class Accusers {
     return this.#accusations.get(entry)!
   }
 
-  /** Records the verified accusation of another member. */
+  /** Records a verified accusation made by another member. */
   confirm(entry: Entry): void {
     this.#against(entry).isConfirmed = true
   }

@@ -1,5 +1,5 @@
 /**
- * With identities, checks each update of a peer before it can change the member table.
+ * With identities, checks each update from a peer before it can change the member table.
  *
  * - `Alive` and `Left` need the signature of the member. A name belongs to one key while its member is live.
  * - `Suspect` and `Dead` need the signature of the accuser, and never raise the incarnation of a member.
@@ -52,7 +52,7 @@ export class Authentication {
     if (entry === self) return this.#acceptsAboutSelf(update)
     if (update._tag === "Alive") return this.#acceptsAlive(update, entry)
     if (entry?.publicKey === undefined) {
-      // an entry that cannot be verified must not displace the verified entries of its name
+      // an entry that cannot be verified must not displace the verified entries with the same name
       return update._tag !== "Suspect" && table.named(update.id).every((other) => other.publicKey === undefined)
     }
     if (update.incarnation < entry.state.incarnation) return false
@@ -87,7 +87,7 @@ export class Authentication {
     return isCertified ? this.#claimName(update, publicKey) : this.#refuse(update, "Uncertified")
   }
 
-  /** Returns whether the key of a verified update may use its name. */
+  /** Returns whether the key that signed an update may claim the name in that update. */
   #claimName(update: typeof Alive.Type, publicKey: Uint8Array): boolean {
     const { self, table } = this.#state
     const replaced: Array<Entry> = []
@@ -111,7 +111,7 @@ export class Authentication {
     return true
   }
 
-  /** Verifies a leave that has arrived before the key of its member. */
+  /** Verifies a `Left` update that arrived before the member's key was known. */
   #hasSignedLeave({ state: { address, id, incarnation, signature, status } }: Entry, publicKey: Uint8Array): boolean {
     return status === "Left" && signature !== undefined &&
       this.#verify({ _tag: "Left", id, address, incarnation }, publicKey, signature)
@@ -119,7 +119,8 @@ export class Authentication {
 
   #acceptsLeave(update: typeof Left.Type, entry: Entry): boolean {
     const isCurrent = update.incarnation === entry.state.incarnation
-    // any member may remove a member, but `UpdateRules` accepts this only for a member that is missing here too
+    // any member may remove another, but `UpdateRules` accepts the removal only if this node also considers that member
+    // missing
     if (update.forgotten === true) return isCurrent
     if (isCurrent && entry.state.status === "Left") return false
     if (this.#identity.signer.isRevoked(entry.publicKey!)) return this.#refuse(update, "RevokedKey")
@@ -131,7 +132,7 @@ export class Authentication {
     const { context, table } = this.#state
     // the accuser may have died since, and this node must still agree with other nodes about the suspicion
     const publicKey = table.ownerOf(update.from)?.publicKey
-    // a node reports the death of a member that it has never seen alive without a signature, so this is not an attack
+    // not an attack: a node sends an unsigned death report for a member that it has never seen alive
     if (publicKey === undefined || update.signature === undefined || this.#identity.signer.isRevoked(publicKey)) {
       context.count("drops", "UnknownAccuser")
       return false

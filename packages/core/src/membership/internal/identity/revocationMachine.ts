@@ -1,5 +1,5 @@
 /**
- * Spreads the revocations of keys, in the same way for all membership protocols.
+ * Spreads key revocations, in the same way for all membership protocols.
  *
  * The first node sends a new revocation directly to the members. From then on, nodes regularly send a hash of their
  * revocations to a random member, and repair differences. A node without revocations sends nothing.

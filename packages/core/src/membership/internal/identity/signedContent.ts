@@ -1,4 +1,7 @@
-/** The bytes that the signatures of the membership cover. They contain the name of the cluster, to prevent replays. */
+/**
+ * Defines the bytes that membership signatures cover. The bytes include the cluster name, to prevent replays in other
+ * clusters.
+ */
 import { toUtf8, Writer } from "../../../internal/bytes.ts"
 import type { Signer } from "../../../security/internal/signer.ts"
 import type { KeyValue } from "../../../wire/heartbeatMessage.ts"
@@ -10,7 +13,7 @@ export interface NodeIdentity {
   readonly cluster: string
 }
 
-/** The purpose of all signatures of the membership. */
+/** The `purpose` label that all membership signatures use. */
 export const purpose = "member"
 
 const none = new Uint8Array(0)
@@ -19,7 +22,9 @@ const begin = (cluster: string, kind: string, { address, id }: Pick<MemberUpdate
   // the text is unambiguous, because names and addresses contain no spaces
   new Writer().bytes(toUtf8(`${cluster} ${kind} ${id} ${address}`))
 
-/** `Suspect` and `Dead` have the same content, because a receiver turns the report of a death into a suspicion. */
+/**
+ * `Suspect` and `Dead` have the same signed content, because a receiver turns the report of a death into a suspicion.
+ */
 export const updateContent = (cluster: string, update: MemberUpdate): Uint8Array => {
   const writer = begin(cluster, "from" in update ? "Accusation" : update._tag, update).number(update.incarnation)
   if ("from" in update) writer.bytes(toUtf8(update.from))

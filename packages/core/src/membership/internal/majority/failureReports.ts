@@ -95,8 +95,8 @@ export class FailureReports {
   }
 
   /**
-   * Reports have no signatures. So with identities, a majority only lets this node send a signed FAIL. The member is dead
-   * here when another member has signed a FAIL too.
+   * Failure reports are not signed, so with identities a majority of reports only allows this node to send a signed
+   * FAIL. This node declares the member dead once another member has signed a FAIL too.
    */
   #accuse(subject: Entry, accusers: Accusers, hasMajority: boolean): void {
     const { rules, settings, state, state: { context, now } } = this.#bus

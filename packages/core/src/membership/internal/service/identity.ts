@@ -23,7 +23,7 @@ export const findSigner = Effect.gen(function*() {
 
 const refuse = (problem: string) => fail(new InvalidOption({ option: "revocation", problem }))
 
-/** Gives the signer the keys of the members, and starts to spread revocations. Returns `Membership.revoke`. */
+/** Lets the signer look up the members' public keys, and starts to spread revocations. Returns `Membership.revoke`. */
 export const attachSigner = Effect.fnUntraced(function*(
   signer: Signer | undefined,
   membership: Attached<MembershipMachine>
