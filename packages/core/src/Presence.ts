@@ -282,7 +282,7 @@ const make = Effect.fnUntraced(function*<K, V>(
 
   const subscriptions = new Subscriptions<string, GossipError>()
   yield* subscriptions.endWith(replica.failure)
-  const index = new PresenceIndex((entry) => subscriptions.publish(entry))
+  const index = new PresenceIndex((entry) => subscriptions.publish(entry), replica.keyOf)
 
   /** The entries that this node publishes. Repairs keep the replicated collection in line with this map. */
   const own = new Map<string, Uint8Array>()
@@ -292,7 +292,7 @@ const make = Effect.fnUntraced(function*<K, V>(
   const ownPrefix = toText(packKey(self, new Uint8Array(0)))
 
   const collection = yield* replica.open(id, {
-    kind: { _tag: "lww" },
+    kind: { _tag: "lww", accepts: (key, writer, isDelete) => index.accepts(key, writer, isDelete, self) },
     limits: {
       maxKeySize: settings.maxKeySize + keyOverhead,
       maxValueSize: settings.maxValueSize + valueOverhead,

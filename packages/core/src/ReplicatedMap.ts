@@ -53,6 +53,7 @@
 import * as Context from "effect/Context"
 import type * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
+import * as Base64 from "effect/encoding/Base64"
 import * as Hex from "effect/encoding/Hex"
 import * as Formatter from "effect/Formatter"
 import * as Layer from "effect/Layer"
@@ -65,13 +66,15 @@ import { fail, type GossipError, InvalidKey, InvalidValue, UnreadableEntry } fro
 import { binary, shorten } from "./internal/binary.ts"
 import { toText } from "./internal/bytes.ts"
 import { KeyLocks } from "./internal/keyLocks.ts"
-import { decode, duration, integer } from "./internal/optionSchema.ts"
+import { decode, duration, integer, text } from "./internal/optionSchema.ts"
 import { Subscriptions } from "./internal/subscription.ts"
-import { defaultLimits, type Entry, type Version, type Write } from "./replication/internal/model.ts"
+import { type AllowedWriter, defaultLimits, type Entry, type Version, type Write } from "./replication/internal/model.ts"
 import { awaitStable } from "./replication/internal/service/awaitStable.ts"
 import { ChangedKeys, type KeyEvent } from "./replication/internal/service/changedKeys.ts"
 import { type Progress, Replica } from "./replication/Replica.ts"
 import { ReplicaStore } from "./replication/ReplicaStore.ts"
+import { keySize } from "./security/internal/signer.ts"
+import { NodeId } from "./wire/message.ts"
 
 // -----------------------------------------------------------------------------
 // model
@@ -191,9 +194,9 @@ export interface ReplicatedMap<K, V> {
    * Sets the value of a key on all nodes. Completes when this node can read the value. With a durable store, it also
    * waits until the value is stored.
    *
-   * Fails with `InvalidKey`, `InvalidValue`, `UnreadableEntry`, `EntryTooLarge` or `ReplicaFull`, or if the node has
-   * ended. Also fails with `StoreFull` or `StoreFailed`. After these store errors, the value is only in memory, and the
-   * node stores it when the store works again.
+   * Fails with `InvalidKey`, `InvalidValue`, `UnreadableEntry`, `EntryTooLarge`, `ReplicaFull` or `NotWriter`, or if
+   * the node has ended. Also fails with `StoreFull` or `StoreFailed`. After these store errors, the value is only in
+   * memory, and the node stores it when the store works again.
    */
   readonly set: (key: K, value: V, options?: SetOptions) => Effect.Effect<Version, GossipError>
 
@@ -209,7 +212,7 @@ export interface ReplicatedMap<K, V> {
   /**
    * Deletes a key on all nodes. The node writes a tombstone even if this node does not have the key, because another
    * node may have it. The tombstone counts towards `maxKeys` until it is removed. Removal takes a few seconds, or a
-   * minute if a member is absent. Fails with the same errors as `set`.
+   * minute if a member is absent. A map with `writers` keeps its tombstones. Fails with the same errors as `set`.
    */
   readonly delete: (key: K, options?: WriteOptions) => Effect.Effect<Version, GossipError>
 
@@ -284,6 +287,13 @@ const mebibyte = 1024 * kibibyte
 
 const lifetimeBounds = { minimum: "1 millis", maximum: "3650 days", orInfinity: true } as const
 
+const keyOf = (base64: string): string => Result.match(Base64.decode(base64), { onFailure: () => "", onSuccess: toText })
+
+const Writer = Schema.Union([
+  NodeId,
+  Schema.Struct({ name: NodeId, publicKey: text((key) => keyOf(key).length === keySize, `${keySize} bytes in Base64`) })
+])
+
 /**
  * Limits and defaults of a map. All nodes should have the same settings.
  *
@@ -295,7 +305,8 @@ export const Settings = Schema.Struct({
   maxKeySize: integer(defaultLimits.maxKeySize, { minimum: 1, maximum: 64 * kibibyte }),
   /**
    * Maximum size of an encoded value, 1 B to 1 MiB. Default: 256 KiB. The sum of `maxKeySize`, `maxValueSize` and 5 KiB
-   * must be at most `maxChunk` of `Replication`. Otherwise the layer fails with `CollectionRefused`.
+   * must be at most `maxChunk` of `Replication`. Otherwise the layer fails with `CollectionRefused`. Identities need
+   * 1 KiB more.
    */
   maxValueSize: integer(defaultLimits.maxValueSize, { minimum: 1, maximum: mebibyte }),
   /** Maximum number of keys, 1 to 16,777,216. Tombstones count as well. Default: 1,000,000. */
@@ -308,7 +319,14 @@ export const Settings = Schema.Struct({
    * Limits the backlog of a slow subscriber, 1 to 1,000,000. The backlog can hold as many changed keys as the map has
    * keys, plus this number. Default: 1024.
    */
-  changesCapacity: integer(1024, { minimum: 1, maximum: 1_000_000 })
+  changesCapacity: integer(1024, { minimum: 1, maximum: 1_000_000 }),
+  /**
+   * The members that may write and delete, 1 to 1024. Default: all members. The nodes need an `Identity`. A writer is a
+   * name if the cluster requires certificates, and `{ name, publicKey }` otherwise.
+   *
+   * A map with writers keeps its tombstones, so deleted and expired keys count towards `maxKeys`.
+   */
+  writers: Schema.optional(Schema.Array(Writer).check(Schema.isMinLength(1), Schema.isMaxLength(1024)))
 })
 
 /**
@@ -347,7 +365,7 @@ export interface Definition<Self, K extends Codec, V extends Codec>
    * Opens the map at this node. A `ReplicaStore` or `Strategy` that is provided to this layer applies only to this map.
    *
    * Fails with `CollectionTaken` if the node already has a map or CRDT with this name. Also fails with `InvalidOption`,
-   * `CollectionRefused`, `StoreInUse`, `StoreFailed` or `StoreDamaged`.
+   * `IdentityRequired`, `CollectionRefused`, `StoreInUse`, `StoreFailed` or `StoreDamaged`.
    */
   readonly layer: Layer.Layer<Self, GossipError, Replica>
 }
@@ -392,6 +410,9 @@ const Lifetime = Schema.Struct({ timeToLive: duration(Infinity, lifetimeBounds) 
 /** Converts a time to live for the `Replica` service. Returns undefined for an entry that does not expire. */
 const finite = (timeToLive: number): number | undefined => timeToLive === Infinity ? undefined : Math.ceil(timeToLive)
 
+const allowedWriter = (writer: typeof Writer.Type): AllowedWriter =>
+  typeof writer === "string" ? { name: writer } : { name: writer.name, publicKey: keyOf(writer.publicKey) }
+
 const make = Effect.fnUntraced(function*<K, V>(
   id: string,
   options: Options<Schema.Codec<K, unknown, never, never>, Schema.Codec<V, unknown, never, never>>
@@ -405,7 +426,7 @@ const make = Effect.fnUntraced(function*<K, V>(
   const subscriptions = new Subscriptions<KeyEvent, GossipError>()
   yield* subscriptions.endWith(replica.failure)
   const collection = yield* replica.open(id, {
-    kind: { _tag: "lww" },
+    kind: { _tag: "lww", writers: settings.writers?.map(allowedWriter) },
     limits: settings,
     store: yield* ReplicaStore,
     strategy: yield* Strategy,

@@ -53,6 +53,7 @@ import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import type * as Stream from "effect/Stream"
 import { Broadcast } from "./broadcast/Broadcast.ts"
+import { replicaTopicPrefix } from "./broadcast/internal/rumorStore.ts"
 import { type Rumor, Strategy } from "./broadcast/Strategy.ts"
 import { fail, type GossipError, InvalidPayload } from "./GossipError.ts"
 import { shorten } from "./internal/binary.ts"
@@ -73,7 +74,7 @@ import { TopicName } from "./wire/broadcastMessage.ts"
  */
 export interface Message<A> {
   readonly payload: A
-  /** The name of the node that published the message. */
+  /** The name of the node that published the message. With identities, this node has signed the message. */
   readonly origin: string
   /**
    * The time of publication, by the clock of `origin`. The clock of `origin` can differ from the clock of this node.
@@ -136,7 +137,14 @@ export interface Options<S extends Codec> {
   readonly capacity?: number | undefined
 }
 
-const Settings = Schema.Struct({ topic: TopicName, capacity: integer(16_384, { minimum: 1, maximum: 1_000_000 }) })
+// the broadcast protocol neither verifies nor repairs the rumors of replicas
+const Name = TopicName.check(
+  Schema.makeFilter((name: string) => !name.startsWith(replicaTopicPrefix), {
+    expected: `a name that does not begin with "${replicaTopicPrefix}"`
+  })
+)
+
+const Settings = Schema.Struct({ topic: Name, capacity: integer(16_384, { minimum: 1, maximum: 1_000_000 }) })
 
 /**
  * Maximum total size of the payloads that wait for a slow subscriber. The value equals the default of

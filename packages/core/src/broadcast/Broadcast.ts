@@ -7,10 +7,13 @@
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import * as Option from "effect/Option"
 import type * as Scope from "effect/Scope"
 import { GossipError, PayloadTooLarge, TopicTaken } from "../GossipError.ts"
 import * as GossipMetrics from "../GossipMetrics.ts"
 import { type Attached, Node } from "../node/Node.ts"
+import { Identity } from "../security/Identity.ts"
+import { Proofs } from "../security/internal/proofs.ts"
 import { BroadcastOptions } from "./BroadcastOptions.ts"
 import { type BroadcastMachine, makeProtocol, type PublishResult } from "./internal/broadcastMachine.ts"
 import { strategyMetrics } from "./internal/service/metrics.ts"
@@ -109,6 +112,8 @@ export class Broadcast extends Context.Service<Broadcast, {
  */
 export const make: Effect.Effect<Broadcast["Service"], never, Node | Scope.Scope> = Effect.gen(function*() {
   const node = yield* Node
+  const identity = Option.getOrUndefined(yield* Effect.serviceOption(Identity))
+  const proofs = identity && new Proofs(identity.signer, node.cluster, node.id)
   const options = yield* BroadcastOptions
   const selection = yield* PeerSelection
   const strategies = yield* builtIn
@@ -131,7 +136,7 @@ export const make: Effect.Effect<Broadcast["Service"], never, Node | Scope.Scope
   const attached: Attached<BroadcastMachine> = yield* node.attach(
     makeProtocol({
       ...options,
-      ...{ selection, strategy, strategies, topics, onRumor },
+      ...{ selection, strategy, strategies, topics, proofs, onRumor },
       onStrategy: strategyMetrics(node, () => attached.machine().reports())
     }),
     {

@@ -11,6 +11,7 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
+import * as Option from "effect/Option"
 import * as PubSub from "effect/PubSub"
 import * as Queue from "effect/Queue"
 import * as Schema from "effect/Schema"
@@ -28,6 +29,8 @@ import {
   EntryTooLarge,
   fail,
   GossipError,
+  IdentityRequired,
+  NotWriter,
   ReplicaFull,
   UpdateFailed
 } from "../GossipError.ts"
@@ -36,6 +39,8 @@ import { decode } from "../internal/optionSchema.ts"
 import { makeWarn } from "../internal/warnings.ts"
 import { Membership } from "../membership/Membership.ts"
 import { Node } from "../node/Node.ts"
+import { Identity } from "../security/Identity.ts"
+import { Proofs } from "../security/internal/proofs.ts"
 import { ClusterName } from "../wire/message.ts"
 import { makeProtocol, type ReplicaMachine } from "./internal/machine.ts"
 import type {
@@ -47,6 +52,7 @@ import type {
   Entry,
   OpenResult,
   Progress,
+  Refusal,
   ReplicaEvent,
   Version,
   Write,
@@ -167,8 +173,8 @@ export interface StoreRewritten {
 export class Replica extends Context.Service<Replica, {
   /**
    * Opens a collection until the scope closes. The name must be 1 to 120 bytes long and contain no white space. Fails
-   * with `CollectionTaken`, `InvalidOption`, `StoreDamaged`, `StoreInUse`, `StoreFailed` or `CollectionRefused`. Also
-   * fails if the node has stopped.
+   * with `CollectionTaken`, `InvalidOption`, `StoreDamaged`, `StoreInUse`, `StoreFailed`, `IdentityRequired` or
+   * `CollectionRefused`. Also fails if the node has stopped.
    */
   readonly open: (name: string, options: CollectionOptions) => Effect.Effect<Collection, GossipError, Scope.Scope>
 
@@ -177,6 +183,9 @@ export class Replica extends Context.Service<Replica, {
    * it misses the oldest ones.
    */
   readonly news: Stream.Stream<News>
+
+  /** Returns the public key of a member as text. Returns `undefined` if it is unknown, and without identities. */
+  readonly keyOf: (member: string) => string | undefined
 
   /** Counts dropped data in the metric `gossip_drops`, with the given reason. */
   readonly drop: (reason: string) => void
@@ -218,6 +227,8 @@ export const make: Effect.Effect<
   Node | Membership | Broadcast | Scope.Scope
 > = Effect.gen(function*() {
   const node = yield* Node
+  const identity = Option.getOrUndefined(yield* Effect.serviceOption(Identity))
+  const proofs = identity && new Proofs(identity.signer, node.cluster, node.id)
   const membership = yield* Membership
   const broadcast = yield* Broadcast
   const settings = yield* Replication
@@ -272,6 +283,7 @@ export const make: Effect.Effect<
       ...settings,
       selector: ({ id, members, random }) => selection.make(id, members, random),
       incarnation: () => runSync(membership.self).incarnation,
+      proofs,
       onEvent
     }),
     {
@@ -320,6 +332,13 @@ export const make: Effect.Effect<
 
   const open = Effect.fn("Replica.open")(function*(given: string, options: CollectionOptions) {
     const { name } = yield* decode(Names, { name: given })
+    if (options.kind._tag === "lww" && options.kind.writers !== undefined) {
+      if (proofs === undefined) return yield* fail(new IdentityRequired({ collection: name }))
+      const writer = options.kind.writers.find(({ publicKey }) => publicKey === undefined)?.name
+      if (writer !== undefined && !proofs.signer.requiresCertificates) {
+        return yield* fail(new IdentityRequired({ collection: name, writer }))
+      }
+    }
     const topic = `${replicaTopicPrefix}${name}`
     const store = options.store ?? nodeStore
     const isReady = yield* Latch.make(false)
@@ -464,6 +483,8 @@ export const make: Effect.Effect<
           return yield* fail(new ReplicaFull({ collection: name, what: result.what, limit: result.limit }))
         case "Failed":
           return yield* fail(new UpdateFailed({ collection: name, cause: result.cause }))
+        case "NotWriter":
+          return yield* fail(new NotWriter({ collection: name, node: node.id }))
         case "NotStored":
           return yield* fail(problem!)
         case "NotOpen": {
@@ -513,11 +534,19 @@ export const make: Effect.Effect<
   return Replica.of({
     open,
     news: Stream.interruptWhen(Stream.fromPubSub(news), Effect.exit(node.failure)),
+    keyOf: (member) => proofs?.keyOf(member),
     drop: node.drop,
     warn,
     failure: node.failure
   })
 })
+
+const advice: Partial<Record<Refusal, string>> = {
+  Malformed: ". Another node may use the name for another kind of CRDT: give each kind its own name",
+  Forged: ". They lack a valid signature of this member. If they are older than the identities, write the keys again",
+  Revoked: ". Write or delete these keys again at a node that still has them",
+  NotWriter: ". Use the same `writers` at all nodes, and write the keys of a former writer again"
+}
 
 const describeRefusal = (
   { ahead, collection, count, node, reason }: Extract<ReplicaEvent, { readonly _tag: "Refused" }>
@@ -525,9 +554,7 @@ const describeRefusal = (
   `refused ${count} writes of ${node} in ${collection}: ${reason}${
     reason === "ClockAhead"
       ? `, by ${ahead} ms. Correct the clock of ${node}, for example by NTP`
-      : reason === "Malformed"
-      ? ". Another node may use the name for another kind of CRDT: give each kind its own name"
-      : ""
+      : advice[reason] ?? ""
   }`
 
 const describeSkew = (ahead: number): string =>

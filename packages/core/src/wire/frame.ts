@@ -69,7 +69,8 @@ const codec = toCodec(Message)
 const encodeSync = Schema.encodeSync(codec)
 const decodeExit = Schema.decodeUnknownExit(codec)
 
-const decodeMessage = (bytes: Uint8Array): Message | undefined => {
+/** Decodes the result of {@link encodeMessage}. Returns `undefined` for other bytes. */
+export const decodeMessage = (bytes: Uint8Array): Message | undefined => {
   const exit = decodeExit(bytes)
   return exit._tag === "Success" ? exit.value : undefined
 }

@@ -190,6 +190,19 @@ export const StabilityRequest = Schema.TaggedStruct("StabilityRequest", {
   sender: NodeId.pipe(fieldId(2))
 })
 
+// -----------------------------------------------------------------------------
+// signatures
+// -----------------------------------------------------------------------------
+
+/** Wraps each request and response of this module, if the nodes have identities. */
+export const ReplicaSigned = Schema.TaggedStruct("ReplicaSigned", {
+  /** The encoded request or response. */
+  message: Schema.Uint8Array.pipe(fieldId(1)),
+  /** A random number in a request, so that an old response does not match a new request. 0 in a response. */
+  nonce: Uint32.pipe(fieldId(2)),
+  proof: Schema.Uint8Array.pipe(fieldId(3))
+})
+
 /** The union of all messages in this module. */
 export const members = [
   ReplicaSummary,
@@ -202,5 +215,6 @@ export const members = [
   CollectionNotReady,
   StabilityReport,
   StabilityAnswer,
-  StabilityRequest
+  StabilityRequest,
+  ReplicaSigned
 ] as const

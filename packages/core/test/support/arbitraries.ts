@@ -256,7 +256,8 @@ export const replicationMessage: Arbitrary.Arbitrary<Message.Message> = oneOf<Me
     { sender: name, collection: name, incarnation, number: uint32, members: time },
     { stable: time, asked: some, again: yes }
   ),
-  struct("StabilityRequest", { sender: name, collection: name })
+  struct("StabilityRequest", { sender: name, collection: name }),
+  struct("ReplicaSigned", { message: some, nonce: uint32, proof: some })
 ])
 
 export const message: Arbitrary.Arbitrary<Message.Message> = oneOf<Message.Message>([

@@ -69,6 +69,7 @@ describe("Message", () => {
         "PullResponse",
         "ReconcileRequest",
         "ReconcileResponse",
+        "ReplicaSigned",
         "ReplicaSummary",
         "RevocationDigest",
         "Revocations",

@@ -7,6 +7,7 @@
  * @since 0.1.0
  */
 import type { Machine, Protocol } from "../../node/Protocol.ts"
+import type { Proofs } from "../../security/internal/proofs.ts"
 import type { Settings } from "../BroadcastOptions.ts"
 import type { PeerSelection } from "../PeerSelection.ts"
 import type { Rumor, Strategy } from "../Strategy.ts"
@@ -93,6 +94,8 @@ export interface Options extends Settings {
   readonly strategies?: ReadonlyArray<Strategy> | undefined
   /** Topics that have their own strategy. Call `updateTopics` after a change. */
   readonly topics?: ReadonlyMap<string, Strategy> | undefined
+  /** Signs and verifies rumors. Absent if the node has no identity. */
+  readonly proofs?: Proofs | undefined
   readonly pacing?: Pacing | undefined
   /** Called once with each rumor, including this node's own. The function runs after the step of this state machine. */
   readonly onRumor: (rumor: Rumor) => void

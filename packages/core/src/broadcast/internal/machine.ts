@@ -10,14 +10,15 @@ import type { ActiveStrategy } from "./activeStrategy.ts"
 import { AntiEntropy } from "./antiEntropy.ts"
 import type * as Public from "./broadcastMachine.ts"
 import { minPieceSize } from "./bulkPull.ts"
-import { contentId, maxWholeSize } from "./contentId.ts"
+import { type Content, contentId, hashId, maxWholeSize } from "./contentId.ts"
 import { type Environment, RumorClock } from "./environment.ts"
 import { LazyPush } from "./lazyPush.ts"
 import { maxRumorSize, pulledRumorOverhead, pullResponseSize, sizeOf } from "./messageSizes.ts"
 import { PendingRequests } from "./pendingRequests.ts"
 import { PublishRate } from "./publishRate.ts"
 import { RumorSender } from "./rumorSender.ts"
-import { type HeldRumor, RumorStore } from "./rumorStore.ts"
+import { type HeldRumor, replicaTopicPrefix, RumorStore } from "./rumorStore.ts"
+import { batchInterval, type Refusal, signatureOverhead, SignedRumors } from "./signedRumors.ts"
 import { countControl, countPayload, type Counts, SpreadCounts } from "./spreadCounts.ts"
 import type { SpreadReport } from "./spreadReport.ts"
 
@@ -71,6 +72,7 @@ interface Snapshot {
   readonly store: RumorStore
   readonly counts: SpreadCounts
   readonly unreachable: ReadonlySet<string>
+  readonly signed: SignedRumors | undefined
 }
 
 class BroadcastMachine implements Public.BroadcastMachine {
@@ -91,6 +93,9 @@ class BroadcastMachine implements Public.BroadcastMachine {
    * ids.
    */
   readonly #process: number
+  readonly #signed: SignedRumors | undefined
+  /** Whether a timer for the next signature is set. New rumors wait for this timer. */
+  #isBatching = false
 
   constructor(context: ProtocolContext, options: Public.Options, previous: Snapshot | undefined) {
     const clock = new RumorClock(context, previous?.slept ?? 0)
@@ -105,6 +110,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
     this.#startedAt = previous?.startedAt ?? clock.now
     this.#unreachable = new Set(previous?.unreachable)
     this.#process = fnv1a(`${context.id} ${context.address} ${context.wallClock}`)
+    this.#signed = previous?.signed ?? (options.proofs && new SignedRumors(options.proofs, this.#process))
     this.#publishRate = new PublishRate(options, clock.now)
     this.#strategies = new ActiveStrategies(environment, new LazyPush(environment))
     this.#requests = new PendingRequests(
@@ -116,7 +122,8 @@ class BroadcastMachine implements Public.BroadcastMachine {
 
   snapshot(): Snapshot {
     const { clock, counts, store } = this.#environment
-    return { startedAt: this.#startedAt, slept: clock.slept, store, counts, unreachable: this.#unreachable }
+    const { slept } = clock
+    return { startedAt: this.#startedAt, slept, store, counts, unreachable: this.#unreachable, signed: this.#signed }
   }
 
   reports(): ReadonlyMap<string, SpreadReport> {
@@ -144,6 +151,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
     this.updateTopics()
     if (this.#previous !== undefined) this.#inherit(this.#previous.store)
     this.#previous = undefined
+    this.#publishBatch()
     this.#requestSweep()
     this.#antiEntropy?.request()
   }
@@ -160,6 +168,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
 
   /** Pushes this node's latest rumors once more, in case no other node has received them yet. */
   onStop(): void {
+    this.#publishBatch()
     const { clock, store } = this.#environment
     let left = maxLastRumors
     for (const { rumor, strategy } of store.held()) {
@@ -288,29 +297,58 @@ class BroadcastMachine implements Public.BroadcastMachine {
   }
 
   #publish(topic: string, payload: Uint8Array): Public.PublishResult {
-    const { clock, context, options } = this.#environment
-    const limit = Math.min(options.maxPayloadSize, maxPayloadSize(context, topic))
+    const { context, options } = this.#environment
+    const signed = this.#signedOf(topic)
+    const overhead = signed === undefined ? 0 : signatureOverhead
+    const limit = Math.max(0, Math.min(options.maxPayloadSize, maxPayloadSize(context, topic)) - overhead)
     if (payload.length > limit) return { _tag: "TooLarge", size: payload.length, limit }
-    const strategy = this.#strategies.ofTopic(topic)
-    const rumor = this.#withSize({
-      ...this.#withId({
-        topic,
-        origin: context.id,
-        publishedAt: Math.max(0, Math.floor(context.wallClock)),
-        strategy: strategy.strategy.kind,
-        payload
-      }),
-      bornAt: clock.now,
-      hops: 0
+    const content = {
+      topic,
+      origin: context.id,
+      publishedAt: Math.max(0, Math.floor(context.wallClock)),
+      strategy: this.#strategies.ofTopic(topic).strategy.kind,
+      payload
+    }
+    if (signed === undefined) return { _tag: "Published", id: this.#spread(this.#withId(content)) }
+    const id = signed.add(content)
+    if (!this.#isBatching || signed.isFull) this.#publishBatch()
+    return { _tag: "Published", id }
+  }
+
+  /** Returns `undefined` if the rumors of a topic need no signature. Replicas sign their writes themselves. */
+  #signedOf(topic: string): SignedRumors | undefined {
+    return this.#signed === undefined || topic.startsWith(replicaTopicPrefix) ? undefined : this.#signed
+  }
+
+  /** Signs and spreads the waiting rumors. Later rumors wait for `batchInterval`, so that they share a signature. */
+  #publishBatch(): void {
+    const rumors = this.#signed?.take() ?? none
+    for (const rumor of rumors) this.#spread(rumor)
+    if (rumors.length === 0 || this.#isBatching) return
+    this.#isBatching = true
+    this.#environment.context.setTimer(batchInterval, () => {
+      this.#isBatching = false
+      this.#publishBatch()
     })
+  }
+
+  /** Begins to spread a rumor of this node, and returns its id. */
+  #spread(content: Content & { readonly id: number }): number {
+    const strategy = this.#strategies.ofTopic(content.topic)
+    const rumor = this.#withSize({ ...content, bornAt: this.#environment.clock.now, hops: 0 })
     strategy.counts.published++
     this.#add({ rumor, strategy })
     strategy.instance.onRumor(rumor, undefined, undefined, false)
-    return { _tag: "Published", id: rumor.id }
+    return rumor.id
+  }
+
+  // with identities no id is random, because a member could otherwise take the id of a signed rumor
+  #contentId(content: Content): number | undefined {
+    return this.#signed === undefined ? contentId(content) : hashId(content)
   }
 
   #withId(content: Omit<Rumor, "id" | "bornAt" | "hops" | "isLarge">): Omit<Rumor, "bornAt" | "hops" | "isLarge"> {
-    const id = contentId(content)
+    const id = this.#contentId(content)
     if (id === undefined) return { ...content, id: this.#randomId() }
     // the same payload was already published in the same millisecond, so change the timestamp to get a different id
     if (this.#environment.store.has(id)) return this.#withId({ ...content, publishedAt: content.publishedAt + 1 })
@@ -339,9 +377,10 @@ class BroadcastMachine implements Public.BroadcastMachine {
     const { clock: { now }, options, store } = this.#environment
     const { age = 0, counter, hops = 0, id, origin, payload, publishedAt, strategy: kind, topic } = message
     const isTooLarge = payload.length > options.maxPayloadSize
-    if (!isTooLarge && !store.has(id) && (contentId(message) ?? id) !== id) {
+    const refusal = store.has(id) || isTooLarge && this.#signed === undefined ? undefined : this.#check(message)
+    if (refusal !== undefined) {
       this.#requests.refute(id, from)
-      return this.#drop("Forged")
+      return this.#drop(refusal)
     }
     const request = this.#requests.close(id, from)
     const bornAt = now - age
@@ -369,6 +408,13 @@ class BroadcastMachine implements Public.BroadcastMachine {
     strategy?.instance.onRumor(rumor, from, counter, request !== undefined || message.requested === true)
   }
 
+  /** Returns the reason for refusing a new rumor, or `undefined` if its id and its signature are right. */
+  #check(rumor: Wire.Rumor): Refusal | undefined {
+    const signed = this.#signedOf(rumor.topic)
+    if (signed !== undefined) return signed.check(rumor, this.#environment.store.generation)
+    return (this.#contentId(rumor) ?? rumor.id) === rumor.id ? undefined : "Forged"
+  }
+
   #receiveDuplicate({ counter, id, repair, requested, strategy: kind, topic }: Wire.Rumor, from: Address): void {
     const held = this.#environment.store.get(id)
     const strategy = held === undefined ? this.#strategies.ofRumor(topic, kind) : held.strategy
@@ -383,6 +429,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
     const { clock: { now }, context, options, store } = this.#environment
     this.#publishRate.add(rumor.payload.length, rumor.hops === 0)
     const displaced = store.add(held, now, this.#requests.bytes)
+    const payload = this.#signedOf(rumor.topic)?.accept(rumor, store.generation)
     for (const _ of displaced) this.#drop("RumorsFull")
     this.#forget(displaced)
     this.#requestSweep()
@@ -396,7 +443,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
       counts.delayMaxMillis = Math.max(counts.delayMaxMillis, age)
       counts.hopsMax = Math.max(counts.hopsMax, rumor.hops)
     }
-    context.defer(() => options.onRumor(rumor))
+    context.defer(() => options.onRumor(payload === undefined ? rumor : { ...rumor, payload }))
   }
 
   // ---------------------------------------------------------------------------

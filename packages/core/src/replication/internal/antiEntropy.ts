@@ -24,6 +24,9 @@ const maxSessions = 8
 /** Number of peers to which a node sends a summary after a clock correction. */
 const defaultGreeted = 4
 
+/** Maximum number of peers that a node asks for their clocks at the same time. */
+const maxClockRequests = 8
+
 /** Maximum number of entries in `#pauses`, and in `#equalPairs`. */
 const maxPairs = 1024
 
@@ -65,6 +68,8 @@ export class AntiEntropy {
    */
   readonly #equalPairs = new Map<string, { readonly own: number; readonly theirs: number }>()
   #rotation = 0
+  /** The peers that this node is asking for their clocks. */
+  readonly #clockRequests = new Set<string>()
 
   constructor(context: ReplicaContext, collections: ReadonlyMap<string, ReplicatedCollection>) {
     this.#context = context
@@ -127,7 +132,9 @@ export class AntiEntropy {
   /** Compares the summary from a peer with this node's collections, and opens sessions for those that differ. */
   receive({ clock, collections, tentative = false }: Summary, peer: Member): void {
     const { clock: { members: clocks }, now } = this.#context
-    clocks.receive(peer.id, clock - now, tentative)
+    const isClockDifferent = Math.abs(clock - now - clocks.own) > clocks.tolerance
+    if (isClockDifferent && this.#context.proofs !== undefined) this.#requestClock(peer)
+    else clocks.receive(peer.id, clock - now, tentative)
     const byHash = new Map([...this.#collections.values()].map((collection) => [collection.nameHash, collection]))
     const offered: Array<Uint8Array> = []
     for (let at = 0; at + summarySize <= collections.length; at += summarySize) {
@@ -150,8 +157,24 @@ export class AntiEntropy {
       else this.open(collection, peer)
     }
     // also answer a peer with a wrong clock, so that it can notice the difference
-    const isClockWrong = collections.length > 0 && Math.abs(clock - now - clocks.own) > clocks.tolerance
+    const isClockWrong = collections.length > 0 && isClockDifferent
     if (offered.length > 0 || isClockWrong) this.#context.node.send(peer.address, this.#summary(offered))
+  }
+
+  /** Returns a summary that contains only the clock of this node. */
+  clockSummary(): Summary {
+    return this.#summary([])
+  }
+
+  /** Asks a peer for its clock in a signed request, because any member can send a summary under the peer's name. */
+  #requestClock(peer: Member): void {
+    if (this.#clockRequests.has(peer.id) || this.#clockRequests.size >= maxClockRequests) return
+    this.#clockRequests.add(peer.id)
+    this.#context.request(peer, this.clockSummary(), (response) => {
+      this.#clockRequests.delete(peer.id)
+      if (response?._tag !== "ReplicaSummary") return
+      this.#context.clock.members.receive(peer.id, response.clock - this.#context.now, response.tentative === true)
+    })
   }
 
   /** Sends a summary to some peers, because they may now accept entries that they refused before. */
@@ -184,7 +207,7 @@ export class AntiEntropy {
   }
 
   #request(session: Session, message: Message): void {
-    this.#context.request(session.member.address, message, (response) => {
+    this.#context.request(session.member, message, (response) => {
       const isOpen = this.#collections.get(session.collection.name) === session.collection
       const next = isOpen ? session.receive(response) : undefined
       if (next !== undefined && next._tag !== "Ended" && next._tag !== "Broken") return this.#request(session, next)

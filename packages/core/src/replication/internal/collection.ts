@@ -6,6 +6,7 @@
  */
 import { toUtf8 } from "../../internal/bytes.ts"
 import { fnv1a } from "../../internal/hash.ts"
+import { maxProofSize } from "../../security/internal/proofs.ts"
 import type { ReplicaContext } from "./context.ts"
 import {
   type BatchedWrite,
@@ -22,6 +23,7 @@ import type { Change, CollectionKind, CollectionLimits, Entry, Refusal, Version 
 import { ObservedWrites } from "./observedWrites.ts"
 import { Persistence } from "./persistence.ts"
 import { Retirement } from "./retirement.ts"
+import { signBatch, signEntries, type VerifiedBatch, WriteVerifier } from "./signedWrites.ts"
 import { atMillis, earlier, isAfter, later, type Time, timeOf, zero } from "./timestamp.ts"
 import { TombstoneCollector } from "./tombstoneCollector.ts"
 import { type Dot, type ReplicaId, replicaId, replicaKey, type VersionVector } from "./versionVector.ts"
@@ -78,6 +80,8 @@ export class ReplicatedCollection {
   lastChanged: StoredEntry | undefined
   readonly #context: ReplicaContext
   readonly #maxMergedSize: number
+  /** Only with identities. */
+  readonly #verifier: WriteVerifier | undefined
   readonly #publish: (batch: Uint8Array) => void
   /**
    * {@link restamp} rewrites entries under a new replica id. This map links each former id to the last of the new
@@ -88,20 +92,25 @@ export class ReplicatedCollection {
 
   constructor(context: ReplicaContext, options: CollectionOptions) {
     const { incarnation, isDurable, kind, limits, name } = options
+    const { node: { id: node }, proofs } = context
+    const writers = kind._tag === "lww" ? kind.writers : undefined
     this.#context = context
+    this.#verifier = proofs && new WriteVerifier(context, proofs, name, writers)
     this.#maxMergedSize = options.maxMergedSize
-    this.#publish = options.publish
+    this.#publish = (batch) => options.publish(proofs === undefined ? batch : signBatch(proofs, name, node, batch))
     this.name = name
     this.nameHash = fnv1a(name)
     this.kind = kind
     this.limits = limits
     const instance = Math.floor(context.random.nextDoubleUnsafe() * 0x1_0000_0000)
-    this.entries = new Entries(name, kind, limits, instance, context.clock)
+    const signer = proofs && { node, sign: (entries: ReadonlyArray<StoredEntry>) => signEntries(proofs, name, entries) }
+    this.entries = new Entries(name, kind, limits, instance, context.clock, signer)
     this.writes = new ObservedWrites(isDurable)
     this.persistence = isDurable ? new Persistence((versions) => (this.writes.committed = versions)) : undefined
     this.tombstones = new TombstoneCollector(context, {
       name,
       limits,
+      keepsAll: writers !== undefined,
       entries: this.entries,
       writes: this.writes,
       persistence: this.persistence,
@@ -114,10 +123,15 @@ export class ReplicatedCollection {
         this.#changes.push({ key, value: undefined, state: undefined, version: undefined, isLocal: false })
     })
     this.retirement = kind._tag === "crdt" ? new Retirement(context) : undefined
-    this.replica = replicaId(context.node.id, incarnation)
+    this.replica = replicaId(node, incarnation)
+    const overhead = rumorOverhead + (proofs === undefined ? 0 : maxProofSize(1))
     this.batch = new WriteBatch(
-      context.node.maxDatagramSize - rumorOverhead - toUtf8(name).length - this.replica.bytes.length
+      context.node.maxDatagramSize - overhead - toUtf8(name).length - this.replica.bytes.length
     )
+  }
+
+  get canWrite(): boolean {
+    return this.#verifier?.canWrite ?? true
   }
 
   read(key: Uint8Array): Entry | undefined {
@@ -231,13 +245,40 @@ export class ReplicatedCollection {
     if (entry === undefined) return this.refuseMalformed(from)
     const { key, record } = entry
     if (this.kind._tag === "crdt") return this.#receiveState(key, record, from)
-    const value = unpackRecord(record, this.writes.observed, this.#context.now)
-    if (value === undefined) return this.refuseMalformed(from)
+    const claimed = unpackRecord(record, this.writes.observed, this.#context.now)
+    if (claimed === undefined) return this.refuseMalformed(from)
+    const value = this.#verify(key, claimed, from)
+    if (typeof value === "string") return value
     if (this.tombstones.isDoubtful(key, value, from)) return this.tombstones.postpone()
     const received = this.#receiveValue(key, value, from)
     if (received === "Deleted") return this.tombstones.offered(key, value, from)
     if (received !== "Refused" && received !== "Postponed") this.writes.recordOutOfOrder(value.replica, value)
     return received
+  }
+
+  /** Returns an entry from a session if this node may merge it. Otherwise returns the result for the entry. */
+  #verify(key: Uint8Array, entry: VersionedValue, from: string): VersionedValue | Received {
+    if (this.#verifier === undefined) return entry
+    const { lifetime, replica: { node }, value } = entry
+    // a delete report has no proof, because it is a statement of the peer, which has signed the whole message
+    if (entry.proof === undefined && value === undefined && lifetime === undefined && !this.tombstones.keepsAll) {
+      const held = this.entries.get(idOf(key))?.versioned
+      if (held !== undefined && isSameVersion(entry, held)) return entry
+      if (held === undefined || !isNewer(entry, held)) return "Known"
+    }
+    const proof = this.#verifier.verifyEntry(key, entry, from)
+    if (typeof proof !== "string") return this.#admit(key, { ...entry, proof }) ?? this.tombstones.postpone()
+    if (proof === "Postponed") return this.tombstones.postpone()
+    if (proof !== "Invalid") return this.#refuse(proof, node)
+    this.#refuse("Forged", node)
+    return "Malformed"
+  }
+
+  /** Returns a verified write with a checked lifetime, or `undefined` if a later session must offer it again. */
+  #admit(key: Uint8Array, entry: VersionedValue): VersionedValue | undefined {
+    if (this.#verifier === undefined || this.kind._tag === "crdt") return entry
+    if (this.kind.accepts?.(key, entry.replica.node, entry.value === undefined) === false) return undefined
+    return this.#verifier.checkLifetime(entry)
   }
 
   #receiveValue(key: Uint8Array, entry: VersionedValue, from: string): Received {
@@ -266,7 +307,8 @@ export class ReplicatedCollection {
       return value === undefined && !this.tombstones.isLongExpired(entry) ? "Known" : "Deleted"
     }
     // the other nodes collect this tombstone at about the same time
-    if (held === undefined && value === undefined && isAfter(this.tombstones.oldest, entry)) return "Known"
+    const isCollectable = held === undefined && value === undefined && !this.tombstones.keepsAll
+    if (isCollectable && isAfter(this.tombstones.oldest, entry)) return "Known"
     if (this.tombstones.overflow(held, key.length, valueSize) !== undefined) return this.#refuse("Full", replica.node)
     this.#put(id, this.#present(entry), false)
     return "New"
@@ -474,16 +516,17 @@ export class ReplicatedCollection {
    * @param publishedAt the time at which the rumor was published, by this node's monotonic clock
    */
   receiveRumor(bytes: Uint8Array, origin: string, publishedAt: number): void {
-    const batch = unpackBatch(bytes)
-    if (batch === undefined) return void this.refuseMalformed(origin)
+    const batch = this.#readBatch(bytes, origin)
+    if (batch === undefined) return
     const key = replicaKey(origin, batch.incarnation)
     if (key === this.replica.key) return
     const replica = this.writes.observed.replica(key) ?? replicaId(origin, batch.incarnation)
     let upTo = batch.previous
     let isWhole = true
-    for (const { key, time, timeToLive, value } of batch.writes) {
+    for (const [index, { key, time, timeToLive, value }] of batch.writes.entries()) {
       const lifetime = lifetimeOf(timeToLive, publishedAt)
-      if (this.#receiveWrite(key, { ...time, replica, value, lifetime }) === "Refused") isWhole = false
+      const entry = this.#admit(key, { ...time, replica, value, lifetime, proof: batch.proofs?.[index] })
+      if (entry === undefined || this.#receiveWrite(key, entry) === "Refused") isWhole = false
       else if (isWhole) upTo = time
       else this.writes.recordOutOfOrder(replica, time)
     }
@@ -491,6 +534,16 @@ export class ReplicatedCollection {
     if (!isAfter(upTo, batch.previous)) return
     this.writes.recordOutOfOrder(replica, batch.writes[0]!.time)
     this.writes.recordOutOfOrder(replica, upTo)
+  }
+
+  #readBatch(bytes: Uint8Array, origin: string): VerifiedBatch | undefined {
+    if (this.#verifier === undefined) return unpackBatch(bytes) ?? void this.refuseMalformed(origin)
+    const batch = this.#verifier.verifyBatch(bytes, origin)
+    if (typeof batch !== "string") return batch
+    if (batch === "Unknown") this.#context.drop("UnknownOrigin")
+    // do not raise `refused`, because forged rumors would then pause the sessions with correct peers
+    else this.#context.refuse(this.name, batch, origin)
+    return undefined
   }
 
   #receiveWrite(key: Uint8Array, entry: VersionedValue): Received {

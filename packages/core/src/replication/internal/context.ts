@@ -1,10 +1,11 @@
 /** State and operations that the parts of the replication protocol share. */
-import type { Address } from "../../Address.ts"
 import type { Peer, ProtocolContext, RandomSource, Timer } from "../../node/Protocol.ts"
+import type { Proofs } from "../../security/internal/proofs.ts"
 import type { Message } from "../../wire/message.ts"
 import { Members } from "./members.ts"
 import type { Refusal, ReplicaEvent, Settings } from "./model.ts"
 import { ReplicaClock } from "./replicaClock.ts"
+import { signRequest, verifyResponse } from "./signedRequests.ts"
 import { type Time, zero } from "./timestamp.ts"
 
 /** Chooses peers: see `PeerSelection`. */
@@ -17,6 +18,8 @@ export interface Options extends Settings {
   readonly selector: (node: ProtocolContext) => Selector
   /** Returns this node's incarnation in the membership protocol. */
   readonly incarnation: () => number
+  /** Signs and verifies writes and requests. Absent if the node has no identity. */
+  readonly proofs?: Proofs | undefined
   /** Called with each event, after the step in which it happened. */
   readonly onEvent: (event: ReplicaEvent) => void
 }
@@ -33,6 +36,7 @@ export class ReplicaContext {
   readonly members: Members
   readonly clock: ReplicaClock
   readonly selector: Selector
+  readonly proofs: Proofs | undefined
   readonly #onEvent: (event: ReplicaEvent) => void
   readonly #onStepEnd: () => void
   #isInStep = false
@@ -52,6 +56,7 @@ export class ReplicaContext {
     this.members = new Members(node.id, options.incarnation, previous?.members)
     this.clock = new ReplicaClock(node, this.members, options.maxClockSkew, previous?.clock ?? zero)
     this.selector = options.selector(node)
+    this.proofs = options.proofs
     this.#onEvent = options.onEvent
     this.#onStepEnd = onStepEnd
   }
@@ -82,10 +87,15 @@ export class ReplicaContext {
     })
   }
 
-  request(to: Address, message: Message, onResponse: (response: Message | undefined) => void): void {
-    this.node.request(to, message, (response) => {
+  request(to: Peer, message: Message, onResponse: (response: Message | undefined) => void): void {
+    const { proofs, random } = this
+    const signed = proofs && signRequest(proofs, to.id, message, Math.floor(random.nextDoubleUnsafe() * 2 ** 32))
+    this.node.request(to.address, signed ?? message, (response) => {
       this.step()
-      onResponse(response)
+      if (signed === undefined || response === undefined) return onResponse(response)
+      const verified = verifyResponse(proofs!, to.id, signed, response)
+      if (verified === undefined) this.drop("ReplicaForged")
+      onResponse(verified)
     })
   }
 

@@ -21,6 +21,8 @@ import type {
 } from "./model.ts"
 import { type Mutate, OpenCollection } from "./openCollection.ts"
 import { Responder } from "./responder.ts"
+import { chunkLimit } from "./session.ts"
+import { signResponse, verifyRequest } from "./signedRequests.ts"
 import { reportNotOpen } from "./stability.ts"
 import { atMillis, later, type Time } from "./timestamp.ts"
 
@@ -376,6 +378,18 @@ export class ReplicaMachine implements Machine {
 
   respond(_from: Address, message: Message, limit: number): Message | undefined {
     this.#context.step()
+    const { node, proofs } = this.#context
+    if (proofs === undefined) return this.#respond(message, limit)
+    if (message._tag !== "ReplicaSigned") return void this.#context.drop("ReplicaForged")
+    const request = verifyRequest(proofs, node.id, message)
+    if (request === undefined) return void this.#context.drop("ReplicaForged")
+    const response = request._tag === "ReplicaSummary"
+      ? this.#antiEntropy.clockSummary()
+      : this.#respond(request, chunkLimit(this.#context, limit))
+    return response && signResponse(proofs, message, response)
+  }
+
+  #respond(message: Message, limit: number): Message | undefined {
     switch (message._tag) {
       case "SessionOpen":
       case "ReconcileRequest":
@@ -463,7 +477,8 @@ export const makeProtocol = (options: Options): Protocol<ReplicaMachine> => ({
     "CollectionNotReady",
     "StabilityReport",
     "StabilityAnswer",
-    "StabilityRequest"
+    "StabilityRequest",
+    "ReplicaSigned"
   ],
   make: (context, previous) => new ReplicaMachine(context, options, previous)
 })

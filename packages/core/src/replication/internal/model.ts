@@ -25,6 +25,8 @@ export interface Entry {
   readonly state: unknown
   /** The version of a map entry. `undefined` in a CRDT. */
   readonly version: Version | undefined
+  /** The public key that has signed the entry, as text. Absent without identities, and maybe for own writes. */
+  readonly signer?: string | undefined
 }
 
 /** An entry that was dropped because other members reported it as deleted. The application can restore the entry. */
@@ -42,6 +44,8 @@ export interface Change {
   readonly state: unknown
   /** The version of a map entry. `undefined` if the entry was dropped, and in a CRDT. */
   readonly version: Version | undefined
+  /** See {@link Entry.signer}. */
+  readonly signer?: string | undefined
   /** Whether this node has written the entry. */
   readonly isLocal: boolean
 }
@@ -72,10 +76,26 @@ export interface States<S> {
     | undefined
 }
 
+/** A member that may write to a map. */
+export interface AllowedWriter {
+  readonly name: string
+  /** The public key as text. If absent, each key with a certificate for the name may write. */
+  readonly publicKey?: string | undefined
+}
+
 /** The kind of a collection. */
 export type CollectionKind =
   /** A map in which the last write to a key wins. Deleted keys leave tombstones for some time. */
-  | { readonly _tag: "lww" }
+  | {
+    readonly _tag: "lww"
+    /** The members that may write. Default: all. A map with writers needs identities, and keeps its tombstones. */
+    readonly writers?: ReadonlyArray<AllowedWriter> | undefined
+    /**
+     * Returns whether this node now accepts a signed write of another node. If not, a later session offers the write
+     * again. Only used with identities.
+     */
+    readonly accepts?: ((key: Uint8Array, writer: string, isDelete: boolean) => boolean) | undefined
+  }
   /**
    * A collection of CRDT states, in which concurrent writes are merged. A single CRDT is stored as a collection with
    * one empty key.
@@ -183,6 +203,8 @@ export type WriteResult =
   | { readonly _tag: "Outdated" }
   | { readonly _tag: "TooLarge"; readonly what: "key" | "value"; readonly size: number; readonly limit: number }
   | { readonly _tag: "Full"; readonly what: "keys" | "bytes"; readonly limit: number }
+  /** This node is not one of the writers, or its key is revoked. */
+  | { readonly _tag: "NotWriter" }
   /** The function that updates a CRDT has thrown an exception. */
   | { readonly _tag: "Failed"; readonly cause: unknown }
   /** The write is not stored yet, because a commit has failed. The node tries again. */
@@ -220,7 +242,7 @@ export interface Progress {
 // -----------------------------------------------------------------------------
 
 /** The reason for refusing data from a peer. */
-export type Refusal = "ClockAhead" | "Full" | "TooLarge" | "Malformed"
+export type Refusal = "ClockAhead" | "Full" | "TooLarge" | "Malformed" | "Forged" | "Revoked" | "NotWriter"
 
 /** An event that may be of interest to operators. */
 export type ReplicaEvent =

@@ -4,6 +4,7 @@
  */
 import * as Schema from "effect/Schema"
 import { maxEntrySize } from "../../reconciliation/entryPacker.ts"
+import { hashSize, maxProofSize } from "../../security/internal/proofs.ts"
 import { CollectionName } from "../../wire/replicationMessage.ts"
 import { ReplicatedCollection } from "./collection.ts"
 import type { ReplicaContext } from "./context.ts"
@@ -92,7 +93,8 @@ export class OpenCollection {
     const { kind, limits, publish, recovered } = options
     const { node, settings } = context
     if (!isName(name)) return `${JSON.stringify(name)} is not the name of a collection`
-    const most = maxEntrySize(Math.min(settings.maxChunk, node.maxExchangeSize) - envelopeSize) - entryOverhead
+    const overhead = entryOverhead + (context.proofs === undefined ? 0 : maxProofSize() + hashSize)
+    const most = maxEntrySize(Math.min(settings.maxChunk, node.maxExchangeSize) - envelopeSize) - overhead
     if (limits.maxKeySize + limits.maxValueSize > most) {
       return `a key of ${limits.maxKeySize} bytes and a value of ${limits.maxValueSize} bytes exceed ${most} bytes together: ` +
         `raise \`maxChunk\`, or lower a limit`
@@ -183,6 +185,7 @@ export class OpenCollection {
   write(writes: ReadonlyArray<Write>, complete: (result: WriteResult) => void): void {
     const { collection } = this
     if (!collection.entries.isMap) return complete(wrongKind)
+    if (!collection.canWrite) return complete({ _tag: "NotWriter" })
     if (!writes.every((write) => this.#isExpected(write))) return complete({ _tag: "Outdated" })
     const problem = this.#check(writes)
     if (problem !== undefined) return complete(problem)
@@ -253,6 +256,7 @@ export class OpenCollection {
     const { collection } = this
     const { entries, kind, limits } = collection
     if (kind._tag === "lww") return wrongKind
+    if (!collection.canWrite) return { _tag: "NotWriter" }
     if (key.length > limits.maxKeySize) return tooLarge("key", key.length, limits.maxKeySize)
     const id = idOf(key)
     const held = entries.get(id)

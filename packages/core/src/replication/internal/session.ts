@@ -56,6 +56,13 @@ const broken: Outcome = { _tag: "Broken" }
 export const maxBytesOf = ({ node, settings }: ReplicaContext): number =>
   Math.min(settings.maxChunk, node.maxExchangeSize) - envelopeSize
 
+/** Maximum size of the signed entries in a message. Each entry may need a verification, which blocks the receiver. */
+const maxSignedChunk = 64 * 1024
+
+/** Returns the size at which a message takes no further entries. `limit` is this size for the link to the peer. */
+export const chunkLimit = ({ proofs }: ReplicaContext, limit: number): number =>
+  proofs === undefined ? limit : Math.min(limit, maxSignedChunk)
+
 export const watermarkField = (watermark: Time): { readonly watermark?: Uint8Array } =>
   isZero(watermark) ? {} : { watermark: packTime(watermark) }
 
@@ -103,7 +110,7 @@ export class Session {
         strategy,
         mode,
         maxBytes: maxBytesOf(context),
-        limit: () => context.node.requestLimit(member.address)
+        limit: () => chunkLimit(context, context.node.requestLimit(member.address))
       }
     )
   }

@@ -115,9 +115,10 @@ export class Stability {
     return this.#isWaiting || this.#interestUntil > this.#context.now
   }
 
-  /** Whether this node itself has tombstones or is waiting for a write to become stable. */
+  /** Whether this node itself has tombstones to remove, or is waiting for a write to become stable. */
   get #isWaiting(): boolean {
-    return this.#watches.length > 0 || this.#collection.entries.tombstones.size > 0
+    const { entries, tombstones } = this.#collection
+    return this.#watches.length > 0 || entries.tombstones.size > 0 && !tombstones.keepsAll
   }
 
   // ---------------------------------------------------------------------------
@@ -322,7 +323,7 @@ export class Stability {
     tracker.refused = refused
     const size = headSize + name.length + message.versions.length + (message.asked?.length ?? 0) + (dead?.length ?? 0)
     if (size <= node.maxDatagramSize) return node.send(to, message)
-    this.#context.request(to, message, (answer) => {
+    this.#context.request({ id, address: to }, message, (answer) => {
       const from = members.get(id)
       if (from === undefined || from.deadSince !== undefined) return
       if (answer?._tag === "StabilityAnswer") this.receiveAnswer(from, answer)

@@ -31,6 +31,9 @@
  * as deleted. V advances only when this node receives writes, or when a second member confirms a peer's version vector
  * (`ObservedWrites.confirm`). A version vector never causes this node to drop an entry of its own. The watermark W
  * alone deletes nothing, and is never in the future.
+ *
+ * **A map with writers keeps its tombstones**, and uses none of these rules. An old write has a valid signature
+ * forever. Without the signed tombstone, members that are not writers would decide whether the write was deleted.
  */
 import type { ReplicaContext } from "./context.ts"
 import { DroppedEntries } from "./droppedEntries.ts"
@@ -69,6 +72,7 @@ const collectionTime = 10_000
 export interface Parts {
   readonly name: string
   readonly limits: CollectionLimits
+  readonly keepsAll: boolean
   readonly entries: Entries
   readonly writes: ObservedWrites
   readonly persistence: Persistence | undefined
@@ -116,6 +120,11 @@ export class TombstoneCollector {
     this.dropped = new DroppedEntries(parts.limits)
   }
 
+  /** Whether the collection never removes a tombstone. */
+  get keepsAll(): boolean {
+    return this.#parts.keepsAll
+  }
+
   /** The retention cutoff: entries that were dropped before this time are removed for good. */
   get oldest(): Time {
     return this.#context.clock.ago(this.#context.settings.retention)
@@ -130,6 +139,7 @@ export class TombstoneCollector {
    * entry.
    */
   isDeleted(id: string, write: VersionedValue): boolean {
+    if (this.keepsAll) return false
     const dropped = this.dropped.get(id)
     if (dropped !== undefined && !isNewer(write, dropped.entry)) return true
     return !isAfter(write, this.watermark) && this.#parts.writes.observed.covers(write.replica.key, write)
@@ -137,6 +147,7 @@ export class TombstoneCollector {
 
   /** Returns whether an entry from a peer was probably deleted, although this node has never observed it. */
   isDoubtful(key: Uint8Array, entry: VersionedValue, peer: string): boolean {
+    if (this.keepsAll) return false
     const { entries, writes } = this.#parts
     if (entry.value === undefined || isAfter(entry, this.watermark) || entries.get(idOf(key)) !== undefined) {
       return false
@@ -185,7 +196,7 @@ export class TombstoneCollector {
   reportOf(bytes: Uint8Array): Uint8Array {
     const { key, record } = unpackEntry(bytes)!
     const deleted = unpackRecord(record, this.#parts.writes.observed)!
-    return packEntry(key, packRecord({ ...deleted, value: undefined, lifetime: undefined }))
+    return packEntry(key, packRecord({ ...deleted, value: undefined, lifetime: undefined, proof: undefined }))
   }
 
   /** Handles a report that one of this node's entries was deleted. `from` is the member that has sent the report. */
@@ -250,6 +261,7 @@ export class TombstoneCollector {
    * Returns the number of removed tombstones.
    */
   collect(canGo: (tombstone: StoredEntry) => boolean, limit = Infinity): number {
+    if (this.keepsAll) return 0
     let count = 0
     for (const tombstone of this.#parts.entries.tombstones.values()) {
       if (count >= limit) break

@@ -45,9 +45,13 @@ export interface OwnedEntry {
   readonly process: number
   /** The value in the replicated collection. */
   readonly stored: Uint8Array
+  /** The public key that has signed the entry, if any. */
+  readonly signer: string | undefined
 }
 
-const read = ({ key, value, version }: Pick<Change, "key" | "value" | "version">): OwnedEntry | undefined => {
+type Written = Pick<Change, "key" | "signer" | "value" | "version">
+
+const read = ({ key, signer, value, version }: Written): OwnedEntry | undefined => {
   const owner = ownerOf(key)
   // only the owner may write its entries
   if (owner === undefined || value === undefined || version?.timestamp.node !== owner) return undefined
@@ -56,13 +60,15 @@ const read = ({ key, value, version }: Pick<Change, "key" | "value" | "version">
     key: attempt(key, (reader) => (reader.bytes(), reader.rest()))!,
     process: reader.number(),
     value: reader.rest(),
-    stored: value
+    stored: value,
+    signer
   }))
 }
 
 /** The id of an entry is its key in the replicated collection, as a string. */
 export class PresenceIndex {
   readonly #onChange: (id: string) => void
+  readonly #keyOf: (member: string) => string | undefined
   readonly #entries = new Map<string, OwnedEntry>()
   readonly #idsByOwner = new Map<string, Set<string>>()
   /** The current process of each live owner. */
@@ -74,25 +80,39 @@ export class PresenceIndex {
    */
   readonly #disputed = new Set<string>()
 
-  /** @param onChange called with the id of each entry that may have changed for readers */
-  constructor(onChange: (id: string) => void) {
+  /**
+   * @param onChange called with the id of each entry that may have changed for readers
+   * @param keyOf returns the public key of a member
+   */
+  constructor(onChange: (id: string) => void, keyOf: (member: string) => string | undefined) {
     this.#onChange = onChange
+    this.#keyOf = keyOf
+  }
+
+  /**
+   * Returns whether the node `self` accepts a signed write. Other members may only delete the entries of absent owners.
+   * The owner itself accepts each delete, so that it can replace the tombstone with a later write.
+   */
+  accepts(key: Uint8Array, writer: string, isDelete: boolean, self: string): boolean {
+    const owner = ownerOf(key)
+    return owner === writer || owner !== undefined && isDelete && (owner === self || !this.#processes.has(owner))
   }
 
   /** Applies a change from the replicated collection. */
-  apply(change: Pick<Change, "key" | "value" | "version">): void {
+  apply(change: Written): void {
     const id = toText(change.key)
     const before = this.#entries.get(id)
     const entry = read(change)
     if (entry === undefined) {
       if (before === undefined) return
-      const isByOwner = change.value === undefined && change.version?.timestamp.node === before.owner
+      const isByOwner = change.value === undefined && change.version?.timestamp.node === before.owner &&
+        this.#hasOwnerKey({ owner: before.owner, signer: change.signer })
       if (!isByOwner && this.#isVisible(before)) this.#disputed.add(id)
       else this.#remove(id, before)
       return
     }
     this.#disputed.delete(id)
-    if (before !== undefined && isSame(before.stored, entry.stored)) return
+    if (before !== undefined && isSame(before.stored, entry.stored) && this.#hasOwnerKey(before)) return
     this.#entries.set(id, entry)
     const ids = this.#idsByOwner.get(entry.owner)
     if (ids === undefined) this.#idsByOwner.set(entry.owner, new Set([id]))
@@ -132,8 +152,13 @@ export class PresenceIndex {
     }
   }
 
-  #isVisible({ owner, process }: OwnedEntry): boolean {
-    return this.#processes.get(owner) === process
+  #isVisible(entry: OwnedEntry): boolean {
+    return this.#processes.get(entry.owner) === entry.process && this.#hasOwnerKey(entry)
+  }
+
+  // without certificates, the collection also accepts old writes of other keys under the name of the owner
+  #hasOwnerKey({ owner, signer }: Pick<OwnedEntry, "owner" | "signer">): boolean {
+    return signer === undefined || signer === this.#keyOf(owner)
   }
 
   /** Returns an entry if it is visible. */
