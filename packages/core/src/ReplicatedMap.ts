@@ -68,7 +68,13 @@ import { toText } from "./internal/bytes.ts"
 import { KeyLocks } from "./internal/keyLocks.ts"
 import { decode, duration, integer, text } from "./internal/optionSchema.ts"
 import { Subscriptions } from "./internal/subscription.ts"
-import { type AllowedWriter, defaultLimits, type Entry, type Version, type Write } from "./replication/internal/model.ts"
+import {
+  type AllowedWriter,
+  defaultLimits,
+  type Entry,
+  type Version,
+  type Write
+} from "./replication/internal/model.ts"
 import { awaitStable } from "./replication/internal/service/awaitStable.ts"
 import { ChangedKeys, type KeyEvent } from "./replication/internal/service/changedKeys.ts"
 import { type Progress, Replica } from "./replication/Replica.ts"
@@ -287,7 +293,8 @@ const mebibyte = 1024 * kibibyte
 
 const lifetimeBounds = { minimum: "1 millis", maximum: "3650 days", orInfinity: true } as const
 
-const keyOf = (base64: string): string => Result.match(Base64.decode(base64), { onFailure: () => "", onSuccess: toText })
+const keyOf = (base64: string): string =>
+  Result.match(Base64.decode(base64), { onFailure: () => "", onSuccess: toText })
 
 const Writer = Schema.Union([
   NodeId,

@@ -111,7 +111,12 @@ export class SignedRumors {
 
   #sequencesOf(origin: string, process: number, generation: number): Sequences {
     const processes = getOrAdd(this.#origins, origin, maxOrigins, () => new Map<number, Sequences>())
-    const sequences = getOrAdd(processes, process, maxProcesses, () => ({ generation, newer: 0, older: 0, forgotten: 0 }))
+    const sequences = getOrAdd(processes, process, maxProcesses, () => ({
+      generation,
+      newer: 0,
+      older: 0,
+      forgotten: 0
+    }))
     if (generation > sequences.generation) {
       sequences.forgotten = generation === sequences.generation + 1 ? sequences.older : sequences.newer
       sequences.older = sequences.newer

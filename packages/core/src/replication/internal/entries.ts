@@ -152,7 +152,14 @@ export class Entries {
   readonly #unsigned = new Set<StoredEntry>()
 
   /** @param instance a random number that identifies the index */
-  constructor(name: string, kind: CollectionKind, limits: CollectionLimits, instance: number, clock: ReplicaClock, signer?: EntrySigner) {
+  constructor(
+    name: string,
+    kind: CollectionKind,
+    limits: CollectionLimits,
+    instance: number,
+    clock: ReplicaClock,
+    signer?: EntrySigner
+  ) {
     this.#signer = signer
     this.#kind = kind
     this.#clock = clock
