@@ -64,7 +64,7 @@ const helpers = (sim: Simulation.Simulation, transports: ReadonlyMap<string, Tra
 const run = (
   protocol: string,
   identity: (name: string) => Identity.Options | undefined,
-  program: (context: ReturnType<typeof helpers>) => Generator<Effect.Effect<unknown, unknown>, void, never>,
+  program: (context: ReturnType<typeof helpers>) => Generator<Effect.Effect<unknown, Error>, void, never>,
   nodes = 4
 ) => {
   const transports = new Map<string, Transport["Service"]>()
@@ -129,7 +129,8 @@ describe.each(Object.keys(protocols))("identities with %s", { timeout: 60_000 },
         send(signedBy("n3", { _tag: "Alive", ...victim, id: `x${round}`, protocolVersion: 1 }))
         yield* sim.advance("1 second")
       }
-      assert.isFalse((yield* sim.events("n0")).some((event) => event._tag === "Died" && event.member.id === "n1"))
+      const events = (yield* Effect.forEach(sim.running(), sim.events)).flat()
+      assert.isFalse(events.some((event) => event._tag === "Suspected" && sim.running().includes(event.member.id)))
     }))
 
   it("admits a node whose leave was forged before it joined", () =>
@@ -231,7 +232,7 @@ describe("identities", { timeout: 60_000 }, () => {
   it("refuses a revocation that no authority has signed", () =>
     run("Swim", certified, function*({ agreed, drops, send, sim }) {
       const forged = revocationOf("n1", keyOf("n3"))
-      assert.include((yield* Effect.flip(sim.on("n3", revoke(forged)))).message, "authorities")
+      assert.include((yield* Effect.orDie(Effect.flip(sim.on("n3", revoke(forged))))).message, "authorities")
       send({ _tag: "Revocations", revocations: [yield* Effect.orDie(Effect.fromResult(Base64.decode(forged)))] })
       yield* sim.advance("1 second")
       assert.strictEqual(drops("n0", "BadSignature"), 1)
