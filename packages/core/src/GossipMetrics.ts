@@ -68,6 +68,8 @@ export const exchanges = Metric.counter("gossip_exchanges", { description: "Requ
  *   member);
  * - with identities, a record of a member was refused: `Unsigned`, `BadSignature`, `Uncertified`, `RevokedKey`,
  *   `NameBound`, `UnknownAccuser`; or the list of revoked keys is full: `RevocationsFull`;
+ * - a new member has not proved that it exists (`Unverified`), or a response exceeds the limit for its recipient
+ *   (`ResponseLimit`);
  * - a rumor is `TooOld`, has a payload that does not match the hash in its id (`Forged`), has an unknown strategy
  *   (`UnknownStrategy`), or did not arrive after it was requested (`NoAnswer`);
  * - with identities, a rumor has no valid signature (`Forged`), a revoked key (`RevokedKey`), or an origin whose key

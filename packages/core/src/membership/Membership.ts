@@ -23,7 +23,9 @@ import {
 import * as GossipMetrics from "../GossipMetrics.ts"
 import { wireVersion } from "../internal/formatVersion.ts"
 import { Subscriptions } from "../internal/subscription.ts"
+import { DisabledDefences } from "../node/internal/defences.ts"
 import { Node } from "../node/Node.ts"
+import { secretBytes } from "../security/internal/secretBytes.ts"
 import { encodeMessage } from "../wire/frame.ts"
 import { maxMetadataSize } from "../wire/message.ts"
 import { EventBuffer } from "./internal/eventBuffer.ts"
@@ -249,8 +251,15 @@ export const make: (
       status: event._tag === "Reaped" ? "Forgotten" : status === "Suspect" ? "Alive" : status
     })
   }
+  const disabled = yield* DisabledDefences
+  const defences = {
+    admission: !disabled.includes("admission"),
+    names: !disabled.includes("names"),
+    responses: !disabled.includes("responses"),
+    secret: String.fromCharCode(...yield* secretBytes(16))
+  }
   const attached = yield* node.attach(
-    protocol({ ...options, metadata: packSections(sections), onEvent, identity, failure }),
+    protocol({ ...options, metadata: packSections(sections), onEvent, defences, identity, failure }),
     {
       onRestart: (before, now) => {
         for (const event of difference(before.members(), now.members())) onEvent(event)

@@ -32,6 +32,7 @@ import { Transport, type TransportError } from "../Transport.ts"
 import { clusterHash } from "../wire/frame.ts"
 import { Actor, type Command, type LogLine, type Lookup, type Request } from "./internal/actor.ts"
 import { Counters } from "./internal/counters.ts"
+import { DisabledDefences } from "./internal/defences.ts"
 import { ExchangeSizes } from "./internal/exchangeSizes.ts"
 import { Mailbox } from "./internal/mailbox.ts"
 import * as Requests from "./internal/requests.ts"
@@ -217,6 +218,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     cluster: clusterHash(options.cluster),
     maxDatagramSize: transport.maxDatagramSize,
     maxExchangeSize: transport.maxExchangeSize,
+    limitsResponses: !(yield* DisabledDefences).includes("responses"),
     requestLimit: (to) => exchangeSizes.request(to),
     now: now(),
     wallClock: clock.currentTimeMillisUnsafe(),
@@ -280,7 +282,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     while (true) {
       actor.observeClock(now(), clock.currentTimeMillisUnsafe())
       outgoing.nextTurn()
-      for (const { problem, to } of unreachable.splice(0)) actor.paths.refused(to, problem)
+      for (const { problem, to } of unreachable.splice(0)) if (!actor.isStranger(to)) actor.paths.refused(to, problem)
       for (let count = 0; count < mailPerTurn; count++) {
         const command = mailbox.takeCommand()
         if (command === undefined) break

@@ -150,6 +150,25 @@ export interface ProtocolContext {
   readonly warn: (subject: string, text: string) => void
 }
 
+/** The decision about a request: pass it to its protocol, close the stream, or respond with another message. */
+export type Verdict = "Serve" | "Refuse" | Message
+
+/** Tells the node which senders are members. A node without a gate responds to all senders. */
+export interface Gate {
+  /** Returns whether an address belongs to no member, neither a live nor a dead one. */
+  readonly isStranger: (address: Address) => boolean
+  /** Returns whether a message is about a node that is not admitted yet. A later copy of it can still have an effect. */
+  readonly isWaiting: (message: Message) => boolean
+  /**
+   * Decides about a request that arrived over a stream. `decide` runs once, in this step or in a later one.
+   *
+   * @param isTrusted whether a live member advertises the host
+   */
+  readonly check: (host: string, isTrusted: boolean, request: Message, decide: (verdict: Verdict) => void) => void
+  /** Returns the answer to the cookie of a peer. Returns undefined if this node has left. */
+  readonly introduction: (cookie: number) => Message | undefined
+}
+
 /** A running protocol. */
 export interface Machine {
   /** Runs as the first step of the state machine. */
@@ -195,6 +214,9 @@ export interface Machine {
 
   /** Whether this node has no seeds, or is itself one of its seeds. Only membership protocols implement this. */
   readonly isSeed?: boolean
+
+  /** Only membership protocols have a gate. */
+  readonly gate?: Gate
 }
 
 /** A protocol that a node can run. Within a node, only one protocol handles each kind of message. */

@@ -11,6 +11,7 @@
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
 import { Address } from "../Address.ts"
+import { Cookie, Introduction, Verified, Verify } from "./admissionMessage.ts"
 import {
   Feedback,
   IHave,
@@ -185,6 +186,10 @@ export const Message = Schema.Union([
   PathAck,
   Tunnel,
   AnswerLimit,
+  Verify,
+  Verified,
+  Cookie,
+  Introduction,
   LeaseRequest,
   LeaseResponse,
   LeaseMismatch,

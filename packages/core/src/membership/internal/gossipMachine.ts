@@ -5,6 +5,7 @@
 import type { Address } from "../../Address.ts"
 import type { Protocol, ProtocolContext } from "../../node/Protocol.ts"
 import type { MemberUpdate, Message, Tag } from "../../wire/message.ts"
+import { verifierTags } from "./admission.ts"
 import type { FailureDetector, Verdicts } from "./failureDetector.ts"
 import type { SeedQuery } from "./joining.ts"
 import { BaseMachine, type MembershipMachine, type NodeOptions } from "./machine.ts"
@@ -49,6 +50,7 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
       rules,
       joining,
       gossip: this.#gossip,
+      admission: this.gate,
       updates: (room, isIncluded) => this.updates(room, isIncluded),
       nameAt: (address, isLive) => this.nameAt(address, isLive)
     }, settings)
@@ -72,10 +74,10 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
       case "Alive":
       case "Suspect":
       case "Left":
-        return this.rules.receive(message, "gossip", encoded)
+        return this.gate.receive(from, message, "gossip", encoded)
       case "Dead": {
         if (!this.rules.isAuthentic(message)) return
-        this.rules.receive(message, "gossip", encoded)
+        this.gate.receive(from, message, "gossip", encoded)
         const entry = this.state.table.get(keyOf(message))
         const isSuspect = entry?.state.status === "Suspect" && entry.state.incarnation === message.incarnation
         // another node has declared the suspect dead, but this node accepts the death only if it gets no response from
@@ -83,6 +85,9 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
         if (isSuspect) this.#suspicions.reportedDead(entry)
         return
       }
+      case "Verify":
+      case "Verified":
+        return this.state.verifier.receive(from, message)
       // these messages are only valid over a stream
       case "SyncRequest":
       case "SyncResponse":
@@ -258,6 +263,6 @@ export const gossipProtocol = (
   }
 ): Protocol<MembershipMachine> => ({
   ...options,
-  handles: [...options.handles, ...updateTags, "SyncRequest", "SyncResponse"],
+  handles: [...options.handles, ...updateTags, ...verifierTags, "SyncRequest", "SyncResponse"],
   idempotent: updateTags
 })

@@ -6,13 +6,14 @@
 import type { Address } from "../../Address.ts"
 import type { Machine, ProtocolContext } from "../../node/Protocol.ts"
 import { maxMemberUpdates, type MemberUpdate, type Message } from "../../wire/message.ts"
+import { Admission } from "./admission.ts"
 import { type ForgetResult, Forgetting } from "./forgetting.ts"
 import type { NodeIdentity } from "./identity/signedContent.ts"
 import { Joining, type OnJoined, type SeedQuery } from "./joining.ts"
 import { Lifecycle, type Participation } from "./lifecycle.ts"
 import { isLive, type Member } from "./member.ts"
 import type { MembershipEvent } from "./membershipEvent.ts"
-import { type Handlers, MembershipState, type Source } from "./membershipState.ts"
+import { type Defences, type Handlers, MembershipState, type Source } from "./membershipState.ts"
 import type { Entry } from "./memberTable.ts"
 import { sizeOf, updatesOf } from "./memberUpdate.ts"
 import { type OnProbed, ProbeResults } from "./probeResults.ts"
@@ -24,6 +25,7 @@ export interface NodeOptions {
   readonly seeds: ReadonlyArray<Address>
   readonly metadata: Uint8Array
   readonly identity?: NodeIdentity | undefined
+  readonly defences: Defences
   /** Called with each event, after the step in which it happened. */
   readonly onEvent: (event: MembershipEvent) => void
 }
@@ -62,6 +64,7 @@ export interface MembershipMachine extends Machine {
 
 /** The base class of all membership protocols. */
 export abstract class BaseMachine implements MembershipMachine, Handlers, Participation {
+  readonly gate: Admission
   protected readonly context: ProtocolContext
   protected readonly state: MembershipState
   protected readonly rules: UpdateRules
@@ -86,6 +89,7 @@ export abstract class BaseMachine implements MembershipMachine, Handlers, Partic
       (entry) => this.#forgetting.remove(entry)
     )
     this.rules = new UpdateRules(this.state, this, () => this.#forgetting.startRepeating())
+    this.gate = new Admission(this.state, this.rules)
     this.#forgetting = new Forgetting(this.state, this.rules, this)
     this.joining = new Joining(this.state, this.#forgetting, {
       seeds: options.seeds,
@@ -259,8 +263,7 @@ export abstract class BaseMachine implements MembershipMachine, Handlers, Partic
     const start = this.state.draw(entries.length)
     const updates: Array<MemberUpdate> = []
     let left = room
-    for (let i = 0; i < entries.length; i++) {
-      const entry = entries[(start + i) % entries.length]!
+    for (const entry of table.firstClaimsFirst([...entries.slice(start), ...entries.slice(0, start)])) {
       for (const update of updatesOf(entry, context.id, now, settings.deadRetention)) {
         left -= sizeOf(update)
         if (left < 0 || updates.length === maxMemberUpdates) return updates

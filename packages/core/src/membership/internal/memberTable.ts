@@ -37,6 +37,12 @@ export class Entry {
   changedAt: number
   /** The time since which the member has been live. Short absences do not count. */
   aliveSince: number
+  /** The order in which members with the same name have claimed it. Simultaneous claims have the same number. */
+  claim = 0
+  /** Until this time, another claim of the name can count as simultaneous. */
+  contestableUntil = -Infinity
+  /** Whether the member keeps its name although it is gone. Its death or leave may be forged, so a probe must fail first. */
+  isReserved = false
   /** The node that started the latest suspicion of the member. */
   suspectedBy: string | undefined
   /** Index in the list of live members, or -1. */
@@ -135,11 +141,17 @@ export class MemberTable {
   readonly #capacity: number
   /** Removes a member from the table and from all other state of the node. */
   readonly evict: (entry: Entry) => void
+  readonly #protectsNames: boolean
+  #claims = 0
   #hash = 0
   readonly #buckets = new Uint32Array(bucketCount)
 
-  /** @param evict removes a member to make space in the table */
-  constructor(capacity: number, evict: (entry: Entry) => void = (entry) => this.remove(entry)) {
+  /**
+   * @param evict removes a member to make space in the table
+   * @param protectsNames whether the first claim of a name always wins, until its member fails a probe
+   */
+  constructor(capacity: number, evict: (entry: Entry) => void = (entry) => this.remove(entry), protectsNames = false) {
+    this.#protectsNames = protectsNames
     this.#capacity = capacity
     this.evict = evict
   }
@@ -230,14 +242,24 @@ export class MemberTable {
    * If several members with this name are live, the member that has had the name for the longest time owns it. However,
    * members that answer this node take priority over members that do not. If two members claimed the name at nearly the
    * same time, the lower incarnation wins, so that all nodes choose the same member. If no member is live, the highest
-   * incarnation wins.
+   * incarnation wins. A member that has reserved the name comes before later claims.
    */
   ownerOf(id: string): Entry | undefined {
     let owner: Entry | undefined
     for (const entry of this.#byId.get(id) ?? []) {
       if (entry.member !== undefined && (owner === undefined || precedes(entry, owner))) owner = entry
     }
+    if (owner === undefined || owner.isGone) return owner
+    for (const entry of this.named(id)) if (entry.isReserved && entry.claim <= owner.claim) owner = entry
     return owner
+  }
+
+  /** Sorts entries for a peer, so that the peer learns the claims of each name in the same order as this node. */
+  firstClaimsFirst(entries: Array<Entry>): Array<Entry> {
+    if (this.#byId.size === this.#entries.size) return entries
+    const rank = ({ claim, isGone, isReserved, state }: Entry) =>
+      this.named(state.id).length === 1 ? 0 : isGone && !isReserved ? this.#claims + 1 : claim
+    return entries.sort((a, b) => rank(a) - rank(b) || (rank(a) === 0 ? 0 : a.state.incarnation - b.state.incarnation))
   }
 
   /** Returns the members as users see them. Each name occurs only once. */
@@ -268,9 +290,14 @@ export class MemberTable {
     const entry = this.#entries.get(key)
     if (entry === undefined) {
       const named = this.#byId.get(received.id)
-      if (named !== undefined && named.length >= maxAddressesPerName && !this.#evictOne(named)) return "NameTaken"
+      if (named !== undefined && named.length >= maxAddressesPerName && !this.#evictOne(evictable(named))) {
+        return "NameTaken"
+      }
       if (this.#entries.size >= this.#capacity && !this.#evictOne(this.#gone)) return "Full"
       const added = new Entry(key, received, since)
+      added.claim = this.#claimOf(received, since)
+      added.isReserved = this.#protectsNames && added.isGone
+      if (!added.isGone) added.contestableUntil = since + sameTime
       this.#entries.set(key, added)
       const others = this.#byId.get(received.id)
       if (others === undefined) this.#byId.set(received.id, [added])
@@ -285,10 +312,22 @@ export class MemberTable {
       merged.forgotten !== before.forgotten
     const isBack = entry.isGone && !isGone(merged.status)
     if (isBack && since - entry.changedAt > sameTime) entry.aliveSince = since
+    if (isBack && !entry.isReserved && since - entry.changedAt > sameTime) entry.claim = this.#claimOf(merged, since)
+    if (entry.isGone !== isGone(merged.status)) {
+      entry.isReserved = this.#protectsNames && !isBack && !entry.isDoubted && !entry.isPinned
+    }
     entry.set(merged)
     if (isNewStanding) entry.changedAt = since
     this.#index(entry)
     return { entry, before, isNewStanding }
+  }
+
+  #claimOf({ id, incarnation }: MemberState, now: number): number {
+    if (!this.#protectsNames) return 0
+    const simultaneous = this.named(id).find(({ contestableUntil, state }) =>
+      now <= contestableUntil && Math.abs(state.incarnation - incarnation) <= sameTime
+    )
+    return simultaneous?.claim ?? ++this.#claims
   }
 
   remove(entry: Entry): void {
@@ -372,10 +411,17 @@ export class MemberTable {
 const mixProfile = (hash: number, { incarnation, metadata, protocolVersion, votes }: Profile): number =>
   mix(mix(hash, incarnation + 1), fnv1aBytes(metadata) * 512 + protocolVersion * 2 + (votes ? 1 : 0))
 
+/** Leaves out the first reservation of a name, so that many new claims cannot remove it. */
+const evictable = (named: ReadonlyArray<Entry>): ReadonlyArray<Entry> => {
+  const [first] = named.filter((entry) => entry.isReserved).sort((a, b) => a.claim - b.claim)
+  return named.filter((entry) => entry !== first)
+}
+
 const precedes = (a: Entry, b: Entry): boolean => {
   if (a.isGone !== b.isGone) return b.isGone
   if (!a.isGone) {
     if (a.isDoubted !== b.isDoubted) return b.isDoubted
+    if (a.claim !== b.claim) return a.claim < b.claim
     if (Math.abs(a.aliveSince - b.aliveSince) > sameTime) return a.aliveSince < b.aliveSince
   }
   if (a.state.incarnation !== b.state.incarnation) {

@@ -10,6 +10,7 @@ import { type Entry, MemberTable } from "./memberTable.ts"
 import { aliveOf } from "./memberUpdate.ts"
 import { PauseDetector } from "./pauseDetector.ts"
 import type { Settings } from "./settings.ts"
+import { Verifier } from "./verifier.ts"
 
 /**
  * How an update arrived: `gossip` for a new update that nodes spread, and `sync` for a part of a peer's whole table.
@@ -54,7 +55,17 @@ export interface Handlers {
   readonly probeTime: number
 }
 
+/** The defences that this node uses. Only tests turn them off: see `DisabledDefences`. */
+export interface Defences {
+  readonly admission: boolean
+  readonly names: boolean
+  readonly responses: boolean
+  /** A random text from which the node derives nonces and cookies. */
+  readonly secret: string
+}
+
 export interface StateOptions {
+  readonly defences: Defences
   readonly metadata: Uint8Array
   readonly identity?: NodeIdentity | undefined
   /** Whether this node counts for a quorum. */
@@ -74,6 +85,10 @@ export class MembershipState {
   readonly votes: boolean
   readonly identity: NodeIdentity | undefined
   readonly pauseDetector: PauseDetector
+  readonly defences: Defences
+  readonly verifier: Verifier = new Verifier(this)
+  /** Number of requests of the membership protocol that have no result yet. */
+  openRequests = 0
   phase: Phase = "running"
   /** Metadata that this node announces, or will announce when it joins again. */
   metadata: Uint8Array
@@ -96,7 +111,7 @@ export class MembershipState {
   constructor(
     context: ProtocolContext,
     settings: Settings,
-    { identity, metadata, onEvent, pauseTolerance, previous, votes }: StateOptions,
+    { defences, identity, metadata, onEvent, pauseTolerance, previous, votes }: StateOptions,
     handlers: Handlers,
     evict: (entry: Entry) => void
   ) {
@@ -105,11 +120,12 @@ export class MembershipState {
     this.metadata = previous?.self.metadata ?? metadata
     this.votes = votes
     this.identity = identity
+    this.defences = defences
     this.pauseDetector = new PauseDetector(pauseTolerance)
     this.#onEvent = onEvent
     this.#handlers = handlers
     this.#lastStepAt = context.now
-    this.table = new MemberTable(settings.maxMembers, evict)
+    this.table = new MemberTable(settings.maxMembers, evict, defences.names)
     // under `TestClock` the time starts at 0, which is not a valid incarnation
     const incarnation = Math.max(Math.floor(context.wallClock), (previous?.self.incarnation ?? 0) + 1)
     const change = this.table.apply(this.alive(incarnation), context.now)
@@ -196,7 +212,9 @@ export class MembershipState {
     onResponse: (response: Message | undefined, problem: string) => void,
     recipient?: Recipient
   ): void {
+    this.openRequests++
     this.context.request(to, message, (response, problem) => {
+      this.openRequests--
       this.beginStep()
       onResponse(response, problem)
     }, recipient)

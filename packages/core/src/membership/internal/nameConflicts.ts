@@ -5,6 +5,8 @@
  * members that claim the same name. If the owner does not answer, the name passes to the next member. If two members
  * answer, two running processes have the same name. The member that has had the name for longer keeps it, and users get
  * a `Conflict` event.
+ *
+ * An attacker can forge a death or a leave. So a member that is gone also keeps its name until it fails a probe.
  */
 import type { Handlers, MembershipState } from "./membershipState.ts"
 import type { Entry } from "./memberTable.ts"
@@ -39,10 +41,22 @@ export class NameConflicts {
   readonly #handlers: Handlers
   readonly #doubt: (entry: Entry) => void
   readonly #claimants = new Map<Entry, Claimant>()
+  readonly #release: (entry: Entry) => void
+  /** Members that are gone, and that this node probes because a live member claims their name. */
+  readonly #reservations = new Set<Entry>()
   #announcedAt = -Infinity
 
-  /** @param doubt called for a member that does not answer */
-  constructor(state: MembershipState, handlers: Handlers, doubt: (entry: Entry) => void) {
+  /**
+   * @param doubt called for a live member that does not answer
+   * @param release called for a member that is gone and does not answer
+   */
+  constructor(
+    state: MembershipState,
+    handlers: Handlers,
+    doubt: (entry: Entry) => void,
+    release: (entry: Entry) => void
+  ) {
+    this.#release = release
     this.#state = state
     this.#handlers = handlers
     this.#doubt = doubt
@@ -72,6 +86,36 @@ export class NameConflicts {
       if (this.#state.now - dueAt <= tolerance) claimant.probes--
       if (claimant.probes > 0) this.#probe(entry)
       else if (this.#state.phase === "running") this.#doubt(entry)
+    })
+  }
+
+  /** Probes the members that have reserved a name, if a live member waits for this name. */
+  checkReservations(id: string): void {
+    for (const entry of this.#state.table.named(id)) {
+      if (this.#reservations.has(entry) || !this.#isContested(entry)) continue
+      this.#reservations.add(entry)
+      this.#probeReserved(entry, { unanswered: 0 })
+    }
+  }
+
+  #isContested(entry: Entry): boolean {
+    const { table } = this.#state
+    return entry.isReserved && table.get(entry.key) === entry &&
+      table.liveNamed(entry.state.id).some(({ claim }) => claim >= entry.claim)
+  }
+
+  // if the member answers, the probes continue until its refutation arrives
+  #probeReserved(entry: Entry, probes: { unanswered: number }): void {
+    const dueAt = this.#state.now + interval
+    this.#state.verifier.probe(entry.state, () => {
+      probes.unanswered = 0
+    })
+    this.#state.setTimer(interval, () => {
+      if (this.#state.now - dueAt <= tolerance) probes.unanswered++
+      const isContested = this.#isContested(entry)
+      if (isContested && probes.unanswered * interval < minProbeTime) return this.#probeReserved(entry, probes)
+      this.#reservations.delete(entry)
+      if (isContested) this.#release(entry)
     })
   }
 

@@ -14,6 +14,7 @@ import {
   type SyncRequest,
   type SyncResponse
 } from "../../wire/message.ts"
+import type { Admission } from "./admission.ts"
 import type { Joining, SeedQuery } from "./joining.ts"
 import type { BaseMachine } from "./machine.ts"
 import type { MembershipState } from "./membershipState.ts"
@@ -43,6 +44,7 @@ export interface SyncSettings extends GossipSettings {
 export interface SyncParts {
   readonly state: MembershipState
   readonly rules: UpdateRules
+  readonly admission: Admission
   readonly gossip: UpdateGossip
   readonly joining: Joining
   readonly updates: BaseMachine["updates"]
@@ -178,8 +180,8 @@ export class TableSync {
   }
 
   respond(request: typeof SyncRequest.Type, limit: number): Message {
-    const { rules, state } = this.#parts
-    for (const update of request.updates ?? []) rules.receive(update, "sync")
+    const { admission, rules, state } = this.#parts
+    for (const update of request.updates ?? []) admission.receive(request.address, update, "sync")
     const refusal = rules.clock.refusal(ownUpdate(request)?.incarnation)
     if (request.table === state.table.hash) return { ...this.#header("SyncResponse", false), ...refusal }
     const { buckets } = request

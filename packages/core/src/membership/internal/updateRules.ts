@@ -33,7 +33,12 @@ export class UpdateRules {
     this.#onRemoved = onRemoved
     this.#log = new MemberLog(state.context)
     this.clock = new ClockCheck(state.context)
-    this.names = new NameConflicts(state, handlers, (entry) => this.setDoubt(entry, true))
+    this.names = new NameConflicts(
+      state,
+      handlers,
+      (entry) => this.setDoubt(entry, true),
+      (entry) => this.#release(entry)
+    )
     this.refutation = new Refutation(state, handlers, this.names)
     this.authentication = state.identity && new Authentication(state, state.identity, (entry) => {
       if (!entry.isGone) this.declareDead(entry)
@@ -60,6 +65,9 @@ export class UpdateRules {
     const interpreted = this.#handlers.interpret(update, source, entry)
     if (interpreted === update) this.apply(update, age, encoded)
     else this.apply(interpreted, ageOf(interpreted))
+    // a member from the table of a peer may have had its name for a long time, so no later claim is simultaneous
+    const added = entry === undefined && source === "sync" ? table.get(keyOf(update)) : undefined
+    if (added !== undefined) added.contestableUntil = -Infinity
   }
 
   /** Returns whether this node may trust the author of an update. */
@@ -108,6 +116,7 @@ export class UpdateRules {
       if (!wasLive) this.#handlers.onAlive(entry)
       if (state.incarnation !== before?.incarnation) this.names.claimed(entry)
     }
+    this.names.checkReservations(state.id)
     if (state.id === this.state.context.id && before === undefined) this.names.moved()
     if (state.status === "Suspect" && isNewStanding) this.#handlers.onSuspect(entry)
     if (entry.isGone && wasLive) this.#handlers.onGone(entry)
@@ -131,6 +140,15 @@ export class UpdateRules {
     const before = table.ownerOf(entry.state.id)?.member
     entry.isDoubted = isDoubted
     if (isDoubted) entry.doubtedAt = this.state.now
+    this.#handlers.onDoubt()
+    this.#emit(entry, before, undefined)
+  }
+
+  /** Passes the name of a member that is gone to the next claim. */
+  #release(entry: Entry): void {
+    const { table } = this.state
+    const before = table.ownerOf(entry.state.id)?.member
+    entry.isReserved = false
     this.#handlers.onDoubt()
     this.#emit(entry, before, undefined)
   }

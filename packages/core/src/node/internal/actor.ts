@@ -5,7 +5,7 @@
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import { constVoid } from "effect/Function"
-import type { Address } from "../../Address.ts"
+import { type Address, parts } from "../../Address.ts"
 import { Broken, GossipError, Stopped } from "../../GossipError.ts"
 import * as GossipMetrics from "../../GossipMetrics.ts"
 import { Timers } from "../../internal/timers.ts"
@@ -13,6 +13,7 @@ import { anyone, assemble, encodeMessage, headerSize, recipientHash } from "../.
 import type { Message, Tag } from "../../wire/message.ts"
 import type {
   Counter,
+  Gate,
   LiveMembers,
   LogFields,
   LogLevel,
@@ -29,6 +30,7 @@ import { type Incoming, Receiver } from "./incoming.ts"
 import { MemberList } from "./memberList.ts"
 import { pack } from "./packing.ts"
 import { Paths } from "./paths.ts"
+import { ResponseLimits } from "./responseLimits.ts"
 
 /** A command from the application. It runs on a state machine, and calls `complete` to resume its caller. */
 type Action = (machine: Machine, complete: (result: unknown) => void) => void
@@ -103,6 +105,8 @@ export interface Options {
   readonly maxDatagramSize: number
   readonly maxExchangeSize: number
   readonly requestLimit: (to: Address) => number
+  /** False only in the attack suite: see `DisabledDefences`. */
+  readonly limitsResponses: boolean
   /** The current time in milliseconds. `wallClock` is Unix time, and `now` comes from a monotonic clock. */
   readonly now: number
   readonly wallClock: number
@@ -244,6 +248,9 @@ export class Actor {
   /** The kinds of messages that a live peer answers immediately. */
   readonly #probes = new Set<Tag>()
   readonly #receiver: Receiver
+  readonly #limits = new ResponseLimits()
+  /** The sender of the tunnel that is being handled. Responses to this sender return over its stream. */
+  #tunnelSender: Address | undefined
   /** Messages of the current datagram or tunnel that are not handled yet. Each message gets a separate step. */
   #received: Array<Incoming> = []
   readonly #pathsSlot: Slot
@@ -319,13 +326,15 @@ export class Actor {
         break
       }
       case "Datagram": {
+        const from = this.paths.senders.advertised(mail.from)
+        this.#limits.begin(from, mail.payload.length, this.isStranger(from))
         this.#received.push(...this.#receiver.datagram(mail.from, mail.payload))
         this.#receiveAll()
+        this.#limits.end()
         break
       }
       case "Request": {
-        this.#openRequest = mail.response
-        this.#closeRequest(this.#respond(mail.from, mail.bytes))
+        this.#onRequest(mail)
         break
       }
       case "Callback": {
@@ -360,7 +369,7 @@ export class Actor {
       this.#handling = { _tag: "Message" }
       this.#receive(next)
       this.#endStep()
-      this.#receiver.handled(next)
+      if (this.#gate?.isWaiting(next.message) !== true) this.#receiver.handled(next)
     }
   }
 
@@ -378,13 +387,34 @@ export class Actor {
     slot.machine.receive(from, message, encoded)
   }
 
-  #respond(from: Address, request: Uint8Array): Uint8Array | undefined {
-    const { limit, message, refusal } = this.#receiver.request(from, request, this.#isSeed)
-    if (refusal !== undefined) this.#closeRequest(refusal, false)
-    if (message === undefined) return undefined
+  #onRequest({ bytes, from, response }: Extract<Mail, { readonly _tag: "Request" }>): void {
+    this.#openRequest = response
+    const { limit, message, refusal } = this.#receiver.request(from, bytes, this.#isSeed)
+    if (message === undefined) return this.#closeRequest(refusal, false)
+    const gate = this.#gate
+    if (gate === undefined) return this.#closeRequest(this.#respond(from, message, limit))
+    const { limitsResponses } = this.options
+    const { host } = parts(from)
+    gate.check(host, !limitsResponses || this.members.hasHost(host), message, (verdict) => {
+      this.#openRequest = response
+      if (verdict === "Refuse") return this.#closeRequest(undefined)
+      const answer = verdict === "Serve" ? this.#respond(from, message, limit) : this.#encode(verdict)
+      const size = answer?.length ?? 0
+      const isAllowed = verdict === "Serve"
+        ? !limitsResponses || this.#limits.allowsStream(host, bytes.length, size, this.now)
+        : size <= bytes.length
+      if (!isAllowed) this.drop("ResponseLimit")
+      this.#closeRequest(isAllowed ? answer : undefined)
+    })
+    this.#openRequest = undefined
+  }
+
+  #respond(from: Address, message: Message, limit: number): Uint8Array | undefined {
     if (message._tag === "Tunnel") {
       const sender = this.paths.senders.ofStream(from, message.sender)
+      this.#tunnelSender = sender
       this.receiveTunnel(sender, message.messages, false)
+      this.#tunnelSender = undefined
       const waiting = this.#outbox.get(sender) ?? []
       const response = this.paths.answerTunnel(sender, waiting, this.#fill)
       if (waiting.length === 0) this.#outbox.delete(sender)
@@ -513,6 +543,7 @@ export class Actor {
     if (this.#encoded?.message !== message) this.#encoded = { message, bytes: encodeMessage(message) }
     const { bytes } = this.#encoded
     if (bytes.length > this.room) return this.drop("TooLarge")
+    if (!this.#maySend(to, message._tag, bytes.length)) return this.drop("ResponseLimit")
     if (name !== undefined) {
       const known = this.#recipientAt(to)
       const recipient = recipientHash(name)
@@ -524,6 +555,24 @@ export class Actor {
     if (bytes.length + headerSize > this.paths.limit(to)) return this.paths.tunnel(to, protocol, bytes)
     if (this.#probes.has(message._tag)) this.paths.probed(to)
     this.#messagesTo(to).push(bytes)
+  }
+
+  #maySend(to: Address, tag: Tag, size: number): boolean {
+    // `Paths` limits its own probes
+    if (!this.options.limitsResponses || tag === "PathProbe" || to === this.#tunnelSender) return true
+    return this.isStranger(to)
+      ? this.#limits.allowsStranger(to, headerSize + size, tag === "Verify", this.now)
+      : this.#limits.allowsMember(to, size, this.now)
+  }
+
+  /** Returns whether the node knows no member at an address. */
+  isStranger(address: Address): boolean {
+    return !this.members.hasAddress(address) && this.#gate?.isStranger(address) === true
+  }
+
+  get #gate(): Gate | undefined {
+    for (const { machine } of this.#slots) if (machine.gate !== undefined) return machine.gate
+    return undefined
   }
 
   /** See {@link ProtocolContext.gossip}. */
@@ -541,7 +590,7 @@ export class Actor {
     recipient?: Recipient
   ): void {
     this.options.counters.message(message._tag, "out")
-    this.options.callbacks.request({
+    const request: Request = {
       context,
       to,
       message,
@@ -551,6 +600,32 @@ export class Actor {
         : recipient === "Seed"
         ? recipientHash(to)
         : anyone
+    }
+    this.options.callbacks.request({
+      ...request,
+      onResponse: (response, problem) =>
+        response?._tag === "Cookie" ? this.#introduce(request, response.cookie) : onResponse(response, problem)
+    })
+  }
+
+  /** Answers the cookie of a peer that does not know this node or its host, and then repeats the request. */
+  #introduce(request: Request, cookie: number): void {
+    const { callbacks } = this.options
+    const fail = () =>
+      request.onResponse(
+        undefined,
+        `it has not admitted this node. Check that its datagrams reach ${this.options.address}`
+      )
+    const message = this.#gate?.introduction(cookie)
+    if (message === undefined) return fail()
+    const repeated: Request = {
+      ...request,
+      onResponse: (response, problem) => response?._tag === "Cookie" ? fail() : request.onResponse(response, problem)
+    }
+    callbacks.request({
+      ...request,
+      message,
+      onResponse: (response) => response?._tag === "Verified" ? callbacks.request(repeated) : fail()
     })
   }
 
@@ -587,7 +662,7 @@ export class Actor {
         // go out as datagrams
         const room = limit === 0 ? this.room : Math.min(this.room, limit - headerSize)
         for (const datagram of pack(messages, room, (room) => this.#fill(room, to))) this.#sendDatagram(to, datagram)
-        if (paths.isCautious) paths.sent(to)
+        if (paths.isCautious && !this.isStranger(to)) paths.sent(to)
       }
       this.#outbox = new Map()
     }
@@ -598,7 +673,7 @@ export class Actor {
   #sendDatagram(to: Address, messages: ReadonlyArray<Uint8Array>, recipient = this.#recipientAt(to)): void {
     const { callbacks, cluster, counters } = this.options
     let frame = assemble(cluster, messages, recipient)
-    const probe = this.paths.probeFor(to, frame.length)
+    const probe = this.isStranger(to) ? undefined : this.paths.probeFor(to, frame.length)
     if (probe !== undefined) frame = assemble(cluster, [...messages, probe], recipient)
     if (callbacks.send(this.paths.senders.route(to), frame)) {
       counters.datagramsOut.count++
@@ -652,6 +727,8 @@ export class Actor {
     this.#handling = undefined
     this.#outbox = new Map()
     this.#deferred = []
+    this.#tunnelSender = undefined
+    this.#limits.end()
     if (handling === undefined) return
     this.drop("Defect")
     this.#closeRequest(undefined)

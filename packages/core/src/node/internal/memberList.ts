@@ -1,5 +1,5 @@
 /** The live members other than this node. */
-import type { Address } from "../../Address.ts"
+import { type Address, parts } from "../../Address.ts"
 import type { LiveMembers, Peer } from "../Protocol.ts"
 
 /** When a member is removed, the last member takes its place in the array. So each change takes constant time. */
@@ -11,6 +11,8 @@ export class MemberList implements LiveMembers {
    * address.
    */
   readonly #addresses = new Map<Address, number>()
+  /** The number of members at each host. */
+  readonly #hosts = new Map<string, number>()
   version = 0
   /** The members sorted by name, cached at version `#sortedVersion`. */
   #sorted: ReadonlyArray<Peer> = []
@@ -31,6 +33,10 @@ export class MemberList implements LiveMembers {
 
   hasAddress(address: Address): boolean {
     return this.#addresses.has(address)
+  }
+
+  hasHost(host: string): boolean {
+    return this.#hosts.has(host)
   }
 
   after(id: string, distance = 1): Peer | undefined {
@@ -58,7 +64,8 @@ export class MemberList implements LiveMembers {
       this.#leave(this.#peers[place]!.address)
       this.#peers[place] = { id, address }
     }
-    this.#addresses.set(address, (this.#addresses.get(address) ?? 0) + 1)
+    count(this.#addresses, address, 1)
+    count(this.#hosts, parts(address).host, 1)
     this.version++
     return true
   }
@@ -79,8 +86,13 @@ export class MemberList implements LiveMembers {
   }
 
   #leave(address: Address): void {
-    const left = this.#addresses.get(address)! - 1
-    if (left === 0) this.#addresses.delete(address)
-    else this.#addresses.set(address, left)
+    count(this.#addresses, address, -1)
+    count(this.#hosts, parts(address).host, -1)
   }
+}
+
+const count = <K>(counts: Map<K, number>, key: K, change: number): void => {
+  const sum = (counts.get(key) ?? 0) + change
+  if (sum === 0) counts.delete(key)
+  else counts.set(key, sum)
 }

@@ -65,6 +65,8 @@ export class TestNode<M extends MembershipMachine> extends Support.Harness {
     })
     const protocol = makeProtocol({
       seeds: seeds ?? [],
+      // these tests add members by updates. `cluster/withoutKeys.test.ts` tests the defences
+      defences: { admission: false, names: false, responses: false, secret: "" },
       metadata: metadata ?? new Uint8Array(0),
       onEvent: (event) => void this.events.push(event)
     })

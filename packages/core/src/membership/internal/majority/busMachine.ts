@@ -8,6 +8,7 @@ import type { Address } from "../../../Address.ts"
 import { ownAddress, type Protocol, type ProtocolContext } from "../../../node/Protocol.ts"
 import type { BusPing, BusPong, Fail, Meet, Met } from "../../../wire/clusterBusMessage.ts"
 import { type Alive, maxMemberUpdates, type MemberUpdate, type Message } from "../../../wire/message.ts"
+import { verifierTags } from "../admission.ts"
 import type { SeedQuery } from "../joining.ts"
 import { BaseMachine, type MembershipMachine, type NodeOptions } from "../machine.ts"
 import { type Entry, keyOf } from "../memberTable.ts"
@@ -65,7 +66,7 @@ export class BusMachine extends BaseMachine {
     )
     this.#reports = new FailureReports(this.#bus, (entry) => this.#pinging.pfails.has(entry), () => this.majority)
     this.#handshakes = new Handshakes(this.#bus, (to, nonce) => this.#ping(to, nonce, undefined))
-    this.#sections = new Sections(this.#bus, this.#pinging, this.#reports, this.#handshakes)
+    this.#sections = new Sections(this.#bus, this.#pinging, this.#reports, this.#handshakes, this.gate)
   }
 
   // ---------------------------------------------------------------------------
@@ -193,15 +194,18 @@ export class BusMachine extends BaseMachine {
     this.state.beginStep()
     switch (message._tag) {
       case "BusPing":
-        return this.#onPing(from, message)
+        return this.gate.verify(from, message.self, () => this.#onPing(from, message))
       case "BusPong":
-        return this.#onPong(from, message)
+        return this.gate.verify(from, message.self, () => this.#onPong(from, message))
       case "Fail":
         return this.#onFail(from, message)
       case "Alive":
-        return void this.#identify(message, from)
+        return this.gate.verify(from, message, () => this.#identify(message, from))
       case "Left":
-        return this.rules.receive(message, "gossip")
+        return this.gate.receive(from, message, "gossip")
+      case "Verify":
+      case "Verified":
+        return this.state.verifier.receive(from, message)
       // these messages are only valid over a stream
       default:
         return this.context.count("drops", "Unexpected")
@@ -342,7 +346,7 @@ export class BusMachine extends BaseMachine {
     const mismatch = rules.clock.mismatch(self.incarnation, clock, state.self.state.incarnation)
     if (mismatch !== undefined) return joining.failed(mismatch, query)
     const sizeBefore = state.clusterSize
-    rules.receive(self, "gossip")
+    rules.receive(self, "sync")
     this.#receiveTable(updates, query !== undefined || joining.isIsolated)
     joining.answered(to, self.address, query, sizeBefore)
   }
@@ -404,7 +408,7 @@ export const makeProtocol = (
   onQuorum: () => void
 ): Protocol<MembershipMachine> => ({
   name: "clusterBus",
-  handles: ["Meet", "Met", "BusPing", "BusPong", "Fail", "Alive", "Left"],
+  handles: ["Meet", "Met", "BusPing", "BusPong", "Fail", "Alive", "Left", ...verifierTags],
   // `Fail` is not in this list: a node ignores a `Fail` from an unknown sender, so a later copy can still have an
   // effect
   idempotent: ["Alive", "Left"],

@@ -3,6 +3,7 @@
  * `clusterMsgDataGossip`).
  */
 import { maxSections, type Section } from "../../../wire/clusterBusMessage.ts"
+import type { Admission } from "../admission.ts"
 import { type Entry, keyOf } from "../memberTable.ts"
 import { proofOverhead } from "../memberUpdate.ts"
 import type { Bus } from "./bus.ts"
@@ -50,8 +51,10 @@ export class Sections {
   readonly #pinging: Pinging
   readonly #reports: FailureReports
   readonly #handshakes: Handshakes
+  readonly #admission: Admission
 
-  constructor(bus: Bus, pinging: Pinging, reports: FailureReports, handshakes: Handshakes) {
+  constructor(bus: Bus, pinging: Pinging, reports: FailureReports, handshakes: Handshakes, admission: Admission) {
+    this.#admission = admission
     this.#bus = bus
     this.#pinging = pinging
     this.#reports = reports
@@ -124,7 +127,9 @@ export class Sections {
     if (rules.clock.refuses(section)) return
     const entry = table.get(keyOf(section))
     if (entry === self || entry === by) return
-    if (entry === undefined) return this.#handshakes.start(section, by)
+    if (entry === undefined) {
+      return this.#admission.verify(by.state.address, section, () => this.#handshakes.start(section, by))
+    }
     const isPfail = section.pong === undefined
     if (entry.isGone) {
       const isNewer = section.incarnation > entry.state.incarnation

@@ -1,0 +1,134 @@
+import * as Address from "@effect-gossip/core/Address"
+import * as ClusterBus from "@effect-gossip/core/membership/ClusterBus"
+import * as Heartbeat from "@effect-gossip/core/membership/Heartbeat"
+import * as Swim from "@effect-gossip/core/membership/Swim"
+import * as Wire from "@effect-gossip/core/testing"
+import { Transport } from "@effect-gossip/core/Transport"
+import * as Fault from "@effect-gossip/testkit/Fault"
+import * as SimulatedNetwork from "@effect-gossip/testkit/SimulatedNetwork"
+import * as Simulation from "@effect-gossip/testkit/Simulation"
+import { assert, describe, it } from "@effect/vitest"
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import type * as Scope from "effect/Scope"
+
+const cluster = Wire.clusterHash("default")
+const honest = ["n0", "n1", "n2", "n3"]
+const addressOf = (index: number) => Address.fromStringUnsafe(`10.255.0.${index}:7946`)
+const alive = (id: string, address: Address.Address) =>
+  ({ _tag: "Alive", id, address, incarnation: 1, protocolVersion: 1 }) as const
+
+/** Adds a host that never answers. `received` has the sizes of the datagrams that the host gets. */
+const makeHost = Effect.fnUntraced(function*(sim: Simulation.Simulation, address: Address.Address) {
+  const context = yield* Layer.build(SimulatedNetwork.layerTransport({ address })).pipe(
+    Effect.provideService(SimulatedNetwork.SimulatedNetwork, sim.network)
+  )
+  const transport = Context.get(context, Transport)
+  const received: Array<number> = []
+  yield* transport.listen((_, datagram) => received.push(datagram.length))
+  return { transport, received }
+})
+
+const protocols = {
+  Swim: Swim.layer(),
+  Heartbeat: Heartbeat.layer(),
+  ClusterBus: ClusterBus.layer({ nodeTimeout: "2 seconds" })
+}
+
+for (const [title, layer] of Object.entries(protocols)) {
+  const run = <A, E>(
+    disabled: ReadonlyArray<Wire.Defence>,
+    program: (sim: Simulation.Simulation) => Effect.Effect<A, E, Scope.Scope>
+  ) =>
+    Simulation.runUnsafe({
+      nodes: [...honest, "thief", "late"],
+      start: false,
+      protocol: Layer.merge(layer as Layer.Layer<never>, Layer.succeed(Wire.DisabledDefences, disabled))
+    }, (sim) =>
+      Effect.gen(function*() {
+        for (const name of honest) yield* sim.start(name)
+        yield* sim.advance("5 seconds")
+        return yield* program(sim)
+      }))
+
+  const join = (self: typeof Wire.Alive.Type) =>
+    Wire.encode(
+      cluster,
+      title === "ClusterBus"
+        ? { _tag: "Meet", self }
+        : { _tag: "SyncRequest", id: self.id, address: self.address, table: 0, updates: [self] }
+    )
+
+  describe(`${title} without keys`, () => {
+    it("admits no node that does not answer, sends it one small probe, and still detects a crash", () => {
+      const attack = Effect.fnUntraced(function*(sim: Simulation.Simulation) {
+        const { transport } = yield* makeHost(sim, addressOf(1))
+        const victim = yield* makeHost(sim, addressOf(2))
+        yield* sim.crash("n3")
+        // the second attacker sends from the address of a member
+        const forger = yield* makeHost(sim, sim.nodes[3]!.address)
+        const target = sim.nodes[0]!.address
+        for (let i = 0; i < 10; i++) {
+          const fake = alive(`fake${i}`, addressOf(2))
+          for (const { send } of [transport, forger.transport]) send(target, Wire.encode(cluster, fake))
+          yield* Effect.ignore(transport.exchange(target, join(fake)))
+        }
+        yield* sim.advance("50 seconds")
+        const members = (yield* sim.members("n0")).map(({ id, status }) => `${id} ${status}`)
+        return { members, received: victim.received }
+      })
+      const { members, received } = run([], attack)
+      assert.sameMembers(members, ["n0 Alive", "n1 Alive", "n2 Alive", "n3 Dead"])
+      assert.lengthOf(received, 1)
+      assert.isBelow(received[0]!, 64)
+      assert.lengthOf(run(["admission"], attack).members, 14)
+    })
+
+    it("keeps a name at its address after a forged leave, also at a node that joins later", () => {
+      const isStolen = Effect.fnUntraced(function*(sim: Simulation.Simulation) {
+        const { transport } = yield* makeHost(sim, addressOf(1))
+        const { address, id, incarnation } = (yield* sim.members("n0")).find(({ id }) => id === "n1")!
+        yield* sim.start("thief", { id })
+        yield* sim.advance("2 seconds")
+        // the refutation gives the owner a higher incarnation than the thief has
+        const left = Wire.encode(cluster, { _tag: "Left", id, address, incarnation: incarnation + 60_000 })
+        transport.send(sim.nodes[0]!.address, left)
+        yield* sim.start("late")
+        yield* sim.advance("20 seconds")
+        const observers = ["n0", "n2", "n3", "late"]
+        const events = (yield* Effect.forEach(observers, (name) => sim.events(name))).flat()
+        const members = (yield* Effect.forEach(observers, sim.members)).flat().filter((member) => member.id === id)
+        assert.deepStrictEqual(members.map(({ status }) => status), observers.map(() => "Alive"))
+        return [...members, ...events.flatMap((event) => "member" in event ? [event.member] : [])]
+          .some((member) => member.id === id && member.address !== address)
+      })
+      assert.isFalse(run([], isStolen))
+      assert.isTrue(run(["names"], isStolen))
+    })
+
+    it("sends a stranger no more bytes than it has sent, even if it uses the name of a member", () => {
+      const amplification = Effect.fnUntraced(function*(sim: Simulation.Simulation) {
+        const { received, transport } = yield* makeHost(sim, addressOf(1))
+        const target = sim.nodes[0]!.address
+        const request = join(alive("n1", sim.nodes[1]!.address))
+        const response = yield* transport.exchange(target, request)
+        const probe = Wire.encode(cluster, { _tag: "PathProbe", sender: Address.fromStringUnsafe("a:1"), nonce: 0 })
+        transport.send(target, probe)
+        yield* sim.advance("5 seconds")
+        return [response.length / request.length, received.reduce((sum, size) => sum + size, 0) / probe.length]
+      })
+      assert.isAtMost(Math.max(...run([], amplification)), 1)
+      assert.isAbove(Math.min(...run(["responses"], amplification)), 1)
+    })
+
+    it("admits a node that no datagram reaches", () => {
+      run([], (sim) =>
+        Effect.gen(function*() {
+          yield* sim.inject([Fault.link(["late"], { loss: 1 })])
+          yield* sim.start("late")
+          yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
+        }))
+    })
+  })
+}

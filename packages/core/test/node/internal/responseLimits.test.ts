@@ -1,0 +1,26 @@
+import { assert, describe, it } from "@effect/vitest"
+import * as Address from "../../../src/Address.ts"
+import { ResponseLimits } from "../../../src/node/internal/responseLimits.ts"
+
+const member = Address.fromStringUnsafe("10.0.0.1:7946")
+const mebibyte = 1024 * 1024
+
+describe("the quota of a member", () => {
+  it("limits only responses that are larger than their datagram, for one second", () => {
+    const limits = new ResponseLimits()
+    limits.begin(member, 30, false)
+    assert.isTrue(limits.allowsMember(member, mebibyte, 0))
+    assert.isFalse(limits.allowsMember(member, 31, 999))
+    assert.isTrue(limits.allowsMember(member, 30, 999))
+    assert.isTrue(limits.allowsMember(member, mebibyte, 1000))
+    limits.end()
+    assert.isTrue(limits.allowsMember(member, 1000, 1000))
+  })
+
+  it("limits the streams of each host separately", () => {
+    const limits = new ResponseLimits()
+    assert.isTrue(limits.allowsStream("a", 30, 64 * mebibyte, 0))
+    assert.isFalse(limits.allowsStream("a", 30, 31, 0))
+    assert.isTrue(limits.allowsStream("b", 30, 31, 0))
+  })
+})
