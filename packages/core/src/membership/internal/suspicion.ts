@@ -190,6 +190,11 @@ export class Suspicions {
   #declareDead(entry: Entry, suspicion: Suspicion): void {
     const { context, now } = this.#state
     if (this.rules.authentication?.accusers.areEnough(entry) === false) {
+      // repeat the accusation, because other members may have missed it and may be waiting for a second accuser too
+      const { address, id, incarnation } = entry.state
+      const accusation = this.#state.sign({ _tag: "Dead", id, address, incarnation, from: context.id })
+      const peers = this.#state.choosePeers(this.#settings.gossipNodes, ({ state }) => state.status === "Alive")
+      for (const peer of peers) context.send(peer.state.address, accusation)
       // wait for a second accuser, and then check the suspect again
       suspicion.isSilent = suspicion.isExpired = false
       suspicion.deadline = now + this.#settings.probeInterval
