@@ -37,6 +37,7 @@ import * as Membership from "./membership/Membership.ts"
 import type { MembershipProtocol } from "./membership/MembershipProtocol.ts"
 import * as Node from "./node/Node.ts"
 import * as Replica from "./replication/Replica.ts"
+import { Identity } from "./security/Identity.ts"
 import { KeyTexts } from "./security/internal/clusterKeys.ts"
 import { modes } from "./security/internal/migration.ts"
 import * as SealedTransport from "./security/SealedTransport.ts"
@@ -173,13 +174,20 @@ export const layer = (
           ),
           Layer.provideMerge(Node.layer({ id: name, ...settings })),
           Layer.provide(
-            keys === undefined && sealing === undefined
-              ? Layer.empty
-              : SealedTransport.layer({ keys: keys ?? [], mode: sealing })
+            layerSealing({ keys, sealing })
           )
         )
     )
   )
+
+/** Seals the transport if the node has keys. */
+const layerSealing = ({ keys, sealing }: Pick<Options, "keys" | "sealing">) =>
+  keys === undefined && sealing === undefined ? Layer.empty : Layer.unwrap(Effect.map(
+    Effect.serviceOption(Identity),
+    // a node with an identity does not trust every holder of the cluster key, so it takes no keys from peers
+    ({ _tag }) =>
+      SealedTransport.layer({ keys: keys ?? [], mode: sealing, keyRetention: _tag === "Some" ? 0 : undefined })
+  ))
 
 /**
  * Leaves the cluster before the other parts of the node close, so that the node can still send its last messages.

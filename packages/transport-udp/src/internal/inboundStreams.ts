@@ -45,11 +45,13 @@ export const make = Effect.fnUntraced(function*(options: {
   )
 
   const pending = new PendingStreams(settings.maxPendingStreams)
+  // an observer can copy a preamble that was sent to another node, so these streams also get a share for each host
+  const incomplete = new PendingStreams(settings.maxInboundStreams)
   const unauthenticated = Effect.fail(new Refusal({ reason: "unauthenticated" }))
 
   /**
-   * Reads a request until its preamble proves the cluster key. Otherwise the whole request must arrive in the same short
-   * time. The handler then refuses the request, or answers with a challenge.
+   * Reads a request. Only a request with an authentic preamble may take longer than `authenticationTimeout`. Other
+   * requests also reach the handler, which refuses them or answers with a challenge.
    */
   const authenticate = (
     guard: StreamGuard,
@@ -63,7 +65,11 @@ export const make = Effect.fnUntraced(function*(options: {
       if (!guard.isAuthentic(start.subarray(0, guard.preambleSize))) yield* Frame.readAtLeast(Infinity, decoder, pull)
     }).pipe(
       Effect.raceFirst(Effect.andThen(pending.untilEvicted(host), unauthenticated)),
-      Effect.timeoutOrElse({ duration: settings.authenticationTimeout, orElse: () => unauthenticated })
+      Effect.timeoutOrElse({ duration: settings.authenticationTimeout, orElse: () => unauthenticated }),
+      Effect.andThen(Effect.raceFirst(
+        Frame.readAtLeast(Infinity, decoder, pull),
+        Effect.andThen(incomplete.untilEvicted(host), unauthenticated)
+      ))
     )
 
   const answer = Effect.fnUntraced(

@@ -7,7 +7,7 @@ import { type DatagramReceiver, TooLarge, type Transport } from "../../Transport
 import { magic } from "../../wire/frame.ts"
 import { type Control, decodeControl, encodeControl, newKeyFor } from "./control.ts"
 import { refuse, type Sealing } from "./sealing.ts"
-import { cookieSize, type Opened, overhead, type Session } from "./sessions.ts"
+import { type Opened, overhead, type Session } from "./sessions.ts"
 
 /** Maximum number of datagrams that wait for the answer to a challenge. */
 const maxWaiting = 1024
@@ -18,36 +18,42 @@ const repeatAfter = 200
 export const make = (sealing: Sealing): Pick<Transport["Service"], "maxDatagramSize" | "send" | "listen"> => {
   const { inner, keys, migration, now, sessions } = sealing
   const limit = inner.maxDatagramSize - overhead
-  let waiting: Array<{ readonly from: Address; readonly opened: Opened }> = []
+  let waiting: Array<{ readonly from: Address; readonly opened: Opened; readonly isStale: boolean }> = []
   const lastSent = new WeakMap<Session, { readonly to: Address; readonly tag: string; readonly at: number }>()
 
   const sendControl = (to: Address, { key }: Session, control: Control): void => {
     inner.send(to, sessions.seal(key, "datagram", encodeControl(control), undefined, true))
   }
 
-  // compare the address, so that replays from other addresses cannot suppress the message to the real peer
-  const sendUnlessRecent = (to: Address, session: Session, control: Control): void => {
+  /** Answers a datagram, unless its session has just got the same kind of answer. */
+  const answer = (to: Address, { plaintext, session }: Opened, control: Control): void => {
     const last = lastSent.get(session)
+    // compare the address, so that replays from other addresses cannot suppress the answer to the real peer
     if (last?.to === to && last.tag === control._tag && now() - last.at < repeatAfter) return
+    // the source can be forged, so the answer must not be larger than the datagram
+    if (encodeControl(control).length > plaintext.length) return
     lastSent.set(session, { to, tag: control._tag, at: now() })
     sendControl(to, session, control)
   }
 
-  const challenge = (from: Address, opened: Opened): void => {
-    if (waiting.push({ from, opened }) > maxWaiting) refuse(sealing, "Unproven", waiting.shift()!.from)
-    // the source can be forged, so the challenge must not be larger than the datagram
-    if (opened.plaintext.length <= cookieSize) return
-    sendUnlessRecent(from, opened.session, { _tag: "Challenge", cookie: sessions.challenge(opened.session) })
+  const challenge = (from: Address, opened: Opened, isStale: boolean): void => {
+    if (waiting.push({ from, opened, isStale }) > maxWaiting) {
+      // drop a stale datagram first, because an attacker can replay any number of those
+      const [dropped] = waiting.splice(Math.max(0, waiting.findIndex(({ isStale }) => isStale)), 1)
+      refuse(sealing, "Unproven", dropped!.from)
+    }
+    answer(from, opened, { _tag: "Challenge", cookie: sessions.challenge(opened.session) })
   }
 
-  const deliver = (from: Address, { isControl, plaintext, session }: Opened, receive: DatagramReceiver): void => {
+  const deliver = (from: Address, opened: Opened, receive: DatagramReceiver): void => {
+    const { isControl, plaintext, session } = opened
     if (isControl) {
       const control = decodeControl(plaintext)
       if (control?._tag === "NewKey") keys.accept(control.key, session.key, control.retention)
       return
     }
     const newKey = newKeyFor(keys, session.key)
-    if (newKey !== undefined) sendUnlessRecent(from, session, newKey)
+    if (newKey !== undefined) answer(from, opened, newKey)
     if (!keys.has(session.key.id)) return refuse(sealing, "RemovedKey", from, `key ${session.key.id}`)
     migration.received(from, "datagram")
     receive(from, plaintext)
@@ -79,7 +85,7 @@ export const make = (sealing: Sealing): Pick<Transport["Service"], "maxDatagramS
     const freshness = sessions.admit("datagram", opened)
     if (freshness === "Fresh") return deliver(from, opened, receive)
     if (freshness !== "Unproven") refuse(sealing, freshness, from)
-    if (freshness !== "Replay") challenge(from, opened)
+    if (freshness !== "Replay") challenge(from, opened, freshness === "StaleClock")
   }
 
   return {

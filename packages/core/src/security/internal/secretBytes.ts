@@ -1,3 +1,4 @@
+// oxlint-disable-next-line determinism/same-every-run -- the simulator provides a seeded SecureRandom
 import * as SecureRandom from "effect/crypto/SecureRandom"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"

@@ -165,9 +165,13 @@ export class Sessions {
     const id = envelope.subarray(0, idSize)
     const timestamp = readTimestamp(envelope, idSize)
     const nonce = this.#nonceOf(purpose, timestamp)
-    for (const candidate of key === undefined ? this.#keys.readable : [key]) {
-      // include the key id, so that someone who holds a removed key cannot take over the id of another session
-      const name = candidate.id + toText(id)
+    // the name contains the key, so that the owner of a removed key cannot occupy the id of another session
+    const nameFor = (key: Key) => key.id + toText(id)
+    const keys = key === undefined ? this.#keys.readable : [key]
+    // try a known session first, because each other attempt derives a key
+    const rank = (key: Key) => this.#peers.has(nameFor(key)) ? 0 : 1
+    for (const candidate of keys.length === 1 ? keys : keys.toSorted((a, b) => rank(a) - rank(b))) {
+      const name = nameFor(candidate)
       const known = this.#peers.get(name)
       const cipher = known?.cipher ?? this.#cipherOf(candidate, id)
       const plaintext = cipher.open(nonce, envelope.subarray(headerSize), aad)
@@ -223,7 +227,7 @@ export class Sessions {
   prove({ session, timestamp }: Opened, cookie: Uint8Array): void {
     const now = this.#now()
     const { challenge } = session
-    if (challenge === undefined || now - challenge.at > tolerance) return
+    if (challenge === undefined || now - challenge.at > challengeTimeout) return
     if (toText(challenge.cookie) !== toText(cookie)) return
     // the peer sealed its answer after `challenge.at`, so envelopes from `notBefore` onwards were sealed after
     // `completeSince`
