@@ -10,6 +10,12 @@ import { Membership } from "../../src/membership/Membership.ts"
 import * as Metadata from "../../src/membership/Metadata.ts"
 import type { Version } from "../../src/ReplicatedMap.ts"
 import { packKey, packValue, unpackProcess } from "../../src/replication/internal/service/presenceIndex.ts"
+import {
+  signRequest,
+  signResponse,
+  verifyRequest,
+  verifyResponse
+} from "../../src/replication/internal/signedRequests.ts"
 import { atMillis } from "../../src/replication/internal/timestamp.ts"
 import { replicaId } from "../../src/replication/internal/versionVector.ts"
 import { Replica } from "../../src/replication/Replica.ts"
@@ -139,6 +145,22 @@ describe("signed maps", () => {
         yield* sim.on("n0", Flags.use((flags) => flags.awaitStable(version, { timeout: "10 seconds" })))
       }))
   }
+
+  it("accept a request only at its recipient, and a response only from that recipient for that request", () =>
+    run({ mode: "certificates" }, function*(_, { clock, proofs }) {
+      const [n0, n1] = [proofs("n0", "n0")!, proofs("n1", "n1")!]
+      const time = Math.floor(yield* clock)
+      const summary = { _tag: "ReplicaSummary", sender: "n0", clock: time, collections: new Uint8Array(0) } as const
+      const request = signRequest(n0, "n1", summary, 1)
+      assert.deepStrictEqual(verifyRequest(n1, "n1", request), summary)
+      assert.isUndefined(verifyRequest(n1, "n2", request))
+      const answer = { _tag: "CollectionNotReady" } as const
+      assert.deepStrictEqual(verifyResponse(n0, "n1", request, signResponse(n1, request, answer)), answer)
+      const replayed = signResponse(n1, signRequest(n0, "n1", summary, 2), answer)
+      for (const wrong of [answer, replayed, signResponse(proofs("n1")!, request, answer)]) {
+        assert.isUndefined(verifyResponse(n0, "n1", request, wrong))
+      }
+    }))
 
   it("keep the last writes of a former key whose clock was ahead", () =>
     run({ mode: "new keys" }, function*(sim, { content, set }) {
