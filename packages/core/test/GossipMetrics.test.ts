@@ -133,12 +133,13 @@ describe("the metrics of a node", () => {
       const scope = yield* Scope.make()
       const silent = yield* Scope.provide(network.open({ address: addressOf(2) }), scope)
       let exchanges = 0
+      let datagrams = 0
       const node = Gossip.layer({ name: "n2", seeds: [addressOf(1)], leaveTimeout: 0 }).pipe(
         Layer.provide(Swim.layer()),
         Layer.provide(Layer.succeed(Transport, {
           ...silent,
-          // the node joins, and then sends nothing more
-          send: () => undefined,
+          // the node joins and answers the probe of the seed, and then sends nothing more
+          send: (to, datagram) => datagrams++ === 0 ? silent.send(to, datagram) : undefined,
           exchange: (to, request) => exchanges++ === 0 ? silent.exchange(to, request) : Effect.never,
           serve: () => Effect.void
         }))

@@ -35,10 +35,6 @@ describe("Message", () => {
         "Ack",
         "Alive",
         "AnswerLimit",
-        "Verify",
-        "Verified",
-        "Cookie",
-        "Introduction",
         "BusPing",
         "BusPong",
         "ChannelAccept",
@@ -47,6 +43,7 @@ describe("Message", () => {
         "ChannelOpen",
         "ChannelReset",
         "CollectionNotReady",
+        "Cookie",
         "Dead",
         "Fail",
         "Feedback",
@@ -54,6 +51,7 @@ describe("Message", () => {
         "HeartbeatResponse",
         "IHave",
         "IWant",
+        "Introduction",
         "KeyValueUpdate",
         "LeaseMismatch",
         "LeaseRequest",
@@ -89,7 +87,9 @@ describe("Message", () => {
         "Suspect",
         "SyncRequest",
         "SyncResponse",
-        "Tunnel"
+        "Tunnel",
+        "Verified",
+        "Verify"
       ]
     )
   })
