@@ -1,0 +1,67 @@
+/** Assigns each key to one node by consistent hashing, and sends the calls for a key to that node. */
+import { Membership } from "@effect-gossip/core/membership/Membership"
+import * as Clock from "effect/Clock"
+import * as Effect from "effect/Effect"
+import * as HashRing from "effect/HashRing"
+import * as PrimaryKey from "effect/PrimaryKey"
+
+/** Time for which a node skips an owner that has not answered, in milliseconds. */
+const skipTime = 5000
+
+/** A call tries the owner and its successor. Then this node is probably cut off. */
+const maxAttempts = 2
+
+/**
+ * @param candidates the names of the nodes that can own keys
+ * @param timeout milliseconds without any answer after which an owner counts as unreachable
+ */
+export const make = Effect.fnUntraced(function*(candidates: Effect.Effect<ReadonlyArray<string>>, timeout: number) {
+  const { id: self } = yield* (yield* Membership).self
+  const clock = yield* Clock.Clock
+  const now = () => Number(clock.monotonicTimeNanosUnsafe()) / 1_000_000
+  const skippedUntil = new Map<string, number>()
+  const makeOwner = (name: string) => ({ name, answers: 0, [PrimaryKey.symbol]: () => name })
+  type Owner = ReturnType<typeof makeOwner>
+  let current = { names: "", ring: HashRing.make<Owner>() }
+
+  const ownerOf = (key: string) =>
+    Effect.map(candidates, (all) => {
+      for (const [name, until] of skippedUntil) if (until <= now()) skippedUntil.delete(name)
+      const usable = all.filter((name) => !skippedUntil.has(name)).toSorted()
+      const names = usable.join(" ")
+      if (names !== current.names) {
+        current = { names, ring: HashRing.addMany(HashRing.make<Owner>(), usable.map(makeOwner)) }
+      }
+      return HashRing.get(current.ring, key)
+    })
+
+  // a busy owner that still answers other calls keeps its keys, so that a burst of requests cannot multiply a limit
+  const silence = Effect.fnUntraced(function*(owner: Owner) {
+    for (let answers = -1; answers !== owner.answers;) {
+      answers = owner.answers
+      yield* Effect.sleep(timeout)
+    }
+    return yield* Effect.fail("it does not answer")
+  })
+
+  /** Runs `remote` with the owner of a key. Runs `local` if this node is the owner, or reaches no owner. */
+  return Effect.fnUntraced(function*<A, E, E2>(
+    key: string,
+    local: Effect.Effect<A, E>,
+    remote: (owner: string) => Effect.Effect<A, E2>
+  ) {
+    for (let attempt = 0; attempt < maxAttempts; attempt++) {
+      const owner = yield* ownerOf(key)
+      if (owner === undefined || owner.name === self) break
+      const result = yield* Effect.result(Effect.raceFirst(remote(owner.name), silence(owner)))
+      if (result._tag === "Success") {
+        owner.answers++
+        return result.success
+      }
+      if (skippedUntil.has(owner.name)) continue
+      skippedUntil.set(owner.name, now() + skipTime)
+      yield* Effect.logWarning(`other nodes take over the keys of ${owner.name} for 5 s: ${String(result.failure)}`)
+    }
+    return yield* local
+  })
+})
