@@ -89,6 +89,9 @@ importers:
       publint:
         specifier: 0.3.25
         version: 0.3.25
+      redis:
+        specifier: ^6.3.1
+        version: 6.3.1
       rolldown:
         specifier: 1.5.0
         version: 1.5.0
@@ -125,6 +128,9 @@ importers:
       '@effect/platform-node':
         specifier: 'catalog:'
         version: 4.2.1(effect@4.2.1)(redis@6.3.1)
+      '@effect/sql-sqlite-node':
+        specifier: 'catalog:'
+        version: 4.2.1(effect@4.2.1)
       effect:
         specifier: 'catalog:'
         version: 4.2.1
@@ -132,6 +138,9 @@ importers:
       '@effect/vitest':
         specifier: 'catalog:'
         version: 4.2.1(effect@4.2.1)(vitest@5.1.2(@types/node@24.19.5)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1)))
+      playwright-core:
+        specifier: 1.64.1
+        version: 1.64.1
       vitest:
         specifier: 'catalog:'
         version: 5.1.2(@types/node@24.19.5)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
@@ -2401,6 +2410,11 @@ packages:
 
   pino@9.14.0:
     resolution: {integrity: sha512-8OEwKp5juEvb/MjpIc4hjqfgCNysrS94RIOMXYvpYCdm/jglrKEiAYmiumbmGhCvs+IcInsphYDFwqrjr7398w==}
+    hasBin: true
+
+  playwright-core@1.64.1:
+    resolution: {integrity: sha512-BC4s8y6SEVA6Q1rSxZTto8hI1KUI3xXlHGZgvGqP4IqPdI/a6FX9H29IDNz7vKo9l21b6LfYosScPL6M3xxyDQ==}
+    engines: {node: '>=20'}
     hasBin: true
 
   postcss@8.5.33:
@@ -5079,6 +5093,8 @@ snapshots:
       safe-stable-stringify: 2.5.0
       sonic-boom: 4.2.1
       thread-stream: 3.2.0
+
+  playwright-core@1.64.1: {}
 
   postcss@8.5.33:
     dependencies:

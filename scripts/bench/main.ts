@@ -12,6 +12,7 @@ import * as cluster from "./cluster/measure.ts"
 import * as costs from "./costs.ts"
 import * as replication from "./replication.ts"
 import * as sealing from "./sealing.ts"
+import * as services from "./services/measure.ts"
 import * as sim from "./sim.ts"
 import * as spread from "./spread.ts"
 
@@ -164,9 +165,21 @@ const clustering = Command.make(
   Command.provide(FetchHttpClient.layer)
 )
 
+const serving = Command.make(
+  "services",
+  { json },
+  Effect.fn(function*({ json }) {
+    const figures = yield* services.measure
+    if (json) yield* Console.log(JSON.stringify(figures))
+  })
+).pipe(
+  Command.withDescription("Effect's services in memory, on gossip and with Redis: about 2 minutes, with redis-server"),
+  Command.provide(FetchHttpClient.layer)
+)
+
 const bench = Command.make("bench").pipe(
   Command.withDescription("Measures what effect-gossip costs on this machine"),
-  Command.withSubcommands([costing, sealed, simulation, spreading, broadcasting, replicating, clustering])
+  Command.withSubcommands([costing, sealed, simulation, spreading, broadcasting, replicating, clustering, serving])
 )
 
 Command.run(bench, { version: "0.1.0" }).pipe(Effect.provide(NodeServices.layer), NodeRuntime.runMain)

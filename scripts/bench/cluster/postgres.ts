@@ -1,22 +1,14 @@
 /** Starts a PostgreSQL server for one run of the bench. PostgreSQL must be installed on the system. */
 import { Effect, FileSystem, Schema } from "effect"
 import * as NodeFS from "node:fs"
-import * as Net from "node:net"
 import { run } from "../../release/run.ts"
+import { freePort } from "../freePort.ts"
 
 export class PostgresMissing extends Schema.TaggedError<PostgresMissing>()("PostgresMissing", {}) {
   override get message() {
     return "this bench needs the server programs of PostgreSQL: on Debian run `apt-get install postgresql`"
   }
 }
-
-const freePort = Effect.callback<number>((resume) => {
-  const server = Net.createServer()
-  server.listen(0, "127.0.0.1", () => {
-    const { port } = server.address() as Net.AddressInfo
-    server.close(() => resume(Effect.succeed(port)))
-  })
-})
 
 /** PostgreSQL refuses to run as root. */
 const isRoot = process.getuid?.() === 0
