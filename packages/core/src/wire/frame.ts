@@ -11,7 +11,7 @@
  *
  * The recipient is the hash of a member's name, or 0 for any node. If another node now has the address of that member,
  * it drops the frame. This check keeps two clusters with the same name from merging when an address moves from one
- * cluster to the other.
+ * cluster to the other. An answer to a member has the hash of its address instead, because the name may be outdated.
  *
  * Datagrams, requests and responses have the same form. A node drops the whole frame if it belongs to another cluster
  * or another protocol version. If a node cannot decode a message, it drops only this message.
@@ -106,6 +106,9 @@ export const anyone = 0
 
 /** Returns the hash of a node's name for the header. */
 export const recipientHash = (name: string): number => fnv1a(name) || 1
+
+/** Returns the recipient for the node that advertises an address. The space keeps the text apart from all names. */
+export const addressHash = (address: string): number => recipientHash(`at ${address}`)
 
 /** Returns a frame that consists of a header and the given encoded messages. */
 export const assemble = (

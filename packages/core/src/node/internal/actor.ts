@@ -9,7 +9,7 @@ import { type Address, parts } from "../../Address.ts"
 import { Broken, GossipError, Stopped } from "../../GossipError.ts"
 import * as GossipMetrics from "../../GossipMetrics.ts"
 import { Timers } from "../../internal/timers.ts"
-import { anyone, assemble, encodeMessage, headerSize, recipientHash } from "../../wire/frame.ts"
+import { addressHash, anyone, assemble, encodeMessage, headerSize, recipientHash } from "../../wire/frame.ts"
 import type { Message, Tag } from "../../wire/message.ts"
 import type {
   Counter,
@@ -544,7 +544,7 @@ export class Actor {
     const { bytes } = this.#encoded
     if (bytes.length > this.room) return this.drop("TooLarge")
     if (!this.#maySend(to, message._tag, bytes.length)) return this.drop("ResponseLimit")
-    if (name !== undefined) {
+    if (name !== undefined && !this.#heard.has(to)) {
       const known = this.#recipientAt(to)
       const recipient = recipientHash(name)
       // send the message separately, because the messages already queued are meant for the previous member at this
@@ -629,9 +629,10 @@ export class Actor {
     })
   }
 
-  // do not name the recipient if a message has just arrived from this address, because the known name may be outdated
+  // If a message has just arrived from this address, the known name may be outdated. The frame then names the address
+  // of the member, so that an attacker cannot replay it to another node.
   #recipientAt(to: Address): number {
-    if (this.#heard.has(to)) return anyone
+    if (this.#heard.has(to)) return this.#nameAt(to, true) === undefined ? anyone : addressHash(to)
     const name = this.#nameAt(to, false)
     return name === undefined ? anyone : recipientHash(name)
   }

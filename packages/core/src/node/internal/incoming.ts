@@ -7,6 +7,7 @@ import * as GossipMetrics from "../../GossipMetrics.ts"
 import { DuplicateFilter } from "../../internal/duplicateFilter.ts"
 import { Fingerprint } from "../../internal/hash.ts"
 import {
+  addressHash,
   assemble,
   clusterOf,
   decode,
@@ -69,6 +70,7 @@ const closed: IncomingRequest = { message: undefined, limit: 0, refusal: undefin
 export class Receiver {
   readonly #options: Options
   readonly #own: number
+  readonly #ownAddress: number
   readonly #ownSeed: number
   readonly #seen = new DuplicateFilter(seenCapacity)
   readonly #hash: Fingerprint
@@ -90,6 +92,7 @@ export class Receiver {
   constructor(options: Options) {
     this.#options = options
     this.#own = recipientHash(options.id)
+    this.#ownAddress = addressHash(options.address)
     this.#ownSeed = recipientHash(options.address)
     this.#hash = new Fingerprint(options.random)
   }
@@ -99,7 +102,7 @@ export class Receiver {
     const { cluster, counters } = this.#options
     counters.datagramsIn.count++
     counters.datagramBytesIn.count += payload.length
-    const refusal = refusalOf(cluster, payload, this.#own)
+    const refusal = refusalOf(cluster, payload, this.#own) && refusalOf(cluster, payload, this.#ownAddress)
     if (refusal === "ForeignVersion") this.#warnOfVersion(from, payload)
     if (refusal === "Misdirected" || refusal === "ForeignVersion") {
       this.#drop(refusal)
@@ -143,7 +146,7 @@ export class Receiver {
   request(from: Address, bytes: Uint8Array, isSeed: boolean): IncomingRequest {
     const { cluster, clusterName, counters, warn } = this.#options
     counters.add(GossipMetrics.exchangeBytes, { direction: "in" }, bytes.length)
-    const refusal = refusalOf(cluster, bytes, this.#own) &&
+    const refusal = refusalOf(cluster, bytes, this.#own) && refusalOf(cluster, bytes, this.#ownAddress) &&
       refusalOf(cluster, bytes, isSeed ? this.#ownSeed : this.#own)
     if (refusal === "Misdirected") {
       this.#drop(refusal)
