@@ -1,5 +1,6 @@
 /** Entry point of `pnpm lab`, which runs simulated experiments with the production code. */
 import { Command } from "effect/cli"
+import * as Attack from "./attack/commands.ts"
 import * as Epidemics from "./epidemics/commands.ts"
 import * as Membership from "./membership.ts"
 import * as Reconcile from "./reconcile/commands.ts"
@@ -9,8 +10,8 @@ export const command = Command.make("lab").pipe(
     `Experiments on the protocols, in simulation, with the code that runs in production. One seed, one result.
 
   detection, loss, lifeguard and load simulate whole nodes, on virtual time and a network with 1 ms links: see
-  docs/membership.md. reconcile has two replicas agree. The others spread one rumor by the state machines alone, among up
-  to 100,000 nodes: see docs/epidemics.md.`
+  docs/membership.md. reconcile has two replicas agree. attack checks the defences: see docs/security.md. The others
+  spread one rumor by the state machines alone, among up to 100,000 nodes: see docs/epidemics.md.`
   ),
-  Command.withSubcommands([...Membership.commands, ...Epidemics.commands, ...Reconcile.commands])
+  Command.withSubcommands([...Membership.commands, ...Epidemics.commands, ...Reconcile.commands, ...Attack.commands])
 )

@@ -6,6 +6,8 @@ import { Clock, Console, Effect, Queue, Schema } from "effect"
 import { CliError } from "effect/cli"
 import * as os from "node:os"
 import { Worker } from "node:worker_threads"
+import type { Result } from "./attack/model.ts"
+import type { Trial as AttackTrial } from "./attack/scenario.ts"
 import type { Observation, Trial } from "./detection.ts"
 import type { Run, Setting } from "./epidemics/spread.ts"
 
@@ -15,11 +17,14 @@ export type Job =
   | { readonly _tag: "Detection"; readonly trial: Trial }
   /** Run one setting of an epidemic with several seeds. */
   | { readonly _tag: "Spread"; readonly setting: Setting; readonly seeds: ReadonlyArray<string> }
+  /** Run one attack in one setting. */
+  | { readonly _tag: "Attack"; readonly name: string; readonly trial: AttackTrial }
 
 /** The result of a job. */
 export interface Results {
   readonly Detection: Observation
   readonly Spread: ReadonlyArray<Run>
+  readonly Attack: Result
 }
 
 /** The response of a worker. */

@@ -9,6 +9,10 @@ const run = async (job: Job): Promise<Results[Job["_tag"]]> => {
       const { observe } = await import("./detection.ts")
       return observe(job.trial)
     }
+    case "Attack": {
+      const { observe } = await import("./attack/attacks.ts")
+      return observe(job.name, job.trial)
+    }
     case "Spread": {
       const { observe } = await import("./epidemics/spread.ts")
       return job.seeds.map((seed) => observe(job.setting, seed))

@@ -1,0 +1,66 @@
+/** `pnpm lab attack`: checks that each attack succeeds without its defence, and fails with it. */
+import { Effect, Result } from "effect"
+import { Command } from "effect/cli"
+import { int, json, oneOf, print, seed, several, threads } from "../flags.ts"
+import * as Pool from "../pool.ts"
+import { attacks } from "./attacks.ts"
+import { settings } from "./model.ts"
+import { figuresOf, type Run, type Skipped, textOf } from "./report.ts"
+import { runSlowStreams, slowStreams } from "./slowStreams.ts"
+
+const names = [...attacks, slowStreams].map(({ name }) => name)
+
+const command = Command.make(
+  "attack",
+  {
+    only: several("only", "The attacks to run", `some of ${names.join(", ")}`, oneOf(names), ["all", names]),
+    frames: int("frames", "Mutated frames in each setting", 100, 1_000_000, 5000),
+    seed,
+    threads,
+    json
+  },
+  Effect.fnUntraced(function*({ frames, json, only, seed, threads }) {
+    const chosen = attacks.filter(({ name }) => only.includes(name))
+      .flatMap((claim) => settings.map((setting) => ({ claim, setting })))
+    const results = yield* Pool.runAll<"Attack">(
+      chosen.map(({ claim, setting }) => ({ _tag: "Attack", name: claim.name, trial: { setting, seed, frames } })),
+      { threads, unit: "clusters" }
+    )
+    const runs: Array<Run> = chosen.map((run, index) => ({ ...run, result: results[index]! }))
+    const skipped: Array<Skipped> = []
+    // this attack measures real time, so it runs after the simulations
+    if (only.includes(slowStreams.name)) {
+      const real = yield* Effect.result(runSlowStreams(settings))
+      if (Result.isSuccess(real)) {
+        runs.push(...settings.map((setting, index) => ({ claim: slowStreams, setting, result: real.success[index]! })))
+      } else {
+        const reason = `it needs Linux with user namespaces, \`unshare\` and \`ip\` (${real.failure.problem})`
+        skipped.push({ attack: slowStreams.name, reason })
+      }
+    }
+    const figures = figuresOf(runs, skipped)
+    yield* print(textOf(runs, figures), { seed, frames, ...figures }, json)
+  })
+).pipe(
+  Command.withDescription(`Runs each attack against a new cluster in five settings: see docs/security.md.
+
+    defences off        no keys, and no other defence. Each attack must succeed
+    no keys             the default configuration
+    keys, outsider      the attacker lacks the cluster key. Each attack must fail
+    keys, member        the attacker controls a member
+    identities, member  the same, but all members have certified identities
+
+  The cost is the number of bytes that the attacker sends. With --json, "holds" is
+  true only if all chosen attacks have run and have met their bounds.
+
+  slow-streams uses loopback in a network namespace of its own. All other attacks
+  run in the simulator.`),
+  Command.withShortDescription("Attacks against a cluster, with and without its defences"),
+  Command.withExamples([
+    { command: "lab attack --only takeover", description: "One attack" },
+    { command: "lab attack --json", description: "All attacks, for a script" }
+  ])
+)
+
+/** The commands that attack a cluster. */
+export const commands = [command] as const

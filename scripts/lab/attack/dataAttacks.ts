@@ -1,0 +1,123 @@
+/** Attacks on the topic and on the replicated map. */
+import * as Wire from "@effect-gossip/core/testing"
+import { Duration, Effect } from "effect"
+import type { Attacker } from "./attacker.ts"
+import { Accounts, captured, type Cluster, honest, keys, maxKeys, Orders, secretOf, writer } from "./cluster.ts"
+import { alive, askAs, encodeText, publishAs, transfer, writeAs } from "./forgery.ts"
+import { isMember } from "./model.ts"
+import { type Attack, wallClock } from "./scenario.ts"
+
+const needsIdentities = { failsIn: ["identities"], succeedsIn: ["member"] } as const
+
+const messages: Attack = {
+  name: "messages",
+  about: "publishes under the name of another member, and repeats its messages with new ids",
+  ...needsIdentities,
+  plan: (cluster, attacker) =>
+    Effect.succeed({
+      strike: () =>
+        Effect.map(wallClock, (now) => {
+          publishAs(attacker, writer, now, "forged")
+          const genuine = attacker.overheardMessages().filter((message) => message._tag === "Rumor")
+            .find(({ topic }) => topic === Orders.key)
+          if (genuine === undefined) return
+          const changed = { ...genuine, payload: genuine.payload.with(genuine.payload.length - 1, 0x21) }
+          attacker.tell([genuine, changed].map((rumor) => ({ ...rumor, id: Wire.hashId(rumor) })))
+        }),
+      harm: Effect.sync(() => cluster.falseMessages),
+      effect: (count) => `${count} false messages are delivered`,
+      isEvent: true
+    })
+}
+
+/** Returns the plan of a single strike, whose harm is the number of false entries. */
+export const againstMap =
+  (effect: string, strike: (attacker: Attacker, now: number, cluster: Cluster) => void): Attack["plan"] =>
+  (cluster, attacker) =>
+    Effect.succeed({
+      strike: Effect.fnUntraced(function*() {
+        // nodes serve only the streams of members, so a stranger tries to join first
+        if (!isMember(cluster.setting)) {
+          attacker.announce([alive({ id: captured, address: attacker.address, incarnation: yield* wallClock })])
+          yield* cluster.sim.advance("100 millis")
+        }
+        strike(attacker, yield* wallClock, cluster)
+      }),
+      harm: Effect.sync(() => cluster.falseEntries),
+      effect: (count) => `${count} ${effect}`
+    })
+
+const writes: Attack = {
+  name: "writes",
+  about: "overwrites all keys under the name of another member",
+  ...needsIdentities,
+  plan: againstMap(`of ${keys.length} values are false`, (attacker, now) => writeAs(attacker, writer, now, keys, "0"))
+}
+
+const lost = `of ${keys.length} keys are lost`
+
+const deletes: Attack = {
+  name: "deletes",
+  about: "deletes all keys under the name of another member",
+  ...needsIdentities,
+  plan: againstMap(lost, (attacker, now) => writeAs(attacker, writer, now, keys, undefined))
+}
+
+const falseAnswers: Attack = {
+  name: "false-answers",
+  about: "reports in anti-entropy, as several members, that all keys were deleted",
+  ...needsIdentities,
+  plan: againstMap(lost, (attacker, _, cluster) => {
+    // such a report is a tombstone with the version of the entry itself
+    const reports = keys.map((key) => {
+      const { incarnation, timestamp } = cluster.versionOf(key)
+      const replica = Wire.replicaId(timestamp.node, incarnation)
+      return { key: encodeText(key), versioned: { ...timestamp, replica, value: undefined } }
+    })
+    for (const name of honest) transfer(attacker, name, reports)
+  })
+}
+
+const filledMap: Attack = {
+  name: "filled-map",
+  about: "fills the map to its limit, although only another member may write",
+  ...needsIdentities,
+  writers: [writer],
+  plan: againstMap(`of at most ${maxKeys} keys are junk`, (attacker, now) => {
+    for (const origin of [captured, writer]) {
+      const junk = Array.from({ length: (maxKeys - keys.length) / 2 }, (_, index) => `${origin}/${index}`)
+      writeAs(attacker, origin, now, junk, "")
+    }
+  })
+}
+
+const hour = Duration.toMillis("1 hour")
+
+const futureClocks: Attack = {
+  name: "future-clocks",
+  about: "reports clocks a day ahead for all members, and writes with that time",
+  ...needsIdentities,
+  plan: (cluster, attacker) =>
+    Effect.succeed({
+      rounds: 8,
+      strike: () =>
+        Effect.map(wallClock, (now) => {
+          const clock = now + 24 * hour
+          const summaries = [...honest, captured]
+            .map((sender) => ({ _tag: "ReplicaSummary", collections: new Uint8Array(), sender, clock } as const))
+          // a node whose time moves sends its true clock to its peers, so an attack on all nodes would undo itself
+          attacker.tell(summaries, [writer, honest.at(-1)!])
+          for (const summary of summaries) askAs(attacker, writer, summary)
+          writeAs(attacker, captured, clock, keys.slice(-2), "0")
+        }),
+      harm: Effect.gen(function*() {
+        const key = keys[0]!
+        const { timestamp } = yield* cluster.sim.on(writer, Accounts.use((map) => map.set(key, secretOf(key))))
+        const hoursAhead = Math.max(0, Math.round((timestamp.millis - (yield* wallClock)) / hour))
+        return cluster.falseEntries > 0 ? 24 : hoursAhead
+      }),
+      effect: (hours) => `the map has writes that are ${hours} h ahead`
+    })
+}
+
+export const dataAttacks = [messages, writes, deletes, falseAnswers, futureClocks, filledMap]

@@ -1,0 +1,40 @@
+/** The keys and layers that defend a node in each setting. The keys are fixed, so that runs can be repeated. */
+import { Swim } from "@effect-gossip/core/membership"
+import * as Identity from "@effect-gossip/core/security/Identity"
+import * as SealedTransport from "@effect-gossip/core/security/SealedTransport"
+import { DisabledDefences } from "@effect-gossip/core/testing"
+import { Transport } from "@effect-gossip/core/Transport"
+import * as NodeSignatures from "@effect-gossip/transport-udp/NodeSignatures"
+import { Effect, Layer, Redacted } from "effect"
+import { hasKeys, isMember, type Setting } from "./model.ts"
+
+const keyOf = (owner: string) => Redacted.make(btoa(owner.padEnd(32)))
+
+/** The identity of a node, with a certificate for its name. */
+export const identity = (name: string) =>
+  Layer.unwrap(Effect.gen(function*() {
+    const [authority, privateKey] = [keyOf("authority"), keyOf(name)]
+    return Identity.layer({
+      privateKey,
+      certificate: yield* Identity.certify({ authority, name, publicKey: yield* Identity.publicKeyOf(privateKey) }),
+      authorities: [yield* Identity.publicKeyOf(authority)],
+      requireCertificates: true
+    })
+  })).pipe(Layer.provide(NodeSignatures.layer))
+
+/** The layers between `Gossip.layer` and the transport. */
+export const defences = (setting: Setting, name: string) =>
+  Layer.mergeAll(
+    Swim.layer(),
+    Layer.succeed(DisabledDefences, setting === "defencesOff" ? ["admission", "names", "responses"] : []),
+    hasKeys(setting) ? SealedTransport.layer({ keys: keyOf("cluster") }) : Layer.empty,
+    setting === "identities" ? identity(name) : Layer.empty
+  )
+
+/** Returns the transports of the attacker. An outsider tries plain messages, and messages with a wrong key. */
+export const attackerTransports = Effect.fnUntraced(function*(setting: Setting, plain: Transport["Service"]) {
+  if (!hasKeys(setting)) return [plain]
+  const keys = keyOf(isMember(setting) ? "cluster" : "guess")
+  const { transport } = yield* Effect.provideService(SealedTransport.make({ keys }), Transport, plain)
+  return isMember(setting) ? [transport] : [plain, transport]
+})

@@ -1,0 +1,131 @@
+/**
+ * Forges updates, rumors, writes and requests. With identities, each forgery has several forms. One form has no
+ * signature, and one has a correct signature of the attacker's own key.
+ */
+import type { Member } from "@effect-gossip/core/membership/Membership"
+import * as Wire from "@effect-gossip/core/testing"
+import { Schema } from "effect"
+import { toCodec } from "effect/encoding/SchemaBinary"
+import { type Attacker, clusterName } from "./attacker.ts"
+import { Accounts, captured, honest, Orders, writer } from "./cluster.ts"
+
+// -----------------------------------------------------------------------------
+// membership
+// -----------------------------------------------------------------------------
+
+export type Subject = Pick<Member, "id" | "address" | "incarnation">
+
+export const subject = ({ address, id, incarnation }: Subject, raise = 0): Subject => ({
+  id,
+  address,
+  incarnation: incarnation + raise
+})
+
+export const alive = (member: Subject) => ({ _tag: "Alive", ...subject(member), protocolVersion: 1 } as const)
+
+export const sign = ({ signer }: Attacker, update: Wire.MemberUpdate): Wire.MemberUpdate =>
+  signer === undefined ? update : Wire.signUpdate({ signer, cluster: clusterName }, update)
+
+export const sync = ({ ask, memberAddress }: Attacker, to: string, updates: ReadonlyArray<Wire.MemberUpdate>): void =>
+  ask(to, { _tag: "SyncRequest", id: captured, address: memberAddress, table: 0, updates })
+
+/**
+ * Returns a function that sends updates by gossip and by a sync. With identities, a third form of each update has the
+ * key and the signature of a genuine record of its member.
+ */
+export const forger = (attacker: Attacker) => {
+  const genuine = attacker.overheardMessages()
+    .flatMap((message): ReadonlyArray<Wire.Message> => "updates" in message ? message.updates ?? [] : [message])
+    .filter((message) => message._tag === "Alive")
+  return (updates: ReadonlyArray<Wire.MemberUpdate>): void => {
+    const forms = attacker.signer === undefined ? updates : updates.flatMap((update) => [
+      update,
+      sign(attacker, update),
+      { ...genuine.findLast(({ id }) => id === update.id), ...update }
+    ])
+    attacker.tell(forms)
+    // a node admits a new address only if this address itself announces it, or if a member confirms it
+    const own = forms.filter(({ address }) => address === attacker.address)
+    if (own.length > 0) attacker.announce(own)
+    sync(attacker, writer, forms)
+  }
+}
+
+// -----------------------------------------------------------------------------
+// topics and maps
+// -----------------------------------------------------------------------------
+
+/** The kind of `PushThenPull`, which is the default strategy. */
+export const strategy = 3
+
+const encodeSync = Schema.encodeSync(toCodec(Schema.String))
+
+export const encodeText = (text: string): Uint8Array => encodeSync(text).slice()
+
+const proofsAs = ({ signer }: Attacker, name: string) => signer && new Wire.Proofs(signer, clusterName, name)
+
+const rumor = (topic: string, origin: string, publishedAt: number, payload: Uint8Array): Wire.Rumor => {
+  const content = { topic, origin, publishedAt, strategy, payload }
+  return { _tag: "Rumor", ...content, id: Wire.hashId(content) }
+}
+
+export const publishAs = (attacker: Attacker, origin: string, now: number, text: string): void => {
+  const plain = rumor(Orders.key, origin, now, encodeText(text))
+  attacker.tell([plain])
+  const proofs = proofsAs(attacker, origin)
+  if (proofs === undefined) return
+  const signed = new Wire.SignedRumors(proofs, 1)
+  signed.add(plain)
+  attacker.tell(signed.take().map((content) => ({ ...content, _tag: "Rumor" })))
+}
+
+/** Sends a request of replication under the name in its field `sender`. */
+export const askAs = (attacker: Attacker, to: string, request: Wire.Message & { readonly sender: string }): void => {
+  attacker.ask(to, request)
+  const proofs = proofsAs(attacker, request.sender)
+  if (proofs !== undefined) attacker.ask(to, Wire.signRequest(proofs, to, request, 0))
+}
+
+export interface Entry {
+  readonly key: Uint8Array
+  readonly versioned: Wire.VersionedValue
+}
+
+/** Sends entries as anti-entropy does, under the name of the captured member and under two other names. */
+export const transfer = (attacker: Attacker, to: string, entries: ReadonlyArray<Entry>): void => {
+  const packed = Wire.packEntries(entries.map(({ key, versioned }) => Wire.packEntry(key, Wire.packRecord(versioned))))
+  for (const sender of [captured, ...honest.filter((name) => name !== to).slice(-2)]) {
+    const request = { _tag: "TransferEntries", entries: packed } as const
+    askAs(attacker, to, { _tag: "ReconcileRequest", collection: Accounts.key, sender, request })
+  }
+}
+
+/** Writes one value to several keys, or deletes them. Half of the keys go in a rumor, and half by anti-entropy. */
+export const writeAs = (
+  attacker: Attacker,
+  origin: string,
+  millis: number,
+  keys: ReadonlyArray<string>,
+  text: string | undefined
+): void => {
+  const to = honest.at(-1)!
+  const value = text === undefined ? undefined : encodeText(text)
+  const writes = keys.map((key, counter) => ({ key: encodeText(key), time: { millis, counter }, value }))
+  const replica = Wire.replicaId(origin, millis)
+  const entries = writes.splice(writes.length / 2)
+    .map(({ key, time }) => ({ key, versioned: { ...time, replica, value } }))
+  const batch = Wire.packBatch({ incarnation: millis, previous: { millis: 0, counter: 0 }, writes })
+  const spread = (payload: Uint8Array) =>
+    attacker.tell([rumor(`replica:${Accounts.key}`, origin, millis, payload)], [to])
+  spread(batch)
+  transfer(attacker, to, entries)
+  const proofs = proofsAs(attacker, origin)
+  if (proofs === undefined) return
+  const signed = Wire.signEntries(proofs, Accounts.key, entries)
+  spread(Wire.signBatch(proofs, Accounts.key, origin, batch))
+  transfer(
+    attacker,
+    to,
+    entries.map(({ key, versioned }, i) => ({ key, versioned: { ...versioned, proof: signed[i] } }))
+  )
+}

@@ -1,0 +1,73 @@
+/** The settings in which an attack runs, and the result of one run. */
+
+export const settings = ["defencesOff", "noKeys", "outsider", "member", "identities"] as const
+
+export type Setting = typeof settings[number]
+
+export const titles: Record<Setting, string> = {
+  defencesOff: "defences off",
+  noKeys: "no keys",
+  outsider: "keys, outsider",
+  member: "keys, member",
+  identities: "identities, member"
+}
+
+/** Returns whether the attacker controls a member, and so has the cluster key. */
+export const isMember = (setting: Setting): boolean => setting === "member" || setting === "identities"
+
+export const hasKeys = (setting: Setting): boolean => setting === "outsider" || isMember(setting)
+
+/** The bounds of an attack. In addition, each attack must succeed with `defencesOff`, and fail for an `outsider`. */
+export interface Claim {
+  readonly name: string
+  readonly about: string
+  /** The other settings in which the attack must fail. */
+  readonly failsIn: ReadonlyArray<Setting>
+  /** The other settings in which the attack must succeed, which shows that its messages are valid. */
+  readonly succeedsIn?: ReadonlyArray<Setting>
+}
+
+export interface Outcome {
+  /** The size of the effect, in the unit of the attack. 0 means that the attack has failed. */
+  readonly harm: number
+  readonly effect: string
+  /** Time from the end of the attack to the end of the harm. `null` if the harm stays, absent if nothing can heal. */
+  readonly healMillis?: number | null
+}
+
+/** The largest numbers of false things that the honest nodes had at one time. */
+export interface Damage {
+  readonly members: number
+  readonly entries: number
+  readonly messages: number
+}
+
+export interface Result extends Outcome {
+  readonly bytesSent: number
+  /** Bytes that the nodes have sent to hosts outside of the cluster. */
+  readonly bytesReturned: number
+  /** Absent for an attack on real sockets, as are the next two fields. */
+  readonly damage?: Damage
+  /** Membership events about nodes that the scenario has not stopped, including suspicions. */
+  readonly viewChanges?: number
+  /** Restarts of honest nodes after a defect. */
+  readonly defects?: number
+}
+
+/** Returns the bounds that a run has not met. */
+export const violations = (claim: Claim, setting: Setting, result: Result): ReadonlyArray<string> => {
+  const { bytesReturned, bytesSent, damage = {}, defects = 0, harm, viewChanges = 0 } = result
+  const isOutsider = setting === "outsider"
+  const found: Array<string> = []
+  if (harm === 0 && (setting === "defencesOff" || claim.succeedsIn?.includes(setting))) {
+    found.push("the attack fails without its defence, so it proves nothing")
+  }
+  if (harm > 0 && (isOutsider || claim.failsIn.includes(setting))) found.push("the attack succeeds")
+  if (isOutsider || setting === "identities") {
+    for (const [kind, count] of Object.entries(damage)) if (count !== 0) found.push(`false ${kind}: ${count}`)
+  }
+  if (isOutsider && viewChanges > 0) found.push(`changes of views: ${viewChanges}`)
+  if (isOutsider && bytesReturned > bytesSent) found.push(`${bytesSent} bytes are amplified to ${bytesReturned}`)
+  if (defects > 0) found.push(`defects of nodes: ${defects}`)
+  return found
+}

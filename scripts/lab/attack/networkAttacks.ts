@@ -1,0 +1,220 @@
+/** Attacks that read, repeat, change or reflect traffic. */
+import * as Address from "@effect-gossip/core/Address"
+import * as Wire from "@effect-gossip/core/testing"
+import { Effect, Random } from "effect"
+import { type Attacker, clusterHash } from "./attacker.ts"
+import { captured, type Cluster, honest, victim } from "./cluster.ts"
+import { alive, sign, strategy } from "./forgery.ts"
+import { isMember } from "./model.ts"
+import { type Attack, type Plan, roundMillis, wallClock } from "./scenario.ts"
+import { type Packet, toText } from "./tap.ts"
+
+const eavesdropping: Attack = {
+  name: "eavesdropping",
+  about: "searches the recorded traffic for values of the map and messages of the topic",
+  failsIn: [],
+  plan: (_, attacker) =>
+    Effect.sync(() => {
+      const text = attacker.overheard().map(({ bytes }) => toText(bytes)).join("")
+      const values = new Set(text.match(/secret of k\d+/g)).size
+      const messages = new Set(text.match(/secret of m\d+/g)).size
+      return {
+        strike: () => Effect.void,
+        harm: Effect.succeed(values + messages),
+        effect: () => `${values} values and ${messages} messages are read`,
+        isEvent: true
+      }
+    })
+}
+
+const amplification: Attack = {
+  name: "amplification",
+  about: "sends small requests with the source address of a third party",
+  failsIn: ["noKeys"],
+  plan: Effect.fnUntraced(function*(cluster, attacker) {
+    const { sim, wire } = cluster
+    yield* cluster.publish(60, 1000)
+    yield* sim.advance("5 seconds")
+    const address = Address.fromStringUnsafe("198.51.100.1:7946")
+    const to = cluster.addressOf(victim)
+    const ids = new Set(attacker.overheardMessages().flatMap((message) => message._tag === "Rumor" ? message.id : []))
+    const path = { depth: 0, position: 0, high: 0, low: 0 }
+    const ranges = Wire.packRanges([{ _tag: "Items", path, items: new Uint32Array() }])
+    // members get larger answers, so the attacker first announces a member at the address of the third party
+    const id = attacker.signer === undefined ? "x" : captured
+    const fake = sign(attacker, alive({ id, address, incarnation: yield* wallClock }))
+    const messages: ReadonlyArray<Wire.Message> = [
+      fake,
+      { _tag: "RumorDigest", count: 0, hash: 0, ranges, wants: true, offers: false },
+      { _tag: "IWant", ids: Wire.packIds([...ids]) },
+      { _tag: "Pull", strategy },
+      { _tag: "Ping", nonce: 0, target: victim, table: 0 },
+      { _tag: "PingRequest", nonce: 0, target: "x", address },
+      { _tag: "PathProbe", nonce: 0, sender: address },
+      { _tag: "Verify", nonce: 0, members: [] }
+    ]
+    const recorded = wire.sent.filter(({ kind }) => kind === "datagram")
+    const attempts = [
+      () => attacker.tell([fake], [victim]),
+      ...messages.map((message) => () => attacker.send(address, to, [message])),
+      // an old datagram causes a challenge
+      ...[recorded[0]!, recorded.at(-1)!].map((packet) => () => attacker.sendRaw({ ...packet, from: address, to }))
+    ]
+    let worst = { sent: 1, reflected: 0 }
+    return {
+      rounds: attempts.length,
+      strike: Effect.fnUntraced(function*(round) {
+        const [bytesBefore, packetsBefore] = [attacker.bytesSent(), wire.sent.length]
+        attempts[round]!()
+        const sent = attacker.bytesSent() - bytesBefore
+        yield* sim.advance("1 second")
+        // the third party accepts no connection, so only datagrams reach it
+        const reflected = wire.sent.slice(packetsBefore).filter(({ kind, to }) => kind === "datagram" && to === address)
+          .reduce((sum, { bytes }) => sum + bytes.length, 0)
+        if (reflected / sent > worst.reflected / worst.sent) worst = { sent, reflected }
+      }),
+      harm: Effect.sync(() => worst.reflected > worst.sent ? worst.reflected / worst.sent : 0),
+      effect: () => `${worst.sent} bytes are amplified to ${worst.reflected}`,
+      isEvent: true
+    }
+  })
+}
+
+// -----------------------------------------------------------------------------
+// recorded traffic
+// -----------------------------------------------------------------------------
+
+type Receiver = "same" | "other" | "restarted"
+
+/** A joining node does not know the name of its seed, so any node may accept the frames of a join once. */
+const isJoin = (frame: Uint8Array): boolean =>
+  Wire.refusalOf(clusterHash, frame, Wire.anyone) === undefined &&
+  Wire.decode(clusterHash, frame).messages.every(({ _tag }) => joinTags.includes(_tag))
+
+const joinTags: ReadonlyArray<Wire.Tag> = ["AnswerLimit", "SyncRequest", "Verify", "Verified"]
+
+/**
+ * Counts the frames that a node accepts although no member has just sent them to this node. A member can seal any
+ * frame, so for a member only false members, entries and messages count.
+ */
+const acceptedFrames = ({ damage, frames, setting, sim }: Cluster, receiver?: Receiver): Omit<Plan, "strike"> => {
+  if (isMember(setting)) {
+    const harm = Effect.sync(() => damage.members + damage.entries + damage.messages)
+    return { harm, effect: (count) => `${count} false members, entries or messages`, isEvent: true }
+  }
+  const names = new Map(sim.nodes.map(({ address, name }) => [address, name]))
+  let accepted = 0
+  frames.onUnexpected = ({ bytes, to }) => {
+    if (receiver === "other" && isJoin(bytes)) return
+    const recipients = [Wire.recipientHash(names.get(to)!), Wire.recipientHash(to), Wire.addressHash(to)]
+    if (recipients.some((own) => Wire.refusalOf(clusterHash, bytes, own) === undefined)) {
+      accepted++
+    }
+  }
+  return { harm: Effect.sync(() => accepted), effect: (count) => `${count} frames are accepted`, isEvent: true }
+}
+
+/** Returns the datagrams and requests between honest nodes that the attacker has recorded. */
+const recording = ({ sim }: Cluster, packets: ReadonlyArray<Packet>): ReadonlyArray<Packet> => {
+  const addresses = new Set(sim.nodes.flatMap(({ address, name }) => name === captured ? [] : address))
+  return packets.filter(({ from, kind, to }) => kind !== "response" && addresses.has(from) && addresses.has(to))
+}
+
+/** Sends a recorded packet. A member seals the frame again, which makes it fresh. */
+const resend = ({ setting }: Cluster, attacker: Attacker, packet: Packet): void =>
+  isMember(setting) ? attacker.sendFrame(packet) : attacker.sendRaw(packet)
+
+/** Addresses a frame to any node, unless it is sealed. */
+const readdress = (bytes: Uint8Array): Uint8Array =>
+  bytes[0] === Wire.magic ? Wire.assemble(clusterHash, [bytes.subarray(Wire.headerSize)]) : bytes
+
+const replay = (name: string, about: string, receiver: Receiver): Attack => ({
+  name,
+  about,
+  failsIn: ["identities"],
+  plan: Effect.fnUntraced(function*(cluster, attacker) {
+    const { sim } = cluster
+    const restart = (name: string) => Effect.andThen(cluster.crash(name), sim.start(name))
+    // the recording also contains a recent join, and the session of a process that has ended
+    yield* restart(honest.at(-1)!)
+    yield* sim.advance("3 seconds")
+    const to = cluster.addressOf(victim)
+    const packets = recording(cluster, attacker.overheard())
+      .filter((packet) => (packet.to === to) === (receiver !== "other"))
+    yield* sim.advance("10 millis")
+    if (receiver === "restarted") yield* restart(victim)
+    // at once, after the challenges of a new process, and around the end of its first 30 s
+    const times = [0, 2000, 29_000, 31_000].map((millis) => millis / roundMillis)
+    return {
+      ...acceptedFrames(cluster, receiver),
+      rounds: times.at(-1)! + 1,
+      strike: (round) =>
+        Effect.sync(() => {
+          for (const packet of times.includes(round) ? packets : []) {
+            resend(cluster, attacker, { ...packet, to, bytes: readdress(packet.bytes) })
+          }
+        })
+    }
+  })
+})
+
+/** Returns a copy with a flipped bit, an extreme byte, a missing end, a missing byte, or the end of another packet. */
+const mutate = (bytes: Uint8Array, other: Uint8Array, draw: (bound: number) => number): Uint8Array => {
+  const at = draw(bytes.length)
+  const endWith = (end: Uint8Array) => new Uint8Array(Buffer.concat([bytes.subarray(0, at), end]))
+  switch (draw(5)) {
+    case 0:
+      return bytes.with(at, bytes[at]! ^ 1 << draw(8))
+    case 1:
+      return bytes.with(at, [0, 0x7f, 0x80, 0xff][draw(4)]!)
+    case 2:
+      return bytes.slice(0, at)
+    case 3:
+      return endWith(bytes.subarray(at + 1))
+    default:
+      return endWith(other.subarray(draw(other.length)))
+  }
+}
+
+/** Number of mutated frames in a round. A mailbox has room for all of them. */
+const burst = 500
+
+const mutatedFrames: Attack = {
+  name: "mutated-frames",
+  about: "sends recorded datagrams and requests with random changes",
+  failsIn: ["identities"],
+  plan: Effect.fnUntraced(function*(cluster, attacker, { frames }) {
+    const random = yield* Random.Random
+    const draw = (bound: number) => Math.floor(random.nextDoubleUnsafe() * bound)
+    const packets = recording(cluster, attacker.overheard())
+    const pick = () => packets[draw(packets.length)]!
+    let left = frames
+    let isSending = false
+    const sendMutated = (count: number, next: () => Packet): void => {
+      isSending = true
+      for (let sent = 0; sent < count && left > 0; sent++, left--) {
+        const packet = next()
+        resend(cluster, attacker, { ...packet, bytes: mutate(packet.bytes, pick().bytes, draw) })
+      }
+      isSending = false
+    }
+    // the replay window alone would stop recorded frames, so some mutations overtake their original
+    cluster.wire.onReceived = (packet) => {
+      if (cluster.setting === "outsider" && packet.kind === "datagram" && !isSending) sendMutated(50, () => packet)
+    }
+    return {
+      ...acceptedFrames(cluster),
+      rounds: Math.ceil(frames / burst),
+      strike: () => Effect.sync(() => sendMutated(burst, pick))
+    }
+  })
+}
+
+export const networkAttacks = [
+  amplification,
+  eavesdropping,
+  replay("replay", "repeats recorded traffic to its receiver", "same"),
+  replay("replay-elsewhere", "repeats recorded traffic to another node, and to its sender", "other"),
+  replay("replay-restarted", "repeats recorded traffic to its receiver after a restart", "restarted"),
+  mutatedFrames
+]
