@@ -43,7 +43,7 @@ const start = (scope: Scope.Scope, name: string, seeds?: ReadonlyArray<string>, 
   Layer.mergeAll(Messages.layer, Entries.layer).pipe(
     Layer.provideMerge(Gossip.layerFromEnv({ name, seeds })),
     Layer.provide(Swim.layer()),
-    Layer.provide(isSigned ? Layer.provide(Identity.layer(), NodeSignatures.layer) : Layer.empty),
+    Layer.provide(isSigned ? Layer.provide(Identity.layer(), Layer.fresh(NodeSignatures.layer)) : Layer.empty),
     Layer.provide(UdpTransport.layer({ host: "127.0.0.1", port: 0 })),
     (layer) => Effect.flatMap(Scope.fork(scope, "sequential"), (scope) => Layer.buildWithScope(layer, scope))
   )

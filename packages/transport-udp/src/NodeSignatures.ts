@@ -20,13 +20,23 @@ const keyPair = (privateKey: Uint8Array): KeyPair => {
   }
 }
 
-const verify = (publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean => {
-  try {
-    // OpenSSL imports a key much faster from JWK than from DER
-    const jwk = { kty: "OKP", crv: "Ed25519", x: Buffer.from(publicKey).toString("base64url") }
-    return Crypto.verify(null, message, Crypto.createPublicKey({ key: jwk, format: "jwk" }), signature)
-  } catch {
-    return false
+/** Maximum number of cached public keys. Importing a key takes more than half as long as verifying a signature. */
+const maxKeys = 1024
+
+const makeVerify = (): Signatures["Service"]["verify"] => {
+  const keys = new Map<string, Crypto.KeyObject>()
+  return (publicKey, message, signature) => {
+    const x = Buffer.from(publicKey).toString("base64url")
+    try {
+      if (!keys.has(x)) {
+        if (keys.size === maxKeys) keys.clear()
+        // OpenSSL imports a key faster from JWK than from DER
+        keys.set(x, Crypto.createPublicKey({ key: { kty: "OKP", crv: "Ed25519", x }, format: "jwk" }))
+      }
+      return Crypto.verify(null, message, keys.get(x)!, signature)
+    } catch {
+      return false
+    }
   }
 }
 
@@ -36,4 +46,4 @@ const verify = (publicKey: Uint8Array, message: Uint8Array, signature: Uint8Arra
  * @category layers
  * @since 0.1.0
  */
-export const layer: Layer.Layer<Signatures> = Layer.succeed(Signatures, { keyPair, verify })
+export const layer: Layer.Layer<Signatures> = Layer.sync(Signatures, () => ({ keyPair, verify: makeVerify() }))
