@@ -26,7 +26,7 @@ import * as KeyOwners from "./internal/keyOwners.ts"
 
 const endpoint = "@effect-gossip/cluster/RateLimiter"
 
-/** Milliseconds without an answer after which a node asks the next owner. */
+/** Milliseconds without an answer after which a node probes the owner. If the probe fails, the node asks the next owner. */
 const ownerTimeout = 1000
 
 /** The nodes that have this store. */

@@ -60,9 +60,9 @@ const application = <R>(makeCache: Effect.Effect<PersistedCache.PersistedCache<P
       // returns the mean time of 1000 calls of the limiter, in milliseconds
       route(
         "latency",
-        Effect.fnUntraced(function*(prefix) {
+        Effect.fnUntraced(function*() {
           const startedAt = performance.now()
-          for (let index = 0; index < 1000; index++) yield* consume(`${index}:${prefix}`)
+          for (let index = 0; index < 1000; index++) yield* consume(crypto.randomUUID())
           return (performance.now() - startedAt) / 1000
         })
       ),

@@ -65,14 +65,15 @@ const measureSetup = Effect.fnUntraced(function*(setup: Setup, redis: Effect.Suc
 
   const admitted = yield* total(requests, (index) => call(index % 3, "consume", "burst"))
 
-  const latencies = (key: string) => Effect.forEach([0, 1, 2], (index) => call(index, "latency", key))
+  const latencies = Effect.forEach([0, 1, 2], (index) => call(index, "latency"))
   const cpuMicros = Effect.map(
     Effect.all([total(3, (index) => call(index, "cpu")), setup === "redis" ? redis.cpuMicros : Effect.succeed(0)]),
     sum
   )
-  for (const key of ["warm", "warmer"]) yield* latencies(key)
+  // warm up the processes
+yield* latencies
   const cpuBefore = yield* cpuMicros
-  const latencyMs = round(sum(yield* latencies("measured")) / 3)
+  const latencyMs = round(sum(yield* latencies) / 3)
   const cpuMs = round(((yield* cpuMicros) - cpuBefore) / 3000 / 1000)
 
   let price = 0
@@ -98,7 +99,7 @@ const measureSetup = Effect.fnUntraced(function*(setup: Setup, redis: Effect.Suc
   const killedAt = performance.now()
   const served = yield* total(
     100,
-    (index) => Effect.orElseSucceed(call(index % 2, "consume", `${index}:after`), () => 0)
+    (index) => Effect.orElseSucceed(call(index % 2, "consume", crypto.randomUUID()), () => 0)
   )
   const afterKill = { served, slowestMs: round(performance.now() - killedAt) }
 

@@ -1,4 +1,5 @@
 /** Assigns each key to one node by consistent hashing, and sends the calls for a key to that node. */
+import * as Cache from "effect/Cache"
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -8,15 +9,19 @@ import * as PrimaryKey from "effect/PrimaryKey"
 /** Time for which a node skips an owner that has not answered, in milliseconds. */
 const skipTime = 5000
 
+/** A call waits for a busy owner for at most this number of timeouts. */
+const maxRounds = 8
+
 /** A call tries the owner and its successor. Then this node is probably cut off. */
 const maxAttempts = 2
 
 /**
  * @param candidates the names of the nodes that can own keys
- * @param timeout milliseconds without any answer after which an owner counts as unreachable
+ * @param timeout milliseconds without any answer after which the node probes an owner
  */
 export const make = Effect.fnUntraced(function*(candidates: Effect.Effect<ReadonlyArray<string>>, timeout: number) {
-  const { id: self } = yield* (yield* Membership).self
+  const membership = yield* Membership
+  const { id: self } = yield* membership.self
   const clock = yield* Clock.Clock
   const now = () => Number(clock.monotonicTimeNanosUnsafe()) / 1_000_000
   const skippedUntil = new Map<string, number>()
@@ -35,11 +40,16 @@ export const make = Effect.fnUntraced(function*(candidates: Effect.Effect<Readon
       return HashRing.get(current.ring, key)
     })
 
-  // a busy owner that still answers other calls keeps its keys, so that a burst of requests cannot multiply a limit
+  /** All waiting calls share one probe of the owner. */
+  const probes = yield* Cache.make({ lookup: membership.probe, capacity: 1024, timeToLive: timeout })
+
+  // an owner that is only busy keeps its keys, so that a burst of requests cannot multiply a limit
   const silence = Effect.fnUntraced(function*(owner: Owner) {
-    for (let answers = -1; answers !== owner.answers;) {
-      answers = owner.answers
+    for (let round = 0; round < maxRounds; round++) {
+      const { answers } = owner
       yield* Effect.sleep(timeout)
+      const isRunning = owner.answers > answers || (yield* Cache.get(probes, owner.name))
+      if (!isRunning && owner.answers === answers) break
     }
     return yield* Effect.fail("it does not answer")
   })
