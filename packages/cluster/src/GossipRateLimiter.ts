@@ -27,7 +27,7 @@ import * as KeyOwners from "./internal/keyOwners.ts"
 const endpoint = "@effect-gossip/cluster/RateLimiter"
 
 /** Milliseconds without an answer after which a node probes the owner. If the probe fails, the node asks the next owner. */
-const ownerTimeout = 1000
+const ownerTimeout = 2000
 
 /** The nodes that have this store. */
 class Stores extends Presence.Service<Stores>()(endpoint, { key: Schema.Literal("store"), value: Schema.Struct({}) }) {}

@@ -10,7 +10,7 @@ import * as PrimaryKey from "effect/PrimaryKey"
 const skipTime = 5000
 
 /** A call waits for a busy owner for at most this number of timeouts. */
-const maxRounds = 8
+const maxRounds = 4
 
 /** A call tries the owner and its successor. Then this node is probably cut off. */
 const maxAttempts = 2
