@@ -188,6 +188,7 @@ const mutatedFrames: Attack = {
     const draw = (bound: number) => Math.floor(random.nextDoubleUnsafe() * bound)
     const packets = recording(cluster, attacker.overheard())
     const pick = () => packets[draw(packets.length)]!
+    const accepted = acceptedFrames(cluster)
     let left = frames
     let isSending = false
     const sendMutated = (count: number, next: () => Packet): void => {
@@ -198,12 +199,14 @@ const mutatedFrames: Attack = {
       }
       isSending = false
     }
-    // the replay window alone would stop recorded frames, so some mutations overtake their original
+    // the replay window alone would stop recorded frames, so in the first 2 s mutations overtake their original
     cluster.wire.onReceived = (packet) => {
-      if (cluster.setting === "outsider" && packet.kind === "datagram" && !isSending) sendMutated(50, () => packet)
+      if (cluster.setting === "outsider" && packet.kind === "datagram" && !isSending) sendMutated(20, () => packet)
     }
+    yield* cluster.sim.advance("2 seconds")
+    cluster.wire.onReceived = () => {}
     return {
-      ...acceptedFrames(cluster),
+      ...accepted,
       rounds: Math.ceil(frames / burst),
       strike: () => Effect.sync(() => sendMutated(burst, pick))
     }
