@@ -71,7 +71,7 @@ const measureSetup = Effect.fnUntraced(function*(setup: Setup, redis: Effect.Suc
     sum
   )
   // warm up the processes
-yield* latencies
+  yield* latencies
   const cpuBefore = yield* cpuMicros
   const latencyMs = round(sum(yield* latencies) / 3)
   const cpuMs = round(((yield* cpuMicros) - cpuBefore) / 3000 / 1000)

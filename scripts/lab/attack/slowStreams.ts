@@ -6,8 +6,8 @@ import type { Claim, Result, Setting } from "./model.ts"
 
 export const slowStreams: Claim = {
   name: "slow-streams",
-  about: "keeps 135 unfinished requests open at the seed, while a node joins",
-  failsIn: []
+  about: "keeps 135 unfinished requests of one host open at the seed, while a node joins",
+  failsIn: ["member", "identities"]
 }
 
 /** The system cannot run a program in a new network namespace. */

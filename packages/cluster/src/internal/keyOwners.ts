@@ -1,6 +1,6 @@
 /** Assigns each key to one node by consistent hashing, and sends the calls for a key to that node. */
-import * as Cache from "effect/Cache"
 import { Membership } from "@effect-gossip/core/membership/Membership"
+import * as Cache from "effect/Cache"
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as HashRing from "effect/HashRing"

@@ -1,5 +1,5 @@
-import { Fault } from "@effect-gossip/testkit"
 import { GossipRateLimiter } from "@effect-gossip/cluster"
+import { Fault } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import { Duration, Effect, Layer } from "effect"
@@ -104,12 +104,18 @@ for (const algorithm of algorithms) {
   )
 }
 
-it.simulation("an owner that stalls for 1.5 s keeps its key", { nodes: 3, layer }, Effect.fnUntraced(function*(sim) {
-  for (const name of sim.running()) {
-    const options = { key: "x", limit: 10, window: "10 seconds" } as const
-    yield* sim.advance("11 seconds")
-    yield* sim.inject(Fault.pause(name, { for: "1500 millis" }))
-    const counts = yield* Effect.forEach(sim.running(), (name) => sim.on(name, burst(10, options)), { concurrency: 3 })
-    assert.strictEqual(counts.reduce((sum, count) => sum + count), 10)
-  }
-}))
+it.simulation(
+  "an owner that stalls for 1.5 s keeps its key",
+  { nodes: 3, layer },
+  Effect.fnUntraced(function*(sim) {
+    for (const name of sim.running()) {
+      const options = { key: "x", limit: 10, window: "10 seconds" } as const
+      yield* sim.advance("11 seconds")
+      yield* sim.inject(Fault.pause(name, { for: "1500 millis" }))
+      const counts = yield* Effect.forEach(sim.running(), (name) => sim.on(name, burst(10, options)), {
+        concurrency: 3
+      })
+      assert.strictEqual(counts.reduce((sum, count) => sum + count), 10)
+    }
+  })
+)
