@@ -90,8 +90,8 @@ const connect = Effect.fnUntraced(function*(inet: NetAddress.InetAddress) {
     conn.once("connect", onConnect).once("error", onError)
     return Effect.sync(() => conn.off("connect", onConnect).off("error", onError))
   })
-  // if no server listens at the port, TCP can connect the socket to itself, and the request would be mistaken for the
-  // response
+  // TCP can connect a socket to itself if no server listens at the port. Refuse such a connection, because it returns
+  // the request as the response
   if (conn.localPort === conn.remotePort && conn.localAddress === conn.remoteAddress) {
     return yield* openError(new Error("nothing listens there"))
   }

@@ -1,7 +1,7 @@
 /**
  * Pings members, and marks members that do not answer as PFAIL, as Redis's `clusterCron` does.
  *
- * Only an answer to a ping from this node shows that a member responds. Other datagrams are no proof: they can be
+ * A member counts as reachable only if it answers this node's pings. Other datagrams are no proof: they can be
  * forged, or come from a member that can send but not receive.
  */
 import type { BusPong } from "../../../wire/clusterBusMessage.ts"

@@ -11,7 +11,7 @@ export type KeyEvent = { readonly _tag: "Changed"; readonly key: Uint8Array } | 
 export interface Settings {
   /** How many keys the buffer can hold beyond the number of keys in the collection. */
   readonly capacity: number
-  /** Whether the buffer starts with all current keys. */
+  /** Whether a new buffer is filled with all keys that the collection already has. */
   readonly withPresent: boolean
   readonly countPresent: () => number
   readonly presentKeys: () => Iterable<Uint8Array>

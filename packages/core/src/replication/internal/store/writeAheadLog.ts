@@ -64,7 +64,7 @@ export interface Compaction {
 export interface Callbacks<E> {
   /** Called if another release has written a piece in a version that this release cannot read. */
   readonly onForeignVersion: (foreign: { readonly piece: string; readonly version: number }) => Effect.Effect<never, E>
-  /** Called if stored data are damaged. If this effect succeeds, the log opens, and rewrites the intact contents. */
+  /** Called if stored data are damaged. If this effect succeeds, the damaged data are discarded. */
   readonly onDamage: (losses: ReadonlyArray<Loss>) => Effect.Effect<void, E>
   /** Called after the log has rewritten its contents because another program removed or changed a piece. */
   readonly onRewritten: (problem: string) => Effect.Effect<void>

@@ -12,7 +12,7 @@ export { addressOf, peer, startedAt, wallClock } from "../testNode.ts"
 export const nodeTimeout = 2000
 
 /**
- * Returns the gossip section that describes a member in a ping. The member answered `pong` milliseconds ago, or is
+ * Returns a ping's gossip section about one member. The member answered `pong` milliseconds ago, or is
  * PFAIL if `pong` is `undefined`.
  */
 export const section = (index: number, pong?: number, more: Partial<Section> = {}): Section => {

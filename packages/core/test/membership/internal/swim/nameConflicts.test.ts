@@ -77,7 +77,7 @@ describe("live nodes with the same name", () => {
 })
 
 describe("members that return at another address", () => {
-  it("a member that moves to a new address keeps its name without a conflict if the old address fails a probe", () => {
+  it("if the old address fails a probe, a name moves to its new address and no conflict is reported", () => {
     const node = new SwimNode({ peers: 3 })
     node.receive(second)
     answer(node, addressOf(1))
