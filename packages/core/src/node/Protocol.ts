@@ -157,8 +157,6 @@ export type Verdict = "Serve" | "Refuse" | Message
 export interface Gate {
   /** Returns whether an address belongs to no member, neither a live nor a dead one. */
   readonly isStranger: (address: Address) => boolean
-  /** Returns whether a message is about a node that is not admitted yet. A later copy of it can still have an effect. */
-  readonly isWaiting: (message: Message) => boolean
   /**
    * Decides about a request that arrived over a stream. `decide` runs once, in this step or in a later one.
    *

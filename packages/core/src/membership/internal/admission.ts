@@ -55,10 +55,6 @@ export class Admission implements Gate {
     return (table.liveAt(address) ?? table.goneAt(address) ?? this.#candidates.get(address)) === undefined
   }
 
-  isWaiting(message: Message): boolean {
-    return "incarnation" in message && "address" in message && !this.#isAdmitted(message)
-  }
-
   // ---------------------------------------------------------------------------
   // updates
   // ---------------------------------------------------------------------------
@@ -126,8 +122,9 @@ export class Admission implements Gate {
     this.#state.verifier.probe(joiner, () => {
       timer.cancel()
       this.#admit(host, joiner)
-      // respond even if the update rules refuse the node, because the response contains the reason
-      end("Serve")
+      // Respond even if the update rules refuse the node, because the response contains the reason.
+      // The timer lets nodes that answer at the same time find each other in their responses.
+      this.#state.setTimer(0, () => end("Serve"))
     }, { isRequester: true })
   }
 

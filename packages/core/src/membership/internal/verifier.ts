@@ -2,11 +2,12 @@
  * Asks other nodes whether members exist, and answers the same question.
  *
  * An answer repeats an unpredictable nonce. So it proves that the question has arrived, even if an attacker can forge
- * source addresses. Questions are not repeated.
+ * source addresses. Only questions to members are repeated. If no answer arrives, a later sync repairs the table.
  */
 import type { Address } from "../../Address.ts"
 import { RecentMap } from "../../internal/recentMap.ts"
 import { sha256 } from "../../internal/sha256.ts"
+import type { Timer } from "../../node/Protocol.ts"
 import { maxVerified, type Verified, type Verify } from "../../wire/admissionMessage.ts"
 import { utf8Size } from "../../wire/heartbeatMessage.ts"
 import type { Member } from "./member.ts"
@@ -19,6 +20,9 @@ const maxQuestions = 1024
 /** Time after which an answer no longer counts, in milliseconds. */
 const answerTimeout = 10_000
 
+/** A node repeats a question to a member at these times after the first attempt, in milliseconds. */
+const retries = [200, 600]
+
 /** Upper bound for the size of a `Verify` without its members, in bytes. */
 const overhead = 24
 
@@ -30,6 +34,8 @@ interface Question {
   /** One callback for each member. */
   readonly onKnown: Array<() => void>
   size: number
+  /** The timers that repeat the question. */
+  timers?: ReadonlyArray<Timer>
 }
 
 const encoder = new TextEncoder()
@@ -86,7 +92,11 @@ export class Verifier {
   #send(to: Address): void {
     const batch = this.#batches.get(to)
     this.#batches.delete(to)
-    if (batch !== undefined) this.#state.context.send(to, this.#register(batch))
+    if (batch === undefined) return
+    const { context } = this.#state
+    const message = this.#register(batch)
+    context.send(to, message)
+    batch.timers = retries.map((delay) => context.setTimer(delay, () => context.send(to, message)))
   }
 
   #register(question: Question): typeof Verify.Type {
@@ -101,6 +111,7 @@ export class Verifier {
     const question = this.#open.get(message.nonce)
     this.#open.delete(message.nonce)
     if (question === undefined || now - question.askedAt > answerTimeout) return context.count("drops", "LateAck")
+    for (const timer of question.timers ?? []) timer.cancel()
     question.onKnown.forEach((onKnown, index) => {
       if ((message.known >>> index & 1) === 1) onKnown()
       else context.count("drops", "Unverified")

@@ -369,7 +369,7 @@ export class Actor {
       this.#handling = { _tag: "Message" }
       this.#receive(next)
       this.#endStep()
-      if (this.#gate?.isWaiting(next.message) !== true) this.#receiver.handled(next)
+      this.#receiver.handled(next)
     }
   }
 
@@ -553,6 +553,9 @@ export class Actor {
     }
     if (message._tag === "PathProbe") return this.#sendDatagram(to, [bytes])
     if (bytes.length + headerSize > this.paths.limit(to)) return this.paths.tunnel(to, protocol, bytes)
+    // add no updates: the peer has just sent the same ones, and each copy would count against the retransmit limit
+    const isVerification = message._tag === "Verify" || message._tag === "Verified"
+    if (isVerification && to !== this.#tunnelSender) return this.#sendDatagram(to, [bytes])
     if (this.#probes.has(message._tag)) this.paths.probed(to)
     this.#messagesTo(to).push(bytes)
   }
