@@ -151,6 +151,17 @@ const make = <I, V>(Entries: Context.Key<I, Presence.Presence<string, V>>) =>
     let waiting = new Map<string, { readonly value: V } | undefined>()
     const hasWaiting = yield* Latch.make(false)
 
+    /** Writes all changes together. If that fails, writes them one by one, so that only invalid changes are lost. */
+    const write = <A>(
+      changes: ReadonlyArray<A>,
+      writeAll: (changes: ReadonlyArray<A>) => Effect.Effect<void, GossipError>
+    ) =>
+      Effect.catch(writeAll(changes), (error) =>
+        Effect.andThen(
+          Effect.logWarning(`could not list an entity: ${error.message}`),
+          Effect.forEach(changes, (change) => Effect.ignore(writeAll([change])), { discard: true })
+        ))
+
     // thousands of entities can start at once, so publish all changes from one turn of the event loop together
     yield* Effect.gen(function*() {
       yield* hasWaiting.await
@@ -158,10 +169,12 @@ const make = <I, V>(Entries: Context.Key<I, Presence.Presence<string, V>>) =>
       yield* hasWaiting.close
       const changes = [...waiting]
       waiting = new Map()
-      yield* presence.setAll(changes.flatMap(([key, set]) => set === undefined ? [] : [[key, set.value] as const]))
-      yield* presence.deleteAll(changes.flatMap(([key, set]) => set === undefined ? [key] : []))
+      yield* write(
+        changes.flatMap(([key, set]) => set === undefined ? [] : [[key, set.value] as const]),
+        presence.setAll
+      )
+      yield* write(changes.flatMap(([key, set]) => set === undefined ? [key] : []), presence.deleteAll)
     }).pipe(
-      Effect.catch((error) => Effect.logWarning(`could not list entities: ${error.message}`)),
       Effect.forever,
       Effect.forkScoped
     )
@@ -183,8 +196,14 @@ const make = <I, V>(Entries: Context.Key<I, Presence.Presence<string, V>>) =>
         Effect.gen(function*() {
           const { entityId } = yield* Entity.CurrentAddress
           yield* publish(entityId, { value })
-          yield* Effect.addFinalizer(() => publish(entityId, undefined))
-          return { set: (value) => Effect.asVoid(publish(entityId, { value })) }
+          let isRunning = true
+          yield* Effect.addFinalizer(() => {
+            isRunning = false
+            return publish(entityId, undefined)
+          })
+          return {
+            set: (value) => Effect.suspend(() => isRunning ? Effect.asVoid(publish(entityId, { value })) : Effect.void)
+          }
         }),
       entities: Effect.map(presence.entries, (entries) => entries.map(toRegistered)),
       changes: Stream.map(presence.changes, (change): Change<V> =>

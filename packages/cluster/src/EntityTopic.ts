@@ -71,7 +71,7 @@ export interface EntityTopic<A> {
 
   /**
    * Sends a message to all subscribers of a channel. Returns the number of runners that have received it. A runner that
-   * dies during the call does not get the message. Fails with `InvalidPayload`.
+   * dies, or does not answer within 10 s, may miss the message. Fails with `InvalidPayload`.
    */
   readonly publish: (channel: string, payload: A) => Effect.Effect<number, GossipError>
 }
@@ -182,7 +182,7 @@ const make = Effect.fnUntraced(function*<I, A>(
       const runners = yield* channels.get(channel)
       const results = yield* client.toEach(
         runners.map(({ owner }) => owner),
-        (runner) => runner.Deliver({ channel, payload: bytes })
+        (runner) => Effect.timeout(runner.Deliver({ channel, payload: bytes }), "10 seconds")
       )
       return [...results.values()].filter(Exit.isSuccess).length
     })

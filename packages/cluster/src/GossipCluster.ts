@@ -69,7 +69,7 @@ export {
 interface Common {
   /** Whether this process only calls entities, and hosts none. Default: false. */
   readonly clientOnly?: boolean | undefined
-  /** Options of Effect Cluster. Environment variables override the defaults, and these options override both. */
+  /** Options of Effect Cluster. They override {@link shardingDefaults}, which override environment variables. */
   readonly shardingConfig?: Partial<ShardingConfig.ShardingConfig["Service"]> | undefined
 }
 

@@ -17,6 +17,7 @@ import type * as Persistable from "effect/persistence/Persistable"
 import * as PersistedCache from "effect/persistence/PersistedCache"
 import { Persistence, PersistenceError } from "effect/persistence/Persistence"
 import * as PrimaryKey from "effect/PrimaryKey"
+import * as Schedule from "effect/Schedule"
 import type * as Scope from "effect/Scope"
 import * as Invalidations from "./internal/invalidations.ts"
 
@@ -39,7 +40,13 @@ export const make = <K extends Persistable.Any, R = never, ServiceMode extends "
     const store = yield* (yield* Persistence).make({ storeId: options.storeId })
 
     // the store reads only the primary key of a request
-    const removeStored = (id: string) => store.remove({ [PrimaryKey.symbol]: () => id } as Persistable.Any)
+    const removeStored = (id: string) =>
+      store.remove({ [PrimaryKey.symbol]: () => id } as Persistable.Any).pipe(
+        Effect.retry({ times: 5, schedule: Schedule.exponential("50 millis") }),
+        Effect.catch(({ message }) =>
+          Effect.logWarning(`the store ${options.storeId} keeps an invalidated value: ${message}`)
+        )
+      )
     const clearMemory = Effect.fnUntraced(function*(ids: ReadonlySet<string>) {
       for (const key of Array.from(yield* Cache.keys(cache.inMemory))) {
         if (ids.has(PrimaryKey.value(key))) yield* Cache.invalidate(cache.inMemory, key)
@@ -56,12 +63,14 @@ export const make = <K extends Persistable.Any, R = never, ServiceMode extends "
     return {
       ...cache,
       invalidate: (key) =>
-        Effect.andThen(
+        // tell the other nodes even after an error or an interruption
+        Effect.onExit(
           cache.invalidate(key),
-          Effect.mapError(
-            send([PrimaryKey.value(key)]),
-            (cause) => new PersistenceError({ message: cause.message, cause })
-          )
+          () =>
+            Effect.mapError(
+              send([PrimaryKey.value(key)]),
+              (cause) => new PersistenceError({ message: cause.message, cause })
+            )
         )
     }
   })

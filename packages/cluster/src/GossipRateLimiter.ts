@@ -1,13 +1,14 @@
 /**
  * Effect's `RateLimiterStore` for a cluster: one limit for all nodes. One node owns each key, and the others ask that
- * node, so the limit is exact while the members stay the same. When a node joins or fails, some keys get a new owner.
+ * node, so the limit is exact while all nodes reach the owner. When a node joins or fails, some keys get a new owner.
  * The new owner continues from the last count that it has seen, or from zero. During a partition, each side can use up
  * the limit. Do not use this store for quotas that customers pay for.
  *
  * **Details**
  *
  * The owner uses Effect's memory store, so fixed windows, token buckets and adaptive limits behave as in one process. A
- * request never fails because of the network: a node that reaches no owner decides with its own counts.
+ * request never fails because of the network: a node that reaches no owner decides with its own counts. A new
+ * owner must learn an adaptive limit again.
  *
  * @since 0.1.0
  */

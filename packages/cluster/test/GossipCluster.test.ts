@@ -132,3 +132,14 @@ it.simulation(
       assert.deepStrictEqual(yield* sim.on("n2", read("room-3")), [])
     })
 )
+
+it.simulation(
+  "an entity with an invalid id does not hide other entities from a registry",
+  { nodes: 3, layer },
+  Effect.fnUntraced(function*(sim) {
+    yield* sim.until(ClusterTest.isServed(sim), { atMost: "15 seconds" })
+    yield* sim.on("n0", Effect.forEach(["x".repeat(1100), ...rooms], visit, { concurrency: "unbounded" }))
+    yield* sim.advance("1 second")
+    assert.lengthOf(yield* sim.on("n2", Rooms.use(({ entities }) => entities)), rooms.length)
+  })
+)

@@ -63,14 +63,12 @@ const locksInDatabase = Layer.effect(
   RunnerStorage.RunnerStorage,
   Effect.gen(function*() {
     const database = yield* Database
-    return RunnerStorage.RunnerStorage.of({
-      ...yield* RunnerStorage.makeMemory,
-      acquire: (_, shards) => Effect.sync(() => database.state === "Up" ? [...shards] : []),
-      refresh: Effect.fnUntraced(function*(_, shards) {
-        while (database.state === "Stalled") yield* Effect.sleep("100 millis")
-        return database.state === "Up" ? [...shards] : []
-      })
-    })
+    // as in SQL storage, an interrupted call ends the session
+    const lock: RunnerStorage.RunnerStorage["Service"]["acquire"] = Effect.fnUntraced(function*(_, shards) {
+      while (database.state === "Stalled") yield* Effect.sleep("100 millis")
+      return database.state === "Up" ? [...shards] : []
+    }, Effect.onInterrupt(() => Effect.sync(() => database.state = "SessionEnded")))
+    return { ...yield* RunnerStorage.makeMemory, acquire: lock, refresh: lock }
   })
 ).pipe(Layer.provideMerge(Layer.sync(Database, () => ({ state: "Up" as const }))))
 
@@ -134,4 +132,18 @@ it.simulation(
       yield* sim.advance("15 seconds")
       assert.strictEqual(calls.count, 0)
     })
+)
+
+it.simulation(
+  "a runner keeps its session if the database stalls while shards move",
+  withDatabase,
+  Effect.fnUntraced(function*(sim) {
+    const calls = yield* busy(sim)
+    const database = yield* sim.peek("n2", Database)
+    database.state = "Stalled"
+    yield* sim.crash("n1")
+    yield* sim.advance("6 seconds")
+    assert.strictEqual(database.state, "Stalled")
+    assert.isAbove(calls.count, 0)
+  })
 )

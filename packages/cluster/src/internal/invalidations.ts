@@ -19,6 +19,9 @@ import * as Stream from "effect/Stream"
 /** Maximum number of characters in a key. */
 export const maxKeyLength = 4096
 
+/** Above this number of entries, new entries expire after a minute, so that the map does not become full. */
+const crowded = 100_000
+
 class Invalidations extends ReplicatedMap.Service<Invalidations>()("@effect-gossip/cluster/Invalidations", {
   // each sender has its own entries, so that the write of one sender cannot hide a concurrent write of another
   key: Schema.Struct({ channel: Schema.String, sender: Schema.Int, key: Schema.String }),
@@ -43,7 +46,7 @@ export const make = Effect.fnUntraced(function*<E>({ channel, onRemote, retentio
   const map = Context.get(yield* Layer.buildWithMemoMap(layer, memoMap, yield* Effect.scope), Invalidations)
   const sender = yield* Random.nextIntBetween(0, 2 ** 48)
 
-  yield* map.changes().pipe(
+  yield* map.changes({ withPresent: true }).pipe(
     Stream.filter((change) => change._tag === "Set"),
     Stream.filter(({ key }) => key.channel === channel && key.sender !== sender),
     Stream.runForEachArray((changes) =>
@@ -56,10 +59,10 @@ export const make = Effect.fnUntraced(function*<E>({ channel, onRemote, retentio
     Effect.forkScoped({ startImmediately: true })
   )
 
-  return (keys: Iterable<string>) =>
-    Effect.forEach(
-      Arr.chunksOf(keys, 1000),
-      (chunk) => map.setAll(chunk.map((key) => [{ channel, sender, key }, {}]), { timeToLive: retention }),
-      { discard: true }
-    )
+  return Effect.fnUntraced(function*(keys: Iterable<string>) {
+    const timeToLive = (yield* map.size) < crowded ? retention : "1 minute"
+    for (const chunk of Arr.chunksOf(keys, 1000)) {
+      yield* map.setAll(chunk.map((key) => [{ channel, sender, key }, {}]), { timeToLive })
+    }
+  }, Effect.uninterruptible)
 })

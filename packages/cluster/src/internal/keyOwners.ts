@@ -1,13 +1,10 @@
 /** Assigns each key to one node by consistent hashing, and sends the calls for a key to that node. */
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import * as Cache from "effect/Cache"
-import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as HashRing from "effect/HashRing"
 import * as PrimaryKey from "effect/PrimaryKey"
-
-/** Time for which a node skips an owner that has not answered, in milliseconds. */
-const skipTime = 5000
+import * as Schedule from "effect/Schedule"
 
 /** A call waits for a busy owner for at most this number of timeouts. */
 const maxRounds = 4
@@ -22,17 +19,15 @@ const maxAttempts = 2
 export const make = Effect.fnUntraced(function*(candidates: Effect.Effect<ReadonlyArray<string>>, timeout: number) {
   const membership = yield* Membership
   const { id: self } = yield* membership.self
-  const clock = yield* Clock.Clock
-  const now = () => Number(clock.monotonicTimeNanosUnsafe()) / 1_000_000
-  const skippedUntil = new Map<string, number>()
+  const scope = yield* Effect.scope
+  const skipped = new Set<string>()
   const makeOwner = (name: string) => ({ name, answers: 0, [PrimaryKey.symbol]: () => name })
   type Owner = ReturnType<typeof makeOwner>
   let current = { names: "", ring: HashRing.make<Owner>() }
 
   const ownerOf = (key: string) =>
     Effect.map(candidates, (all) => {
-      for (const [name, until] of skippedUntil) if (until <= now()) skippedUntil.delete(name)
-      const usable = all.filter((name) => !skippedUntil.has(name)).toSorted()
+      const usable = all.filter((name) => !skipped.has(name)).toSorted()
       const names = usable.join(" ")
       if (names !== current.names) {
         current = { names, ring: HashRing.addMany(HashRing.make<Owner>(), usable.map(makeOwner)) }
@@ -54,6 +49,19 @@ export const make = Effect.fnUntraced(function*(candidates: Effect.Effect<Readon
     return yield* Effect.fail("it does not answer")
   })
 
+  /** Skips an owner until it answers a probe, or is no longer a candidate. */
+  const skip = Effect.fnUntraced(function*(name: string, problem: string) {
+    skipped.add(name)
+    yield* Effect.logWarning(`other nodes take over the rate limits of ${name}: ${problem}`)
+    yield* Effect.flatMap(candidates, (all) => all.includes(name) ? membership.probe(name) : Effect.succeed(true)).pipe(
+      Effect.repeat({ until: (isDone) => isDone, schedule: Schedule.spaced(timeout) }),
+      Effect.delay(timeout),
+      Effect.ignore,
+      Effect.map(() => skipped.delete(name)),
+      Effect.forkIn(scope)
+    )
+  }, Effect.uninterruptible)
+
   /** Runs `remote` with the owner of a key. Runs `local` if this node is the owner, or reaches no owner. */
   return Effect.fnUntraced(function*<A, E, E2>(
     key: string,
@@ -68,9 +76,7 @@ export const make = Effect.fnUntraced(function*(candidates: Effect.Effect<Readon
         owner.answers++
         return result.success
       }
-      if (skippedUntil.has(owner.name)) continue
-      skippedUntil.set(owner.name, now() + skipTime)
-      yield* Effect.logWarning(`other nodes take over the keys of ${owner.name} for 5 s: ${String(result.failure)}`)
+      if (!skipped.has(owner.name)) yield* skip(owner.name, String(result.failure))
     }
     return yield* local
   })

@@ -4,6 +4,7 @@
  * This module extends the leases in the background. It answers Effect Cluster's frequent lock checks locally, by
  * comparing expiry times with the clock. A lease therefore survives lost messages for nearly its whole duration.
  */
+import { fail, InvalidOption } from "@effect-gossip/core/GossipError"
 import { Lease } from "@effect-gossip/core/lease/Lease"
 import * as Clock from "effect/Clock"
 import { PersistenceError } from "effect/cluster/ClusterError"
@@ -30,6 +31,10 @@ const retryTime = 300
 export const make = Effect.gen(function*() {
   const lease = yield* Lease
   const { expiration, interval } = lockTimes(yield* ShardingConfig)
+  if (expiration !== lease.duration) {
+    const problem = `got ${expiration} ms, expected the duration of the leases (${lease.duration} ms)`
+    return yield* fail(new InvalidOption({ option: "shardLockExpiration", problem }))
+  }
   const margin = interval + Math.min(interval, retryTime)
   /** The leases of this runner's shards. */
   const shards = new Set<string>()

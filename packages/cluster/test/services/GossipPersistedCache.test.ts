@@ -1,5 +1,6 @@
 import { GossipPersistedCache } from "@effect-gossip/cluster"
 import { Simulation } from "@effect-gossip/testkit"
+import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import { Context, Effect, Layer, Schema } from "effect"
 import { Persistable, PersistedCache, Persistence } from "effect/persistence"
@@ -51,4 +52,19 @@ suite(
       assert.strictEqual(yield* b(get("x")), 2)
     }
   }
+)
+
+it.simulation(
+  "an invalidation reaches a node after a partition",
+  { nodes: 3, layer: layer(GossipPersistedCache.make) },
+  Effect.fnUntraced(function*(sim) {
+    yield* sim.advance("2 seconds")
+    yield* sim.on("n2", get("x"))
+    yield* sim.partition(["n2"])
+    yield* sim.on("n0", Effect.andThen(raise, invalidate("x")))
+    yield* sim.advance("12 seconds")
+    yield* sim.heal
+    yield* sim.advance("12 seconds")
+    assert.strictEqual(yield* sim.on("n2", get("x")), 2)
+  })
 )

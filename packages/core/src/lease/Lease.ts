@@ -129,6 +129,9 @@ export interface HeldLease {
  * @since 0.1.0
  */
 export class Lease extends Context.Service<Lease, {
+  /** The option `duration`, in milliseconds. */
+  readonly duration: number
+
   /** See {@link withLease}. */
   readonly withLease: <A, E, R>(
     name: string,
@@ -292,6 +295,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   })
 
   return Lease.of({
+    duration: settings.duration,
     withLease,
     acquire: (names) => Effect.map(Effect.andThen(check(names), acquire(names)), ({ granted }) => granted),
     refresh: (names) => Effect.andThen(check(names), refresh(names)),
