@@ -44,7 +44,7 @@ for (const [title, layer] of Object.entries(protocols)) {
     Simulation.runUnsafe({
       nodes: [...honest, "thief", "late"],
       start: false,
-      protocol: Layer.merge(layer as Layer.Layer<never>, Layer.succeed(Wire.DisabledDefences, disabled))
+      protocol: Layer.merge(layer, Layer.succeed(Wire.DisabledDefences, disabled))
     }, (sim) =>
       Effect.gen(function*() {
         for (const name of honest) yield* sim.start(name)

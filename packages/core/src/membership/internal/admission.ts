@@ -35,7 +35,7 @@ type Subject = Pick<Member, "id" | "address">
 export class Admission implements Gate {
   readonly #state: MembershipState
   readonly #rules: UpdateRules
-  /** Hosts from which a member has opened streams, with the key of the member. Behind NAT, no member advertises them. */
+  /** Hosts from which members have opened streams, for example through NAT, each with the key of a member. */
   readonly #hosts = new RecentMap<string, string>(capacity)
   /** Addresses of verified nodes that are still in the handshake of ClusterBus, with their names. */
   readonly #candidates = new RecentMap<Address, string>(capacity)

@@ -41,7 +41,7 @@ export class Entry {
   claim = 0
   /** Until this time, another claim of the name can count as simultaneous. */
   contestableUntil = -Infinity
-  /** Whether the member keeps its name although it is gone. Its death or leave may be forged, so a probe must fail first. */
+  /** Whether the member is gone but keeps its name until a probe fails, because its death or leave may be forged. */
   isReserved = false
   /** The node that started the latest suspicion of the member. */
   suspectedBy: string | undefined
