@@ -43,10 +43,10 @@ export const forger = (attacker: Attacker) => {
       sign(attacker, update),
       { ...genuine.findLast(({ id }) => id === update.id), ...update }
     ])
-    attacker.tell(forms)
-    // a node admits a new address only if this address itself announces it, or if a member confirms it
+    // the attacker's address must announce itself, because no honest member would confirm it
     const own = forms.filter(({ address }) => address === attacker.address)
     if (own.length > 0) attacker.announce(own)
+    if (own.length < forms.length) attacker.tell(forms.filter((update) => !own.includes(update)))
     sync(attacker, writer, forms)
   }
 }

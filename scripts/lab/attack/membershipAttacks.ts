@@ -128,7 +128,7 @@ const nameKeptOut: Attack = {
   name: "name-kept-out",
   about: "occupies the name of a crashed member, and reports its leave a year ahead",
   failsIn: ["identities"],
-  succeedsIn: ["member"],
+  succeedsIn: ["noKeys", "member"],
   plan: Effect.fnUntraced(function*(cluster, attacker) {
     const { sim } = cluster
     const forge = forger(attacker)
