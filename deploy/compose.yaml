@@ -1,4 +1,4 @@
-# Three nodes on one machine: docker compose up --build
+# Three nodes on one machine: GOSSIP_KEYS=$(openssl rand -base64 32) docker compose up --build
 services:
   gossip:
     build: .
@@ -7,6 +7,7 @@ services:
     environment:
       # the name resolves to the addresses of all three containers
       GOSSIP_SEEDS: gossip:7946
+      GOSSIP_KEYS: ${GOSSIP_KEYS:?make a key with openssl rand -base64 32}
     # longer than the leave of a node, which takes at most 5 s
     stop_grace_period: 15s
     healthcheck:

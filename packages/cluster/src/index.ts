@@ -1,5 +1,5 @@
 /**
- * Effect Cluster on gossip.
+ * Effect Cluster on gossip, and Effect's services for a whole cluster.
  *
  * @since 0.1.0
  */
