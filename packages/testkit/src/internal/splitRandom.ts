@@ -7,6 +7,7 @@
  * The generator is sfc32 (Chris Doty-Humphrey, PractRand). The initial state of a generator is a hash of the name,
  * mixed by the finalizer of MurmurHash3.
  */
+// oxlint-disable-next-line determinism/same-every-run -- this module provides a seeded SecureRandom
 import * as SecureRandom from "effect/crypto/SecureRandom"
 import type * as Random from "effect/Random"
 
