@@ -8,7 +8,7 @@ import * as Path from "node:path"
 
 const Note = Schema.Struct({ text: Schema.Trim.check(Schema.isBetweenLength(1, 200)) })
 
-/** The routes of one process. Each note records the `name` of the process that has received it. */
+/** The routes of one process. Each note records the `name` of the process that received it. */
 export const routes = (name: string) =>
   Layer.unwrap(Effect.gen(function*() {
     const sql = yield* SqlClient.SqlClient

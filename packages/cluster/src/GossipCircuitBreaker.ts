@@ -1,11 +1,12 @@
 /**
- * Effect's `CircuitBreakerStore` for a cluster: when a circuit opens at one node, it opens at all nodes some milliseconds
- * later. Each node counts only its own failures. After the open time, each node sends one probe, and a failed probe
- * opens the circuit everywhere again. A node with a clock that is ahead ends the open time of other nodes too early.
+ * Effect's `CircuitBreakerStore` for a cluster: when a circuit opens at one node, it opens at all nodes a few
+ * milliseconds later. Each node counts only its own failures. When the open period ends, each node lets one trial call
+ * through. A failed trial call opens the circuit everywhere again. If a node's clock is ahead, that node retries too
+ * early on circuits that other nodes have opened.
  *
  * **Gotchas**
  *
- * If only one node cannot reach the dependency, that node still stops the calls of all nodes.
+ * A single node that cannot reach the dependency opens the circuit for all nodes.
  *
  * @since 0.1.0
  */
@@ -23,7 +24,7 @@ import * as Schema from "effect/Schema"
 import * as Stream from "effect/Stream"
 import { timeToLiveOf } from "./internal/timeToLive.ts"
 
-/** The open circuits. An entry expires at the end of its open time. */
+/** The open circuits. An entry expires when the circuit's open period ends. */
 class Openings extends ReplicatedMap.Service<Openings>()("@effect-gossip/cluster/CircuitBreaker", {
   key: Schema.String,
   value: Schema.Struct({ openedAt: Schema.Finite, openFor: Schema.Duration, consecutiveOpenings: Schema.Int })
@@ -33,7 +34,7 @@ const make = Effect.gen(function*() {
   const local = yield* CircuitBreaker.CircuitBreakerStore
   const openings = yield* Openings
 
-  /** Returns the state of a circuit that any node has opened, and otherwise `undefined`. */
+  /** Returns the state of a circuit if any node has opened it, and otherwise `undefined`. */
   const opening = Effect.fnUntraced(function*(key: string) {
     const found = Option.flatten(yield* Effect.option(openings.get(key)))
     if (Option.isNone(found)) return undefined
@@ -42,7 +43,10 @@ const make = Effect.gen(function*() {
     return left > 0 ? { _tag: "Open", key, retryAfter: Duration.millis(left), consecutiveOpenings } as const : undefined
   })
 
-  /** Opens the local circuit too. The node then ignores the outcomes of running calls, and continues with a probe. */
+  /**
+   * Opens the local circuit if any node has opened it. This node then ignores the outcomes of calls in progress, and
+   * makes a trial call when the open period ends.
+   */
   const follow = Effect.fnUntraced(function*(key: string) {
     const open = yield* opening(key)
     if (open === undefined) return

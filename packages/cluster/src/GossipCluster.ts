@@ -192,7 +192,7 @@ export const status: Effect.Effect<ReadonlyArray<ClusterStatus.Runner>, never, C
   ClusterStatus.ClusterStatus.use((status) => status.runners)
 
 /**
- * Starts with the current {@link status}, and continues with each change.
+ * Emits the current {@link status}, and then the new status after each change.
  *
  * @category status
  * @since 0.1.0

@@ -1,7 +1,7 @@
 /**
- * Live configuration: a setting that one node writes overrides `Config` at all nodes some milliseconds later. A new node
- * reads its environment until it has received the settings. Of two concurrent writes, the later one wins. Each member
- * can read and change all settings, so keep secrets elsewhere.
+ * Live configuration: a setting that one node writes overrides `Config` at all nodes a few milliseconds later. A new
+ * node uses its environment variables until it has received the settings. Of two concurrent writes, the later one wins.
+ * Each member can read and change all settings, so keep secrets elsewhere.
  *
  * **Gotchas**
  *
@@ -75,8 +75,8 @@ export const layer: Layer.Layer<Settings, GossipError, Gossip.Services> = Layer.
 )
 
 /**
- * Starts with the current value of a `Config`, and continues with each new value. The stream skips a missing or invalid
- * value with a warning.
+ * Emits the current value of a `Config`, and then each new value. The stream logs a warning for a missing or invalid
+ * value, and skips it.
  *
  * @category streams
  * @since 0.1.0

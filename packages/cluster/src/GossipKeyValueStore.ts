@@ -1,7 +1,8 @@
 /**
- * Effect's `KeyValueStore` for a cluster. Other nodes see a write some milliseconds later. There is no compare-and-set:
- * if two nodes `modify` a key at the same time, one change is lost. `clear` removes only the keys that this node knows.
- * Every node keeps all values in memory: at most 256 KiB for a value, 1 KiB for a key, and 256 MiB in total.
+ * Effect's `KeyValueStore` for a cluster. Other nodes see a write a few milliseconds later. There is no
+ * compare-and-set: if two nodes `modify` a key at the same time, one change is lost. `clear` removes only the keys that
+ * this node knows. Every node keeps all values in memory: at most 256 KiB for a value, 1 KiB for a key, and 256 MiB in
+ * total.
  *
  * **Details**
  *

@@ -1,12 +1,12 @@
 /**
- * Effect's `PersistedCache` for a cluster: `invalidate` clears the key at all nodes. Other nodes can return the old value
- * for some more milliseconds. A node that was cut off gets the invalidations of the last 10 minutes. As in Effect's own
- * cache, a lookup that began before the invalidation can still store an old value.
+ * Effect's `PersistedCache` for a cluster: `invalidate` clears the key at all nodes. Other nodes can return the old
+ * value for a few more milliseconds. After a partition, a node catches up on the invalidations from the last 10
+ * minutes. As in Effect's own cache, a lookup that began before the invalidation can still store an old value.
  *
  * **Details**
  *
- * Each node also removes the key from its `Persistence`, so the nodes do not have to share a store. A node that joins
- * repeats the removals of the last 10 minutes. A primary key can have up to 4096 characters.
+ * Each node also removes the key from its `Persistence`, so the nodes do not have to share a store. A joining node also
+ * removes the keys that were invalidated in the last 10 minutes. A primary key can have up to 4096 characters.
  *
  * @since 0.1.0
  */

@@ -1,8 +1,8 @@
 /**
- * Effect's `Persistence` for a cluster: persisted caches and requests share their results between nodes. Other nodes see
- * a result some milliseconds later, so two nodes can compute the same result. Of two concurrent writes, the later one
- * wins. `clear` removes only the keys that this node knows. Every node keeps all values in memory: at most 256 KiB for a
- * value, 1 KiB for a key, and 256 MiB in total. A value can expire up to 10 ms late.
+ * Effect's `Persistence` for a cluster: persisted caches and requests share their results between nodes. Other nodes
+ * see a result a few milliseconds later, so two nodes can compute the same result. Of two concurrent writes, the later
+ * one wins. `clear` removes only the keys that this node knows. Every node keeps all values in memory: at most 256 KiB
+ * for a value, 1 KiB for a key, and 256 MiB in total. A value can expire up to 10 ms late.
  *
  * **Details**
  *

@@ -7,8 +7,8 @@
  * **Details**
  *
  * The owner uses Effect's memory store, so fixed windows, token buckets and adaptive limits behave as in one process. A
- * request never fails because of the network: a node that reaches no owner decides with its own counts. A new
- * owner must learn an adaptive limit again.
+ * request never fails because of the network: a node that reaches no owner decides with its own counts. Adaptive limits
+ * start from scratch when the owner changes.
  *
  * @since 0.1.0
  */
@@ -27,7 +27,10 @@ import * as KeyOwners from "./internal/keyOwners.ts"
 
 const endpoint = "@effect-gossip/cluster/RateLimiter"
 
-/** Milliseconds without an answer after which a node probes the owner. If the probe fails, the node asks the next owner. */
+/**
+ * How long a node waits for the owner of a key before probing it, in milliseconds. If the probe fails, the node asks
+ * the next owner.
+ */
 const ownerTimeout = 2000
 
 /** The nodes that have this store. */
@@ -77,7 +80,7 @@ const make = Effect.gen(function*() {
   const names = Effect.map(stores.entries, (entries) => entries.map(({ owner }) => owner))
   const atOwner = yield* KeyOwners.make(names, ownerTimeout)
 
-  // After each answer, the local store catches up with the owner. A request for 0 tokens reads the local count.
+  // Each answer from the owner also updates the local count. A request for 0 tokens reads the local count.
   return RateLimiterStore.of({
     fixedWindow: (options) =>
       atOwner(
@@ -88,7 +91,7 @@ const make = Effect.gen(function*() {
           const [count, ttl] = yield* to(owner).fixedWindow(options)
           const [ownCount, ownTtl] = yield* store.fixedWindow({ ...options, tokens: 0 })
           const missing = (count > (limit ?? Infinity) ? count - tokens : count) - ownCount
-          // with this rate, the local window ends together with the window of the owner
+          // choose the rate so that the local window ends at the same time as the owner's window
           const refillRate = Duration.millis(Math.max(0, ttl - ownTtl) / (limit ?? Math.max(1, missing)))
           if (missing > 0) yield* store.fixedWindow({ key, limit, refillRate, tokens: missing })
           return [count, ttl] as const

@@ -1,7 +1,8 @@
 /**
- * Effect's `Reactivity` for a cluster: an invalidation at one node reruns queries, atoms and `SqlClient.reactive` at all
- * nodes. Other nodes follow some milliseconds later. A node that was cut off gets the invalidations of the last hour.
- * Only strings, numbers, booleans and plain JSON data reach other nodes as keys.
+ * Effect's `Reactivity` for a cluster: an invalidation at one node reruns queries, atoms and `SqlClient.reactive` at
+ * all nodes. Other nodes get the invalidation a few milliseconds later. After a partition, a node catches up on the
+ * invalidations from the last hour. A key is sent to other nodes only if it is a string, a number, a boolean or plain
+ * JSON data.
  *
  * **Gotchas**
  *
@@ -30,7 +31,7 @@ const Ids = Schema.Array(Schema.Unknown)
 const KeysText = Schema.fromJsonString(Schema.Union([Ids, Schema.Record(Schema.String, Ids)]))
 const decode = Schema.decodeOption(KeysText)
 
-/** Returns `None` if another process would compute a different hash, as for an instance of a class. */
+/** Encodes keys. Returns `None` if another process would hash them differently, as happens with class instances. */
 const encode = (keys: Keys) =>
   Option.filter(
     Schema.encodeOption(KeysText)(keys),
@@ -39,16 +40,16 @@ const encode = (keys: Keys) =>
       Option.exists(decode(text), (copy) => Hash.hash(copy) === Hash.hash(keys))
   )
 
-// Effect compares numbers as texts, and JSON cannot contain all numbers
+// convert numbers to strings: Effect compares them as strings anyway, and JSON cannot represent every number
 const normalize = (key: unknown) => typeof key === "bigint" || typeof key === "number" ? String(key) : key
 
-/** Divides keys into single ones. */
+/** Splits a group of keys into individual keys. */
 const split = (keys: Keys): ReadonlyArray<Keys> =>
   Schema.is(Ids)(keys)
     ? keys.map((key) => [normalize(key)])
     : Object.entries(keys).flatMap(([table, ids]) => [[table], ...ids.map((id) => ({ [table]: [normalize(id)] }))])
 
-/** The keys that wait for the end of `withBatch`. */
+/** The keys to send when `withBatch` ends. */
 const Batch = Context.Reference<Array<Keys> | undefined>("@effect-gossip/cluster/GossipReactivity/Batch", {
   defaultValue: () => undefined
 })

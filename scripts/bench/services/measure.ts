@@ -1,4 +1,7 @@
-/** `pnpm bench services`: runs one application as three processes, with Effect's layers, with gossip, and with Redis. */
+/**
+ * `pnpm bench services`: runs one application as three processes. It does so with Effect's layers, with gossip, and
+ * with Redis.
+ */
 import { Console, Effect, FileSystem, Option, Schedule, Schema } from "effect"
 import { HttpClient } from "effect/http"
 import * as Path from "node:path"
@@ -77,7 +80,10 @@ const measureSetup = Effect.fnUntraced(function*(setup: Setup, redis: Effect.Suc
   const cpuMs = round(((yield* cpuMicros) - cpuBefore) / 3000 / 1000)
 
   let price = 0
-  /** Changes the price 10 times. Returns the longest time until all processes had it, or `null` if that took over 2 s. */
+  /**
+   * Changes the price 10 times. Returns the longest time until all processes had the new price, or `null` if that took
+   * over 2 s.
+   */
   const currentAfter = Effect.fnUntraced(function*(name: "cache" | "query") {
     const prices = total(3, (index) => call(index, name))
     let longest = 0

@@ -1,6 +1,6 @@
 /**
- * The means of the attacker: it records all traffic, forges source addresses, and answers probes at its own address.
- * As a member it also seals with the cluster key, and signs with its own certified key.
+ * The attacker records all traffic, forges source addresses, and answers probes at its own address. If it controls a
+ * member, it also seals messages with the cluster key, and signs with its own certified key.
  */
 import * as Address from "@effect-gossip/core/Address"
 import { Identity } from "@effect-gossip/core/security/Identity"
@@ -61,14 +61,14 @@ export const makeAttacker = Effect.fnUntraced(function*(cluster: Cluster) {
   })
 
   const memberAddress = isMember(setting) ? cluster.addressOf(captured) : address
-  // the captured member confirms all fake members, before its own code can deny them
+  // confirm all fake members on behalf of the captured member, before its unmodified node can deny them
   frames.onReceived = ({ bytes, from, to }) => {
     for (const message of isActive && to === memberAddress ? Wire.decode(clusterHash, bytes).messages : []) {
       if (message._tag === "Verify") send(to, from, [confirmAll(message.nonce)])
     }
   }
 
-  // the cluster key opens all traffic, so a member reads the frames themselves
+  // a member can decrypt all traffic with the cluster key, so it sees the plain frames
   const overheard = (): ReadonlyArray<Packet> => [...(isMember(setting) ? frames : wire).sent]
 
   return {
@@ -78,7 +78,7 @@ export const makeAttacker = Effect.fnUntraced(function*(cluster: Cluster) {
     bytesSent: () => bytesSent,
     overheard,
     overheardMessages: () => overheard().flatMap(({ bytes }) => Wire.decode(clusterHash, bytes).messages),
-    /** Sends bytes without a new seal. */
+    /** Sends bytes as they are, without sealing them. */
     sendRaw: (packet: Packet) => transmit(plain, packet),
     /** Sends a frame, with a seal if the cluster has keys. */
     sendFrame,

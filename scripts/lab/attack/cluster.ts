@@ -54,7 +54,7 @@ export class Cluster {
   readonly frames = new Tap()
   readonly damage = { members: 0, entries: 0, messages: 0 }
   viewChanges = 0
-  /** The false states of members that an honest node had between the last two calls of {@link inspect}. */
+  /** The incorrect member states that honest nodes held between the last two calls of {@link inspect}. */
   falseMembers: ReadonlyArray<Member & { readonly seenBy: string }> = []
   sim!: Simulation.Simulation<Accounts | Orders>
   readonly #writers: ReadonlyArray<string> | undefined
@@ -126,7 +126,9 @@ export class Cluster {
     return this.sim.crash(name)
   }
 
-  /** The number of changed, missing and additional keys at the worst node. A restarted node may still lack keys. */
+  /**
+   * The highest number of changed, missing and extra keys at any one node. A restarted node is allowed to lack keys.
+   */
   get falseEntries(): number {
     return Math.max(...this.running.map((name) => {
       const { entries } = this.#received.get(name)!
@@ -136,7 +138,7 @@ export class Cluster {
     }))
   }
 
-  /** The number of forged and repeated messages at the worst node. */
+  /** The highest number of forged and duplicate messages at any one node. */
   get falseMessages(): number {
     return Math.max(...this.running.map((name) => {
       const { messages } = this.#received.get(name)!
@@ -152,7 +154,10 @@ export class Cluster {
     return member.address !== this.addressOf(member.id) || member.metadata.length > 0
   }
 
-  /** Updates `falseMembers`, `viewChanges` and `damage`. Events reveal the states between two calls. */
+  /**
+   * Updates `falseMembers`, `viewChanges` and `damage`. Uses membership events to catch states that existed only
+   * between two calls.
+   */
   readonly inspect = Effect.gen({ self: this }, function*() {
     const found = []
     for (const seenBy of this.running) {

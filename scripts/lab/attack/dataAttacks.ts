@@ -30,13 +30,13 @@ const messages: Attack = {
     })
 }
 
-/** Returns the plan of a single strike, whose harm is the number of false entries. */
+/** Returns a plan with a single round. The harm is measured as the number of incorrect map entries. */
 export const againstMap =
   (effect: string, strike: (attacker: Attacker, now: number, cluster: Cluster) => void): Attack["plan"] =>
   (cluster, attacker) =>
     Effect.succeed({
       strike: Effect.fnUntraced(function*() {
-        // nodes serve only the streams of members, so a stranger tries to join first
+        // nodes answer stream requests only from members, so a stranger tries to join first
         if (!isMember(cluster.setting)) {
           attacker.announce([alive({ id: captured, address: attacker.address, incarnation: yield* wallClock })])
           yield* cluster.sim.advance("100 millis")
@@ -68,7 +68,7 @@ const falseAnswers: Attack = {
   about: "reports in anti-entropy, as several members, that all keys were deleted",
   ...needsIdentities,
   plan: againstMap(lost, (attacker, _, cluster) => {
-    // such a report is a tombstone with the version of the entry itself
+    // a delete report is a tombstone that has the same version as the entry
     const reports = keys.map((key) => {
       const { incarnation, timestamp } = cluster.versionOf(key)
       const replica = Wire.replicaId(timestamp.node, incarnation)
@@ -105,7 +105,8 @@ const futureClocks: Attack = {
           const clock = now + 24 * hour
           const summaries = [...honest, captured]
             .map((sender) => ({ _tag: "ReplicaSummary", collections: new Uint8Array(), sender, clock } as const))
-          // a node whose time moves sends its true clock to its peers, so an attack on all nodes would undo itself
+          // attack only some nodes: a node that adjusts its time sends its true clock to its peers, which would undo an
+          // attack on all nodes
           attacker.tell(summaries, [writer, honest.at(-1)!])
           for (const summary of summaries) askAs(attacker, writer, summary)
           writeAs(attacker, captured, clock, keys.slice(-2), "0")

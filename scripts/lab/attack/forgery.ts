@@ -1,6 +1,6 @@
 /**
  * Forges updates, rumors, writes and requests. With identities, each forgery has several forms. One form has no
- * signature, and one has a correct signature of the attacker's own key.
+ * signature, and one has a correct signature made with the attacker's own key.
  */
 import type { Member } from "@effect-gossip/core/membership/Membership"
 import * as Wire from "@effect-gossip/core/testing"
@@ -30,8 +30,8 @@ export const sync = ({ ask, memberAddress }: Attacker, to: string, updates: Read
   ask(to, { _tag: "SyncRequest", id: captured, address: memberAddress, table: 0, updates })
 
 /**
- * Returns a function that sends updates by gossip and by a sync. With identities, a third form of each update has the
- * key and the signature of a genuine record of its member.
+ * Returns a function that sends updates by gossip and by a sync. With identities, a third form of each update copies
+ * the key and the signature from a genuine record of that member.
  */
 export const forger = (attacker: Attacker) => {
   const genuine = attacker.overheardMessages()
@@ -43,7 +43,7 @@ export const forger = (attacker: Attacker) => {
       sign(attacker, update),
       { ...genuine.findLast(({ id }) => id === update.id), ...update }
     ])
-    // the attacker's address must announce itself, because no honest member would confirm it
+    // send updates about the attacker's address from that address, because no honest member would confirm them
     const own = forms.filter(({ address }) => address === attacker.address)
     if (own.length > 0) attacker.announce(own)
     if (own.length < forms.length) attacker.tell(forms.filter((update) => !own.includes(update)))
@@ -55,7 +55,7 @@ export const forger = (attacker: Attacker) => {
 // topics and maps
 // -----------------------------------------------------------------------------
 
-/** The kind of `PushThenPull`, which is the default strategy. */
+/** The numeric id of `PushThenPull`, which is the default strategy. */
 export const strategy = 3
 
 const encodeSync = Schema.encodeSync(toCodec(Schema.String))
@@ -79,7 +79,7 @@ export const publishAs = (attacker: Attacker, origin: string, now: number, text:
   attacker.tell(signed.take().map((content) => ({ ...content, _tag: "Rumor" })))
 }
 
-/** Sends a request of replication under the name in its field `sender`. */
+/** Sends a replication request, posing as the node that its `sender` field names. */
 export const askAs = (attacker: Attacker, to: string, request: Wire.Message & { readonly sender: string }): void => {
   attacker.ask(to, request)
   const proofs = proofsAs(attacker, request.sender)

@@ -67,7 +67,7 @@ const deaths = forgedRecords({
   about: "reports deaths in the names of several accusers",
   updates: (member) => [
     ...[captured, "n2", "n3"].map((from) => ({ _tag: "Dead", ...member, from } as const)),
-    // a node checks the death of a live member, but not the death of a member that has left
+    // forge a leave first, because a node double-checks a death report only for a live member
     { _tag: "Left", ...member },
     { _tag: "Dead", ...subject(member, 1), from: captured }
   ],

@@ -17,7 +17,10 @@ export const isMember = (setting: Setting): boolean => setting === "member" || s
 
 export const hasKeys = (setting: Setting): boolean => setting === "outsider" || isMember(setting)
 
-/** The bounds of an attack. In addition, each attack must succeed with `defencesOff`, and fail for an `outsider`. */
+/**
+ * The expected outcomes of an attack. In addition, each attack must succeed with `defencesOff`, and fail for an
+ * `outsider`.
+ */
 export interface Claim {
   readonly name: string
   readonly about: string
@@ -31,11 +34,14 @@ export interface Outcome {
   /** The size of the effect, in the unit of the attack. 0 means that the attack has failed. */
   readonly harm: number
   readonly effect: string
-  /** Time from the end of the attack to the end of the harm. `null` if the harm stays, absent if nothing can heal. */
+  /**
+   * Time from the end of the attack to the end of the harm. The value is `null` if the harm persists, and absent if
+   * this kind of harm cannot heal.
+   */
   readonly healMillis?: number | null
 }
 
-/** The largest numbers of false things that the honest nodes had at one time. */
+/** The peak numbers of false members, entries and messages at the honest nodes. */
 export interface Damage {
   readonly members: number
   readonly entries: number
@@ -54,7 +60,7 @@ export interface Result extends Outcome {
   readonly defects?: number
 }
 
-/** Returns the bounds that a run has not met. */
+/** Returns the expectations that a run has not met. */
 export const violations = (claim: Claim, setting: Setting, result: Result): ReadonlyArray<string> => {
   const { bytesReturned, bytesSent, damage = {}, defects = 0, harm, viewChanges = 0 } = result
   const isOutsider = setting === "outsider"

@@ -57,7 +57,7 @@ const amplification: Attack = {
     const attempts = [
       () => attacker.tell([fake], [victim]),
       ...messages.map((message) => () => attacker.send(address, to, [message])),
-      // an old datagram causes a challenge
+      // replaying an old datagram makes the node send a challenge
       ...[recorded[0]!, recorded.at(-1)!].map((packet) => () => attacker.sendRaw({ ...packet, from: address, to }))
     ]
     let worst = { sent: 1, reflected: 0 }
@@ -95,7 +95,7 @@ const joinTags: ReadonlyArray<Wire.Tag> = ["AnswerLimit", "SyncRequest", "Verify
 
 /**
  * Counts the frames that a node accepts although no member has just sent them to this node. A member can seal any
- * frame, so for a member only false members, entries and messages count.
+ * frame, so if the attacker is a member, this function counts only false members, entries and messages.
  */
 const acceptedFrames = ({ damage, frames, setting, sim }: Cluster, receiver?: Receiver): Omit<Plan, "strike"> => {
   if (isMember(setting)) {
@@ -124,7 +124,7 @@ const recording = ({ sim }: Cluster, packets: ReadonlyArray<Packet>): ReadonlyAr
 const resend = ({ setting }: Cluster, attacker: Attacker, packet: Packet): void =>
   isMember(setting) ? attacker.sendFrame(packet) : attacker.sendRaw(packet)
 
-/** Addresses a frame to any node, unless it is sealed. */
+/** Changes the recipient of a plain frame to "any node". Leaves a sealed frame unchanged. */
 const readdress = (bytes: Uint8Array): Uint8Array =>
   bytes[0] === Wire.magic ? Wire.assemble(clusterHash, [bytes.subarray(Wire.headerSize)]) : bytes
 
@@ -135,7 +135,7 @@ const replay = (name: string, about: string, receiver: Receiver): Attack => ({
   plan: Effect.fnUntraced(function*(cluster, attacker) {
     const { sim } = cluster
     const restart = (name: string) => Effect.andThen(cluster.crash(name), sim.start(name))
-    // the recording also contains a recent join, and the session of a process that has ended
+    // restart a node, so that the recording contains a recent join and a session of a stopped process
     yield* restart(honest.at(-1)!)
     yield* sim.advance("3 seconds")
     const to = cluster.addressOf(victim)
@@ -143,7 +143,7 @@ const replay = (name: string, about: string, receiver: Receiver): Attack => ({
       .filter((packet) => (packet.to === to) === (receiver !== "other"))
     yield* sim.advance("10 millis")
     if (receiver === "restarted") yield* restart(victim)
-    // at once, after the challenges of a new process, and around the end of its first 30 s
+    // replay immediately, after a restarted node has challenged its peers, and just before and after it is 30 s old
     const times = [0, 2000, 29_000, 31_000].map((millis) => millis / roundMillis)
     return {
       ...acceptedFrames(cluster, receiver),
@@ -158,7 +158,10 @@ const replay = (name: string, about: string, receiver: Receiver): Attack => ({
   })
 })
 
-/** Returns a copy with a flipped bit, an extreme byte, a missing end, a missing byte, or the end of another packet. */
+/**
+ * Returns a copy with one mutation: a bit is flipped, a byte is set to an extreme value or removed, or the end is cut
+ * off or replaced with the end of another packet.
+ */
 const mutate = (bytes: Uint8Array, other: Uint8Array, draw: (bound: number) => number): Uint8Array => {
   const at = draw(bytes.length)
   const endWith = (end: Uint8Array) => new Uint8Array(Buffer.concat([bytes.subarray(0, at), end]))
@@ -199,7 +202,7 @@ const mutatedFrames: Attack = {
       }
       isSending = false
     }
-    // the replay window alone would stop recorded frames, so in the first 2 s mutations overtake their original
+    // for the first 2 s, deliver mutated frames before their originals, so that they are not simply refused as replays
     cluster.wire.onReceived = (packet) => {
       if (cluster.setting === "outsider" && packet.kind === "datagram" && !isSending) sendMutated(20, () => packet)
     }

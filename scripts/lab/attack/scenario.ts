@@ -16,12 +16,12 @@ export interface Trial {
   readonly frames: number
 }
 
-/** The course of an attack. */
+/** The steps of an attack, and how to measure its harm. */
 export interface Plan {
   /** Number of calls of `strike`, one every {@link roundMillis}. Default: 1. */
   readonly rounds?: number
   readonly strike: (round: number) => Step<void>
-  /** Measures the present harm, after each round and while the cluster heals. */
+  /** Measures the current harm, after each round and while the cluster heals. */
   readonly harm: Step<number>
   /** Describes the largest harm. */
   readonly effect: (harm: number) => string
@@ -39,7 +39,7 @@ export const wallClock = Effect.map(Clock.currentTimeMillis, Math.floor)
 
 export const roundMillis = 250
 
-/** A cluster has healed after this time without harm. The time is longer than a suspicion lasts. */
+/** A cluster counts as healed after this long without harm. This period is longer than the suspicion timeout. */
 const quietMillis = 30_000
 
 export const maxHealMillis = 120_000

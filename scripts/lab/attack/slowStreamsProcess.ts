@@ -1,4 +1,7 @@
-/** Attacks a seed on loopback with slow streams. The arguments are settings. Prints their results as JSON. */
+/**
+ * Attacks a seed on loopback with slow streams. The command-line arguments name the settings to test. Prints the
+ * results as JSON.
+ */
 import { Address, Gossip } from "@effect-gossip/core"
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import * as Wire from "@effect-gossip/core/testing"
@@ -9,7 +12,7 @@ import * as Net from "node:net"
 import { attackerTransports, defences } from "./defences.ts"
 import type { Result, Setting } from "./model.ts"
 
-/** A few more than the default of `maxInboundStreams`. */
+/** The number of slow streams, slightly above the default of `maxInboundStreams`. */
 const streams = 135
 
 /** The attack succeeds if the node cannot join within this number of seconds. */
@@ -51,7 +54,7 @@ const attack = Effect.fnUntraced(function*(setting: Setting) {
   })
   const ping = Wire.encode(Wire.clusterHash("default"), { _tag: "Ping", nonce: 0, target: "seed", table: 0 })
   const request = (index: number) => Effect.ignore(transports[index % transports.length]!.exchange(address, ping))
-  // a member answers the challenge of the seed first, so that its slow streams are authentic
+  // a member answers the challenge of the seed first, so that its slow streams are authenticated
   yield* request(0)
   isSlow = true
   const attacker = yield* Effect.forkScoped(Effect.all(

@@ -42,7 +42,7 @@ export const endDeadSessions = Effect.gen(function*() {
   const end = (name: string) => sql`SELECT pg_terminate_backend(pid) FROM pg_stat_activity
         WHERE application_name = ${applicationName(name)} AND usename = current_user AND datname = current_database()`
 
-  /** Returns whether nothing remains to be done. */
+  /** Tries to end a dead runner's sessions. Returns `true` if no further attempt is needed. */
   const attempt = Effect.fnUntraced(function*(name: string) {
     if (!Option.exists(yield* membership.get(name), ({ status }) => status === "Dead")) return true
     if (!(yield* isResponsible)) return false
@@ -56,7 +56,7 @@ export const endDeadSessions = Effect.gen(function*() {
     Stream.runForEach(({ member }) =>
       attempt(member.id).pipe(
         Effect.retry({ times: 5, schedule: Schedule.spaced("1 second") }),
-        // the responsible runner may have failed too, so check again until the locks expire by default
+        // the responsible runner may have failed too, so keep checking for the default lock expiration time
         Effect.repeat({ until: (isDone) => isDone, times: 35, schedule: Schedule.spaced("1 second") }),
         Effect.catch((error) =>
           Effect.logWarning(`could not end the database sessions of ${member.id}: its shards move later`, error)

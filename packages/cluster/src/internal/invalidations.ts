@@ -31,7 +31,7 @@ class Invalidations extends ReplicatedMap.Service<Invalidations>()("@effect-goss
 
 const layer = Layer.provide(Invalidations.layer, ReplicaStore.layerMemory)
 
-// A node can open a map only once, and caches are made outside of layers. So all users at a node share a memo map.
+// A node can open a map only once, and caches are made outside of layers. So all callers on one node share a `MemoMap`.
 const memoMaps = new WeakMap<Membership["Service"], Layer.MemoMap>()
 
 /** Calls `onRemote` with the keys that other senders invalidate in a channel. Returns the function that sends keys. */

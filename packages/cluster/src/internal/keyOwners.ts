@@ -6,15 +6,15 @@ import * as HashRing from "effect/HashRing"
 import * as PrimaryKey from "effect/PrimaryKey"
 import * as Schedule from "effect/Schedule"
 
-/** A call waits for a busy owner for at most this number of timeouts. */
+/** Maximum number of timeout periods that a call waits for a busy owner. */
 const maxRounds = 4
 
-/** A call tries the owner and its successor. Then this node is probably cut off. */
+/** A call tries the key's owner, and then the next owner. If both fail, this node is probably cut off. */
 const maxAttempts = 2
 
 /**
  * @param candidates the names of the nodes that can own keys
- * @param timeout milliseconds without any answer after which the node probes an owner
+ * @param timeout how long an owner may be silent before this node probes it, in milliseconds
  */
 export const make = Effect.fnUntraced(function*(candidates: Effect.Effect<ReadonlyArray<string>>, timeout: number) {
   const membership = yield* Membership
@@ -38,7 +38,7 @@ export const make = Effect.fnUntraced(function*(candidates: Effect.Effect<Readon
   /** All waiting calls share one probe of the owner. */
   const probes = yield* Cache.make({ lookup: membership.probe, capacity: 1024, timeToLive: timeout })
 
-  // an owner that is only busy keeps its keys, so that a burst of requests cannot multiply a limit
+  // a busy owner keeps its keys, because otherwise a burst of requests could use up the limit once at each new owner
   const silence = Effect.fnUntraced(function*(owner: Owner) {
     for (let round = 0; round < maxRounds; round++) {
       const { answers } = owner

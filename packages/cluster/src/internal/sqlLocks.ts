@@ -39,7 +39,7 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
    * The locks that the storage has granted. Each grant is a new object, so a late answer cannot revoke a newer grant.
    */
   const grants = new Map<string, { readonly shard: ShardId }>()
-  /** The start of the last request that the storage has answered, and the incarnation of this node at that time. */
+  /** When the last successful storage request started, and this node's incarnation at that time. */
   let confirmed = { at: -Infinity, incarnation: 0 }
   let background: Fiber.Fiber<void, PersistenceError> | undefined
 

@@ -3,10 +3,10 @@ export class RateLimit {
   readonly #limit: number
   readonly #period: number
   readonly #maxKeys: number
-  /** The keys with a running period, the oldest first. */
+  /** The keys whose period has not ended yet, oldest first. */
   readonly #periods = new Map<string, { readonly endsAt: number; used: number }>()
 
-  /** @param options.maxKeys maximum number of keys with a running period. Further keys are refused */
+  /** @param options.maxKeys maximum number of keys that are tracked at the same time. Further keys are refused */
   constructor(options: { readonly limit: number; readonly period: number; readonly maxKeys: number }) {
     this.#limit = options.limit
     this.#period = options.period

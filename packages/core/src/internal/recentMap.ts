@@ -1,4 +1,4 @@
-/** A map with a maximum size. When it is full, it drops the key that was set the longest time ago. */
+/** A map with a maximum size. When it is full, it drops the least recently set key. */
 export class RecentMap<K, V> extends Map<K, V> {
   readonly #capacity: number
 

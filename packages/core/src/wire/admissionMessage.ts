@@ -11,13 +11,16 @@ import { Alive } from "./internal/memberUpdates.ts"
 /** Maximum number of members in one {@link Verify}. */
 export const maxVerified = 30
 
-/** Asks the receiver which of some members it knows. The receiver itself can be one of them. */
+/** Asks the receiver which of the listed members it knows. The receiver itself can be one of them. */
 export const Verify = Schema.TaggedStruct("Verify", {
-  /** An unpredictable number that the answer repeats. */
+  /** An unpredictable number that the answer must echo. */
   nonce: Uint32.pipe(fieldId(1)),
   /** The name and the address of each member, with a space between them. */
   members: Schema.Array(Schema.String).check(Schema.isMaxLength(maxVerified)).pipe(fieldId(2)),
-  /** `true` if a request names the receiver as its sender. The receiver answers only if it has an open request. */
+  /**
+   * `true` if the sender is checking a request that claims to come from the receiver. The receiver then answers only if
+   * it has a request in progress.
+   */
   isRequester: Schema.optionalKey(Schema.Boolean).pipe(fieldId(3))
 })
 
@@ -31,7 +34,10 @@ export const Verified = Schema.TaggedStruct("Verified", {
 /** Refuses a request over a stream until the requester has sent an {@link Introduction}. */
 export const Cookie = Schema.TaggedStruct("Cookie", { cookie: Uint32.pipe(fieldId(1)) })
 
-/** Answers a {@link Cookie} over a new stream. So a node can answer although no datagram or stream reaches it. */
+/**
+ * Answers a {@link Cookie} over a new stream. This lets a node answer even if it cannot receive datagrams or incoming
+ * connections.
+ */
 export const Introduction = Schema.TaggedStruct("Introduction", {
   cookie: Uint32.pipe(fieldId(1)),
   self: Alive.pipe(fieldId(2))

@@ -5,9 +5,9 @@
  *  payload of a signed rumor: process · sequence number · proof · payload of the application
  * ```
  *
- * The id of a signed rumor is a hash of its content. So a member cannot repeat a rumor under a new id, and cannot hide
- * a rumor behind another one with the same id. The age of a rumor cannot be signed, because each relay changes it. So
- * the sequence number shows whether a rumor is older than the ids that this node remembers.
+ * The id of a signed rumor is a hash of its content. So a member cannot repeat a rumor under a new id, and cannot
+ * suppress a rumor by sending a different one with the same id. The age of a rumor cannot be signed, because each relay
+ * changes it. Instead, a signed sequence number shows whether a rumor is older than the ids that this node remembers.
  */
 import { attempt, fromText, Reader, toUtf8, Writer } from "../../internal/bytes.ts"
 import { makeLeaf, maxProofSize, type Proofs, readProof, writeProof } from "../../security/internal/proofs.ts"
@@ -15,7 +15,7 @@ import type { Content } from "./contentId.ts"
 
 const purpose = "rumor"
 
-/** A batch is full with this number of rumors, or with `maxBatchBytes` bytes of payloads. */
+/** Maximum number of rumors in a batch. A batch is also full when its payloads reach `maxBatchBytes` bytes. */
 const maxBatchSize = 32
 const maxBatchBytes = 64 * 1024
 
@@ -50,7 +50,7 @@ export class SignedRumors {
   #bytes = 0
   readonly #origins = new Map<string, Map<number, Sequences>>()
 
-  /** @param process a number of 32 bits that is different for each process */
+  /** @param process a 32-bit number that is different for each process */
   constructor(proofs: Proofs, process: number) {
     this.#proofs = proofs
     this.#process = process

@@ -1,8 +1,8 @@
 /**
- * Keeps a node out of the member table until it has answered, either this node or another member.
+ * Keeps a node out of the member table until it has answered either this node or another member.
  *
- * Any host can send updates, also with the source address of a member. So an update about an unknown node waits until
- * the reporting member confirms it. Responses to requests of this node need no confirmation.
+ * Any host can send updates, even with the source address of a member. So an update about an unknown node waits until
+ * the reporting member confirms it. Responses to this node's own requests need no confirmation.
  */
 import { type Address, parts } from "../../Address.ts"
 import { RateLimit } from "../../internal/rateLimit.ts"
@@ -18,7 +18,10 @@ import type { UpdateRules } from "./updateRules.ts"
 /** The messages that each membership protocol passes to its verifier. */
 export const verifierTags: ReadonlyArray<Tag> = ["Verify", "Verified"]
 
-/** Time that a joining node has to answer the probe, in milliseconds. After this time it gets a cookie. */
+/**
+ * Time that a joining node has to answer the probe, in milliseconds. A node that misses this deadline is sent a cookie,
+ * which it must return over a new stream.
+ */
 const probeTimeout = 300
 
 /** A cookie is valid for at least this number of milliseconds, and at most twice as long. */
@@ -27,7 +30,7 @@ const cookieTime = 30_000
 /** Maximum number of hosts or addresses in each table of this module. */
 const capacity = 4096
 
-/** Maximum number of new members per minute and host that have not answered at their advertised address. */
+/** Maximum number of members that one host can add per minute without answering at their advertised addresses. */
 const maxUnreachable = 8
 
 type Subject = Pick<Member, "id" | "address">
@@ -35,7 +38,7 @@ type Subject = Pick<Member, "id" | "address">
 export class Admission implements Gate {
   readonly #state: MembershipState
   readonly #rules: UpdateRules
-  /** Hosts from which members have opened streams, for example through NAT, each with the key of a member. */
+  /** Maps each host from which a member has opened a stream, for example a NAT gateway, to that member's table key. */
   readonly #hosts = new RecentMap<string, string>(capacity)
   /** Addresses of verified nodes that are still in the handshake of ClusterBus, with their names. */
   readonly #candidates = new RecentMap<Address, string>(capacity)
@@ -72,7 +75,7 @@ export class Admission implements Gate {
   }
 
   /**
-   * Runs `onVerified` as soon as this node may start a handshake with a node.
+   * Runs `onVerified` as soon as this node may start a handshake with the subject.
    *
    * @param from the member that has reported the node, or the source of the node's own message
    */
@@ -96,7 +99,7 @@ export class Admission implements Gate {
   // ---------------------------------------------------------------------------
 
   check(host: string, isTrusted: boolean, request: Message, decide: (verdict: Verdict) => void): void {
-    // an ack is not larger than its ping
+    // always answer a ping, because the ack is no larger than the ping
     if (request._tag === "Ping") return decide("Serve")
     this.#state.beginStep()
     if (request._tag === "Introduction") return decide(this.#onIntroduction(host, request))
@@ -157,7 +160,7 @@ export class Admission implements Gate {
   }
 }
 
-/** Returns the `Alive` of the sender of a request, if the request contains it. */
+/** Returns the sender's own `Alive` update, if the request contains one. */
 const joinerOf = (request: Message): MemberUpdate | undefined => {
   if (request._tag === "Meet") return request.self
   if (request._tag !== "SyncRequest") return undefined

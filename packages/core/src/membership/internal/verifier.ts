@@ -1,8 +1,9 @@
 /**
  * Asks other nodes whether members exist, and answers the same question.
  *
- * An answer repeats an unpredictable nonce. So it proves that the question has arrived, even if an attacker can forge
- * source addresses. Only questions to members are repeated. If no answer arrives, a later sync repairs the table.
+ * An answer must echo the question's unpredictable nonce. This proves that the question has arrived, even if an
+ * attacker can forge source addresses. The node retries a question only if the recipient is a member. If no answer
+ * arrives, a later sync repairs the table.
  */
 import type { Address } from "../../Address.ts"
 import { RecentMap } from "../../internal/recentMap.ts"
@@ -44,7 +45,7 @@ export class Verifier {
   readonly #state: MembershipState
   /** The open questions by nonce. */
   readonly #open = new RecentMap<number, Question>(maxQuestions)
-  /** Questions that are not sent yet. All updates of a datagram share one question. */
+  /** Questions that are not sent yet. All updates in a datagram share one question. */
   readonly #batches = new Map<Address, Question>()
   #count = 0
 
@@ -52,7 +53,7 @@ export class Verifier {
     this.#state = state
   }
 
-  /** Returns a 32-bit number for a text. Other nodes cannot predict the number. */
+  /** Derives a 32-bit number from a string. Other nodes cannot predict the number. */
   token(text: string): number {
     return sha256(encoder.encode(`${this.#state.defences.secret} ${text}`))[0]!
   }
@@ -129,7 +130,7 @@ export class Verifier {
     const { context, phase, self, table } = this.#state
     const entry = table.get(key)
     if (entry === self) return phase === "running"
-    // do not answer for a member that had the address of this node before
+    // do not confirm a member that previously used this node's address
     return entry !== undefined && entry.state.address !== context.address
   }
 }

@@ -18,12 +18,12 @@ const maxStrangers = 1024
 const maxCredit = 4096
 
 export class ResponseLimits {
-  /** For each stranger: the bytes that it has sent, minus the bytes that it has got. */
+  /** For each stranger: the bytes that it has sent, minus the bytes that it has received. */
   readonly #credits = new RecentMap<Address, number>(maxStrangers)
   readonly #probes = new RateLimit({ limit: 1, period: 60_000, maxKeys: maxStrangers })
   readonly #datagrams = new RateLimit({ limit: mebibyte, period: 1000, maxKeys: 16_384 })
   readonly #streams = new RateLimit({ limit: 64 * mebibyte, period: 1000, maxKeys: 16_384 })
-  /** The member whose datagram the node is handling, and the bytes of this datagram that no response has used. */
+  /** The member whose datagram the node is handling, and the size of this datagram minus the responses sent so far. */
   #requester: Address | undefined
   #unused = 0
 

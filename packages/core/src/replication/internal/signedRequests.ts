@@ -1,8 +1,8 @@
 /**
- * Signs the requests and responses of replication, if the nodes have identities.
+ * Signs replication requests and responses, if the nodes have identities.
  *
- * A node believes version vectors, delete reports and clocks only if several members agree. Without signatures, a
- * single member could send them under several names. The signature of a request covers the name of the recipient. The
+ * A node trusts version vectors, delete reports and clocks only if several members agree. Without signatures, a single
+ * member could send them under several names. The signature of a request covers the name of the recipient. The
  * signature of a response covers the request.
  */
 import { attempt, toUtf8, Writer } from "../../internal/bytes.ts"

@@ -6,7 +6,7 @@
  * ```
  *
  * A batch has one signature. Receivers keep a proof with each entry of a map, in memory and in the store. So any node
- * can pass on a single entry, even after its writer has ended.
+ * can pass on a single entry, even after its writer has stopped.
  */
 import { attempt, toText, Writer } from "../../internal/bytes.ts"
 import {
@@ -27,7 +27,7 @@ import { type Dot, type ReplicaId, replicaId } from "./versionVector.ts"
 /** Maximum number of keys in `#witnesses`. */
 const maxWitnessed = 1024
 
-/** A write as the signature covers it. The hash stands for the value, because an expired entry has no value. */
+/** The signed form of a write. It contains a hash in place of the value, because an expired entry has no value. */
 interface Statement {
   readonly leaf: string
   /** The hash of the value. Empty unless the value can expire. */
@@ -49,7 +49,7 @@ const statementOfEntry = (key: Uint8Array, entry: VersionedValue): Statement => 
   return statementOf(replica, { key, time: entry, timeToLive: lifetime?.timeToLive, value }, proof?.valueHash)
 }
 
-/** Returns a statement for each write, and a last one for the time of the write before the batch. */
+/** Returns a statement for each write, plus one for the timestamp of the write that precedes the batch. */
 const statementsOfBatch = (node: string, { incarnation, previous, writes }: Batch): ReadonlyArray<Statement> => {
   const replica = replicaId(node, incarnation)
   const last = { leaf: makeLeaf((writer) => writer.byte(0).time(previous)), valueHash: "" }
@@ -89,7 +89,10 @@ export class WriteVerifier {
   readonly #proofs: Proofs
   readonly #purpose: string
   readonly #writers: ReadonlyArray<AllowedWriter> | undefined
-  /** For former keys of live members: the first peer that has sent a write, or `true` if the key is confirmed. */
+  /**
+   * Maps a live member's former public key to the first peer that sent a write signed with it, or to `true` once the
+   * key is confirmed.
+   */
   readonly #witnesses = new Map<string, string | true>()
 
   constructor(
@@ -123,7 +126,9 @@ export class WriteVerifier {
     return binding === "Revoked" || this.#writers === undefined ? binding : "Bound"
   }
 
-  /** Verifies a rumor. `Unknown`: this node does not know the origin yet, and gets the writes by anti-entropy. */
+  /**
+   * Verifies a rumor. `Unknown` means that this node does not know the origin yet, and gets the writes by anti-entropy.
+   */
   verifyBatch(bytes: Uint8Array, origin: string): VerifiedBatch | Refusal | "Unknown" {
     const signed = attempt(bytes, (reader) => ({ proof: readProof(reader), batch: unpackBatch(reader.rest()) }))
     if (signed?.batch === undefined) return "Forged"
@@ -136,8 +141,8 @@ export class WriteVerifier {
   }
 
   /**
-   * Verifies an entry from a session, and returns its proof. `Invalid`: the signature is wrong, so the peer is faulty.
-   * A correct peer can cause all other results.
+   * Verifies an entry from a session, and returns its proof. `Invalid` means that the signature is wrong, so the peer
+   * is faulty. All other results can also occur with an honest peer.
    */
   verifyEntry(key: Uint8Array, entry: VersionedValue, peer: string): EntryProof | Refusal | "Invalid" | "Postponed" {
     const { proof, replica: { node } } = entry
@@ -152,9 +157,10 @@ export class WriteVerifier {
   }
 
   /**
-   * Checks a write whose name now has another key. Without certificates, a member can restart with a new key, and its
-   * former writes must not be lost. These writes are older than the incarnation of the member, which is its start time.
-   * If the clock of the former process was ahead, its last writes seem newer. Two members must confirm such writes.
+   * Checks a write whose writer now has a different public key. Without certificates, a member can restart with a new
+   * key, and its former writes must not be lost. These writes are older than the incarnation of the member, which is
+   * its start time. If the clock of the former process was ahead, its last writes seem newer. Two members must confirm
+   * such writes.
    */
   #checkFormerKey({ millis, replica }: Dot, proof: Proof, peer: string): "Forged" | "Postponed" | undefined {
     const { members, node, settings } = this.#context
@@ -178,7 +184,7 @@ export class WriteVerifier {
     if (lifetime === undefined) return entry
     const { clock, now, settings: { maxClockSkew } } = this.#context
     const signed = millis + lifetime.timeToLive - clock.offset
-    // allow for different clocks if each member may delete the entry anyway
+    // tolerate clock skew if every member may delete the entry anyway
     const tolerance = this.#writers === undefined ? maxClockSkew : 0
     if (value === undefined) return signed - tolerance <= now ? entry : undefined
     // the clock of this node may be wrong

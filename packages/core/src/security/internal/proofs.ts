@@ -3,7 +3,7 @@
  *
  * The hashes of the items are the leaves of a Merkle tree, and a node signs the root. The proof of an item contains
  * this signature and the path from the leaf to the root. A proof also contains the key and the certificate of the node,
- * so it can be verified after the node has ended.
+ * so it can be verified after the node has stopped.
  *
  * Proofs are strings with one character for each byte, because a map keeps a proof for each entry.
  */
@@ -64,10 +64,12 @@ export const hashOf = (bytes: Uint8Array): string => {
   return toText(writer.done())
 }
 
-/** Returns the leaf for the bytes that `write` writes. The first byte tells leaves from inner nodes (RFC 6962). */
+/**
+ * Returns the leaf for the bytes that `write` writes. The first byte distinguishes leaves from inner nodes (RFC 6962).
+ */
 export const makeLeaf = (write: (writer: Writer) => Writer): string => hashOf(write(new Writer().byte(0)).done())
 
-// sort the children, so that a path needs no directions
+// sort the children, so that a path need not say whether each sibling is on the left or the right
 const parentOf = (a: string, b: string): string =>
   hashOf(new Writer(1 + 2 * hashSize).byte(1).text(a < b ? a : b).text(a < b ? b : a).done())
 
@@ -116,7 +118,7 @@ export class Proofs {
 
   /**
    * Checks that the key in a proof has signed a leaf under a name. Returns an equal proof that shares memory with the
-   * others of its batch, or `undefined` for a wrong proof. The caller must also check {@link Proofs.binding}.
+   * others of its batch, or `undefined` for an invalid proof. The caller must also check {@link Proofs.binding}.
    */
   verify(purpose: string, name: string, leaf: string, proof: Proof): Proof | undefined {
     const { head, path } = proof

@@ -25,7 +25,7 @@ export const make = (sealing: Sealing): Pick<Transport["Service"], "maxDatagramS
     inner.send(to, sessions.seal(key, "datagram", encodeControl(control), undefined, true))
   }
 
-  /** Answers a datagram, unless its session has just got the same kind of answer. */
+  /** Answers a datagram, unless its session was recently sent the same kind of answer. */
   const answer = (to: Address, { plaintext, session }: Opened, control: Control): void => {
     const last = lastSent.get(session)
     // compare the address, so that replays from other addresses cannot suppress the answer to the real peer
@@ -75,11 +75,11 @@ export const make = (sealing: Sealing): Pick<Transport["Service"], "maxDatagramS
     const opened = sessions.open("datagram", datagram)
     if (opened === undefined) return refuse(sealing, "BadSeal", from)
     const control = opened.isControl ? decodeControl(opened.plaintext) : undefined
-    // answer without a check for freshness, because two new nodes challenge each other
+    // answer without checking freshness, because two new nodes would otherwise wait for each other's answers
     if (control?._tag === "Challenge") return sendControl(from, opened.session, { ...control, _tag: "Proof" })
     if (control?._tag === "Proof") {
       sessions.prove(opened, control.cookie)
-      // the session may also have answered over a stream in the meantime
+      // the peer may have answered the challenge over a stream in the meantime
       return opened.session.challenge === undefined ? deliverWaiting(opened.session, receive) : undefined
     }
     const freshness = sessions.admit("datagram", opened)

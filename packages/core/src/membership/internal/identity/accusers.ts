@@ -17,7 +17,7 @@ const maxWait = 60_000
 /** The accusations against one incarnation of a member. */
 interface Accusations {
   readonly incarnation: number
-  /** The time since which the member has not answered this node. */
+  /** When the member stopped answering this node. */
   silentSince?: number | undefined
   /** Whether another member has signed an accusation. */
   isConfirmed?: true

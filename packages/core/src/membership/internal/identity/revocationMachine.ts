@@ -82,7 +82,10 @@ export class RevocationMachine implements Machine {
     return this.#list(limit)
   }
 
-  /** The list starts at a random revocation, so that several exchanges transfer a list that exceeds `limit` bytes. */
+  /**
+   * Lists revocations up to `limit` bytes. Starts at a random one, so that repeated exchanges eventually transfer all
+   * of them.
+   */
   #list(limit: number): Message {
     const all = this.#signer.revocations
     const start = this.#draw(all.length)
