@@ -39,7 +39,7 @@ export const spawned = Effect.fnUntraced(function*(name: string, args: ReadonlyA
         Stream.filter((match) => match !== null),
         Stream.runHead,
         Effect.map(Option.getOrThrow),
-        Effect.timeout("20 seconds")
+        Effect.timeout("1 minute")
       ),
     /** Ends the process with SIGKILL. */
     kill: handle.kill({ killSignal: "SIGKILL" })

@@ -107,7 +107,9 @@ const killing = (medium: string, times: number) =>
       const life = waiting.shift()!
       life.child.stdin.write("\n")
       yield* Effect.promise(async () => {
-        while (!/opened|failed|Error/.test(life.output)) await new Promise((resolve) => setTimeout(resolve, 2))
+        // every second process makes three commits first, so that there is data to lose even on a slow disk
+        const ready = kill % 2 === 0 ? /opened.*\n(\d+\n){3}|failed|Error/ : /opened|failed|Error/
+        while (!ready.test(life.output)) await new Promise((resolve) => setTimeout(resolve, 2))
         await new Promise((resolve) => setTimeout(resolve, Math.random() * 40))
         life.child.kill("SIGKILL")
         await life.ended

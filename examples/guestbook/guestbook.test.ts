@@ -32,6 +32,8 @@ const send = (page: Page, text: string) =>
   Effect.promise(async () => {
     await page.getByLabel("Note").fill(text)
     const [response] = await Promise.all([page.waitForResponse("**/notes"), page.getByRole("button").click()])
+    // the page clears the form before it shows the answer
+    await page.getByText(await response.text()).waitFor()
     return response.status()
   })
 
