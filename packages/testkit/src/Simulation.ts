@@ -170,7 +170,7 @@ export const defaults: { readonly checkEvery: Duration.Input } = { checkEvery: "
 export type Families = readonly [NetAddress.IpFamily, ...ReadonlyArray<NetAddress.IpFamily>]
 
 /**
- * What a host name resolves to: a list of node names or addresses. An empty list means that the host name is unknown.
+ * The result of a DNS lookup: a list of node names or addresses. An empty list means that the host name is unknown.
  *
  * If you pass a function, it is called for each lookup. The answer can depend on the time and on the node that asks.
  *

@@ -1,8 +1,9 @@
 import { GossipReactivity } from "@effect-gossip/cluster"
+import { Address, Gossip, MemoryTransport, Swim } from "@effect-gossip/core"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
-import { Effect, Stream } from "effect"
-import { Reactivity } from "effect/reactivity"
+import { Effect, Layer, Schedule, Stream } from "effect"
+import { Atom, AtomRegistry, Reactivity } from "effect/reactivity"
 import { suite } from "./suite.ts"
 
 /** Starts a query, and counts its runs after the first one. */
@@ -84,3 +85,34 @@ it.simulation(
     yield* sim.until(Effect.sync(() => query.reruns === 1), { atMost: "5 seconds" })
   })
 )
+
+it.live("an invalidation at another node refreshes an atom", () =>
+  Effect.gen(function*() {
+    const network = Layer.succeedContext(yield* Layer.build(MemoryTransport.layerNetwork))
+    const node = (number: number) =>
+      GossipReactivity.layer.pipe(
+        Layer.provide(Gossip.layer({ name: `n${number}`, seeds: ["10.0.0.1:7946"], leaveTimeout: 0 })),
+        Layer.provide([
+          Swim.layer(),
+          MemoryTransport.layer({ address: Address.fromStringUnsafe(`10.0.0.${number}:7946`) })
+        ]),
+        Layer.provide(network)
+      )
+    const other = yield* Layer.build(node(1))
+    const registry = yield* Effect.acquireRelease(
+      Effect.sync(() => AtomRegistry.make()),
+      (registry) => Effect.sync(() => registry.dispose())
+    )
+    let price = 1
+    const atom = Atom.runtime(node(2)).atom(Effect.sync(() => price)).pipe(Atom.withReactivity(["price"]))
+    registry.mount(atom)
+    const read = AtomRegistry.getResult(registry, atom)
+    assert.strictEqual(yield* read, 1)
+    price = 2
+    assert.strictEqual(yield* read, 1)
+    yield* Effect.provideContext(Reactivity.invalidate(["price"]), other)
+    yield* Effect.timeout(
+      Effect.repeat(read, { until: (value) => value === 2, schedule: Schedule.spaced(20) }),
+      "30 seconds"
+    )
+  }))

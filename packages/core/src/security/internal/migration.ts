@@ -1,5 +1,6 @@
 /** Decides which messages may be plain while a cluster moves to sealed messages. */
 import { type Address, parts } from "../../Address.ts"
+import { RecentMap } from "../../internal/recentMap.ts"
 
 /** The steps of the migration to sealed messages, in order. */
 export const modes = ["accept", "send", "require"] as const
@@ -14,7 +15,7 @@ const capacity = 65_536
 export class Migration {
   mode: Mode
   /** The time of the last sealed message, by address and by host. */
-  readonly #sealedAt = new Map<string, number>()
+  readonly #sealedAt = new RecentMap<string, number>(capacity)
   readonly #now: () => number
 
   constructor(mode: Mode, now: () => number) {
@@ -25,7 +26,6 @@ export class Migration {
   /** Records a fresh sealed message. Only the host identifies the sender of a stream. */
   received(from: Address, kind: "datagram" | "request"): void {
     if (this.mode === "require") return
-    if (this.#sealedAt.size >= capacity) this.#sealedAt.clear()
     this.#sealedAt.set(parts(from).host, this.#now())
     if (kind === "datagram") this.#sealedAt.set(from, this.#now())
   }

@@ -115,7 +115,7 @@ export interface Model {
   readonly notes: ReadonlyArray<{ readonly at: number; readonly text: string }>
   readonly violations: ReadonlyArray<{ readonly at: number; readonly invariant: string; readonly problem: string }>
   /**
-   * What the drawing omits. `events` counts unrecorded events, and `undrawn` counts events beyond the drawing's limits.
+   * The details that the drawing omits. `events` counts unrecorded events, and `undrawn` counts events beyond the drawing's limits.
    * Messages sent before `until` may be missing.
    */
   readonly missing: { readonly events: number; readonly until: number; readonly undrawn: number }
