@@ -1,7 +1,7 @@
 /** Starts the nodes of an example in this process, each on its own UDP port. */
 import * as Gossip from "@effect-gossip/core/Gossip"
-import { Membership } from "@effect-gossip/core/membership/Membership"
-import * as Swim from "@effect-gossip/core/membership/Swim"
+import { Membership } from "@effect-gossip/core/Membership"
+import * as Swim from "@effect-gossip/core/Swim"
 import * as UdpTransport from "@effect-gossip/transport-udp/UdpTransport"
 import type * as Context from "effect/Context"
 import * as Effect from "effect/Effect"

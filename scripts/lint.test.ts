@@ -139,7 +139,7 @@ const fixtures: ReadonlyArray<Fixture> = [
     "../Gossip.ts",
     "../index.ts"
   ),
-  ...imports("packages/core/src/broadcast/DirectMail.ts", "../node/index.ts", "../membership/internal/x.ts"),
+  ...imports("packages/core/src/DirectMail.ts", "../node/index.ts", "../membership/internal/x.ts"),
   ...imports("packages/core/src/replication/Store.ts", "../node/index.ts", "../membership/index.ts"),
   ...imports("packages/core/src/replication/Store.ts", "./../wire/../broadcast/index.ts"),
   ...imports(
@@ -148,31 +148,31 @@ const fixtures: ReadonlyArray<Fixture> = [
     "./Membership.ts",
     "./internal/service/x.ts"
   ),
-  ...imports("packages/core/src/node/Node.ts", "../Gossip.ts", "../index.ts", "../membership/Swim.ts"),
-  ...imports("packages/core/src/node/Protocol.ts", "./internal/none.ts", "../membership/None.ts"),
+  ...imports("packages/core/src/internal/node/node.ts", "../Gossip.ts", "../index.ts", "../membership/Swim.ts"),
+  ...imports("packages/core/src/internal/base/protocol.ts", "./internal/none.ts", "../membership/None.ts"),
   ...imports("packages/core/src/Address.ts", "./Gossip.ts", "./node/index.ts"),
   {
-    file: "packages/core/src/wire/message.ts",
+    file: "packages/core/src/internal/base/message.ts",
     code: "export type { X as X$ } from \"../node/index.ts\"",
     rule: "rooms(direction)"
   },
   {
-    file: "packages/core/src/wire/message.ts",
+    file: "packages/core/src/internal/base/message.ts",
     code: "export * from \"../node/index.ts\"",
     rule: "rooms(direction)"
   },
   {
-    file: "packages/core/src/wire/message.ts",
+    file: "packages/core/src/internal/base/message.ts",
     code: "export const x$ = () => import(\"../node/index.ts\")",
     rule: "rooms(direction)"
   },
   {
-    file: "packages/core/src/wire/message.ts",
+    file: "packages/core/src/internal/base/message.ts",
     code: "import type { X as X$ } from \"../node/index.ts\"\nexport type Y$ = X$",
     rule: "rooms(direction)"
   },
   {
-    file: "packages/core/src/wire/message.ts",
+    file: "packages/core/src/internal/base/message.ts",
     code: "export type Y$ = import(\"../node/index.ts\").X",
     rule: "rooms(direction)"
   },
@@ -248,13 +248,13 @@ const fixtures: ReadonlyArray<Fixture> = [
     "../Transport.ts"
   ),
   ...mayImport(
-    "packages/core/src/node/Node.ts",
+    "packages/core/src/internal/node/node.ts",
     "./Protocol.ts",
     "../wire/index.ts",
     "../Transport.ts",
     "effect/Queue"
   ),
-  ...mayImport("packages/core/src/membership/Membership.ts", "../node/Node.ts", "./internal/service/x.ts", "./Swim.ts"),
+  ...mayImport("packages/core/src/Membership.ts", "../node/Node.ts", "./internal/service/x.ts", "./Swim.ts"),
   ...mayImport("packages/core/src/membership/internal/service/x.ts", "effect/Stream", "../../Swim.ts"),
   ...mayImport("packages/core/src/Gossip.ts", "./node/index.ts", "./membership/Swim.ts", "effect/encoding"),
   ...mayImport("packages/core/test/membership/Swim.test.ts", "../../src/membership/internal/x.ts", "effect", "vitest"),

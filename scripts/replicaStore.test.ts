@@ -2,7 +2,7 @@
  * Tests the replica stores on real files: the conformance suite, a process that is killed repeatedly, and damaged
  * files.
  */
-import { ReplicaStore } from "@effect-gossip/core/replication"
+import { ReplicaStore } from "@effect-gossip/core"
 import * as ReplicaStoreSuite from "@effect-gossip/testkit/ReplicaStoreSuite"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { assert, describe, it } from "@effect/vitest"

@@ -5,7 +5,7 @@
  *     npx --yes pnpm@12.21.0 example:bank
  */
 import { GossipCluster } from "@effect-gossip/cluster"
-import { Membership } from "@effect-gossip/core/membership"
+import { Membership } from "@effect-gossip/core"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Clock, Console, Effect, Layer, References, Schedule } from "effect"

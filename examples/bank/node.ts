@@ -1,7 +1,6 @@
 /** The processes of the bank. */
 import { GossipCluster } from "@effect-gossip/cluster"
-import { Gossip } from "@effect-gossip/core"
-import { ClusterBus, Membership } from "@effect-gossip/core/membership"
+import { ClusterBus, Gossip, Membership } from "@effect-gossip/core"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import { Console, Effect, Layer } from "effect"
 import { States } from "./accounts.ts"

@@ -1,6 +1,6 @@
 /** HTTP API of the flags. With the parameter `stable`, a write waits until all live members have it. */
 import type { GossipError, NotStable } from "@effect-gossip/core/GossipError"
-import { Membership } from "@effect-gossip/core/membership/Membership"
+import { Membership } from "@effect-gossip/core/Membership"
 import * as ReplicatedMap from "@effect-gossip/core/ReplicatedMap"
 import * as ByteSize from "effect/ByteSize"
 import * as Duration from "effect/Duration"

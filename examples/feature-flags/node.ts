@@ -1,8 +1,8 @@
 /** One process of the example: a node on UDP with an HTTP API for the flags. */
+import { ReplicaStore } from "@effect-gossip/core"
 import * as Gossip from "@effect-gossip/core/Gossip"
-import { Membership } from "@effect-gossip/core/membership/Membership"
-import * as Swim from "@effect-gossip/core/membership/Swim"
-import { ReplicaStore } from "@effect-gossip/core/replication"
+import { Membership } from "@effect-gossip/core/Membership"
+import * as Swim from "@effect-gossip/core/Swim"
 import * as UdpTransport from "@effect-gossip/transport-udp/UdpTransport"
 import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
 import { Command, Flag as CliFlag } from "effect/cli"

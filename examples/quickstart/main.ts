@@ -1,5 +1,4 @@
-import { Gossip } from "@effect-gossip/core"
-import { Membership, Swim } from "@effect-gossip/core/membership"
+import { Gossip, Membership, Swim } from "@effect-gossip/core"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import { Config, Console, Effect, Layer, Stream } from "effect"

@@ -8,9 +8,9 @@
  *
  * Each node starts a new window according to its own clock. If the clocks differ, the windows of the nodes overlap.
  */
+import { ORMap, PNCounter } from "@effect-gossip/core/Crdt"
 import type { GossipError } from "@effect-gossip/core/GossipError"
 import * as ReplicatedCrdt from "@effect-gossip/core/ReplicatedCrdt"
-import { ORMap, PNCounter } from "@effect-gossip/core/replication"
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
 import * as Duration from "effect/Duration"

@@ -7,10 +7,8 @@
  *     curl -X PUT -d 'on' 127.0.0.1:8080/settings/dark-mode
  *     curl 127.0.0.1:8080/members
  */
-import { Gossip, ReplicatedMap } from "@effect-gossip/core"
+import { Gossip, ReplicaStore, ReplicatedMap, Swim } from "@effect-gossip/core"
 import * as GossipHttp from "@effect-gossip/core/GossipHttp"
-import { Swim } from "@effect-gossip/core/membership"
-import { ReplicaStore } from "@effect-gossip/core/replication"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"

@@ -3,7 +3,7 @@
  * their caches.
  */
 import type { GossipError } from "@effect-gossip/core/GossipError"
-import { Membership } from "@effect-gossip/core/membership/Membership"
+import { Membership } from "@effect-gossip/core/Membership"
 import * as Topic from "@effect-gossip/core/Topic"
 import * as Cache from "effect/Cache"
 import * as Console from "effect/Console"

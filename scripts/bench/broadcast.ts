@@ -2,9 +2,17 @@
  * Measures how fast a message reaches all nodes, and how many copies are sent. All nodes run in this process and use
  * UDP.
  */
-import { Gossip, Topic } from "@effect-gossip/core"
-import { Broadcast, DirectMail, PushThenPull, RumorMongering, Strategy } from "@effect-gossip/core/broadcast"
-import { Membership, Swim } from "@effect-gossip/core/membership"
+import {
+  DirectMail,
+  Gossip,
+  Membership,
+  PushThenPull,
+  RumorMongering,
+  Strategy,
+  Swim,
+  Topic
+} from "@effect-gossip/core"
+import { Broadcast } from "@effect-gossip/core/testing"
 import { combine } from "@effect-gossip/core/testing"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import { Context, Duration, Effect, Exit, Layer, References, Schedule, Schema, Scope, Stream } from "effect"
@@ -67,7 +75,7 @@ const start = Effect.fnUntraced(function*(
 type Node = Effect.Success<ReturnType<typeof start>>
 
 const reportOf = Effect.fnUntraced(function*(nodes: ReadonlyArray<Node>) {
-  const reports = yield* Effect.forEach(nodes, (node) => Context.get(node, Broadcast.Broadcast).reports)
+  const reports = yield* Effect.forEach(nodes, (node) => Context.get(node, Broadcast).reports)
   return combine(reports.flatMap((report) => [...report.values()]))
 })
 

@@ -5,8 +5,7 @@
  * machine, the targets are multiplied by a factor: the CPU time of a UDP echo on that machine, divided by
  * {@link referenceEcho}.
  */
-import { Gossip, GossipMetrics, Identity, ReplicatedMap, Topic } from "@effect-gossip/core"
-import { Membership, Swim } from "@effect-gossip/core/membership"
+import { Gossip, GossipMetrics, Identity, Membership, ReplicatedMap, Swim, Topic } from "@effect-gossip/core"
 import { NodeSignatures, UdpTransport } from "@effect-gossip/transport-udp"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"

@@ -2,8 +2,7 @@
  * Measures a replicated map in three phases: all keys are written, a node joins, and the nodes write at a constant
  * rate. All nodes run in this process.
  */
-import { Address, Gossip, MemoryTransport, ReplicatedMap, type Transport } from "@effect-gossip/core"
-import { Membership, Swim } from "@effect-gossip/core/membership"
+import { Address, Gossip, Membership, MemoryTransport, ReplicatedMap, Swim, type Transport } from "@effect-gossip/core"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import { Context, Effect, Exit, Layer, Option, References, Schedule, Schema, Scope } from "effect"
 import { strategies, type Strategy } from "./broadcast.ts"

@@ -4,7 +4,7 @@ import * as path from "node:path"
 
 const root = path.join(import.meta.dirname, "../..")
 
-/** Modules that are imported from the same place, for example from `@effect-gossip/core/membership`. */
+/** Modules that are imported from the same place, for example from `@effect-gossip/core`. */
 export interface ModuleGroup {
   readonly name: string
   readonly description: string | undefined

@@ -6,7 +6,7 @@
  *
  * The program waits for a line on standard input before it opens the store, so that the tests can start it in advance.
  */
-import * as ReplicaStore from "@effect-gossip/core/replication/ReplicaStore"
+import * as ReplicaStore from "@effect-gossip/core/ReplicaStore"
 import * as NodeFileSystem from "@effect/platform-node/NodeFileSystem"
 import * as NodePath from "@effect/platform-node/NodePath"
 import * as Effect from "effect/Effect"

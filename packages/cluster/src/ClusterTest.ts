@@ -41,10 +41,10 @@
  *
  * @since 0.1.0
  */
+import * as ClusterBus from "@effect-gossip/core/ClusterBus"
 import type { GossipError } from "@effect-gossip/core/GossipError"
-import type { Lease } from "@effect-gossip/core/lease/Lease"
-import * as ClusterBus from "@effect-gossip/core/membership/ClusterBus"
-import { Membership } from "@effect-gossip/core/membership/Membership"
+import type { Lease } from "@effect-gossip/core/Lease"
+import { Membership } from "@effect-gossip/core/Membership"
 import * as Invariant from "@effect-gossip/testkit/Invariant"
 import type { SimulatedNetworkError } from "@effect-gossip/testkit/SimulatedNetwork"
 import * as Simulation from "@effect-gossip/testkit/Simulation"

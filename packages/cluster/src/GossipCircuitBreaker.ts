@@ -12,8 +12,8 @@
  */
 import type * as Gossip from "@effect-gossip/core/Gossip"
 import type { GossipError } from "@effect-gossip/core/GossipError"
+import * as ReplicaStore from "@effect-gossip/core/ReplicaStore"
 import * as ReplicatedMap from "@effect-gossip/core/ReplicatedMap"
-import * as ReplicaStore from "@effect-gossip/core/replication/ReplicaStore"
 import * as Clock from "effect/Clock"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"

@@ -11,8 +11,7 @@
  *
  * ```ts import.meta.vitest check
  * import { GossipCluster } from "@effect-gossip/cluster"
- * import { Gossip } from "@effect-gossip/core"
- * import { ClusterBus } from "@effect-gossip/core/membership"
+ * import { ClusterBus, Gossip } from "@effect-gossip/core"
  * import { UdpTransport } from "@effect-gossip/transport-udp"
  * import * as PgClient from "@effect/sql-pg/PgClient"
  * import { Config, Layer } from "effect"
@@ -32,7 +31,7 @@
  */
 import type * as Gossip from "@effect-gossip/core/Gossip"
 import type { GossipError } from "@effect-gossip/core/GossipError"
-import type * as Lease from "@effect-gossip/core/lease/Lease"
+import type * as Lease from "@effect-gossip/core/Lease"
 import * as MessageStorage from "effect/cluster/MessageStorage"
 import type * as Runners from "effect/cluster/Runners"
 import type { RunnerStorage } from "effect/cluster/RunnerStorage"

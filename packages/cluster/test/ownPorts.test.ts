@@ -1,6 +1,5 @@
 /** Runners that talk over Effect's own sockets or HTTP, and use gossip only to discover each other. */
-import { Address, Gossip, MemoryTransport } from "@effect-gossip/core"
-import { Swim } from "@effect-gossip/core/membership"
+import { Address, Gossip, MemoryTransport, Swim } from "@effect-gossip/core"
 import * as NodeClusterHttp from "@effect/platform-node/NodeClusterHttp"
 import * as NodeClusterSocket from "@effect/platform-node/NodeClusterSocket"
 import * as SqliteClient from "@effect/sql-sqlite-node/SqliteClient"

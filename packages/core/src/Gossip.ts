@@ -5,8 +5,7 @@
  * **Example** (A node over a transport)
  *
  * ```ts import.meta.vitest check
- * import { Gossip } from "@effect-gossip/core"
- * import { Swim } from "@effect-gossip/core/membership"
+ * import { Gossip, Swim } from "@effect-gossip/core"
  * import { UdpTransport } from "@effect-gossip/transport-udp"
  * import { Layer } from "effect"
  *
@@ -29,20 +28,20 @@ import * as Schedule from "effect/Schedule"
 import * as Schema from "effect/Schema"
 import * as String from "effect/String"
 import { AddressFromString } from "./Address.ts"
-import * as Broadcast from "./broadcast/Broadcast.ts"
-import * as Channels from "./channel/Channels.ts"
 import type { GossipError } from "./GossipError.ts"
-import { decode, duration, integer, Texts, toConfig, withDefault } from "./internal/optionSchema.ts"
-import * as Membership from "./membership/Membership.ts"
-import type { MembershipProtocol } from "./membership/MembershipProtocol.ts"
-import * as Node from "./node/Node.ts"
-import * as Replica from "./replication/Replica.ts"
-import { Identity } from "./security/Identity.ts"
-import { KeyTexts } from "./security/internal/clusterKeys.ts"
-import { modes } from "./security/internal/migration.ts"
-import * as SealedTransport from "./security/SealedTransport.ts"
+import { Identity } from "./Identity.ts"
+import { ClusterName, NodeId } from "./internal/base/message.ts"
+import { decode, duration, integer, Texts, toConfig, withDefault } from "./internal/base/optionSchema.ts"
+import * as Node from "./internal/node/node.ts"
+import { KeyTexts } from "./internal/security/clusterKeys.ts"
+import { modes } from "./internal/security/migration.ts"
+import * as Broadcast from "./internal/services/broadcast.ts"
+import * as Channels from "./internal/services/channels.ts"
+import * as Replica from "./internal/services/replica.ts"
+import * as Membership from "./Membership.ts"
+import type { MembershipProtocol } from "./MembershipProtocol.ts"
+import * as SealedTransport from "./SealedTransport.ts"
 import type { Transport, TransportError } from "./Transport.ts"
-import { ClusterName, NodeId } from "./wire/message.ts"
 
 // -----------------------------------------------------------------------------
 // options

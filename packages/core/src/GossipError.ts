@@ -19,8 +19,8 @@
  */
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
-import { describe } from "./internal/causes.ts"
-import { describeReadable, storeVersion } from "./internal/formatVersion.ts"
+import { describe } from "./internal/base/causes.ts"
+import { describeReadable, storeVersion } from "./internal/base/formatVersion.ts"
 import { InvalidOption } from "./Transport.ts"
 
 export {

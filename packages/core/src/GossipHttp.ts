@@ -12,9 +12,8 @@
  * **Example** (Health checks and metrics on port 8080)
  *
  * ```ts import.meta.vitest check
- * import { Gossip } from "@effect-gossip/core"
+ * import { Gossip, Swim } from "@effect-gossip/core"
  * import * as GossipHttp from "@effect-gossip/core/GossipHttp"
- * import { Swim } from "@effect-gossip/core/membership"
  * import { UdpTransport } from "@effect-gossip/transport-udp"
  * import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
  * import { Layer } from "effect"
@@ -46,9 +45,9 @@ import * as Layer from "effect/Layer"
 import * as PrometheusMetrics from "effect/observability/PrometheusMetrics"
 import * as Schema from "effect/Schema"
 import type { GossipError } from "./GossipError.ts"
-import { decode, duration, withDefault } from "./internal/optionSchema.ts"
-import { Member, Membership } from "./membership/Membership.ts"
-import * as Metadata from "./membership/Metadata.ts"
+import { decode, duration, withDefault } from "./internal/base/optionSchema.ts"
+import { Member, Membership } from "./Membership.ts"
+import * as Metadata from "./Metadata.ts"
 
 /**
  * Options of {@link layer}.

@@ -9,9 +9,8 @@
  * **Example** (Asking one member, and all members)
  *
  * ```ts import.meta.vitest check
- * import { Gossip } from "@effect-gossip/core"
+ * import { Gossip, Swim } from "@effect-gossip/core"
  * import * as MemberRpc from "@effect-gossip/core/MemberRpc"
- * import { Swim } from "@effect-gossip/core/membership"
  * import { UdpTransport } from "@effect-gossip/transport-udp"
  * import { Effect, Layer, Schema } from "effect"
  * import { Rpc, RpcGroup } from "effect/rpc"
@@ -71,9 +70,9 @@ import * as RpcServer from "effect/rpc/RpcServer"
 import type * as Scope from "effect/Scope"
 import { SocketCloseError, SocketOpenError } from "effect/socket/Socket"
 import * as Stream from "effect/Stream"
-import { type Channel, Channels, type EndReason } from "./channel/Channels.ts"
 import { GossipError, NotCalled } from "./GossipError.ts"
-import { isLive, Membership } from "./membership/Membership.ts"
+import { type Channel, Channels, type EndReason } from "./internal/services/channels.ts"
+import { isLive, Membership } from "./Membership.ts"
 
 // -----------------------------------------------------------------------------
 // options

@@ -22,8 +22,8 @@ import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import * as Address from "./Address.ts"
-import { Exclusive } from "./internal/exclusive.ts"
-import { decodeForTransport, duration, integer } from "./internal/optionSchema.ts"
+import { Exclusive } from "./internal/base/exclusive.ts"
+import { decodeForTransport, duration, integer } from "./internal/base/optionSchema.ts"
 import {
   AddressInUse,
   Closed,

@@ -36,4 +36,4 @@ export {
   text,
   toConfig,
   withDefault
-} from "./internal/optionSchema.ts"
+} from "./internal/base/optionSchema.ts"

@@ -6,8 +6,7 @@
  * **Example** (Players that are online)
  *
  * ```ts import.meta.vitest check
- * import { Gossip, Presence } from "@effect-gossip/core"
- * import { Swim } from "@effect-gossip/core/membership"
+ * import { Gossip, Presence, Swim } from "@effect-gossip/core"
  * import { UdpTransport } from "@effect-gossip/transport-udp"
  * import { Effect, Layer, Schema, Stream } from "effect"
  *
@@ -48,16 +47,13 @@ import * as Layer from "effect/Layer"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import * as Stream from "effect/Stream"
-import { Strategy } from "./broadcast/Strategy.ts"
 import { EntryTooLarge, fail, type GossipError, InvalidKey, InvalidValue, UnreadableEntry } from "./GossipError.ts"
-import { binary } from "./internal/binary.ts"
-import { fromText, toText } from "./internal/bytes.ts"
-import { KeyLocks } from "./internal/keyLocks.ts"
-import { decode, integer } from "./internal/optionSchema.ts"
-import { Subscriptions } from "./internal/subscription.ts"
-import { isLive, type Member, Membership } from "./membership/Membership.ts"
-import * as Metadata from "./membership/Metadata.ts"
-import { defaultLimits, type Write } from "./replication/internal/model.ts"
+import { binary } from "./internal/base/binary.ts"
+import { fromText, toText } from "./internal/base/bytes.ts"
+import { KeyLocks } from "./internal/base/keyLocks.ts"
+import { decode, integer } from "./internal/base/optionSchema.ts"
+import { Subscriptions } from "./internal/base/subscription.ts"
+import { defaultLimits, type Write } from "./internal/replication/model.ts"
 import {
   ChangedEntries,
   isSame,
@@ -69,9 +65,12 @@ import {
   PresenceIndex,
   unpackProcess,
   valueOverhead
-} from "./replication/internal/service/presenceIndex.ts"
-import { Replica } from "./replication/Replica.ts"
-import { memory } from "./replication/ReplicaStore.ts"
+} from "./internal/services/presenceIndex.ts"
+import { Replica } from "./internal/services/replica.ts"
+import { isLive, type Member, Membership } from "./Membership.ts"
+import * as Metadata from "./Metadata.ts"
+import { memory } from "./ReplicaStore.ts"
+import { Strategy } from "./Strategy.ts"
 
 // -----------------------------------------------------------------------------
 // model

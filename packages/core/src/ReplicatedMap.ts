@@ -15,8 +15,7 @@
  * **Example** (Feature flags for all processes of a service)
  *
  * ```ts import.meta.vitest check
- * import { Gossip, ReplicatedMap } from "@effect-gossip/core"
- * import { Swim } from "@effect-gossip/core/membership"
+ * import { Gossip, ReplicatedMap, Swim } from "@effect-gossip/core"
  * import { UdpTransport } from "@effect-gossip/transport-udp"
  * import { Effect, Layer, Schema, Stream } from "effect"
  *
@@ -61,26 +60,26 @@ import * as Option from "effect/Option"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import type * as Stream from "effect/Stream"
-import { Strategy } from "./broadcast/Strategy.ts"
 import { fail, type GossipError, InvalidKey, InvalidValue, UnreadableEntry } from "./GossipError.ts"
-import { binary, shorten } from "./internal/binary.ts"
-import { toText } from "./internal/bytes.ts"
-import { KeyLocks } from "./internal/keyLocks.ts"
-import { decode, duration, integer, text } from "./internal/optionSchema.ts"
-import { Subscriptions } from "./internal/subscription.ts"
+import { binary, shorten } from "./internal/base/binary.ts"
+import { toText } from "./internal/base/bytes.ts"
+import { KeyLocks } from "./internal/base/keyLocks.ts"
+import { NodeId } from "./internal/base/message.ts"
+import { decode, duration, integer, text } from "./internal/base/optionSchema.ts"
+import { Subscriptions } from "./internal/base/subscription.ts"
 import {
   type AllowedWriter,
   defaultLimits,
   type Entry,
   type Version,
   type Write
-} from "./replication/internal/model.ts"
-import { awaitStable } from "./replication/internal/service/awaitStable.ts"
-import { ChangedKeys, type KeyEvent } from "./replication/internal/service/changedKeys.ts"
-import { type Progress, Replica } from "./replication/Replica.ts"
-import { ReplicaStore } from "./replication/ReplicaStore.ts"
-import { keySize } from "./security/internal/signer.ts"
-import { NodeId } from "./wire/message.ts"
+} from "./internal/replication/model.ts"
+import { keySize } from "./internal/security/signer.ts"
+import { awaitStable } from "./internal/services/awaitStable.ts"
+import { ChangedKeys, type KeyEvent } from "./internal/services/changedKeys.ts"
+import { type Progress, Replica } from "./internal/services/replica.ts"
+import { ReplicaStore } from "./ReplicaStore.ts"
+import { Strategy } from "./Strategy.ts"
 
 // -----------------------------------------------------------------------------
 // model

@@ -10,8 +10,7 @@
  * **Example** (Invalidating a cache on all nodes)
  *
  * ```ts import.meta.vitest check
- * import { Gossip, Topic } from "@effect-gossip/core"
- * import { Swim } from "@effect-gossip/core/membership"
+ * import { Gossip, Swim, Topic } from "@effect-gossip/core"
  * import { UdpTransport } from "@effect-gossip/transport-udp"
  * import { Effect, Layer, Schema, Stream } from "effect"
  *
@@ -52,15 +51,15 @@ import * as Exit from "effect/Exit"
 import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import type * as Stream from "effect/Stream"
-import { Broadcast } from "./broadcast/Broadcast.ts"
-import { replicaTopicPrefix } from "./broadcast/internal/rumorStore.ts"
-import { type Rumor, Strategy } from "./broadcast/Strategy.ts"
 import { fail, type GossipError, InvalidPayload } from "./GossipError.ts"
-import { shorten } from "./internal/binary.ts"
-import { decode, integer } from "./internal/optionSchema.ts"
-import { DropOldest, Subscriptions } from "./internal/subscription.ts"
-import { makeWarn } from "./internal/warnings.ts"
-import { TopicName } from "./wire/broadcastMessage.ts"
+import { shorten } from "./internal/base/binary.ts"
+import { decode, integer } from "./internal/base/optionSchema.ts"
+import { DropOldest, Subscriptions } from "./internal/base/subscription.ts"
+import { makeWarn } from "./internal/base/warnings.ts"
+import { TopicName } from "./internal/broadcast/messages.ts"
+import { replicaTopicPrefix } from "./internal/broadcast/rumorStore.ts"
+import { Broadcast } from "./internal/services/broadcast.ts"
+import { type Rumor, Strategy } from "./Strategy.ts"
 
 // -----------------------------------------------------------------------------
 // models

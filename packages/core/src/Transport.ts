@@ -16,8 +16,8 @@ import type * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type * as Stream from "effect/Stream"
 import type { Address } from "./Address.ts"
-import * as messageTransport from "./internal/messageTransport.ts"
-import type { Closed, TooLarge, TransportError, Unreachable } from "./internal/transportError.ts"
+import type { Closed, TooLarge, TransportError, Unreachable } from "./internal/base/transportError.ts"
+import * as messageTransport from "./internal/services/messageTransport.ts"
 
 // -----------------------------------------------------------------------------
 // model
@@ -248,4 +248,4 @@ export {
   TransportErrorReason,
   UnknownHost,
   Unreachable
-} from "./internal/transportError.ts"
+} from "./internal/base/transportError.ts"

@@ -12,10 +12,10 @@ import * as TestClock from "effect/testing/TestClock"
 import * as Address from "../src/Address.ts"
 import * as Gossip from "../src/Gossip.ts"
 import * as GossipHttp from "../src/GossipHttp.ts"
-import { Membership } from "../src/membership/Membership.ts"
-import * as Metadata from "../src/membership/Metadata.ts"
-import * as Swim from "../src/membership/Swim.ts"
+import { Membership } from "../src/Membership.ts"
 import * as MemoryTransport from "../src/MemoryTransport.ts"
+import * as Metadata from "../src/Metadata.ts"
+import * as Swim from "../src/Swim.ts"
 
 const addressOf = (index: number) => Address.fromStringUnsafe(`10.0.0.${index}:7946`)
 

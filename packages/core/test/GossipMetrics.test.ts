@@ -10,8 +10,8 @@ import * as TestClock from "effect/testing/TestClock"
 import * as Address from "../src/Address.ts"
 import * as Gossip from "../src/Gossip.ts"
 import type { GossipError } from "../src/GossipError.ts"
-import * as Swim from "../src/membership/Swim.ts"
 import * as MemoryTransport from "../src/MemoryTransport.ts"
+import * as Swim from "../src/Swim.ts"
 import { type InvalidOption, Transport, type TransportError } from "../src/Transport.ts"
 
 const addressOf = (index: number) => Address.makeUnsafe({ host: "10.0.0.1", port: index })

@@ -21,8 +21,8 @@
  *
  * @since 0.1.0
  */
+import { ReplicaStore } from "@effect-gossip/core"
 import type { GossipError } from "@effect-gossip/core/GossipError"
-import { ReplicaStore } from "@effect-gossip/core/replication"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"

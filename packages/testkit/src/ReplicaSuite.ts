@@ -13,7 +13,7 @@
  * **Example** (Testing a choice of peers)
  *
  * ```ts
- * import { Replication } from "@effect-gossip/core/replication"
+ * import { Replication } from "@effect-gossip/core"
  * import * as ReplicaSuite from "@effect-gossip/testkit/ReplicaSuite"
  * import { Layer } from "effect"
  * import { nearestFirst } from "./nearestFirst.ts"

@@ -8,7 +8,7 @@
  *
  * @since 0.1.0
  */
-import { Signatures } from "@effect-gossip/core/security/Signatures"
+import { Signatures } from "@effect-gossip/core/Signatures"
 import * as Layer from "effect/Layer"
 
 /** Expands a 64-bit hash of the parts to `size` bytes. */

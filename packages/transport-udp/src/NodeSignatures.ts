@@ -3,7 +3,7 @@
  *
  * @since 0.1.0
  */
-import { type KeyPair, Signatures } from "@effect-gossip/core/security/Signatures"
+import { type KeyPair, Signatures } from "@effect-gossip/core/Signatures"
 import * as Layer from "effect/Layer"
 import { Buffer } from "node:buffer"
 import * as Crypto from "node:crypto"

@@ -20,8 +20,8 @@
  * @since 0.1.0
  */
 import * as Address from "@effect-gossip/core/Address"
+import { Cipher } from "@effect-gossip/core/Cipher"
 import { decodeForTransport, duration, integer, requiredInteger, toConfig } from "@effect-gossip/core/OptionSchema"
-import { Cipher } from "@effect-gossip/core/security/Cipher"
 import {
   defaultMaxDatagramSize,
   defaultMaxExchangeSize,

@@ -1,4 +1,4 @@
-import { Signatures } from "@effect-gossip/core/security/Signatures"
+import { Signatures } from "@effect-gossip/core/Signatures"
 import * as NodeSignatures from "@effect-gossip/transport-udp/NodeSignatures"
 import { assert, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"

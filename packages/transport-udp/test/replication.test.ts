@@ -2,8 +2,7 @@
  * Tests a replicated map over real sockets. Here, unlike in the simulated network, a request comes from a temporary
  * port on which no node listens.
  */
-import { Gossip, ReplicatedMap } from "@effect-gossip/core"
-import { Membership, Swim } from "@effect-gossip/core/membership"
+import { Gossip, Membership, ReplicatedMap, Swim } from "@effect-gossip/core"
 import { assert, describe, it } from "@effect/vitest"
 import { Context, Effect, Layer, References, Schedule, Schema } from "effect"
 import * as UdpTransport from "../src/UdpTransport.ts"

@@ -1,5 +1,5 @@
 import { SealedTransport, Transport } from "@effect-gossip/core"
-import { Cipher, portable } from "@effect-gossip/core/security/Cipher"
+import { Cipher, portable } from "@effect-gossip/core/Cipher"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import { assert, describe, it } from "@effect/vitest"
 import { Context, Effect, Layer, type Redacted } from "effect"

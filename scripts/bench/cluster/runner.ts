@@ -2,8 +2,7 @@
  * One runner of `pnpm bench cluster`: a process that hosts entities, and has an HTTP endpoint for calling any entity.
  */
 import { GossipCluster } from "@effect-gossip/cluster"
-import { Gossip } from "@effect-gossip/core"
-import { ClusterBus } from "@effect-gossip/core/membership"
+import { ClusterBus, Gossip } from "@effect-gossip/core"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import * as NodeClusterSocket from "@effect/platform-node/NodeClusterSocket"
 import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"

@@ -3,7 +3,7 @@
  * member, it also seals messages with the cluster key, and signs with its own certified key.
  */
 import * as Address from "@effect-gossip/core/Address"
-import { Identity } from "@effect-gossip/core/security/Identity"
+import { Identity } from "@effect-gossip/core/Identity"
 import * as Wire from "@effect-gossip/core/testing"
 import { Effect, FiberSet } from "effect"
 import { captured, type Cluster } from "./cluster.ts"

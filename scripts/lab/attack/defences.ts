@@ -1,7 +1,7 @@
 /** The keys and layers that defend a node in each setting. The keys are fixed, so that runs can be repeated. */
-import { Swim } from "@effect-gossip/core/membership"
-import * as Identity from "@effect-gossip/core/security/Identity"
-import * as SealedTransport from "@effect-gossip/core/security/SealedTransport"
+import { Swim } from "@effect-gossip/core"
+import * as Identity from "@effect-gossip/core/Identity"
+import * as SealedTransport from "@effect-gossip/core/SealedTransport"
 import { DisabledDefences } from "@effect-gossip/core/testing"
 import { Transport } from "@effect-gossip/core/Transport"
 import * as NodeSignatures from "@effect-gossip/transport-udp/NodeSignatures"

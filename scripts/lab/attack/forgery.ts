@@ -2,7 +2,7 @@
  * Forges updates, rumors, writes and requests. With identities, each forgery has several forms. One form has no
  * signature, and one has a correct signature made with the attacker's own key.
  */
-import type { Member } from "@effect-gossip/core/membership/Membership"
+import type { Member } from "@effect-gossip/core/Membership"
 import * as Wire from "@effect-gossip/core/testing"
 import { Schema } from "effect"
 import { toCodec } from "effect/encoding/SchemaBinary"

@@ -3,7 +3,7 @@
  * results as JSON.
  */
 import { Address, Gossip } from "@effect-gossip/core"
-import { Membership } from "@effect-gossip/core/membership/Membership"
+import { Membership } from "@effect-gossip/core/Membership"
 import * as Wire from "@effect-gossip/core/testing"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"

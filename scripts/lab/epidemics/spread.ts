@@ -11,8 +11,8 @@
  * Times are in rounds. In synchronous runs, a time is the number of the round. In asynchronous runs, it is the time
  * divided by the duration of a round.
  */
-import * as BroadcastOptions from "@effect-gossip/core/broadcast/BroadcastOptions"
-import * as PeerSelection from "@effect-gossip/core/broadcast/PeerSelection"
+import * as BroadcastOptions from "@effect-gossip/core/BroadcastOptions"
+import * as PeerSelection from "@effect-gossip/core/PeerSelection"
 import { BroadcastMachine, combine, type SpreadReport } from "@effect-gossip/core/testing"
 import * as Experiment from "@effect-gossip/testkit/Experiment"
 import * as Latency from "@effect-gossip/testkit/Latency"

@@ -1,8 +1,8 @@
 /** The strategies that the lab compares, keyed by their command-line names. */
-import * as DirectMail from "@effect-gossip/core/broadcast/DirectMail"
-import * as PushThenPull from "@effect-gossip/core/broadcast/PushThenPull"
-import * as RumorMongering from "@effect-gossip/core/broadcast/RumorMongering"
-import type { Strategy } from "@effect-gossip/core/broadcast/Strategy"
+import * as DirectMail from "@effect-gossip/core/DirectMail"
+import * as PushThenPull from "@effect-gossip/core/PushThenPull"
+import * as RumorMongering from "@effect-gossip/core/RumorMongering"
+import type { Strategy } from "@effect-gossip/core/Strategy"
 import { Effect } from "effect"
 import * as MedianCounter from "./medianCounter.ts"
 import * as Piggyback from "./piggyback.ts"

@@ -4,7 +4,7 @@
  * The locks of a runner belong to its session. If the runner's host is frozen or cut off, PostgreSQL keeps the session,
  * and with it the locks, until `shardLockExpiration` has passed.
  */
-import { Membership } from "@effect-gossip/core/membership/Membership"
+import { Membership } from "@effect-gossip/core/Membership"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Schedule from "effect/Schedule"

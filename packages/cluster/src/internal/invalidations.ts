@@ -4,9 +4,9 @@
  * The keys are entries of a replicated map, and not messages of a topic. So a node that was cut off still gets the keys
  * that it has missed, and frequent invalidations of one key take the space of one entry.
  */
-import { Membership } from "@effect-gossip/core/membership/Membership"
+import { Membership } from "@effect-gossip/core/Membership"
+import * as ReplicaStore from "@effect-gossip/core/ReplicaStore"
 import * as ReplicatedMap from "@effect-gossip/core/ReplicatedMap"
-import * as ReplicaStore from "@effect-gossip/core/replication/ReplicaStore"
 import * as Arr from "effect/Array"
 import * as Context from "effect/Context"
 import type * as Duration from "effect/Duration"

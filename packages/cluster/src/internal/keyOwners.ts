@@ -1,5 +1,5 @@
 /** Assigns each key to one node by consistent hashing, and sends the calls for a key to that node. */
-import { Membership } from "@effect-gossip/core/membership/Membership"
+import { Membership } from "@effect-gossip/core/Membership"
 import * as Cache from "effect/Cache"
 import * as Effect from "effect/Effect"
 import * as HashRing from "effect/HashRing"

@@ -5,7 +5,7 @@
  * comparing expiry times with the clock. A lease therefore survives lost messages for nearly its whole duration.
  */
 import { fail, InvalidOption } from "@effect-gossip/core/GossipError"
-import { Lease } from "@effect-gossip/core/lease/Lease"
+import { Lease } from "@effect-gossip/core/Lease"
 import * as Clock from "effect/Clock"
 import { PersistenceError } from "effect/cluster/ClusterError"
 import * as MachineId from "effect/cluster/MachineId"

@@ -1,8 +1,8 @@
 /** Effect Cluster on the services of a gossip node. `GossipCluster` and `ClusterTest` choose its storage. */
 import type * as Gossip from "@effect-gossip/core/Gossip"
-import * as Lease from "@effect-gossip/core/lease/Lease"
+import * as Lease from "@effect-gossip/core/Lease"
 import * as MemberRpc from "@effect-gossip/core/MemberRpc"
-import { Membership } from "@effect-gossip/core/membership/Membership"
+import { Membership } from "@effect-gossip/core/Membership"
 import type { MessageStorage } from "effect/cluster/MessageStorage"
 import * as RunnerAddress from "effect/cluster/RunnerAddress"
 import * as RunnerHealth from "effect/cluster/RunnerHealth"

@@ -1,5 +1,5 @@
 /** `RunnerStorage` with the members of the gossip cluster as runners. The locks of shards come from another source. */
-import { Membership } from "@effect-gossip/core/membership/Membership"
+import { Membership } from "@effect-gossip/core/Membership"
 import * as ReplicatedMap from "@effect-gossip/core/ReplicatedMap"
 import { PersistenceError } from "effect/cluster/ClusterError"
 import type { Runner } from "effect/cluster/Runner"

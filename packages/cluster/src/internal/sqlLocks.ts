@@ -5,7 +5,7 @@
  * seconds, and for longer if the storage stalls. The cached answer is ignored if other members may have declared this
  * runner dead, because they then end its database sessions.
  */
-import { Membership } from "@effect-gossip/core/membership/Membership"
+import { Membership } from "@effect-gossip/core/Membership"
 import * as Clock from "effect/Clock"
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import type { RunnerAddress } from "effect/cluster/RunnerAddress"

@@ -1,5 +1,5 @@
 import { GossipConfigProvider } from "@effect-gossip/cluster"
-import { Membership } from "@effect-gossip/core/membership/Membership"
+import { Membership } from "@effect-gossip/core/Membership"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import { Config, ConfigProvider, Context, Effect, Layer, LayerRef, Schema, Stream } from "effect"

@@ -3,12 +3,12 @@ import { assert, describe, it } from "@effect/vitest"
 import * as ConfigProvider from "effect/ConfigProvider"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import { BroadcastOptions } from "../../src/broadcast/BroadcastOptions.ts"
-import { makeProtocol } from "../../src/broadcast/internal/broadcastMachine.ts"
-import { combine, residue, traffic } from "../../src/broadcast/internal/spreadReport.ts"
-import { uniform } from "../../src/broadcast/PeerSelection.ts"
-import * as RumorMongering from "../../src/broadcast/RumorMongering.ts"
-import { Strategy } from "../../src/broadcast/Strategy.ts"
+import { BroadcastOptions } from "../../src/BroadcastOptions.ts"
+import { makeProtocol } from "../../src/internal/broadcast/broadcastMachine.ts"
+import { combine, residue, traffic } from "../../src/internal/broadcast/spreadReport.ts"
+import { uniform } from "../../src/PeerSelection.ts"
+import * as RumorMongering from "../../src/RumorMongering.ts"
+import { Strategy } from "../../src/Strategy.ts"
 
 describe("RumorMongering", () => {
   const wrong: ReadonlyArray<readonly [string, RumorMongering.Options]> = [

@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { combine, delayAverageMillis, empty, residue, traffic } from "../../src/broadcast/internal/spreadReport.ts"
+import { combine, delayAverageMillis, empty, residue, traffic } from "../../src/internal/broadcast/spreadReport.ts"
 
 const report = {
   published: 1,

@@ -1,6 +1,6 @@
 import * as Address from "@effect-gossip/core/Address"
-import * as ClusterBus from "@effect-gossip/core/membership/ClusterBus"
-import * as Heartbeat from "@effect-gossip/core/membership/Heartbeat"
+import * as ClusterBus from "@effect-gossip/core/ClusterBus"
+import * as Heartbeat from "@effect-gossip/core/Heartbeat"
 import * as Topic from "@effect-gossip/core/Topic"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Simulation from "@effect-gossip/testkit/Simulation"

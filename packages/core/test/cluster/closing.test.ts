@@ -1,7 +1,7 @@
 import * as Address from "@effect-gossip/core/Address"
 import * as Gossip from "@effect-gossip/core/Gossip"
-import * as Swim from "@effect-gossip/core/membership/Swim"
 import * as MemoryTransport from "@effect-gossip/core/MemoryTransport"
+import * as Swim from "@effect-gossip/core/Swim"
 import * as VirtualTime from "@effect-gossip/testkit/VirtualTime"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"

@@ -1,6 +1,6 @@
-import * as ClusterBus from "@effect-gossip/core/membership/ClusterBus"
-import * as Heartbeat from "@effect-gossip/core/membership/Heartbeat"
-import { Membership } from "@effect-gossip/core/membership/Membership"
+import * as ClusterBus from "@effect-gossip/core/ClusterBus"
+import * as Heartbeat from "@effect-gossip/core/Heartbeat"
+import { Membership } from "@effect-gossip/core/Membership"
 import * as ReplicatedMap from "@effect-gossip/core/ReplicatedMap"
 import * as Topic from "@effect-gossip/core/Topic"
 import * as Fault from "@effect-gossip/testkit/Fault"
@@ -12,7 +12,7 @@ import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import * as Stream from "effect/Stream"
-import { Paths } from "../../src/node/internal/paths.ts"
+import { Paths } from "../../src/internal/link/paths.ts"
 import { during, method } from "../planted/plant.ts"
 
 class Alerts extends Topic.Service<Alerts>()("test/Alerts", { payload: Schema.String }) {}

@@ -2,9 +2,9 @@
  * A search with random faults. After the faults, each node must see exactly the entries that the running processes
  * publish.
  */
-import { Membership } from "@effect-gossip/core/membership/Membership"
-import * as Swim from "@effect-gossip/core/membership/Swim"
+import { Membership } from "@effect-gossip/core/Membership"
 import * as Presence from "@effect-gossip/core/Presence"
+import * as Swim from "@effect-gossip/core/Swim"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Invariant from "@effect-gossip/testkit/Invariant"
 import type * as Simulation from "@effect-gossip/testkit/Simulation"

@@ -1,6 +1,6 @@
+import { ClusterBus, Heartbeat, Membership, Swim } from "@effect-gossip/core"
 import * as Address from "@effect-gossip/core/Address"
 import * as Gossip from "@effect-gossip/core/Gossip"
-import { ClusterBus, Heartbeat, Membership, Swim } from "@effect-gossip/core/membership"
 import * as MemoryTransport from "@effect-gossip/core/MemoryTransport"
 import * as ReplicatedMap from "@effect-gossip/core/ReplicatedMap"
 import * as Topic from "@effect-gossip/core/Topic"

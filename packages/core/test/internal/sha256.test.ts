@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { sha256 } from "../../src/internal/sha256.ts"
+import { sha256 } from "../../src/internal/base/sha256.ts"
 
 const hex = (words: Uint32Array) => Array.from(words, (word) => word.toString(16).padStart(8, "0")).join("")
 

@@ -3,8 +3,8 @@ import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Stream from "effect/Stream"
-import * as Heartbeat from "../../src/membership/Heartbeat.ts"
-import * as KeyValues from "../../src/membership/KeyValues.ts"
+import * as Heartbeat from "../../src/Heartbeat.ts"
+import * as KeyValues from "../../src/KeyValues.ts"
 
 type Sim = Simulation.Simulation
 

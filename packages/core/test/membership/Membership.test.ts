@@ -1,12 +1,6 @@
-import {
-  isLive,
-  type Member,
-  Membership,
-  type MembershipEvent,
-  type Status
-} from "@effect-gossip/core/membership/Membership"
-import * as Metadata from "@effect-gossip/core/membership/Metadata"
-import * as Swim from "@effect-gossip/core/membership/Swim"
+import { isLive, type Member, Membership, type MembershipEvent, type Status } from "@effect-gossip/core/Membership"
+import * as Metadata from "@effect-gossip/core/Metadata"
+import * as Swim from "@effect-gossip/core/Swim"
 import * as SimulatedNetwork from "@effect-gossip/testkit/SimulatedNetwork"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"

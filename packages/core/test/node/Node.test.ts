@@ -17,7 +17,7 @@ import * as Schedule from "effect/Schedule"
 import * as Scope from "effect/Scope"
 import * as TestClock from "effect/testing/TestClock"
 import * as Tracer from "effect/Tracer"
-import * as Node from "../../src/node/Node.ts"
+import * as Node from "../../src/internal/node/node.ts"
 
 const here = Address.fromStringUnsafe("10.0.0.1:7946")
 const peer = Address.fromStringUnsafe("10.0.0.2:7946")

@@ -3,13 +3,13 @@
  * violations between two checks.
  */
 import * as GossipMetrics from "@effect-gossip/core/GossipMetrics"
-import type { Member } from "@effect-gossip/core/membership/Membership"
-import * as Metadata from "@effect-gossip/core/membership/Metadata"
+import type { Member } from "@effect-gossip/core/Membership"
+import * as Metadata from "@effect-gossip/core/Metadata"
 import * as Invariant from "@effect-gossip/testkit/Invariant"
 import type { Simulation } from "@effect-gossip/testkit/Simulation"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { clusterHash, decode } from "../../src/wire/frame.ts"
+import { clusterHash, decode } from "../../src/internal/base/frame.ts"
 
 /** No node suspects another one. */
 export const noSuspicion = Invariant.ofEvents(

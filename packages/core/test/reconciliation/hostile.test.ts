@@ -5,11 +5,6 @@
 import { assert, describe, it } from "@effect/vitest"
 import { toCodec } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
-import { childOf, root } from "../../src/reconciliation/ranges.ts"
-import { strategies } from "../../src/reconciliation/reconcilable.ts"
-import { respond } from "../../src/reconciliation/responder.ts"
-import { defaults, type Options, Session } from "../../src/reconciliation/session.ts"
-import { Mapping } from "../../src/reconciliation/symbols.ts"
 import {
   type Hashes,
   maxDepth,
@@ -20,7 +15,12 @@ import {
   SessionRequest,
   SessionResponse,
   unpackRanges
-} from "../../src/wire/reconciliationMessage.ts"
+} from "../../src/internal/reconciliation/messages.ts"
+import { childOf, root } from "../../src/internal/reconciliation/ranges.ts"
+import { strategies } from "../../src/internal/reconciliation/reconcilable.ts"
+import { respond } from "../../src/internal/reconciliation/responder.ts"
+import { defaults, type Options, Session } from "../../src/internal/reconciliation/session.ts"
+import { Mapping } from "../../src/internal/reconciliation/symbols.ts"
 import { type Generator, generator } from "../support/generator.ts"
 import { filled, reconcile, TestReplica } from "./replicas.ts"
 import { anItem } from "./support.ts"

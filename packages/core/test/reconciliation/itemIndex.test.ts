@@ -1,8 +1,8 @@
 import { assert, describe, it } from "@effect/vitest"
-import { ItemIndex } from "../../src/reconciliation/itemIndex.ts"
-import { check, type Item } from "../../src/reconciliation/items.ts"
-import { childOf, root } from "../../src/reconciliation/ranges.ts"
-import { children, nibble, type Path } from "../../src/wire/reconciliationMessage.ts"
+import { ItemIndex } from "../../src/internal/reconciliation/itemIndex.ts"
+import { check, type Item } from "../../src/internal/reconciliation/items.ts"
+import { children, nibble, type Path } from "../../src/internal/reconciliation/messages.ts"
+import { childOf, root } from "../../src/internal/reconciliation/ranges.ts"
 import { type Generator, generator } from "../support/generator.ts"
 import { anItem, columns, prefixOf } from "./support.ts"
 

@@ -1,6 +1,6 @@
 import { assert, describe, it } from "@effect/vitest"
-import type { Item } from "../../src/reconciliation/items.ts"
-import { ItemTable } from "../../src/reconciliation/itemTable.ts"
+import type { Item } from "../../src/internal/reconciliation/items.ts"
+import { ItemTable } from "../../src/internal/reconciliation/itemTable.ts"
 import { type Generator, generator } from "../support/generator.ts"
 import { anItem } from "./support.ts"
 

@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { check, hash, ItemQueue, keyOf } from "../../src/reconciliation/items.ts"
+import { check, hash, ItemQueue, keyOf } from "../../src/internal/reconciliation/items.ts"
 import { generator } from "../support/generator.ts"
 
 const hex = (words: ReadonlyArray<number>) =>

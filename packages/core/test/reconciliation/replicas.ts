@@ -1,12 +1,12 @@
 /** Replicas for tests, and a function that runs a session between two of them. */
 import { toCodec } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
-import { ItemIndex } from "../../src/reconciliation/itemIndex.ts"
-import { hash, type HashKey, type Item } from "../../src/reconciliation/items.ts"
-import type { Reconcilable } from "../../src/reconciliation/reconcilable.ts"
-import { respond } from "../../src/reconciliation/responder.ts"
-import { defaults, type Options, Session } from "../../src/reconciliation/session.ts"
-import { forEachEntry, SessionRequest, SessionResponse } from "../../src/wire/reconciliationMessage.ts"
+import { ItemIndex } from "../../src/internal/reconciliation/itemIndex.ts"
+import { hash, type HashKey, type Item } from "../../src/internal/reconciliation/items.ts"
+import { forEachEntry, SessionRequest, SessionResponse } from "../../src/internal/reconciliation/messages.ts"
+import type { Reconcilable } from "../../src/internal/reconciliation/reconcilable.ts"
+import { respond } from "../../src/internal/reconciliation/responder.ts"
+import { defaults, type Options, Session } from "../../src/internal/reconciliation/session.ts"
 
 const utf8 = new TextEncoder()
 const text = new TextDecoder()

@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { strategies } from "../../src/reconciliation/reconcilable.ts"
+import { strategies } from "../../src/internal/reconciliation/reconcilable.ts"
 import { filled, reconcile } from "./replicas.ts"
 import { reconciles } from "./suite.ts"
 

@@ -1,8 +1,8 @@
 /** Tests that every reconciliation strategy must pass. */
 import { assert, describe, it } from "@effect/vitest"
-import { maxEntrySize } from "../../src/reconciliation/entryPacker.ts"
-import type { Strategy } from "../../src/reconciliation/reconcilable.ts"
-import { forEachEntry, maxEntries, unpackItems } from "../../src/wire/reconciliationMessage.ts"
+import { maxEntrySize } from "../../src/internal/reconciliation/entryPacker.ts"
+import { forEachEntry, maxEntries, unpackItems } from "../../src/internal/reconciliation/messages.ts"
+import type { Strategy } from "../../src/internal/reconciliation/reconcilable.ts"
 import { generator } from "../support/generator.ts"
 import { reconcile, TestReplica, type Watched } from "./replicas.ts"
 

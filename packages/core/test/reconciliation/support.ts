@@ -1,7 +1,7 @@
 /** Generates random items, and computes their coded symbols. */
-import type { Item } from "../../src/reconciliation/items.ts"
-import { Prefix } from "../../src/reconciliation/symbols.ts"
-import type { Symbols } from "../../src/wire/reconciliationMessage.ts"
+import type { Item } from "../../src/internal/reconciliation/items.ts"
+import type { Symbols } from "../../src/internal/reconciliation/messages.ts"
+import { Prefix } from "../../src/internal/reconciliation/symbols.ts"
 import type { Generator } from "../support/generator.ts"
 
 const twoTo32 = 0x1_0000_0000

@@ -1,6 +1,6 @@
 import { assert, describe, it } from "@effect/vitest"
-import type { Item } from "../../src/reconciliation/items.ts"
-import { SymbolDecoder } from "../../src/reconciliation/symbolDecoder.ts"
+import type { Item } from "../../src/internal/reconciliation/items.ts"
+import { SymbolDecoder } from "../../src/internal/reconciliation/symbolDecoder.ts"
 import { type Generator, generator } from "../support/generator.ts"
 import { anItem, prefixOf, slice, someItems } from "./support.ts"
 

@@ -1,6 +1,6 @@
 import { assert, describe, it } from "@effect/vitest"
-import { check } from "../../src/reconciliation/items.ts"
-import { Mapping } from "../../src/reconciliation/symbols.ts"
+import { check } from "../../src/internal/reconciliation/items.ts"
+import { Mapping } from "../../src/internal/reconciliation/symbols.ts"
 import { generator } from "../support/generator.ts"
 import { anItem, columns, prefixOf, someItems } from "./support.ts"
 

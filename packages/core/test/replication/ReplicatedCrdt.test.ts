@@ -8,10 +8,10 @@ import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import * as Stream from "effect/Stream"
+import * as Crdt from "../../src/Crdt.ts"
+import { GCounter, LWWRegister, ORMap, ORSet, PNCounter } from "../../src/Crdt.ts"
+import * as ReplicaStore from "../../src/ReplicaStore.ts"
 import * as ReplicatedCrdt from "../../src/ReplicatedCrdt.ts"
-import * as Crdt from "../../src/replication/Crdt.ts"
-import { GCounter, LWWRegister, ORMap, ORSet, PNCounter } from "../../src/replication/Crdt.ts"
-import * as ReplicaStore from "../../src/replication/ReplicaStore.ts"
 import * as Breaking from "./breaking.ts"
 
 const { decrement, increment } = PNCounter

@@ -1,5 +1,5 @@
 import { GossipMetrics, SealedTransport, Topic } from "@effect-gossip/core"
-import { Keyring, layer as layerKeyring } from "@effect-gossip/core/security/Keyring"
+import { Keyring, layer as layerKeyring } from "@effect-gossip/core/Keyring"
 import { Fault, Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, FileSystem, Layer, Redacted, Schema, type Scope, Stream } from "effect"

@@ -4,7 +4,7 @@ import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Redacted } from "effect"
 import { Base64, Hex } from "effect/encoding"
 import { TestClock } from "effect/testing"
-import { hkdf } from "../../src/security/internal/hkdf.ts"
+import { hkdf } from "../../src/internal/security/hkdf.ts"
 
 const keys = Redacted.make(Base64.encode(new Uint8Array(32).fill(1)))
 const addressOf = (index: number) => Address.makeUnsafe({ host: `10.0.0.${index + 1}`, port: 7946 })

@@ -1,4 +1,4 @@
-import * as Identity from "@effect-gossip/core/security/Identity"
+import * as Identity from "@effect-gossip/core/Identity"
 import * as MembershipSuite from "@effect-gossip/testkit/MembershipSuite"
 import * as SimulatedSignatures from "@effect-gossip/testkit/SimulatedSignatures"
 import * as Base64 from "effect/encoding/Base64"

@@ -5,21 +5,21 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import * as Stream from "effect/Stream"
-import { SignedRumors } from "../../src/broadcast/internal/signedRumors.ts"
-import { Membership } from "../../src/membership/Membership.ts"
-import * as Metadata from "../../src/membership/Metadata.ts"
-import type { Version } from "../../src/ReplicatedMap.ts"
-import { packKey, packValue, unpackProcess } from "../../src/replication/internal/service/presenceIndex.ts"
+import { SignedRumors } from "../../src/internal/broadcast/signedRumors.ts"
 import {
   signRequest,
   signResponse,
   verifyRequest,
   verifyResponse
-} from "../../src/replication/internal/signedRequests.ts"
-import { atMillis } from "../../src/replication/internal/timestamp.ts"
-import { replicaId } from "../../src/replication/internal/versionVector.ts"
-import { Replica } from "../../src/replication/Replica.ts"
-import type { Proofs } from "../../src/security/internal/proofs.ts"
+} from "../../src/internal/replication/signedRequests.ts"
+import { atMillis } from "../../src/internal/replication/timestamp.ts"
+import { replicaId } from "../../src/internal/replication/versionVector.ts"
+import type { Proofs } from "../../src/internal/security/proofs.ts"
+import { packKey, packValue, unpackProcess } from "../../src/internal/services/presenceIndex.ts"
+import { Replica } from "../../src/internal/services/replica.ts"
+import { Membership } from "../../src/Membership.ts"
+import * as Metadata from "../../src/Metadata.ts"
+import type { Version } from "../../src/ReplicatedMap.ts"
 import { encoded, Flags, flagsLayer, Jobs, News, publicKeyOf, revocationOf, run, type Setup } from "./insider.ts"
 
 const [a, b, real, forged] = [encoded("a"), encoded("b"), encoded("real"), encoded("forged")]

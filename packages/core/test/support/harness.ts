@@ -4,10 +4,10 @@
  */
 import type { Address } from "../../src/Address.ts"
 import * as Addresses from "../../src/Address.ts"
-import { Timers } from "../../src/internal/timers.ts"
-import { MemberList } from "../../src/node/internal/memberList.ts"
-import type { Counter, LogLevel, ProtocolContext, RandomSource, Timer } from "../../src/node/Protocol.ts"
-import type { Message } from "../../src/wire/message.ts"
+import type { Message } from "../../src/internal/base/message.ts"
+import type { Counter, LogLevel, ProtocolContext, RandomSource, Timer } from "../../src/internal/base/protocol.ts"
+import { Timers } from "../../src/internal/base/timers.ts"
+import { MemberList } from "../../src/internal/link/memberList.ts"
 import { generator } from "./generator.ts"
 
 export interface Sent {

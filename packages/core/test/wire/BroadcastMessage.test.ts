@@ -1,8 +1,8 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Arbitrary from "effect/Arbitrary"
 import * as Schema from "effect/Schema"
-import { maxRumorIds, packIds, rumorIdSize, unpackIds } from "../../src/wire/broadcastMessage.ts"
-import * as Message from "../../src/wire/message.ts"
+import * as Message from "../../src/internal/base/message.ts"
+import { maxRumorIds, packIds, rumorIdSize, unpackIds } from "../../src/internal/broadcast/messages.ts"
 import * as Arbitraries from "../support/arbitraries.ts"
 
 const accepts = Schema.is(Message.Message)

@@ -1,8 +1,8 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Arbitrary from "effect/Arbitrary"
 import * as Schema from "effect/Schema"
-import { digestSize, packDigests, unpackDigests } from "../../src/wire/heartbeatMessage.ts"
-import * as Message from "../../src/wire/message.ts"
+import * as Message from "../../src/internal/base/message.ts"
+import { digestSize, packDigests, unpackDigests } from "../../src/internal/membership/phi/messages.ts"
 import * as Arbitraries from "../support/arbitraries.ts"
 import { generator } from "../support/generator.ts"
 

@@ -3,8 +3,8 @@ import { fieldId, toCodec } from "effect/encoding/SchemaBinary"
 import * as Exit from "effect/Exit"
 import * as Schema from "effect/Schema"
 import * as Address from "../../src/Address.ts"
-import { decode, encode, encodeMessage } from "../../src/wire/frame.ts"
-import * as Message from "../../src/wire/message.ts"
+import { decode, encode, encodeMessage } from "../../src/internal/base/frame.ts"
+import * as Message from "../../src/internal/base/message.ts"
 import * as Arbitraries from "../support/arbitraries.ts"
 
 const cluster = 0xc1a551c

@@ -22,7 +22,7 @@ import {
   unpackItems,
   unpackRanges,
   unpackSymbols
-} from "../../src/wire/reconciliationMessage.ts"
+} from "../../src/internal/reconciliation/messages.ts"
 import { type Generator, generator } from "../support/generator.ts"
 
 const word = (random: Generator) => random.pick([0, 1, 0x7fff_ffff, 0xffff_ffff, random.int(0x1_0000_0000)])

@@ -1,6 +1,6 @@
 import { assert, describe, it } from "@effect/vitest"
-import { decode, encode } from "../../src/wire/frame.ts"
-import { summarySize } from "../../src/wire/replicationMessage.ts"
+import { decode, encode } from "../../src/internal/base/frame.ts"
+import { summarySize } from "../../src/internal/replication/messages.ts"
 import * as Arbitraries from "../support/arbitraries.ts"
 
 const cluster = 0xc1a551c

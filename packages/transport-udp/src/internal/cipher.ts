@@ -1,5 +1,5 @@
 /** ChaCha20-Poly1305 of `node:crypto`. */
-import { type Cipher, type Keyed, portable } from "@effect-gossip/core/security/Cipher"
+import { type Cipher, type Keyed, portable } from "@effect-gossip/core/Cipher"
 import { Buffer } from "node:buffer"
 import { createCipheriv, createDecipheriv, createSecretKey, getCiphers } from "node:crypto"
 

@@ -1,8 +1,8 @@
 import { assert, describe, it } from "@effect/vitest"
-import { idOf } from "../../../src/broadcast/internal/rumorStore.ts"
-import { packIds } from "../../../src/wire/broadcastMessage.ts"
-import type { Message } from "../../../src/wire/message.ts"
-import { unpackRanges } from "../../../src/wire/reconciliationMessage.ts"
+import type { Message } from "../../../src/internal/base/message.ts"
+import { packIds } from "../../../src/internal/broadcast/messages.ts"
+import { idOf } from "../../../src/internal/broadcast/rumorStore.ts"
+import { unpackRanges } from "../../../src/internal/reconciliation/messages.ts"
 import { generator } from "../../support/generator.ts"
 import {
   addressOf,

@@ -2,24 +2,24 @@
 import * as Effect from "effect/Effect"
 import type { Address } from "../../../src/Address.ts"
 import * as Addresses from "../../../src/Address.ts"
-import { BroadcastOptions } from "../../../src/broadcast/BroadcastOptions.ts"
+import { BroadcastOptions } from "../../../src/BroadcastOptions.ts"
+import { decode, encode, encodeMessage } from "../../../src/internal/base/frame.ts"
+import type { Message } from "../../../src/internal/base/message.ts"
+import type { Peer, RandomSource } from "../../../src/internal/base/protocol.ts"
+import { Timers } from "../../../src/internal/base/timers.ts"
 import {
   type BroadcastMachine,
   makeProtocol,
   type Options,
   type PublishResult
-} from "../../../src/broadcast/internal/broadcastMachine.ts"
-import { combine, type SpreadReport } from "../../../src/broadcast/internal/spreadReport.ts"
-import { uniform } from "../../../src/broadcast/PeerSelection.ts"
-import * as PushThenPull from "../../../src/broadcast/PushThenPull.ts"
-import type { Host, Rumor, Strategy, StrategyInstance } from "../../../src/broadcast/Strategy.ts"
-import { Timers } from "../../../src/internal/timers.ts"
-import { MemberList } from "../../../src/node/internal/memberList.ts"
-import type { Peer, RandomSource } from "../../../src/node/Protocol.ts"
-import type * as Wire from "../../../src/wire/broadcastMessage.ts"
-import { unpackIds } from "../../../src/wire/broadcastMessage.ts"
-import { decode, encode, encodeMessage } from "../../../src/wire/frame.ts"
-import type { Message } from "../../../src/wire/message.ts"
+} from "../../../src/internal/broadcast/broadcastMachine.ts"
+import type * as Wire from "../../../src/internal/broadcast/messages.ts"
+import { unpackIds } from "../../../src/internal/broadcast/messages.ts"
+import { combine, type SpreadReport } from "../../../src/internal/broadcast/spreadReport.ts"
+import { MemberList } from "../../../src/internal/link/memberList.ts"
+import { uniform } from "../../../src/PeerSelection.ts"
+import * as PushThenPull from "../../../src/PushThenPull.ts"
+import type { Host, Rumor, Strategy, StrategyInstance } from "../../../src/Strategy.ts"
 import { generator } from "../../support/generator.ts"
 import * as Support from "../../support/harness.ts"
 

@@ -1,6 +1,6 @@
 import { assert, describe, it } from "@effect/vitest"
-import { packIds } from "../../../src/wire/broadcastMessage.ts"
-import type { Message } from "../../../src/wire/message.ts"
+import type { Message } from "../../../src/internal/base/message.ts"
+import { packIds } from "../../../src/internal/broadcast/messages.ts"
 import { generator } from "../../support/generator.ts"
 import { addressOf, idsOf, Lab, type LabOptions, Recorder, rumor, wallClock } from "./harness.ts"
 

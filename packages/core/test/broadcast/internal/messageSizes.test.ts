@@ -1,14 +1,14 @@
 import { assert, describe, it } from "@effect/vitest"
+import { encodeMessage } from "../../../src/internal/base/frame.ts"
+import type { Message } from "../../../src/internal/base/message.ts"
+import type { Rumor } from "../../../src/internal/broadcast/messages.ts"
 import {
   maxRumorSize,
   pulledRumorOverhead,
   pullResponseSize,
   sizeOf,
   utf8Size
-} from "../../../src/broadcast/internal/messageSizes.ts"
-import type { Rumor } from "../../../src/wire/broadcastMessage.ts"
-import { encodeMessage } from "../../../src/wire/frame.ts"
-import type { Message } from "../../../src/wire/message.ts"
+} from "../../../src/internal/broadcast/messageSizes.ts"
 import * as Arbitraries from "../../support/arbitraries.ts"
 
 const size = (message: Message) => encodeMessage(message).length

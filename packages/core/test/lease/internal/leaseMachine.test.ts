@@ -1,7 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
-import { clockFactor } from "../../../src/lease/internal/voter.ts"
-import { decode, encode } from "../../../src/wire/frame.ts"
-import type { Message } from "../../../src/wire/message.ts"
+import { decode, encode } from "../../../src/internal/base/frame.ts"
+import type { Message } from "../../../src/internal/base/message.ts"
+import { clockFactor } from "../../../src/internal/lease/voter.ts"
 import { generator } from "../../support/generator.ts"
 import { Cluster, duration, type Node } from "./cluster.ts"
 

@@ -1,9 +1,9 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Arbitrary from "effect/Arbitrary"
 import * as Address from "../../../src/Address.ts"
-import { bucketCount, keyOf, MemberTable } from "../../../src/membership/internal/memberTable.ts"
-import * as Updates from "../../../src/membership/internal/memberUpdate.ts"
-import type { MemberUpdate } from "../../../src/wire/message.ts"
+import type { MemberUpdate } from "../../../src/internal/base/message.ts"
+import { bucketCount, keyOf, MemberTable } from "../../../src/internal/membership/memberTable.ts"
+import * as Updates from "../../../src/internal/membership/memberUpdate.ts"
 import { between, closeUpdate, of } from "../../support/arbitraries.ts"
 import { generator } from "../../support/generator.ts"
 

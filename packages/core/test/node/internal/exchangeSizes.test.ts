@@ -1,6 +1,6 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Addresses from "../../../src/Address.ts"
-import { ExchangeSizes } from "../../../src/node/internal/exchangeSizes.ts"
+import { ExchangeSizes } from "../../../src/internal/link/exchangeSizes.ts"
 
 const peer = Addresses.makeUnsafe({ host: "10.0.0.1", port: 7946 })
 const most = 4 * 1024 * 1024

@@ -1,7 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Address from "../../../src/Address.ts"
-import { Paths } from "../../../src/node/internal/paths.ts"
-import { assemble, encodeMessage } from "../../../src/wire/frame.ts"
+import { assemble, encodeMessage } from "../../../src/internal/base/frame.ts"
+import { Paths } from "../../../src/internal/link/paths.ts"
 import { Harness } from "../../support/harness.ts"
 
 const here = Address.fromStringUnsafe("10.0.0.1:7946")

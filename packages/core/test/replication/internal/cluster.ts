@@ -4,9 +4,11 @@
  */
 import type { Address } from "../../../src/Address.ts"
 import * as Addresses from "../../../src/Address.ts"
-import { Timers } from "../../../src/internal/timers.ts"
-import type { MemberChange, Timer } from "../../../src/node/Protocol.ts"
-import { makeProtocol, type ReplicaMachine } from "../../../src/replication/internal/machine.ts"
+import { decode, encode } from "../../../src/internal/base/frame.ts"
+import type { Message } from "../../../src/internal/base/message.ts"
+import type { MemberChange, Timer } from "../../../src/internal/base/protocol.ts"
+import { Timers } from "../../../src/internal/base/timers.ts"
+import { makeProtocol, type ReplicaMachine } from "../../../src/internal/replication/machine.ts"
 import {
   type Change,
   type CollectionKind,
@@ -21,9 +23,7 @@ import {
   type Version,
   type Write,
   type WriteResult
-} from "../../../src/replication/internal/model.ts"
-import { decode, encode } from "../../../src/wire/frame.ts"
-import type { Message } from "../../../src/wire/message.ts"
+} from "../../../src/internal/replication/model.ts"
 import { type Generator, generator } from "../../support/generator.ts"
 import { Harness } from "../../support/harness.ts"
 

@@ -1,8 +1,8 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
-import { livesBelow } from "../../../src/replication/internal/crdt/causalContext.ts"
-import type { CollectionKind } from "../../../src/replication/internal/model.ts"
+import { livesBelow } from "../../../src/internal/crdt/causalContext.ts"
+import type { CollectionKind } from "../../../src/internal/replication/model.ts"
 import { ORSet, PNCounter } from "../throwing.ts"
 import { Cluster, type ClusterOptions, collection, type Node } from "./cluster.ts"
 

@@ -1,8 +1,8 @@
 import { assert, describe, it } from "@effect/vitest"
-import { packBatch, packEntry, packRecord } from "../../../src/replication/internal/encoding.ts"
-import { maxReplicas, packDots, replicaId, VersionVector } from "../../../src/replication/internal/versionVector.ts"
-import type { Message } from "../../../src/wire/message.ts"
-import { packEntries } from "../../../src/wire/reconciliationMessage.ts"
+import type { Message } from "../../../src/internal/base/message.ts"
+import { packEntries } from "../../../src/internal/reconciliation/messages.ts"
+import { packBatch, packEntry, packRecord } from "../../../src/internal/replication/encoding.ts"
+import { maxReplicas, packDots, replicaId, VersionVector } from "../../../src/internal/replication/versionVector.ts"
 import { generator } from "../../support/generator.ts"
 import { bytesOf, Cluster, collection, wallClock } from "./cluster.ts"
 

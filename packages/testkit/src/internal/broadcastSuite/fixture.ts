@@ -1,5 +1,5 @@
-import type { Broadcast } from "@effect-gossip/core/broadcast/Broadcast"
 import type { GossipError } from "@effect-gossip/core/GossipError"
+import type { Broadcast } from "@effect-gossip/core/testing"
 import * as Topic from "@effect-gossip/core/Topic"
 import type * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"

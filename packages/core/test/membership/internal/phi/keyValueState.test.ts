@@ -1,7 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Arbitrary from "effect/Arbitrary"
-import { KeyValueState, OwnKeyValues } from "../../../../src/membership/internal/phi/keyValueState.ts"
-import { type KeyValueDelta, maxKeyValues } from "../../../../src/wire/heartbeatMessage.ts"
+import { KeyValueState, OwnKeyValues } from "../../../../src/internal/membership/phi/keyValueState.ts"
+import { type KeyValueDelta, maxKeyValues } from "../../../../src/internal/membership/phi/messages.ts"
 import { between } from "../../../support/arbitraries.ts"
 
 /** Returns a delta with the changes after the version `since`: at most `count` key-values. */

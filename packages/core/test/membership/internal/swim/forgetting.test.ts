@@ -1,6 +1,6 @@
 import { assert, describe, it } from "@effect/vitest"
-import { keyOf } from "../../../../src/membership/internal/memberTable.ts"
-import type { MemberUpdate } from "../../../../src/wire/message.ts"
+import type { MemberUpdate } from "../../../../src/internal/base/message.ts"
+import { keyOf } from "../../../../src/internal/membership/memberTable.ts"
 import { generator } from "../../../support/generator.ts"
 import { addressOf, decodeMessage, peer, SwimNode, wallClock } from "./harness.ts"
 

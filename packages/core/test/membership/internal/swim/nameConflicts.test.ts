@@ -1,8 +1,8 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Arbitrary from "effect/Arbitrary"
 import type { Address } from "../../../../src/Address.ts"
-import type { Member } from "../../../../src/membership/internal/member.ts"
-import type { MemberUpdate } from "../../../../src/wire/message.ts"
+import type { MemberUpdate } from "../../../../src/internal/base/message.ts"
+import type { Member } from "../../../../src/internal/membership/member.ts"
 import { between, of } from "../../../support/arbitraries.ts"
 import { addressOf, peer, SwimNode, wallClock } from "./harness.ts"
 

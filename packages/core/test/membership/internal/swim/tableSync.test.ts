@@ -1,6 +1,6 @@
 import { assert, describe, it } from "@effect/vitest"
-import { encodeMessage } from "../../../../src/wire/frame.ts"
-import type { MemberUpdate } from "../../../../src/wire/message.ts"
+import { encodeMessage } from "../../../../src/internal/base/frame.ts"
+import type { MemberUpdate } from "../../../../src/internal/base/message.ts"
 import { addressOf, peer, run, SwimNode, wallClock } from "./harness.ts"
 
 const comparison = (node: SwimNode) =>

@@ -1,0 +1,382 @@
+/**
+ * A lease gives one node the right to do a job for a limited time. A majority of a fixed set of voters grants leases.
+ *
+ * **When to use**
+ *
+ * Run a scheduled job, a migration or a queue consumer on one node of the cluster at a time. If the node fails, another
+ * one takes over within seconds.
+ *
+ * **Gotchas**
+ *
+ * A process that was frozen can continue for a moment before it notices that its lease has expired. If two concurrent
+ * writers could damage external data, send the fencing token with each write. The receiver should reject any token
+ * lower than the highest one it has seen.
+ *
+ * The voters cannot be changed while the cluster runs. The guide "Leases" explains how to replace them.
+ *
+ * **Example** (Running a job on one node)
+ *
+ * ```ts import.meta.vitest check
+ * import { Gossip, Lease } from "@effect-gossip/core"
+ * import { Effect, Layer } from "effect"
+ *
+ * const report = Effect.log("writing the report").pipe(Effect.delay("1 hour"), Effect.forever)
+ *
+ * // start this at every node: one node runs the report, and the others wait
+ * const Report = Layer.effectDiscard(Effect.forkScoped(
+ *   Lease.withLease("nightly-report", report).pipe(
+ *     Effect.retry({ while: (error) => error.reason._tag === "LeaseLost" })
+ *   )
+ * ))
+ *
+ * const Node = Report.pipe(
+ *   Layer.provide(Lease.layer({ voters: ["bank-0", "bank-1", "bank-2"] })),
+ *   Layer.provide(Gossip.layer({ name: "bank-0", seeds: ["10.0.0.1:7946"] }))
+ * )
+ * ```
+ *
+ * @since 0.1.0
+ */
+import * as Clock from "effect/Clock"
+import * as Config from "effect/Config"
+import * as Context from "effect/Context"
+import * as DateTime from "effect/DateTime"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Random from "effect/Random"
+import * as Schedule from "effect/Schedule"
+import * as Schema from "effect/Schema"
+import type * as Stream from "effect/Stream"
+import { fail, type GossipError, LeaseLost, NoMajority } from "./GossipError.ts"
+import * as GossipMetrics from "./GossipMetrics.ts"
+import { KeyLocks } from "./internal/base/keyLocks.ts"
+import { NodeId } from "./internal/base/message.ts"
+import { decode, duration, Texts, toConfig } from "./internal/base/optionSchema.ts"
+import { KeepNewest, Subscriptions } from "./internal/base/subscription.ts"
+import {
+  type Acquired,
+  type Change,
+  type Holding,
+  makeProtocol,
+  type Refreshed
+} from "./internal/lease/leaseMachine.ts"
+import { LeaseName, maxVoters } from "./internal/lease/messages.ts"
+import { Node } from "./internal/node/node.ts"
+
+// -----------------------------------------------------------------------------
+// options
+// -----------------------------------------------------------------------------
+
+/**
+ * Options for leases. All nodes must use the same options, because a voter refuses requests from nodes whose options
+ * differ from its own.
+ *
+ * @category options
+ * @since 0.1.0
+ */
+export const Options = Schema.Struct({
+  /**
+   * Names of the nodes that grant leases: 1 to 15 voters. Nodes can get leases only while a majority of the voters is
+   * running. With 3 voters one of them can fail, and with 5 voters two can fail.
+   */
+  voters: Texts.check(
+    Schema.isBetweenLength(1, maxVoters, { expected: `1 to ${maxVoters} names of nodes` }),
+    Schema.isUnique({ expected: "names without duplicates" })
+  ).pipe(Schema.decodeTo(Schema.Array(NodeId))),
+  /**
+   * How long a lease stays valid without contact with the voters, 300 ms to 10 min. Default: 3 s. A longer duration
+   * lets leases survive longer network outages, but delays the takeover when a holder crashes.
+   */
+  duration: duration("3 seconds", { minimum: "300 millis", maximum: "10 minutes" })
+})
+
+/**
+ * @category options
+ * @since 0.1.0
+ */
+export type Options = typeof Options.Encoded
+
+// -----------------------------------------------------------------------------
+// models
+// -----------------------------------------------------------------------------
+
+/**
+ * A lease that this node holds.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export interface HeldLease {
+  readonly name: string
+  /** The fencing token. Each new holder of a lease gets a higher token than all earlier holders. */
+  readonly token: number
+  /** The time at which the lease ends if it is not extended, according to this node's wall clock. */
+  readonly expiresAt: DateTime.Utc
+}
+
+// -----------------------------------------------------------------------------
+// services
+// -----------------------------------------------------------------------------
+
+/**
+ * The leases of a node.
+ *
+ * **When to use**
+ *
+ * Use {@link withLease} for a few jobs. Use `acquire`, `refresh` and `release` to manage many leases together, for
+ * example one for each shard.
+ *
+ * **Details**
+ *
+ * A lease name is 1 to 128 bytes long and contains no white space. Names of the form `prefix:number` take the least
+ * space in messages.
+ *
+ * @category services
+ * @since 0.1.0
+ */
+export class Lease extends Context.Service<Lease, {
+  /** The option `duration`, in milliseconds. */
+  readonly duration: number
+
+  /** See {@link withLease}. */
+  readonly withLease: <A, E, R>(
+    name: string,
+    effect: Effect.Effect<A, E, R> | ((lease: HeldLease) => Effect.Effect<A, E, R>)
+  ) => Effect.Effect<A, E | GossipError, R>
+
+  /**
+   * Makes one attempt to get the given leases from the voters. Returns the names of the leases that this node now
+   * holds. The leases expire unless `refresh` extends them.
+   *
+   * Returns an empty list if too few voters answer to form a majority. Wait for a random time before you try again, so
+   * that nodes do not always ask at the same moment.
+   */
+  readonly acquire: (names: ReadonlyArray<string>) => Effect.Effect<ReadonlyArray<string>, GossipError>
+
+  /**
+   * Extends the given leases. Returns the names of the leases that a majority of the voters has extended. The call
+   * takes at most a third of `duration`. Call `refresh` at least three times per `duration`.
+   *
+   * Fails with `NoMajority` if too few voters answer. In that case, the leases remain valid until they expire.
+   */
+  readonly refresh: (names: ReadonlyArray<string>) => Effect.Effect<ReadonlyArray<string>, GossipError>
+
+  /**
+   * Releases the given leases. This node stops holding them immediately. The call completes when other nodes can get
+   * the leases, or after a third of `duration` if too few voters answer.
+   */
+  readonly release: (names: ReadonlyArray<string>) => Effect.Effect<void, GossipError>
+
+  /** Returns whether this node currently holds a lease, according to its own clock. */
+  readonly holds: (name: string) => boolean
+
+  /** The leases that this node holds now. */
+  readonly held: Effect.Effect<ReadonlyArray<HeldLease>>
+
+  /**
+   * Emits the list of leases that this node holds, first on subscription and then after each change. A slow subscriber
+   * gets only the latest list. The stream ends when the node is closed, and fails if the node gives up restarting after
+   * defects.
+   */
+  readonly changes: Stream.Stream<ReadonlyArray<HeldLease>, GossipError>
+}>()("@effect-gossip/core/Lease") {}
+
+// -----------------------------------------------------------------------------
+// constructors
+// -----------------------------------------------------------------------------
+
+/** Bounds for the random delay between two attempts to get a lease, as fractions of the lease duration. */
+const retryDelay = [0.2, 0.4] as const
+
+/** A lease is extended after this fraction of its duration. */
+const refreshInterval = 0.25
+
+/** How often `withLease` checks that the node still holds the lease, as a fraction of the lease duration. */
+const checkInterval = 0.1
+
+const Names = Schema.Struct({ names: Schema.Array(LeaseName) })
+
+/**
+ * Makes the lease service of a node. The node also votes if it is one of the voters.
+ *
+ * @category constructors
+ * @since 0.1.0
+ */
+export const make = Effect.fnUntraced(function*(options: Options) {
+  const settings = yield* decode(Options, options)
+  const node = yield* Node
+  const clock = yield* Clock.Clock
+  const locks = new KeyLocks()
+  const subscriptions = new Subscriptions<ReadonlyArray<HeldLease>, GossipError>()
+  yield* subscriptions.endWith(node.failure)
+  const counts = { Granted: 0, Lost: 0, Released: 0 }
+
+  const onChange = ({ _tag, names }: Change): void => {
+    counts[_tag] += names.length
+    subscriptions.publish(held())
+  }
+  const { machine, run } = yield* node.attach(
+    makeProtocol({ ...settings, unixTime: () => clock.currentTimeMillisUnsafe(), onChange })
+  )
+  const now = (): number => Number(clock.monotonicTimeNanosUnsafe()) / 1_000_000
+  // the lease ends earlier than `expiresAtUnix` if the wall clock was set back
+  const toHeldLease = ({ expiresAt, expiresAtUnix, name, token }: Holding, at = wallClockAt0()): HeldLease => ({
+    name,
+    token,
+    expiresAt: DateTime.makeUnsafe(Math.min(expiresAtUnix, Math.ceil(at + expiresAt)))
+  })
+  const wallClockAt0 = (): number => clock.currentTimeMillisUnsafe() - now()
+  const held = () => {
+    const at = wallClockAt0()
+    return machine().held(now()).map((holding) => toHeldLease(holding, at))
+  }
+  node.gauge(GossipMetrics.leases, {}, () => machine().held(now()).length)
+  for (const change of ["Granted", "Lost", "Released"] as const) {
+    node.counter(GossipMetrics.leaseChanges, { change }, () => counts[change])
+  }
+
+  const check = (names: ReadonlyArray<string>) => decode(Names, { names })
+  const acquire = (names: ReadonlyArray<string>) =>
+    run<Acquired>((machine, complete) => machine.acquire(names, complete))
+  const refresh = Effect.fnUntraced(function*(names: ReadonlyArray<string>) {
+    const result = yield* run<Refreshed>((machine, complete) => machine.refresh(names, complete))
+    if (result._tag === "Refreshed") return result.names
+    return yield* fail(new NoMajority({ voters: settings.voters, answered: result.answered }))
+  })
+  const release = (names: ReadonlyArray<string>) => run<void>((machine, complete) => machine.release(names, complete))
+
+  /** Names of the leases that `withLease` uses. This service extends them until `withLease` ends. */
+  const kept = new Set<string>()
+  yield* Effect.suspend(() => kept.size === 0 ? Effect.void : Effect.ignore(refresh([...kept]))).pipe(
+    Effect.repeat(Schedule.fixed(refreshInterval * settings.duration)),
+    Effect.forkScoped
+  )
+
+  /** Waits until this node holds a lease. */
+  const obtain = Effect.fnUntraced(function*(name: string) {
+    let isLogged = false
+    while (true) {
+      const { holder } = yield* acquire([name])
+      const holding = machine().holding(name, now())
+      if (holding !== undefined) return holding
+      if (!isLogged && holder !== undefined) {
+        isLogged = true
+        const line = Effect.logInfo(`waiting for the lease ${name}, which ${holder} holds`)
+        yield* Effect.annotateLogs(line, { node: node.id })
+      }
+      const [min, max] = retryDelay
+      yield* Effect.sleep(settings.duration * (yield* Random.nextBetween(min, max)))
+    }
+  })
+
+  /**
+   * Fails when this node no longer holds the lease. This function works even if the node's fiber is busy or restarting.
+   */
+  const lost = Effect.fnUntraced(function*({ name, token }: Holding) {
+    while (true) {
+      const holding = machine().holding(name, now())
+      if (holding?.token !== token) return yield* fail(new LeaseLost({ lease: name }))
+      // Check the lease at short intervals. Timers pause while the computer is suspended, so a single long timer could
+      // fire after the lease has ended.
+      yield* Effect.sleep(
+        Math.min(Math.max(1, Math.ceil(holding.expiresAt - now())), checkInterval * settings.duration)
+      )
+    }
+  })
+
+  const withLease: Lease["Service"]["withLease"] = Effect.fnUntraced(function*(name, effect) {
+    yield* check([name])
+    const use = Effect.gen(function*() {
+      const holding = yield* obtain(name)
+      kept.add(name)
+      const running = typeof effect === "function" ? effect(toHeldLease(holding)) : effect
+      return yield* Effect.raceFirst(running, Effect.raceFirst(lost(holding), node.failure))
+    })
+    const end = Effect.suspend(() => {
+      kept.delete(name)
+      return Effect.ignore(release([name]))
+    })
+    // effects on this node that need the same lease run one after another
+    return yield* locks.hold(name)(Effect.ensuring(use, end))
+  })
+
+  return Lease.of({
+    duration: settings.duration,
+    withLease,
+    acquire: (names) => Effect.map(Effect.andThen(check(names), acquire(names)), ({ granted }) => granted),
+    refresh: (names) => Effect.andThen(check(names), refresh(names)),
+    release: (names) => Effect.andThen(check(names), release(names)),
+    holds: (name) => machine().holding(name, now()) !== undefined,
+    held: Effect.sync(held),
+    changes: subscriptions.stream(() => new KeepNewest<ReadonlyArray<HeldLease>>(held()), Effect.succeed)
+  })
+})
+
+// -----------------------------------------------------------------------------
+// layers
+// -----------------------------------------------------------------------------
+
+/**
+ * Provides the leases of a node. Add this layer with the same options to all nodes that use leases, and to all voters.
+ * Add the layer only once to each node.
+ *
+ * @category layers
+ * @since 0.1.0
+ */
+export const layer = (options: Options): Layer.Layer<Lease, GossipError, Node> => Layer.effect(Lease, make(options))
+
+/**
+ * Reads the options from `Config`, using the option names as keys. `voters` is a comma-separated list.
+ *
+ * @category options
+ * @since 0.1.0
+ */
+export const config: Config.Config<Options> = toConfig(Options.fields)
+
+/**
+ * {@link layer} with options from `Config`.
+ *
+ * @category layers
+ * @since 0.1.0
+ */
+export const layerConfig = (
+  options: Config.Wrap<Options> = config
+): Layer.Layer<Lease, GossipError | Config.ConfigError, Node> => Layer.unwrap(Effect.map(Config.unwrap(options), layer))
+
+// -----------------------------------------------------------------------------
+// accessors
+// -----------------------------------------------------------------------------
+
+/**
+ * Runs an effect while this node holds a lease. Waits until the node gets the lease. Extends the lease while the effect
+ * runs, and releases it afterwards.
+ *
+ * **Details**
+ *
+ * If the node loses the lease, the effect is interrupted and the call fails with `LeaseLost`. If `effect` is a
+ * function, its argument is the lease with its fencing token. If several fibers of a node want the same lease, they run
+ * one after the other.
+ *
+ * **Gotchas**
+ *
+ * The interruption waits for finalizers and uninterruptible regions of the effect. While they finish, another node may
+ * already be running its own effect.
+ *
+ * **Example** (Sending the fencing token to a database)
+ *
+ * ```ts import.meta.vitest check
+ * import { Lease } from "@effect-gossip/core"
+ * import { Effect } from "effect"
+ *
+ * declare const write: (token: number) => Effect.Effect<void>
+ *
+ * const program = Lease.withLease("nightly-report", ({ token }) => write(token))
+ * ```
+ *
+ * @category accessors
+ * @since 0.1.0
+ */
+export const withLease = <A, E, R>(
+  name: string,
+  effect: Effect.Effect<A, E, R> | ((lease: HeldLease) => Effect.Effect<A, E, R>)
+): Effect.Effect<A, E | GossipError, R | Lease> => Lease.use((lease) => lease.withLease(name, effect))

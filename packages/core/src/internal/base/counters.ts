@@ -1,0 +1,94 @@
+/**
+ * Counts a node's events in plain number fields, for speed. The metrics read the numbers only when they are exported.
+ */
+import type * as Context from "effect/Context"
+import { constVoid } from "effect/Function"
+import * as Metric from "effect/Metric"
+import * as GossipMetrics from "../../GossipMetrics.ts"
+import type { Tag } from "./message.ts"
+
+type Attributes = { readonly [name: string]: string }
+
+/** The value of a single counter. */
+export interface Cell {
+  count: number
+}
+
+export class Counters {
+  readonly #context: Context.Context<never>
+  readonly #attributes: Attributes
+  readonly #cells = new Map<Metric.Counter<number>, Map<string, Cell>>()
+  readonly #registrations: Array<Metric.Registration> = []
+
+  // these counters are direct fields to avoid a map lookup for every datagram
+  readonly datagramsIn: Cell
+  readonly datagramsOut: Cell
+  readonly datagramBytesIn: Cell
+  readonly datagramBytesOut: Cell
+  readonly duplicates: Cell
+  readonly #messages = { in: new Map<Tag, Cell>(), out: new Map<Tag, Cell>() }
+
+  constructor(context: Context.Context<never>, attributes: Attributes) {
+    this.#context = context
+    this.#attributes = attributes
+    this.datagramsIn = this.#register(GossipMetrics.datagrams, { direction: "in" })
+    this.datagramsOut = this.#register(GossipMetrics.datagrams, { direction: "out" })
+    this.datagramBytesIn = this.#register(GossipMetrics.datagramBytes, { direction: "in" })
+    this.datagramBytesOut = this.#register(GossipMetrics.datagramBytes, { direction: "out" })
+    this.duplicates = this.#register(GossipMetrics.duplicates, {})
+  }
+
+  /** Counts a message. */
+  message(kind: Tag, direction: "in" | "out"): void {
+    const cells = this.#messages[direction]
+    let cell = cells.get(kind)
+    if (cell === undefined) cells.set(kind, cell = this.#register(GossipMetrics.messages, { kind, direction }))
+    cell.count++
+  }
+
+  /** Adds 1 to the counter whose attribute has this label. */
+  count(metric: Metric.Counter<number>, attribute: string, label: string): void {
+    const cell = this.#cells.get(metric)?.get(label)
+    if (cell === undefined) this.add(metric, { [attribute]: label })
+    else cell.count++
+  }
+
+  /** Adds a number to the counter with these attributes. */
+  add(metric: Metric.Counter<number>, attributes: Attributes, by = 1): void {
+    let cells = this.#cells.get(metric)
+    if (cells === undefined) this.#cells.set(metric, cells = new Map())
+    const key = Object.values(attributes).join(" ")
+    let cell = cells.get(key)
+    if (cell === undefined) cells.set(key, cell = this.#register(metric, attributes))
+    cell.count += by
+  }
+
+  /** Registers a gauge that reads its value when metrics are exported. */
+  gauge(metric: Metric.Gauge<number>, attributes: Attributes, read: () => number): void {
+    this.#registrations.push(Metric.registerUnsafe(
+      Metric.withAttributes(metric, { ...this.#attributes, ...attributes }),
+      this.#context,
+      { get: () => ({ value: read() }), update: constVoid, modify: constVoid }
+    ))
+  }
+
+  /** Registers a counter that reads its value when metrics are exported. */
+  counter(metric: Metric.Counter<number>, attributes: Attributes, read: () => number): void {
+    this.#registrations.push(Metric.registerUnsafe(
+      Metric.withAttributes(metric, { ...this.#attributes, ...attributes }),
+      this.#context,
+      { get: () => ({ count: read(), incremental: true }), update: constVoid, modify: constVoid }
+    ))
+  }
+
+  /** Removes all metrics of this node. */
+  remove(): void {
+    for (const registration of this.#registrations) registration.remove()
+  }
+
+  #register(metric: Metric.Counter<number>, attributes: Attributes): Cell {
+    const cell: Cell = { count: 0 }
+    this.counter(metric, attributes, () => cell.count)
+    return cell
+  }
+}

@@ -1,0 +1,69 @@
+/** Fields that several kinds of messages share. */
+import * as Schema from "effect/Schema"
+import { keySize, signatureSize } from "../security/signer.ts"
+
+/** Maximum size of the name of a node, in bytes of UTF-8. */
+export const maxNodeIdSize = 128
+
+/** Maximum size of the name of a cluster, in bytes of UTF-8. */
+export const maxClusterNameSize = 128
+
+/**
+ * Maximum size of the metadata of a member in bytes: memberlist's `MetaMaxSize`. The whole message must fit into a
+ * datagram.
+ */
+export const maxMetadataSize = 512
+
+const utf8 = new TextEncoder()
+const printableAscii = /^[\x21-\x7e]+$/
+const printable = /^[^\s\p{C}]+$/u
+
+// names are checked in every message, so there is a fast path for ASCII names
+const isName = (maxSize: number) =>
+  Schema.makeFilter((text: string) =>
+    (printableAscii.test(text)
+      ? text.length <= maxSize
+      : printable.test(text) && utf8.encode(text).length <= maxSize) ||
+    `a name of 1 to ${maxSize} bytes of UTF-8, without spaces and control characters`
+  )
+
+/**
+ * The name of a node, which is unique in its cluster: 1 to 128 bytes of UTF-8. White space and control characters are
+ * not allowed, so that a name can appear in logs without quotes.
+ */
+export const NodeId = Schema.String.check(isName(maxNodeIdSize))
+
+/** The name of a cluster, with the same limits as a {@link NodeId}. */
+export const ClusterName = Schema.String.check(isName(maxClusterNameSize))
+
+/** An unsigned 32-bit integer. */
+export const Uint32 = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 0xffff_ffff }))
+
+/**
+ * The incarnation of a member, which orders the updates about it. Only the member itself raises its incarnation.
+ *
+ * The first incarnation of a process is its start time as Unix time in milliseconds, as in Cassandra's generation. A
+ * restarted member therefore has a higher incarnation, although it stores nothing on disk. The maximum is 2^48 - 1, a
+ * time after the year 10000.
+ */
+export const Incarnation = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 0xffff_ffff_ffff }))
+
+/**
+ * The sender's current time, in an answer to a joining node. Present only if the sender refuses the join because the
+ * joining node's incarnation is too far in the future.
+ */
+export const refusingClock = Schema.optionalKey(Incarnation)
+
+export const bytesOfSize = (size: number) =>
+  Schema.Uint8Array.check(Schema.makeFilter((bytes: Uint8Array) => bytes.length === size || `${size} bytes`))
+
+export const PublicKey = bytesOfSize(keySize)
+
+export const Signature = bytesOfSize(signatureSize)
+
+/** Opaque metadata of a member, at most 512 bytes. */
+export const Metadata = Schema.Uint8Array.check(
+  Schema.makeFilter((bytes: Uint8Array) =>
+    bytes.length <= maxMetadataSize || `metadata of at most ${maxMetadataSize} bytes`
+  )
+)

@@ -1,0 +1,256 @@
+/**
+ * Encodes messages for the network. A frame has a header and any number of messages.
+ *
+ * ```text
+ *  0      1         2            6            10
+ *  +------+---------+------------+------------+-----------+-----------+----
+ *  | 0xE6 | version | cluster    | recipient  | message   | message   | …
+ *  +------+---------+------------+------------+-----------+-----------+----
+ *    magic  protocol  FNV-1a-32    FNV-1a-32    length and SchemaBinary, each
+ * ```
+ *
+ * The recipient is the hash of a member's name, or 0 for any node. If another node now has the address of that member,
+ * it drops the frame. This check keeps two clusters with the same name from merging when an address moves from one
+ * cluster to the other. An answer to a member has the hash of its address instead, because the name may be outdated.
+ *
+ * Datagrams, requests and responses have the same form. A node drops the whole frame if it belongs to another cluster
+ * or another protocol version. If a node cannot decode a message, it drops only this message.
+ *
+ * All protocol versions begin with the magic byte and the version, so that a node can report the version of a frame
+ * that it cannot read.
+ *
+ * @since 0.1.0
+ */
+import type * as Effect from "effect/Effect"
+import { toCodec } from "effect/encoding/SchemaBinary"
+import * as Schema from "effect/Schema"
+import * as probes from "../membership/swim/probeCodec.ts"
+import { describeReadable, isReadable, wireVersion } from "./formatVersion.ts"
+import { fnv1a } from "./hash.ts"
+import { Message } from "./message.ts"
+
+/** The first byte of each frame. */
+export const magic = 0xe6
+
+/** Size of the header, in bytes. */
+export const headerSize = 10
+
+/**
+ * The reason why a frame, or one of its messages, was dropped:
+ *
+ * - `Malformed`: the frame is too short, has a wrong first byte, ends within a message, or contains too many
+ *   undecodable messages;
+ * - `ForeignVersion`: the frame has a protocol version that this release cannot read;
+ * - `ForeignCluster`: the frame belongs to another cluster;
+ * - `Misdirected`: the frame is for another node, which had this address before;
+ * - `UndecodableMessage`: the kind of the message is unknown, or its fields do not match its schema.
+ */
+export const DropReason = Schema.Literals([
+  "Malformed",
+  "ForeignVersion",
+  "ForeignCluster",
+  "Misdirected",
+  "UndecodableMessage"
+])
+
+/** @since 0.1.0 */
+export type DropReason = typeof DropReason.Type
+
+/** The content of a frame. For a dropped frame, `messages` is empty, and `dropped` has a single reason. */
+export interface Decoded {
+  readonly messages: ReadonlyArray<Message>
+  /** The encoded form of each message. These arrays are views of the frame, not copies. */
+  readonly encoded: ReadonlyArray<Uint8Array>
+  /** One reason for each dropped message, or a single reason for the whole frame. */
+  readonly dropped: ReadonlyArray<DropReason>
+}
+
+const codec = toCodec(Message)
+const encodeSync = Schema.encodeSync(codec)
+const decodeExit = Schema.decodeUnknownExit(codec)
+
+/** Decodes the result of {@link encodeMessage}. Returns `undefined` for other bytes. */
+export const decodeMessage = (bytes: Uint8Array): Message | undefined => {
+  const exit = decodeExit(bytes)
+  return exit._tag === "Success" ? exit.value : undefined
+}
+
+/**
+ * After this many undecodable messages, the rest of a frame is dropped. An attacker could otherwise waste a lot of CPU
+ * time, because rejecting even a two-byte message can take 30 µs.
+ */
+const maxUndecodable = 64
+
+const none: ReadonlyArray<never> = []
+const refused = (reason: DropReason): Decoded => ({ messages: none, encoded: none, dropped: [reason] })
+
+/**
+ * Encodes a message with a length prefix. The result is a view of a buffer that the next call overwrites. Copy the
+ * result if you need it for longer. Throws a `SchemaError` if the message does not match its schema, which is a bug in
+ * the sender.
+ */
+export const encodeMessage = (message: Message): Uint8Array => probes.encode(message) ?? encodeSync(message)
+
+/**
+ * Like {@link encodeMessage}, but fails instead of throwing. Use it for messages that contain values supplied by the
+ * application.
+ */
+export const encodeMessageEffect: (message: Message) => Effect.Effect<Uint8Array, Schema.SchemaError> = Schema
+  .encodeEffect(codec)
+
+/** Returns the hash of a cluster's name for the header. */
+export const clusterHash = (cluster: string): number => fnv1a(cluster)
+
+/** The recipient value that allows any node to handle the frame. */
+export const anyone = 0
+
+/** Returns the hash of a node's name for the header. */
+export const recipientHash = (name: string): number => fnv1a(name) || 1
+
+/** Returns the recipient for the node that advertises an address. The space keeps the text apart from all names. */
+export const addressHash = (address: string): number => recipientHash(`at ${address}`)
+
+/** Returns a frame that consists of a header and the given encoded messages. */
+export const assemble = (
+  cluster: number,
+  messages: ReadonlyArray<Uint8Array>,
+  recipient: number = anyone
+): Uint8Array => {
+  let size = headerSize
+  for (const message of messages) size += message.length
+  const frame = new Uint8Array(size)
+  frame[0] = magic
+  frame[1] = wireVersion.written
+  frame[2] = cluster >>> 24
+  frame[3] = cluster >>> 16
+  frame[4] = cluster >>> 8
+  frame[5] = cluster
+  frame[6] = recipient >>> 24
+  frame[7] = recipient >>> 16
+  frame[8] = recipient >>> 8
+  frame[9] = recipient
+  let offset = headerSize
+  for (const message of messages) {
+    frame.set(message, offset)
+    offset += message.length
+  }
+  return frame
+}
+
+/** Encodes a frame with a single message. */
+export const encode = (cluster: number, message: Message): Uint8Array => assemble(cluster, [encodeMessage(message)])
+
+/** Skips messages that the node has already received. */
+export interface Deduplication {
+  /** Returns whether to skip the message between `start` and `end`. */
+  readonly isKnown: (bytes: Uint8Array, start: number, end: number) => boolean
+  /** Called with each decoded message. `isKnown` is always called for the message first. */
+  readonly onDecoded: (message: Message) => void
+}
+
+/**
+ * Decodes a frame. Never throws, whatever the frame contains. Time and memory use are at most linear in the size of the
+ * frame.
+ */
+export const decode = (cluster: number, frame: Uint8Array, deduplication?: Deduplication): Decoded => {
+  const foreign = refusalOf(cluster, frame)
+  if (foreign !== undefined) return refused(foreign)
+  // a frame without messages is malformed
+  return frame.length === headerSize ? refused("Malformed") : decodeMessages(frame, headerSize, deduplication)
+}
+
+/** Decodes the messages from `start` to the end of the bytes. See {@link decode}. */
+export const decodeMessages = (frame: Uint8Array, start: number, deduplication?: Deduplication): Decoded => {
+  const messages: Array<Message> = []
+  const encoded: Array<Uint8Array> = []
+  const dropped: Array<DropReason> = []
+  let offset = start
+  while (offset < frame.length) {
+    const end = endOfMessage(frame, offset)
+    if (end > frame.length) {
+      dropped.push("Malformed")
+      break
+    }
+    if (deduplication === undefined || !deduplication.isKnown(frame, offset, end)) {
+      const bytes = frame.subarray(offset, end)
+      const message = probes.decode(frame, offset, end) ?? decodeMessage(bytes)
+      if (message !== undefined) {
+        messages.push(message)
+        encoded.push(bytes)
+        deduplication?.onDecoded(message)
+      } else {
+        dropped.push("UndecodableMessage")
+        if (dropped.length === maxUndecodable && end < frame.length) {
+          dropped.push("Malformed")
+          break
+        }
+      }
+    }
+    offset = end
+  }
+  return { messages, encoded, dropped }
+}
+
+/** Decodes a request or a response: a frame with exactly one message. */
+export const decodeSingle = (cluster: number, frame: Uint8Array): Decoded => {
+  const several = refusalOf(cluster, frame) === undefined && endOfMessage(frame, headerSize) !== frame.length
+  return several ? refused("Malformed") : decode(cluster, frame)
+}
+
+/** Maximum size of an `AnswerLimit`, in bytes. */
+const maxLimitSize = 16
+
+/** Decodes a request: a frame with one message, and optionally an `AnswerLimit` before it. */
+export const decodeRequest = (cluster: number, frame: Uint8Array): Decoded & { readonly limit: number } => {
+  const end = refusalOf(cluster, frame) === undefined ? endOfMessage(frame, headerSize) : Infinity
+  if (end >= frame.length) return { ...decodeSingle(cluster, frame), limit: Infinity }
+  const isLimited = end <= headerSize + maxLimitSize && endOfMessage(frame, end) === frame.length
+  const { dropped, encoded, messages } = isLimited ? decode(cluster, frame) : refused("Malformed")
+  const [first] = messages
+  if (first?._tag !== "AnswerLimit") return { ...refused(dropped[0] ?? "Malformed"), limit: Infinity }
+  return { dropped, encoded: encoded.slice(1), messages: messages.slice(1), limit: first.bytes }
+}
+
+/**
+ * Returns the reason why the node must drop the whole frame, or `undefined` if the node can read the frame.
+ *
+ * @param own the {@link recipientHash} of this node. If undefined, the recipient is not checked
+ */
+export const refusalOf = (cluster: number, frame: Uint8Array, own?: number): DropReason | undefined => {
+  if (frame.length < headerSize || frame[0] !== magic) return "Malformed"
+  if (!isReadable(wireVersion, versionOf(frame))) return "ForeignVersion"
+  if (clusterOf(frame) !== cluster) return "ForeignCluster"
+  const recipient = uint32At(frame, 6)
+  return own === undefined || recipient === anyone || recipient === own ? undefined : "Misdirected"
+}
+
+/** Returns the version of the protocol in the header. */
+export const versionOf = (frame: Uint8Array): number => frame[1]!
+
+/**
+ * Returns a message that explains a protocol version mismatch and says which node to upgrade.
+ */
+export const describeForeignVersion = (version: number): string =>
+  `it speaks version ${version} of the gossip protocol, and this node reads ${describeReadable(wireVersion)}. ` +
+  `Upgrade ${version > wireVersion.newest ? "this node" : "the other node"}, one release after the other`
+
+/** Returns the hash of the cluster in the header. */
+export const clusterOf = (frame: Uint8Array): number => uint32At(frame, 2)
+
+const uint32At = (frame: Uint8Array, at: number): number =>
+  ((frame[at]! << 24) | (frame[at + 1]! << 16) | (frame[at + 2]! << 8) | frame[at + 3]!) >>> 0
+
+// Returns the position after the message that begins at `start`, or `Infinity` if its length is invalid. The length is
+// a varint: 7 bits per byte, the least significant bits first. The length has at most 4 bytes, because a frame is
+// smaller than 2^28 bytes.
+const endOfMessage = (frame: Uint8Array, start: number): number => {
+  let length = 0
+  let factor = 1
+  for (let i = start; i < start + 4 && i < frame.length; i++) {
+    const byte = frame[i]!
+    length += (byte & 0x7f) * factor
+    if (byte < 0x80) return length === 0 ? Infinity : i + 1 + length
+    factor *= 128
+  }
+  return Infinity
+}

@@ -1,0 +1,562 @@
+import type { Address } from "../../Address.ts"
+import type { Rumor } from "../../Strategy.ts"
+import { fnv1a, mix } from "../base/hash.ts"
+import type { Message, Tag } from "../base/message.ts"
+import type { MemberChange, Protocol, ProtocolContext } from "../base/protocol.ts"
+import { ActiveStrategies } from "./activeStrategies.ts"
+import type { ActiveStrategy } from "./activeStrategy.ts"
+import { AntiEntropy } from "./antiEntropy.ts"
+import type * as Public from "./broadcastMachine.ts"
+import { minPieceSize } from "./bulkPull.ts"
+import { type Content, contentId, hashId, maxWholeSize } from "./contentId.ts"
+import { type Environment, RumorClock } from "./environment.ts"
+import { LazyPush } from "./lazyPush.ts"
+import type * as Wire from "./messages.ts"
+import { maxPulledRumors, unpackIds } from "./messages.ts"
+import { maxRumorSize, pulledRumorOverhead, pullResponseSize, sizeOf } from "./messageSizes.ts"
+import { PendingRequests } from "./pendingRequests.ts"
+import { PublishRate } from "./publishRate.ts"
+import { RumorSender } from "./rumorSender.ts"
+import { type HeldRumor, replicaTopicPrefix, RumorStore } from "./rumorStore.ts"
+import { batchInterval, type Refusal, signatureOverhead, SignedRumors } from "./signedRumors.ts"
+import { countControl, countPayload, type Counts, SpreadCounts } from "./spreadCounts.ts"
+import type { SpreadReport } from "./spreadReport.ts"
+
+type Of<Kind extends Tag> = Extract<Message, { readonly _tag: Kind }>
+
+const handles: ReadonlyArray<Tag> = [
+  "Rumor",
+  "IHave",
+  "IWant",
+  "Feedback",
+  "Offer",
+  "Pull",
+  "RumorDigest",
+  "PullRequest",
+  "PullResponse"
+]
+
+/**
+ * Messages that this node accepts only from members. These messages trigger large responses, and the sender address of
+ * a datagram can be forged. `IWant` is not in this list, because non-members get only announcements in response to it.
+ */
+const onlyFromMembers: ReadonlySet<Tag> = new Set<Tag>(["IHave", "Offer", "Pull", "RumorDigest"])
+
+const nothing = new Uint8Array(0)
+const none: ReadonlyArray<never> = []
+
+/** Upper bound for the size of a rumor without its payload, in bytes. */
+const maxHeadSize = 512
+
+/**
+ * When a node stops, it pushes its own recent rumors once more. It pushes at most `maxLastRumors` rumors, none older
+ * than `maxLastAge` milliseconds.
+ */
+const maxLastRumors = 64
+const maxLastAge = 2000
+
+/** The name that metrics use for rumors with an unknown strategy. */
+const unknownStrategy = "unknown"
+
+/** A rumor that waits to be published. */
+interface Publication {
+  readonly payload: Uint8Array
+  readonly onPublished: (result: Public.PublishResult) => void
+}
+
+/** The state that the new state machine takes over after a restart. */
+interface Snapshot {
+  /** The start time of the node. A restart does not change it. */
+  readonly startedAt: number
+  readonly slept: number
+  readonly store: RumorStore
+  readonly counts: SpreadCounts
+  readonly unreachable: ReadonlySet<string>
+  readonly signed: SignedRumors | undefined
+}
+
+class BroadcastMachine implements Public.BroadcastMachine {
+  readonly #environment: Environment
+  readonly #startedAt: number
+  #previous: Snapshot | undefined
+  readonly #strategies: ActiveStrategies
+  readonly #requests: PendingRequests
+  readonly #publishRate: PublishRate
+  /** Rumors that wait to be published. The key is the topic. */
+  readonly #publications = new Map<string, Set<Publication>>()
+  /** Dead members, which may have missed rumors. */
+  readonly #unreachable: Set<string>
+  #antiEntropy: AntiEntropy | undefined
+  #isSweeping = false
+  /**
+   * A hash that is different for each process, so that two processes with the same random seed do not choose the same
+   * ids.
+   */
+  readonly #process: number
+  readonly #signed: SignedRumors | undefined
+  /** Whether a timer for the next signature is set. New rumors wait for this timer. */
+  #isBatching = false
+
+  constructor(context: ProtocolContext, options: Public.Options, previous: Snapshot | undefined) {
+    const clock = new RumorClock(context, previous?.slept ?? 0)
+    const counts = previous?.counts ?? new SpreadCounts(options.onStrategy ?? (() => {}))
+    const environment = {
+      ...{ context, options, clock, counts },
+      store: new RumorStore(options, clock.now),
+      sender: new RumorSender(context, clock)
+    }
+    this.#environment = environment
+    this.#previous = previous
+    this.#startedAt = previous?.startedAt ?? clock.now
+    this.#unreachable = new Set(previous?.unreachable)
+    this.#process = fnv1a(`${context.id} ${context.address} ${context.wallClock}`)
+    this.#signed = previous?.signed ?? (options.proofs && new SignedRumors(options.proofs, this.#process))
+    this.#publishRate = new PublishRate(options, clock.now)
+    this.#strategies = new ActiveStrategies(environment, new LazyPush(environment))
+    this.#requests = new PendingRequests(
+      environment,
+      counts.of(options.strategy.name),
+      (rumor, from) => this.#receiveRumor(rumor, from)
+    )
+  }
+
+  snapshot(): Snapshot {
+    const { clock, counts, store } = this.#environment
+    const { slept } = clock
+    return { startedAt: this.#startedAt, slept, store, counts, unreachable: this.#unreachable, signed: this.#signed }
+  }
+
+  reports(): ReadonlyMap<string, SpreadReport> {
+    return this.#environment.counts.all
+  }
+
+  get held(): Public.BroadcastMachine["held"] {
+    const { store } = this.#environment
+    return { rumors: store.size, bytes: store.bytes }
+  }
+
+  get pendingRequests(): number {
+    return this.#requests.size
+  }
+
+  // ---------------------------------------------------------------------------
+  // start and stop
+  // ---------------------------------------------------------------------------
+
+  start(): void {
+    const { options } = this.#environment
+    if (options.antiEntropy !== "off") {
+      this.#antiEntropy = new AntiEntropy(this.#environment, this.#requests)
+    }
+    this.updateTopics()
+    if (this.#previous !== undefined) this.#inherit(this.#previous.store)
+    this.#previous = undefined
+    this.#publishBatch()
+    this.#requestSweep()
+    this.#antiEntropy?.request()
+  }
+
+  #inherit(previous: RumorStore): void {
+    const { context, store } = this.#environment
+    store.inherit(previous)
+    // discard the stored rumors after a second consecutive defect, because one of them may be the cause
+    if (context.restarts > 1) return
+    for (const { rumor } of previous.held()) {
+      store.restore({ rumor, strategy: this.#strategies.ofRumor(rumor.topic, rumor.strategy) })
+    }
+  }
+
+  /** Pushes this node's latest rumors once more, in case no other node has received them yet. */
+  onStop(): void {
+    this.#publishBatch()
+    const { clock, store } = this.#environment
+    let left = maxLastRumors
+    for (const { rumor, strategy } of store.held()) {
+      const isOwn = rumor.hops === 0 && clock.now - rumor.bornAt <= maxLastAge
+      if (!isOwn || rumor.isLarge || strategy === undefined) continue
+      if (left-- === 0) return
+      for (const peer of strategy.selector.next(2)) strategy.push(peer.address, rumor)
+    }
+  }
+
+  // ---------------------------------------------------------------------------
+  // changes
+  // ---------------------------------------------------------------------------
+
+  updateTopics(): void {
+    this.#strategies.refresh(this.#environment.store.held())
+  }
+
+  onClockSet(): void {
+    this.#environment.clock.onClockSet()
+  }
+
+  onMember({ address, id, status }: MemberChange): void {
+    if (status === "Dead") this.#unreachable.add(id)
+    // after a partition, both nodes may have missed rumors
+    else if (this.#unreachable.delete(id) && status === "Alive") this.#antiEntropy?.reunite(address)
+  }
+
+  // ---------------------------------------------------------------------------
+  // messages
+  // ---------------------------------------------------------------------------
+
+  receive(from: Address, message: Message): void {
+    const { context } = this.#environment
+    if (onlyFromMembers.has(message._tag) && !context.members.hasAddress(from)) return this.#drop("Stranger")
+    switch (message._tag) {
+      case "Rumor":
+        return this.#receiveRumor(message, from)
+      case "IHave":
+        return this.#requests.add(from, unpack(message.ids), unpack(message.large), message.repair === true)
+      case "IWant":
+        return this.#sendRequested(from, message)
+      case "Feedback":
+      case "Offer":
+      case "Pull": {
+        for (const { instance, strategy } of this.#strategies.all()) {
+          if (strategy.kind === message.strategy) instance.receive(message, from)
+        }
+        return
+      }
+      case "RumorDigest":
+        return this.#antiEntropy?.receive(message, from)
+      // other messages are only valid over a stream
+      default:
+        return this.#drop("Unexpected")
+    }
+  }
+
+  piggyback(room: number, to: Address): ReadonlyArray<Uint8Array> {
+    const { piggybacking } = this.#strategies
+    // piggyback only on datagrams to members, because a strategy counts every rumor that it returns as sent
+    if (piggybacking.length === 0 || !this.#environment.context.members.hasAddress(to)) return none
+    const messages: Array<Uint8Array> = []
+    let left = room
+    for (const { counts, instance } of piggybacking) {
+      for (const message of instance.piggyback!(left, to)) {
+        messages.push(message)
+        left -= message.length
+        countPayload(counts, message.length)
+      }
+    }
+    return messages
+  }
+
+  #drop(reason: string): void {
+    this.#environment.context.count("drops", reason)
+  }
+
+  /** Sends rumors that a peer has requested with `IWant`. */
+  #sendRequested(to: Address, { ids }: Of<"IWant">): void {
+    const { sender, store } = this.#environment
+    const found = []
+    for (const id of new Set(unpack(ids))) {
+      const held = store.get(id)
+      if (held !== undefined) found.push({ rumor: held.rumor, counts: this.#countsOf(held.strategy) })
+    }
+    if (found.length > 0) sender.respond(to, found, found[0]!.counts, { requested: true })
+  }
+
+  #countsOf(strategy: ActiveStrategy | undefined): Counts {
+    return strategy?.counts ?? this.#environment.counts.of(unknownStrategy)
+  }
+
+  // ---------------------------------------------------------------------------
+  // publishing
+  // ---------------------------------------------------------------------------
+
+  publish(topic: string, payload: Uint8Array, onPublished: Publication["onPublished"]): void {
+    const isFirst = this.#publications.size === 0
+    const publications = this.#publications.get(topic)
+    if (publications === undefined) this.#publications.set(topic, new Set([{ payload, onPublished }]))
+    else publications.add({ payload, onPublished })
+    // if other rumors are waiting, a timer is already set
+    if (isFirst) this.#publishWaiting()
+  }
+
+  /**
+   * Publishes waiting rumors as fast as the rate limit allows. Topics take turns, so that many rumors in one topic do
+   * not delay the others.
+   */
+  #publishWaiting(): void {
+    const { clock, context } = this.#environment
+    // deleting and adding a topic moves it to the end of the map, so that the other topics come first
+    for (const [topic, publications] of this.#publications) {
+      const delay = this.#publishRate.delay(clock.now, context.members.size + 1)
+      if (delay > 0) {
+        context.setTimer(delay, () => this.#publishWaiting())
+        return
+      }
+      const [publication] = publications
+      publications.delete(publication!)
+      this.#publications.delete(topic)
+      if (publications.size > 0) this.#publications.set(topic, publications)
+      publication!.onPublished(this.#publish(topic, publication!.payload))
+    }
+  }
+
+  #publish(topic: string, payload: Uint8Array): Public.PublishResult {
+    const { context, options } = this.#environment
+    const signed = this.#signedOf(topic)
+    const overhead = signed === undefined ? 0 : signatureOverhead
+    const limit = Math.max(0, Math.min(options.maxPayloadSize, maxPayloadSize(context, topic)) - overhead)
+    if (payload.length > limit) return { _tag: "TooLarge", size: payload.length, limit }
+    const content = {
+      topic,
+      origin: context.id,
+      publishedAt: Math.max(0, Math.floor(context.wallClock)),
+      strategy: this.#strategies.ofTopic(topic).strategy.kind,
+      payload
+    }
+    if (signed === undefined) return { _tag: "Published", id: this.#spread(this.#withId(content)) }
+    const id = signed.add(content)
+    if (!this.#isBatching || signed.isFull) this.#publishBatch()
+    return { _tag: "Published", id }
+  }
+
+  /** Returns `undefined` if the rumors of a topic need no signature. Replicas sign their writes themselves. */
+  #signedOf(topic: string): SignedRumors | undefined {
+    return this.#signed === undefined || topic.startsWith(replicaTopicPrefix) ? undefined : this.#signed
+  }
+
+  /** Signs and spreads the waiting rumors. Later rumors wait for `batchInterval`, so that they share a signature. */
+  #publishBatch(): void {
+    const rumors = this.#signed?.take() ?? none
+    for (const rumor of rumors) this.#spread(rumor)
+    if (rumors.length === 0 || this.#isBatching) return
+    this.#isBatching = true
+    this.#environment.context.setTimer(batchInterval, () => {
+      this.#isBatching = false
+      this.#publishBatch()
+    })
+  }
+
+  /** Begins to spread a rumor of this node, and returns its id. */
+  #spread(content: Content & { readonly id: number }): number {
+    const strategy = this.#strategies.ofTopic(content.topic)
+    const rumor = this.#withSize({ ...content, bornAt: this.#environment.clock.now, hops: 0 })
+    strategy.counts.published++
+    this.#add({ rumor, strategy })
+    strategy.instance.onRumor(rumor, undefined, undefined, false)
+    return rumor.id
+  }
+
+  // with identities no id is random, because a member could otherwise take the id of a signed rumor
+  #contentId(content: Content): number | undefined {
+    return this.#signed === undefined ? contentId(content) : hashId(content)
+  }
+
+  #withId(content: Omit<Rumor, "id" | "bornAt" | "hops" | "isLarge">): Omit<Rumor, "bornAt" | "hops" | "isLarge"> {
+    const id = this.#contentId(content)
+    if (id === undefined) return { ...content, id: this.#randomId() }
+    // the same payload was already published in the same millisecond, so change the timestamp to get a different id
+    if (this.#environment.store.has(id)) return this.#withId({ ...content, publishedAt: content.publishedAt + 1 })
+    return { ...content, id }
+  }
+
+  #randomId(): number {
+    const { context: { random }, store } = this.#environment
+    while (true) {
+      const high = (Math.floor(random.nextDoubleUnsafe() * 0x20_0000) ^ mix(this.#process, 1)) & 0x1f_ffff
+      const low = (Math.floor(random.nextDoubleUnsafe() * 0x1_0000_0000) ^ this.#process) >>> 0
+      const id = high * 0x1_0000_0000 + low
+      if (!store.has(id)) return id
+    }
+  }
+
+  #withSize(rumor: Omit<Rumor, "isLarge">): Rumor {
+    return { ...rumor, isLarge: maxRumorSize(rumor) > this.#environment.context.maxDatagramSize }
+  }
+
+  // ---------------------------------------------------------------------------
+  // rumors from other nodes
+  // ---------------------------------------------------------------------------
+
+  #receiveRumor(message: Wire.Rumor, from: Address): void {
+    const { clock: { now }, options, store } = this.#environment
+    const { age = 0, counter, hops = 0, id, origin, payload, publishedAt, strategy: kind, topic } = message
+    const isTooLarge = payload.length > options.maxPayloadSize
+    const refusal = store.has(id) || isTooLarge && this.#signed === undefined ? undefined : this.#check(message)
+    if (refusal !== undefined) {
+      this.#requests.refute(id, from)
+      return this.#drop(refusal)
+    }
+    const request = this.#requests.close(id, from)
+    const bornAt = now - age
+    if (store.has(id)) {
+      store.addDuplicate({ id, bornAt, topic }, now)
+      return this.#receiveDuplicate(message, from)
+    }
+    if (store.isTooOld(bornAt, now)) return this.#drop("TooOld")
+    if (isTooLarge) {
+      store.refuse(id, now)
+      return this.#drop("TooLarge")
+    }
+    const strategy = this.#strategies.ofRumor(topic, kind)
+    if (strategy === undefined) this.#drop("UnknownStrategy")
+    const rumor = this.#withSize({
+      ...{ id, topic, origin, publishedAt, bornAt, strategy: kind },
+      hops: hops + 1,
+      // copy the payload, so that the store does not keep the whole datagram in memory
+      payload: payload.length === payload.buffer.byteLength ? payload : payload.slice()
+    })
+    this.#add({ rumor, strategy })
+    // do not spread a rumor that arrived through anti-entropy, because most nodes already have it
+    const isRepair = request === undefined ? message.repair === true : request.isRepair
+    if (isRepair) return
+    strategy?.instance.onRumor(rumor, from, counter, request !== undefined || message.requested === true)
+  }
+
+  /** Returns the reason for refusing a new rumor, or `undefined` if its id and its signature are right. */
+  #check(rumor: Wire.Rumor): Refusal | undefined {
+    const signed = this.#signedOf(rumor.topic)
+    if (signed !== undefined) return signed.check(rumor, this.#environment.store.generation)
+    return (this.#contentId(rumor) ?? rumor.id) === rumor.id ? undefined : "Forged"
+  }
+
+  #receiveDuplicate({ counter, id, repair, requested, strategy: kind, topic }: Wire.Rumor, from: Address): void {
+    const held = this.#environment.store.get(id)
+    const strategy = held === undefined ? this.#strategies.ofRumor(topic, kind) : held.strategy
+    this.#countsOf(strategy).redundant++
+    if (held === undefined || requested === true || repair === true) return
+    strategy?.instance.onDuplicate(held.rumor, from, counter)
+  }
+
+  /** Stores a new rumor. Delivers the rumor to subscribers, unless it was published before this node started. */
+  #add(held: HeldRumor): void {
+    const { rumor, strategy } = held
+    const { clock: { now }, context, options, store } = this.#environment
+    this.#publishRate.add(rumor.payload.length, rumor.hops === 0)
+    const displaced = store.add(held, now, this.#requests.bytes)
+    const payload = this.#signedOf(rumor.topic)?.accept(rumor, store.generation)
+    for (const _ of displaced) this.#drop("RumorsFull")
+    this.#forget(displaced)
+    this.#requestSweep()
+    this.#antiEntropy?.request()
+    if (rumor.bornAt < this.#startedAt) return
+    const counts = this.#countsOf(strategy)
+    counts.delivered++
+    if (rumor.hops > 0) {
+      const age = now - rumor.bornAt
+      counts.delaySumMillis += age
+      counts.delayMaxMillis = Math.max(counts.delayMaxMillis, age)
+      counts.hopsMax = Math.max(counts.hopsMax, rumor.hops)
+    }
+    context.defer(() => options.onRumor(payload === undefined ? rumor : { ...rumor, payload }))
+  }
+
+  // ---------------------------------------------------------------------------
+  // streams
+  // ---------------------------------------------------------------------------
+
+  respond(_from: Address, request: Message, limit: number): Message | undefined {
+    if (request._tag !== "PullRequest") return undefined
+    const { context, counts, options } = this.#environment
+    const found = this.#findPulled(request.ids)
+    // record that the peer will request these rumors later, so that the store keeps them
+    this.#findPulled(request.later)
+    const minimum = maxWholeSize + pullResponseSize + pulledRumorOverhead + maxHeadSize
+    const room = Math.min(context.maxExchangeSize, Math.max(limit, minimum))
+    const [first] = found
+    const isWhole = first === undefined || request.offset === undefined && countFitting(room, found) > 0
+    const response = isWhole ? this.#wholeRumors(found, room) : this.#piece(first, request.offset ?? 0, room)
+    countControl(counts.of(options.strategy.name), response)
+    return response
+  }
+
+  #findPulled(ids: Uint8Array | undefined): Array<HeldRumor> {
+    const { clock, store } = this.#environment
+    const found: Array<HeldRumor> = []
+    for (const id of new Set(unpack(ids))) {
+      const held = store.get(id)
+      if (held === undefined) continue
+      held.pulledAt = clock.now
+      found.push(held)
+    }
+    return found
+  }
+
+  #wholeRumors(held: ReadonlyArray<HeldRumor>, room: number): Of<"PullResponse"> {
+    const count = Math.min(maxPulledRumors, countFitting(room, held))
+    const rumors = held.slice(0, count).map(({ rumor, strategy }) => {
+      const message = this.#environment.sender.message(rumor, { requested: true })
+      countPayload(this.#countsOf(strategy), sizeOf(message))
+      return message
+    })
+    return { _tag: "PullResponse", rumors, ...(count < held.length ? { more: true } : undefined) }
+  }
+
+  /** Returns a piece of a payload that is too large for one response. */
+  #piece({ rumor, strategy }: HeldRumor, offset: number, room: number): Of<"PullResponse"> {
+    const { payload } = rumor
+    const overhead = maxRumorSize({ ...rumor, payload: nothing }) + pullResponseSize + pulledRumorOverhead
+    const piece = payload.subarray(offset, offset + Math.max(minPieceSize, room - overhead))
+    const message = { ...this.#environment.sender.message(rumor, { requested: true }), payload: piece }
+    const counts = this.#countsOf(strategy)
+    // all pieces of a payload count as one payload in the metrics
+    if (offset === 0) countPayload(counts, sizeOf(message))
+    else counts.payloadBytes += sizeOf(message)
+    return { _tag: "PullResponse", rumors: [message], size: payload.length, ...(offset === 0 ? undefined : { offset }) }
+  }
+
+  // ---------------------------------------------------------------------------
+  // forgetting
+  // ---------------------------------------------------------------------------
+
+  #requestSweep(): void {
+    const { context, options: { retention }, store } = this.#environment
+    if (this.#isSweeping || store.isEmpty || retention === Infinity) return
+    this.#isSweeping = true
+    context.setTimer(Math.max(1000, retention / 8), () => this.#sweep())
+  }
+
+  #sweep(): void {
+    const { clock, store } = this.#environment
+    this.#isSweeping = false
+    this.#forget(store.sweep(clock.now))
+    this.#strategies.refresh(store.held())
+    this.#requestSweep()
+  }
+
+  /** Tells the strategies that some of their rumors are no longer in the store. */
+  #forget(dropped: ReadonlyArray<HeldRumor>): void {
+    if (dropped.length === 0) return
+    const ids = new Map<ActiveStrategy, Array<number>>()
+    for (const { rumor, strategy } of dropped) {
+      if (strategy === undefined) continue
+      const some = ids.get(strategy)
+      if (some === undefined) ids.set(strategy, [rumor.id])
+      else some.push(rumor.id)
+    }
+    for (const [{ instance }, some] of ids) instance.forget(some)
+  }
+}
+
+const unpack = (ids: Uint8Array | undefined): ReadonlyArray<number> => ids === undefined ? none : unpackIds(ids)!
+
+/** Returns how many of the rumors fit into a response of `room` bytes. */
+const countFitting = (room: number, rumors: ReadonlyArray<HeldRumor>): number => {
+  let left = room - pullResponseSize
+  for (let i = 0; i < rumors.length; i++) {
+    left -= maxRumorSize(rumors[i]!.rumor) + pulledRumorOverhead
+    if (left < 0) return i
+  }
+  return rumors.length
+}
+
+/** Returns the maximum size of a payload that fits into one response, in bytes. */
+const maxPayloadSize = ({ id, maxExchangeSize }: ProtocolContext, topic: string): number => {
+  const head = { id: Number.MAX_SAFE_INTEGER, topic, origin: id, publishedAt: 2 ** 48, hops: 0, strategy: 255 }
+  // the payload's length prefix takes up to four more bytes
+  const overhead = maxRumorSize({ ...head, payload: nothing }) + 8
+  return Math.max(0, maxExchangeSize - pullResponseSize - pulledRumorOverhead - overhead)
+}
+
+export const makeProtocol = (options: Public.Options): Protocol<Public.BroadcastMachine> => ({
+  name: "broadcast",
+  handles,
+  probes: ["IWant"],
+  make: (context, previous) =>
+    new BroadcastMachine(context, options, previous instanceof BroadcastMachine ? previous.snapshot() : undefined)
+})

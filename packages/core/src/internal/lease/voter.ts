@@ -1,0 +1,124 @@
+/**
+ * The votes of one voter. A vote records which node got a lease and until when. Before that time, the voter grants the
+ * lease to no other node.
+ */
+import { leaseActions, type LeaseRequest } from "./messages.ts"
+
+/**
+ * Leases are safe if the clocks of a voter and a holder run at rates that differ by at most this factor. A voter
+ * reserves a lease for its holder for `clockFactor * duration`.
+ */
+export const clockFactor = 1.1
+
+/**
+ * Maximum number of leases that a voter remembers. At this limit, the voter forgets leases that have ended. If none has
+ * ended, the voter refuses requests for new leases.
+ */
+export const maxLeases = 65_536
+
+/** A voter's most recent vote on a lease. */
+interface Vote {
+  readonly holder: string
+  readonly session: number
+  /** The sequence number of the last request that the voter accepted from this session. */
+  readonly sequence: number
+  /** The highest token that the voter knows for this lease. */
+  readonly token: number
+  /** The voter grants the lease to no other session before this time. */
+  readonly expiresAt: number
+}
+
+/** The answer of a voter. The voter has accepted all names that are not in `refused`. */
+export interface Ballot {
+  readonly refused: ReadonlyArray<string>
+  /** The node that holds the first refused lease. */
+  readonly holder: string | undefined
+  /**
+   * The highest token that the voter knows for the refused leases. Set only if the token in the request was too low.
+   */
+  readonly token: number | undefined
+}
+
+export class Voter {
+  readonly #votes = new Map<string, Vote>()
+  /**
+   * Upper bound for the tokens of all leases that this voter has forgotten. This number is at least the start time of
+   * this voter.
+   */
+  #forgottenToken: number
+  /**
+   * The earliest expiry time of any vote, as of the last clean-up. Another clean-up before this time would remove
+   * nothing.
+   */
+  #nextEndAt = -Infinity
+  /** How long the voter reserves a lease for its holder, in milliseconds on the voter's clock. */
+  readonly #promise: number
+  /**
+   * A restarted voter does not remember its earlier votes. As in PaxosLease, it stays silent until all those votes must
+   * have expired.
+   */
+  readonly #silentUntil: number
+
+  /**
+   * @param duration the duration of a lease, in milliseconds
+   * @param unixTime `now`, expressed as Unix time
+   */
+  constructor(duration: number, now: number, unixTime: number) {
+    this.#forgottenToken = unixTime
+    this.#promise = duration * clockFactor
+    this.#silentUntil = now + this.#promise
+  }
+
+  /** Answers a request. Returns `undefined` while the voter is silent. */
+  vote(
+    { action, sender, sequence, session, token }: LeaseRequest,
+    names: ReadonlyArray<string>,
+    now: number
+  ): Ballot | undefined {
+    if (now < this.#silentUntil) return undefined
+    const refused: Array<string> = []
+    let holder: string | undefined
+    let highest: number | undefined
+    for (const name of names) {
+      const vote = this.#votes.get(name)
+      const isOwn = vote !== undefined && vote.holder === sender && vote.session === session
+      const isActive = vote !== undefined && now < vote.expiresAt
+      const last = vote?.token ?? this.#forgottenToken
+      if (isActive && !isOwn) {
+        // this voter has granted the lease to another node, so there is nothing to release
+        if (action === leaseActions.release) continue
+        holder ??= vote.holder
+        refused.push(name)
+      } else if (isOwn && sequence < vote.sequence) {
+        // A later request has arrived before this one. If the later request has extended the lease, this request
+        // changes nothing.
+        if (action === leaseActions.acquire || !isActive) refused.push(name)
+      } else if (action === leaseActions.acquire && token <= last && !(isOwn && sequence === vote.sequence)) {
+        highest = Math.max(highest ?? 0, last)
+        refused.push(name)
+      } else if (vote === undefined && !this.#makeRoom(now)) {
+        refused.push(name)
+      } else {
+        const expiresAt = action === leaseActions.release ? -Infinity : now + this.#promise
+        this.#votes.set(name, { holder: sender, session, sequence, token: Math.max(last, token), expiresAt })
+      }
+    }
+    return { refused, holder, token: highest }
+  }
+
+  /** Removes expired votes if the table is full. Returns whether there is space for another vote. */
+  #makeRoom(now: number): boolean {
+    if (this.#votes.size < maxLeases) return true
+    if (now < this.#nextEndAt) return false
+    this.#nextEndAt = Infinity
+    for (const [name, { expiresAt, token }] of this.#votes) {
+      if (now < expiresAt) {
+        this.#nextEndAt = Math.min(this.#nextEndAt, expiresAt)
+        continue
+      }
+      this.#forgottenToken = Math.max(this.#forgottenToken, token)
+      this.#votes.delete(name)
+    }
+    return this.#votes.size < maxLeases
+  }
+}

@@ -1,0 +1,34 @@
+/** State and operations that the parts of ClusterBus share. */
+import type { Address } from "../../../Address.ts"
+import type { Message } from "../../base/message.ts"
+import type { MembershipState } from "../membershipState.ts"
+import type { Entry } from "../memberTable.ts"
+import { updatesOf } from "../memberUpdate.ts"
+import type { UpdateRules } from "../updateRules.ts"
+import type { BusSettings } from "./settings.ts"
+
+export class Bus {
+  readonly state: MembershipState
+  readonly rules: UpdateRules
+  readonly settings: BusSettings
+
+  constructor(state: MembershipState, rules: UpdateRules, settings: BusSettings) {
+    this.state = state
+    this.rules = rules
+    this.settings = settings
+  }
+
+  /** Sends a message to all live members, as Redis does. */
+  broadcast(message: Message): void {
+    const { context, self, table } = this.state
+    for (const entry of table.live) if (entry !== self) context.send(entry.state.address, message)
+  }
+
+  /** Sends a member's state to a node that may not know it yet: a death, a leave, or a newer incarnation. */
+  sendState(entry: Entry, to: Address): void {
+    const { context, now, settings } = this.state
+    const [update] = updatesOf(entry, context.id, now, settings.deadRetention)
+    if (update?._tag === "Dead") context.send(to, { _tag: "Fail", update })
+    else if (update?._tag === "Alive" || update?._tag === "Left") context.send(to, update)
+  }
+}

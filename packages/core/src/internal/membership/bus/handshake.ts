@@ -1,0 +1,103 @@
+/**
+ * Handshakes with nodes that are not members yet. A handshake starts when such a node sends a ping, or when a member
+ * reports it.
+ *
+ * This node pings such a node until it answers. A node becomes a member only after it has answered a ping itself, so
+ * wrong names or addresses never enter the table. If the other node does not answer, this node tells the members that
+ * have reported it. The members that have reported a node may need this information to declare it FAIL.
+ */
+import type { Address } from "../../../Address.ts"
+import { type Entry, keyOf } from "../memberTable.ts"
+import type { Bus } from "./bus.ts"
+import type { BusPong, Section } from "./messages.ts"
+import { reportValidity, retriesPerTimeout } from "./settings.ts"
+
+interface Candidate {
+  readonly id: string
+  readonly address: Address
+  readonly incarnation: number
+  readonly nonce: number
+  since: number
+  sentAt: number
+  /** Members that have reported the node. */
+  readonly reporters: Set<Entry>
+}
+
+/** Maximum number of handshakes at a time. */
+const maxCandidates = 1024
+
+/** Time until the first ping is repeated, in milliseconds. */
+const firstRetry = 250
+
+/** Maximum number of reporters that are kept for a node. */
+const maxReporters = 64
+
+export class Handshakes {
+  readonly #bus: Bus
+  readonly #ping: (to: Pick<Candidate, "id" | "address">, nonce: number) => void
+  readonly #candidates = new Map<string, Candidate>()
+
+  constructor(bus: Bus, ping: (to: Pick<Candidate, "id" | "address">, nonce: number) => void) {
+    this.#bus = bus
+    this.#ping = ping
+  }
+
+  /** @param reporter the member that has reported the node. Undefined if the node has sent a message itself */
+  start({ address, id, incarnation }: Pick<Section, "id" | "address" | "incarnation">, reporter?: Entry): void {
+    const { context, now } = this.#bus.state
+    // this node has the address now, so the name belongs to a process that had the address before
+    if (address === context.address) return
+    const key = keyOf({ id, address })
+    const known = this.#candidates.get(key)
+    if (known !== undefined) {
+      if (reporter !== undefined && known.reporters.size < maxReporters) known.reporters.add(reporter)
+      return
+    }
+    if (this.#candidates.size >= maxCandidates) return context.count("drops", "HandshakesFull")
+    const nonce = this.#bus.state.nonce()
+    const reporters = new Set(reporter === undefined ? [] : [reporter])
+    this.#candidates.set(key, { id, address, incarnation, nonce, since: now, sentAt: now, reporters })
+    this.#ping({ id, address }, nonce)
+  }
+
+  /** Whether a pong answers a handshake. */
+  isAnswer({ nonce, self }: typeof BusPong.Type): boolean {
+    return this.#candidates.get(keyOf(self))?.nonce === nonce
+  }
+
+  /**
+   * Called when this process was paused. Extends the handshake timeouts by the length of the pause, because unread
+   * answers may have arrived during the pause.
+   */
+  extend(pause: number): void {
+    for (const candidate of this.#candidates.values()) candidate.since += pause
+  }
+
+  /** Repeats pings, and ends the handshakes of nodes that have become members or do not answer. */
+  tick(): void {
+    const { settings, settings: { nodeTimeout }, state: { now, table } } = this.#bus
+    for (const [key, candidate] of this.#candidates) {
+      const entry = table.get(key)
+      const silence = now - candidate.since
+      const isMember = entry !== undefined && !entry.isGone
+      if (isMember || silence > nodeTimeout + reportValidity(settings)) this.#candidates.delete(key)
+      else if (silence <= nodeTimeout && now - candidate.sentAt >= this.#retryDelay(candidate)) {
+        candidate.sentAt = now
+        this.#ping(candidate, candidate.nonce)
+      }
+    }
+  }
+
+  // the first delay is short, so that the loss of a datagram does not delay a new member by seconds
+  #retryDelay({ sentAt, since }: Candidate): number {
+    return Math.min(this.#bus.settings.nodeTimeout / retriesPerTimeout, Math.max(firstRetry, sentAt - since))
+  }
+
+  /** Returns the nodes that `to` has reported and that do not answer this node. */
+  *silent(to: Entry): Iterable<Section> {
+    const { settings: { nodeTimeout }, state: { now, table } } = this.#bus
+    for (const [key, { address, id, incarnation, reporters, since }] of this.#candidates) {
+      if (now - since > nodeTimeout && reporters.has(to) && !table.get(key)) yield { id, address, incarnation }
+    }
+  }
+}

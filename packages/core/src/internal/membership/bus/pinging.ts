@@ -1,0 +1,184 @@
+/**
+ * Pings members, and marks members that do not answer as PFAIL, as Redis's `clusterCron` does.
+ *
+ * A member counts as reachable only if it answers this node's pings. Other datagrams are no proof: they can be
+ * forged, or come from a member that can send but not receive.
+ */
+import type { Entry } from "../memberTable.ts"
+import type { Bus } from "./bus.ts"
+import type { BusPong } from "./messages.ts"
+import { retriesPerTimeout } from "./settings.ts"
+
+/** As Redis does, a node chooses some random members at this interval in milliseconds, and pings one of them. */
+const randomPingInterval = 1000
+const randomPingCandidates = 5
+
+/** Tracks the pings to a live member and its answers. */
+export interface Peer {
+  readonly entry: Entry
+  /** When the member last answered this node. */
+  answeredAt: number
+  /** The latest known time at which the member answered any node: Redis's `pong_received`. */
+  pongAt: number
+  /** Uptime of the member at the time of that answer, as reported by the member. */
+  uptime: number
+  /** The ping that the member has not answered yet. The field `since` corresponds to Redis's `ping_sent`. */
+  ping: { readonly nonce: number; since: number; sentAt: number } | undefined
+  /**
+   * The key of the last failing member that this node has reported to this peer. The next message continues after this
+   * key.
+   */
+  lastReported: string
+}
+
+export class Pinging {
+  /** Members that are PFAIL. */
+  readonly pfails = new Set<Entry>()
+  readonly #bus: Bus
+  readonly #send: (to: Entry, nonce: number) => void
+  readonly #onPfail: (entry: Entry) => void
+  readonly #peers = new Map<Entry, Peer>()
+  #randomPingAt = 0
+
+  constructor(bus: Bus, send: (to: Entry, nonce: number) => void, onPfail: (entry: Entry) => void) {
+    this.#bus = bus
+    this.#send = send
+    this.#onPfail = onPfail
+  }
+
+  peer(entry: Entry): Peer | undefined {
+    return this.#peers.get(entry)
+  }
+
+  add(entry: Entry): void {
+    this.#peers.set(entry, {
+      entry,
+      answeredAt: -Infinity,
+      pongAt: -Infinity,
+      uptime: 0,
+      ping: undefined,
+      lastReported: ""
+    })
+  }
+
+  remove(entry: Entry): void {
+    this.#peers.delete(entry)
+    this.pfails.delete(entry)
+  }
+
+  /** Called when a member has a new incarnation. Drops the results for the earlier incarnation. */
+  renew(entry: Entry): void {
+    const peer = this.#peers.get(entry)
+    if (peer === undefined) return
+    peer.ping = undefined
+    peer.uptime = 0
+    this.pfails.delete(entry)
+    // publish no event here, because the update already causes one
+    entry.isDoubted = false
+  }
+
+  // ---------------------------------------------------------------------------
+  // ticks
+  // ---------------------------------------------------------------------------
+
+  start(): void {
+    this.#randomPingAt = this.#bus.state.now + this.#bus.state.context.random.nextDoubleUnsafe() * randomPingInterval
+    // forget pings sent before this node left the cluster, because it ignored their answers
+    for (const peer of this.#peers.values()) if (!this.pfails.has(peer.entry)) peer.ping = undefined
+  }
+
+  tick(): void {
+    const { now } = this.#bus.state
+    if (now >= this.#randomPingAt) {
+      this.#randomPingAt = now + randomPingInterval
+      this.#pingRandom()
+    }
+    for (const peer of this.#peers.values()) this.#check(peer)
+  }
+
+  /** Chooses some random members, and pings the member whose last answer is the oldest. */
+  #pingRandom(): void {
+    const { state } = this.#bus
+    let chosen: Peer | undefined
+    for (let i = 0; i < randomPingCandidates; i++) {
+      const peer = this.#peers.get(state.table.live[state.draw(state.table.live.length)]!)
+      if (peer === undefined || peer.ping !== undefined) continue
+      if (chosen === undefined || peer.pongAt < chosen.pongAt) chosen = peer
+    }
+    if (chosen !== undefined) this.ping(chosen)
+  }
+
+  #check(peer: Peer): void {
+    const { settings: { nodeTimeout }, state: { now } } = this.#bus
+    const { ping } = peer
+    const isPfail = this.pfails.has(peer.entry)
+    if (ping === undefined) {
+      // As in Redis, this node sends no ping if the member has recently answered another node. But while any member is
+      // PFAIL, this node pings all members itself, because its pings report the PFAIL.
+      const heardAt = this.pfails.size > 0 ? peer.answeredAt : peer.pongAt
+      if (now - heardAt >= nodeTimeout / 2) this.ping(peer)
+      return
+    }
+    if (!isPfail && now - ping.since >= nodeTimeout) this.#markPfail(peer)
+    if (now - ping.sentAt >= nodeTimeout / (this.pfails.has(peer.entry) ? 2 : retriesPerTimeout)) this.ping(peer)
+  }
+
+  #markPfail({ entry }: Peer): void {
+    const { rules, state: { context } } = this.#bus
+    this.pfails.add(entry)
+    context.count("probes", "failed")
+    context.count("suspicions", "started")
+    rules.setDoubt(entry, true)
+    this.#onPfail(entry)
+  }
+
+  ping(peer: Peer): void {
+    const { state } = this.#bus
+    if (peer.ping === undefined) peer.ping = { nonce: state.nonce(), since: state.now, sentAt: state.now }
+    else peer.ping.sentAt = state.now
+    this.#send(peer.entry, peer.ping.nonce)
+  }
+
+  /**
+   * Called when this process was paused. The pause does not count towards a member's timeout, because unread answers
+   * may have arrived.
+   */
+  extend(pause: number): void {
+    for (const { ping } of this.#peers.values()) if (ping !== undefined) ping.since += pause
+  }
+
+  // ---------------------------------------------------------------------------
+  // answers
+  // ---------------------------------------------------------------------------
+
+  /** Returns whether the pong answers this node's latest ping. */
+  onPong(entry: Entry, { nonce, self, uptime }: typeof BusPong.Type): boolean {
+    const { rules, state: { context, now } } = this.#bus
+    const peer = this.#peers.get(entry)
+    if (peer === undefined) return false
+    if (peer.ping?.nonce !== nonce || self.incarnation < entry.state.incarnation) {
+      // do not count the first pong from a new member as late, because it answers a handshake
+      if (peer.answeredAt !== -Infinity) context.count("drops", "LatePong")
+      return false
+    }
+    context.count("probes", "direct")
+    peer.answeredAt = now
+    peer.pongAt = now
+    peer.uptime = uptime
+    peer.ping = undefined
+    this.pfails.delete(entry)
+    rules.onAnswer(entry)
+    return true
+  }
+
+  /**
+   * Handles another node's report about when a member last answered. The member's uptime identifies the answer, so that
+   * each answer counts only once. Otherwise two nodes could keep an old answer fresh by reporting it to each other.
+   */
+  onReportedPong(entry: Entry, age: number, uptime: number): void {
+    const peer = this.#peers.get(entry)
+    if (peer === undefined || peer.ping !== undefined || uptime <= peer.uptime) return
+    peer.uptime = uptime
+    peer.pongAt = Math.max(peer.pongAt, this.#bus.state.now - age)
+  }
+}

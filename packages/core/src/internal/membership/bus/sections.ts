@@ -1,0 +1,152 @@
+/**
+ * The gossip sections of pings and pongs. Each section describes one member, as the sender sees it (Redis's
+ * `clusterMsgDataGossip`).
+ */
+import type { Admission } from "../admission.ts"
+import { type Entry, keyOf } from "../memberTable.ts"
+import { proofOverhead } from "../memberUpdate.ts"
+import type { Bus } from "./bus.ts"
+import type { FailureReports } from "./failureReports.ts"
+import type { Handshakes } from "./handshake.ts"
+import { maxSections, type Section } from "./messages.ts"
+import type { Pinging } from "./pinging.ts"
+
+/** As in Redis, a message has sections for a tenth of the members, but for at least 3 members. */
+const share = 10
+const minSections = 3
+
+/**
+ * Upper bounds for the size of a section, and of a message without sections. The sizes of names, addresses and metadata
+ * are added separately.
+ */
+export const sectionOverhead = 32
+export const headerOverhead = 72
+
+const maxUint32 = 0xffff_ffff
+
+/** Upper bound for the size of a string in UTF-8 bytes. */
+const sizeOfText = (text: string): number => {
+  let size = text.length
+  for (let i = 0; i < text.length; i++) if (text.charCodeAt(i) > 0x7f) size += 2
+  return size
+}
+
+const sizeOf = ({ address, id }: { readonly id: string; readonly address: string }): number =>
+  sectionOverhead + sizeOfText(id) + address.length
+
+/**
+ * Sorts sections by key. The sections after `last` come first, so that all sections take turns, even if members join
+ * and leave.
+ */
+const continueAfter = (sections: Array<Section>, last: string): void => {
+  const rank = new Map(sections.map((section) => {
+    const key = keyOf(section)
+    return [section, key > last ? `0${key}` : `1${key}`] as const
+  }))
+  sections.sort((a, b) => rank.get(a)! < rank.get(b)! ? -1 : 1)
+}
+
+export class Sections {
+  readonly #bus: Bus
+  readonly #pinging: Pinging
+  readonly #reports: FailureReports
+  readonly #handshakes: Handshakes
+  readonly #admission: Admission
+
+  constructor(bus: Bus, pinging: Pinging, reports: FailureReports, handshakes: Handshakes, admission: Admission) {
+    this.#admission = admission
+    this.#bus = bus
+    this.#pinging = pinging
+    this.#reports = reports
+    this.#handshakes = handshakes
+  }
+
+  /**
+   * Returns the sections for a message to `to`. The sections describe all members that are PFAIL, and some random other
+   * members. If not all PFAIL members fit, the next message continues with the rest, because a majority may need each
+   * report. A node that is not a member gets no sections.
+   */
+  make(to: Entry | undefined): Array<Section> {
+    if (to === undefined) return []
+    const { clusterSize, context, identity, metadata } = this.#bus.state
+    const sections: Array<Section> = []
+    let room = context.maxDatagramSize - headerOverhead - sizeOfText(context.id) - context.address.length -
+      metadata.length - (identity === undefined ? 0 : proofOverhead)
+    const add = (section: Section, reserved: number): boolean => {
+      const size = sizeOf(section)
+      if (room - size < reserved || sections.length >= maxSections) return false
+      room -= size
+      sections.push(section)
+      return true
+    }
+    // subtract 2, because no section describes this node or the receiver
+    const wanted = Math.min(Math.max(minSections, Math.floor(clusterSize / share)), clusterSize - 2)
+    const others = this.#bus.state.choosePeers(wanted, (entry) => entry !== to && this.#hasAnswered(entry))
+    const least = others.slice(0, minSections).reduce((sum, { state }) => sum + sizeOf(state), 0)
+    const reserved = Math.min(least, Math.floor(room / 2))
+    const failing = [...this.#failing(to)]
+    const peer = this.#pinging.peer(to)
+    if (peer !== undefined && failing.length > 1) continueAfter(failing, peer.lastReported)
+    for (const section of failing) {
+      if (!add(section, reserved)) break
+      if (peer !== undefined) peer.lastReported = keyOf(section)
+    }
+    for (const entry of others) if (!add(this.#sectionOf(entry), 0)) break
+    return sections
+  }
+
+  *#failing(to: Entry): Iterable<Section> {
+    for (const entry of this.#pinging.pfails) {
+      const { address, id, incarnation } = entry.state
+      if (entry !== to) yield { id, address, incarnation }
+    }
+    yield* this.#handshakes.silent(to)
+  }
+
+  #hasAnswered(entry: Entry): boolean {
+    const peer = this.#pinging.peer(entry)
+    return peer !== undefined && !this.#pinging.pfails.has(entry) && peer.pongAt !== -Infinity &&
+      !this.#bus.state.isUnconfirmed(entry)
+  }
+
+  #sectionOf(entry: Entry): Section {
+    const { address, id, incarnation } = entry.state
+    const { pongAt, uptime } = this.#pinging.peer(entry)!
+    const pong = Math.min(maxUint32, Math.max(0, Math.ceil(this.#bus.state.now - pongAt)))
+    return { id, address, incarnation, pong, uptime }
+  }
+
+  /** Handles the gossip sections received from a live member. */
+  receive(sections: ReadonlyArray<Section>, by: Entry): void {
+    for (const section of sections) this.#receive(section, by)
+  }
+
+  #receive(section: Section, by: Entry): void {
+    const { rules, state: { self, table } } = this.#bus
+    // ignore incarnations that are too far in the future: other nodes would refuse a FAIL with such an incarnation
+    if (rules.clock.refuses(section)) return
+    const entry = table.get(keyOf(section))
+    if (entry === self || entry === by) return
+    if (entry === undefined) {
+      return this.#admission.verify(by.state.address, section, () => this.#handshakes.start(section, by))
+    }
+    const isPfail = section.pong === undefined
+    if (entry.isGone) {
+      const isNewer = section.incarnation > entry.state.incarnation
+      const isOutdated = !isNewer && (isPfail || entry.state.status === "Left")
+      if (isOutdated) return this.#bus.sendState(entry, by.state.address)
+      // this node thinks that the member is gone, but the sender reaches it, for example after a partition
+      return isPfail ? undefined : this.#handshakes.start(section, by)
+    }
+    if (isPfail) this.#reports.add(entry, by, section.incarnation)
+    else this.#reports.withdraw(entry, by)
+    const peer = this.#pinging.peer(entry)
+    if (peer === undefined || entry.isGone) return
+    if (section.incarnation > entry.state.incarnation) {
+      // ping the member, because its answer contains its new state
+      if (peer.ping === undefined) this.#pinging.ping(peer)
+    } else if (!isPfail && section.incarnation === entry.state.incarnation && !this.#reports.has(entry)) {
+      this.#pinging.onReportedPong(entry, section.pong, section.uptime ?? 0)
+    }
+  }
+}

@@ -1,0 +1,275 @@
+/**
+ * The code that all membership protocols share: the member table, joining, leaving and removing members.
+ *
+ * `gossipMachine.ts` extends it for Swim and Heartbeat, and `majority/busMachine.ts` for ClusterBus.
+ */
+import type { Address } from "../../Address.ts"
+import { maxMemberUpdates, type MemberUpdate, type Message } from "../base/message.ts"
+import type { Machine, ProtocolContext } from "../base/protocol.ts"
+import { Admission } from "./admission.ts"
+import { type ForgetResult, Forgetting } from "./forgetting.ts"
+import type { NodeIdentity } from "./identity/signedContent.ts"
+import { Joining, type OnJoined, type SeedQuery } from "./joining.ts"
+import { Lifecycle, type Participation } from "./lifecycle.ts"
+import { isLive, type Member } from "./member.ts"
+import type { MembershipEvent } from "./membershipEvent.ts"
+import { type Defences, type Handlers, MembershipState, type Source } from "./membershipState.ts"
+import type { Entry } from "./memberTable.ts"
+import { sizeOf, updatesOf } from "./memberUpdate.ts"
+import { type OnProbed, ProbeResults } from "./probeResults.ts"
+import type { Settings } from "./settings.ts"
+import { UpdateRules } from "./updateRules.ts"
+
+/** Options that a node gives to its membership protocol. */
+export interface NodeOptions {
+  readonly seeds: ReadonlyArray<Address>
+  readonly metadata: Uint8Array
+  readonly identity?: NodeIdentity | undefined
+  readonly defences: Defences
+  /** Called with each event, after the step in which it happened. */
+  readonly onEvent: (event: MembershipEvent) => void
+}
+
+/** A running membership protocol, as `Membership` uses it. */
+export interface MembershipMachine extends Machine {
+  readonly self: Member
+  /** Returns all members, this node included. Each name occurs only once. */
+  readonly members: () => Array<Member>
+  readonly member: (id: string) => Member | undefined
+  /** Whether the node has left, and has not joined again. */
+  readonly hasLeft: boolean
+  /** Whether the node takes part in the cluster: the node has met another node, or it has no seeds. */
+  readonly hasJoined: boolean
+  /** Lifeguard's local health: 0 is healthy. Undefined for protocols that do not measure local health. */
+  readonly localHealth: number | undefined
+  readonly join: (seeds: ReadonlyArray<Address>, onJoined: OnJoined) => void
+  readonly leave: (onLeft: () => void) => void
+  readonly setMetadata: (metadata: Uint8Array) => void
+  /**
+   * Probes a member immediately, and suspects it if it does not answer. Returns false if there is no member with this
+   * name. In all other cases, `onProbed` is called once.
+   */
+  readonly probeNow: (id: string, onProbed: OnProbed) => boolean
+  /** Removes a dead member on all nodes. */
+  readonly forget: (id: string) => ForgetResult
+  /** Returns the key of a member, if nodes have identities. */
+  readonly publicKeyOf: (id: string) => Uint8Array | undefined
+  /** Declares all members with a revoked key dead. */
+  readonly expelRevoked: () => void
+  /** Looks for members that this node knew before its process restarted. */
+  readonly recall: (members: ReadonlyArray<Pick<Member, "id" | "address">>) => void
+  /** Returns the member table. After a defect, the node passes it to the state machine that replaces this one. */
+  readonly updates: () => ReadonlyArray<MemberUpdate>
+}
+
+/** The base class of all membership protocols. */
+export abstract class BaseMachine implements MembershipMachine, Handlers, Participation {
+  readonly gate: Admission
+  protected readonly context: ProtocolContext
+  protected readonly state: MembershipState
+  protected readonly rules: UpdateRules
+  protected readonly joining: Joining
+  protected readonly lifecycle: Lifecycle
+  protected readonly probeResults = new ProbeResults()
+  readonly #forgetting: Forgetting
+  readonly #known: ReadonlyArray<MemberUpdate> | undefined
+
+  constructor(
+    context: ProtocolContext,
+    settings: Settings,
+    options: NodeOptions & { readonly votes?: boolean; readonly pauseTolerance: number },
+    previous: MembershipMachine | undefined
+  ) {
+    this.context = context
+    this.state = new MembershipState(
+      context,
+      settings,
+      { votes: true, ...options, previous },
+      this,
+      (entry) => this.#forgetting.remove(entry)
+    )
+    this.rules = new UpdateRules(this.state, this, () => this.#forgetting.startRepeating())
+    this.gate = new Admission(this.state, this.rules)
+    this.#forgetting = new Forgetting(this.state, this.rules, this)
+    this.joining = new Joining(this.state, this.#forgetting, {
+      seeds: options.seeds,
+      formerPeers: previous?.members().filter((member) => isLive(member) && member.id !== context.id) ?? [],
+      contact: (to, query) => this.contact(to, query)
+    })
+    this.lifecycle = new Lifecycle(this.state, this.rules, this.#forgetting, this.joining, this)
+    // after the second restart in a row, start without the old table, because the table may have caused the defect
+    this.#known = previous === undefined ? undefined : context.restarts === 1 ? previous.updates() : []
+  }
+
+  // ---------------------------------------------------------------------------
+  // functions that each protocol implements
+  // ---------------------------------------------------------------------------
+
+  abstract receive(from: Address, message: Message, encoded: Uint8Array): void
+  abstract participate(isRejoining: boolean): void
+  abstract sendLeave(): void
+  abstract hasSentLeave(): boolean
+  abstract spread(entry: Entry, update: MemberUpdate, encoded?: Uint8Array): void
+  abstract probe(entry: Entry): void
+  /**
+   * Probes a live member for the application, and suspects it if it does not answer. The result goes to
+   * {@link BaseMachine.probeResults}.
+   */
+  protected abstract examine(entry: Entry): void
+  /** Exchanges member tables with the node at an address: see {@link Joining}. */
+  protected abstract contact(to: Address, query: SeedQuery | undefined): void
+
+  get probeTime(): number {
+    return 0
+  }
+  onAlive(_entry: Entry): void {}
+  onSuspect(_entry: Entry): void {}
+  onGone(entry: Entry): void {
+    this.probeResults.complete(entry, false)
+    this.joining.search()
+  }
+  onForgotten(entry: Entry): void {
+    this.probeResults.complete(entry, false)
+  }
+  onDoubt(): void {}
+  onKnown(_update: MemberUpdate, _encoded?: Uint8Array): void {}
+  onRefuted(_update: MemberUpdate): void {}
+  onPause(_millis: number): void {}
+  onSleep(_millis: number): void {}
+  interpret(update: MemberUpdate, _source: Source, _entry: Entry | undefined): MemberUpdate {
+    return update
+  }
+
+  // ---------------------------------------------------------------------------
+  // the node
+  // ---------------------------------------------------------------------------
+
+  start(): void {
+    this.lifecycle.start(this.#known)
+  }
+
+  onStop(): void {
+    this.lifecycle.stop()
+  }
+
+  onClockSet(): void {
+    // on some systems the monotonic clock stops while the computer sleeps, so only the wall clock shows how long it
+    // slept
+    this.state.detectSleep(this.rules.clock.onClockSet())
+  }
+
+  get isSeed(): boolean {
+    return this.joining.isSeed
+  }
+
+  nameAt(address: Address, isLive: boolean): string | undefined {
+    const { table } = this.state
+    const live = table.liveAt(address)
+    if (live !== undefined || isLive) return live?.state.id
+    return table.goneAt(address)?.state.id ?? this.#forgetting.former.find((each) => each.address === address)?.id
+  }
+
+  // ---------------------------------------------------------------------------
+  // the application
+  // ---------------------------------------------------------------------------
+
+  get self(): Member {
+    return this.state.self.member!
+  }
+
+  members(): Array<Member> {
+    const { self, table } = this.state
+    // another process may also claim this node's name, but for the local application the name always refers to this
+    // node
+    return table.members().map((member) => member.id === self.state.id ? self.member! : member)
+  }
+
+  member(id: string): Member | undefined {
+    const { self, table } = this.state
+    return id === self.state.id ? self.member : table.ownerOf(id)?.member
+  }
+
+  get hasLeft(): boolean {
+    return this.state.phase === "left"
+  }
+
+  get hasJoined(): boolean {
+    const { clusterSize, phase } = this.state
+    return phase === "running" && (clusterSize > 1 || !this.joining.isIsolated)
+  }
+
+  get localHealth(): number | undefined {
+    return undefined
+  }
+
+  join(seeds: ReadonlyArray<Address>, onJoined: OnJoined): void {
+    this.lifecycle.join(seeds, onJoined)
+  }
+
+  leave(onLeft: () => void): void {
+    this.lifecycle.leave(onLeft)
+    this.probeResults.end()
+  }
+
+  probeNow(id: string, onProbed: OnProbed): boolean {
+    const { phase, self, table } = this.state
+    const entry = id === self.state.id ? self : table.ownerOf(id)
+    if (entry === undefined) return false
+    if (entry === self || entry.isGone || phase !== "running") onProbed(entry === self)
+    else {
+      this.probeResults.add(entry, onProbed)
+      this.examine(entry)
+    }
+    return true
+  }
+
+  setMetadata(metadata: Uint8Array): void {
+    this.lifecycle.setMetadata(metadata)
+  }
+
+  forget(id: string): ForgetResult {
+    return this.#forgetting.forget(id)
+  }
+
+  publicKeyOf(id: string): Uint8Array | undefined {
+    const { self, table } = this.state
+    return (id === self.state.id ? self : table.ownerOf(id))?.publicKey
+  }
+
+  expelRevoked(): void {
+    const { identity, self, table } = this.state
+    const revoked = table.live.filter(({ publicKey }) => publicKey && identity?.signer.isRevoked(publicKey))
+    for (const entry of revoked) if (entry !== self) this.rules.declareDead(entry)
+  }
+
+  recall(members: ReadonlyArray<Pick<Member, "id" | "address">>): void {
+    this.#forgetting.recall(members)
+    this.joining.search()
+  }
+
+  // ---------------------------------------------------------------------------
+  // the whole table
+  // ---------------------------------------------------------------------------
+
+  /**
+   * Returns the table as updates, up to `room` bytes. If not all updates fit, the list starts at a random entry, so
+   * that each entry is sent in one of the next syncs.
+   */
+  updates(room = this.context.maxExchangeSize, isIncluded?: (entry: Entry) => boolean): Array<MemberUpdate> {
+    const { context, now, settings, table } = this.state
+    const entries = [...table.entries()].filter((entry) =>
+      !this.state.isUnconfirmed(entry) && isIncluded?.(entry) !== false
+    )
+    const start = this.state.draw(entries.length)
+    const updates: Array<MemberUpdate> = []
+    let left = room
+    for (const entry of table.firstClaimsFirst([...entries.slice(start), ...entries.slice(0, start)])) {
+      for (const update of updatesOf(entry, context.id, now, settings.deadRetention)) {
+        left -= sizeOf(update)
+        if (left < 0 || updates.length === maxMemberUpdates) return updates
+        updates.push(update)
+      }
+    }
+    return updates
+  }
+}

@@ -1,0 +1,50 @@
+/** Collects entries for one message, up to its maximum size. */
+import { maxEntries, packedEntrySize, packEntries } from "./messages.ts"
+
+/** Number of bytes in a message that are reserved for fields other than the entries. */
+const reserved = 4096
+
+/** Returns the maximum size of an entry in a message of at most `maxBytes` bytes. */
+export const maxEntrySize = (maxBytes: number): number => maxBytes - reserved
+
+export class EntryPacker {
+  readonly #maxEntrySize: number
+  /** Number of bytes that only the first entry may use. This reserve keeps messages small on a slow link. */
+  readonly #reserve: number
+  readonly #entries: Array<Uint8Array> = []
+  /** Number of bytes still available for entries. */
+  room: number
+
+  /**
+   * @param room number of bytes in a message of `maxBytes` bytes that the entries can use
+   * @param limit maximum size of the message on a slow link. Only a single entry may exceed it
+   */
+  constructor(room: number, maxBytes: number, limit = Infinity) {
+    this.room = room
+    this.#reserve = Math.max(0, maxBytes - limit)
+    this.#maxEntrySize = maxEntrySize(maxBytes)
+  }
+
+  get count(): number {
+    return this.#entries.length
+  }
+
+  /**
+   * Adds an entry. Returns `false` if the message has no room for it. If the entry is too large for any message, the
+   * function skips it and returns `true`.
+   */
+  add(entry: Uint8Array): boolean {
+    if (entry.length > this.#maxEntrySize) return true
+    const size = packedEntrySize(entry)
+    const isFirst = this.#entries.length === 0 && size <= this.room
+    if (!isFirst && (size > this.room - this.#reserve || this.#entries.length === maxEntries)) return false
+    this.room -= size
+    this.#entries.push(entry)
+    return true
+  }
+
+  /** Returns the `entries` field of a message. The field is absent if there are no entries. */
+  packed(): { entries?: Uint8Array } {
+    return this.#entries.length === 0 ? {} : { entries: packEntries(this.#entries) }
+  }
+}

@@ -1,0 +1,113 @@
+/**
+ * An item is a hash that represents an entry while two nodes compare their sets.
+ *
+ * An item is a keyed 64-bit hash of the entry's key and version. For a CRDT, it is a hash of the key and the encoded
+ * state. If two sets have the same items, they have the same entries. The probability that two of 100,000 entries have
+ * the same item is 3 · 10^-10.
+ */
+
+import { mixWords } from "../base/hash.ts"
+
+/** An item: 64 bits, stored as two numbers, because a `bigint` would be ten times slower. */
+export interface Item {
+  readonly high: number
+  readonly low: number
+}
+
+/** The key for the hash function: two 32-bit numbers. */
+export type HashKey = readonly [low: number, high: number]
+
+const rotate = (x: number, bits: number): number => (x << bits) | (x >>> (32 - bits))
+
+/** HalfSipHash-2-4 with an output of 64 bits: the variant of SipHash (Aumasson, Bernstein 2012) for 32-bit words. */
+export const hash = (key: HashKey, bytes: Uint8Array): Item => {
+  let v0 = key[0]
+  let v1 = key[1] ^ 0xee
+  let v2 = 0x6c796765 ^ key[0]
+  let v3 = 0x74656462 ^ key[1]
+  const rounds = (count: number) => {
+    for (let i = 0; i < count; i++) {
+      v0 = (v0 + v1) | 0
+      v1 = rotate(v1, 5) ^ v0
+      v0 = rotate(v0, 16)
+      v2 = (v2 + v3) | 0
+      v3 = rotate(v3, 8) ^ v2
+      v0 = (v0 + v3) | 0
+      v3 = rotate(v3, 7) ^ v0
+      v2 = (v2 + v1) | 0
+      v1 = rotate(v1, 13) ^ v2
+      v2 = rotate(v2, 16)
+    }
+  }
+  const absorb = (word: number) => {
+    v3 ^= word
+    rounds(2)
+    v0 ^= word
+  }
+  const { length } = bytes
+  const whole = length & ~3
+  for (let i = 0; i < whole; i += 4) {
+    absorb(bytes[i]! | (bytes[i + 1]! << 8) | (bytes[i + 2]! << 16) | (bytes[i + 3]! << 24))
+  }
+  let last = length << 24
+  for (let i = whole; i < length; i++) last |= bytes[i]! << (8 * (i - whole))
+  absorb(last)
+  v2 ^= 0xee
+  rounds(4)
+  const low = (v1 ^ v3) >>> 0
+  v1 ^= 0xdd
+  rounds(4)
+  return { high: (v1 ^ v3) >>> 0, low }
+}
+
+/**
+ * Returns the check hash of an item. The check hash shows whether a sum in a coded symbol is a single item, or the
+ * XOR of several items.
+ */
+export const check = (high: number, low: number): number => mixWords(0x9e3779b9, high, low)
+
+/**
+ * Returns a number that identifies an item in a `Map` or `Set`. The probability that two items have the same number is
+ * 2^-53.
+ */
+export const keyOf = (high: number, low: number): number => (high & 0x1fffff) * 0x1_0000_0000 + low
+
+/** Calls `f` for each item in a list. */
+export const forEachItem = (items: Uint32Array, f: (high: number, low: number) => void): void => {
+  for (let i = 0; i < items.length; i += 2) f(items[i]!, items[i + 1]!)
+}
+
+/** A queue of items. */
+export class ItemQueue {
+  #items = new Uint32Array(32)
+  #start = 0
+  #end = 0
+
+  get size(): number {
+    return (this.#end - this.#start) / 2
+  }
+
+  readonly push = (high: number, low: number): void => {
+    if (this.#end === this.#items.length) {
+      const items = new Uint32Array(Math.max(32, 4 * this.size))
+      items.set(this.#items.subarray(this.#start, this.#end))
+      this.#end -= this.#start
+      this.#start = 0
+      this.#items = items
+    }
+    this.#items[this.#end++] = high
+    this.#items[this.#end++] = low
+  }
+
+  /**
+   * Returns up to `count` items from the front of the queue, without removing them. The result is a view, and the next
+   * `push` can overwrite it.
+   */
+  peek(count = this.size): Uint32Array {
+    return this.#items.subarray(this.#start, Math.min(this.#end, this.#start + 2 * count))
+  }
+
+  drop(count: number): void {
+    this.#start = Math.min(this.#end, this.#start + 2 * count)
+  }
+}

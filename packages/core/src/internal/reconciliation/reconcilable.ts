@@ -1,0 +1,55 @@
+/** The interface of a set that two nodes reconcile, and the options of a session. */
+import * as Schema from "effect/Schema"
+import type { Checksum, ItemIndex } from "./itemIndex.ts"
+import { packItems, type SessionRequest } from "./messages.ts"
+
+/** A set of entries: replicated entries, recent rumors, or members. */
+export interface Reconcilable<Key> {
+  /** The items of all entries. */
+  readonly index: ItemIndex<Key>
+  /** Returns the encoded entry of a key, or `undefined` if the entry must not be sent now. */
+  readonly read: (key: Key) => Uint8Array | undefined
+  /**
+   * Merges an encoded entry from a peer, and updates the index. The bytes are a view of a larger buffer, so copy them
+   * if you keep them. Returns `false` for a malformed entry, which ends the session.
+   */
+  readonly write: (entry: Uint8Array) => unknown
+}
+
+/**
+ * The strategy by which two nodes find the differences between their sets. With each strategy, the nodes first compare
+ * checksums.
+ *
+ * - `full`: the nodes compare all items (Demers et al. 1987, §1.3).
+ * - `ranges`: the nodes compare hashes of ranges, and then the items of small ranges (Meyer 2023).
+ * - `rateless`: one node sends coded symbols, from which the other calculates the differences (Yang et al. 2024).
+ */
+export const Strategy = Schema.Literals(["full", "ranges", "rateless"])
+export type Strategy = typeof Strategy.Type
+
+/** The direction in which entries are sent, as seen from the node that opens the session (Demers et al. 1987, §1.3). */
+export const Mode = Schema.Literals(["push", "pull", "pushPull"])
+export type Mode = typeof Mode.Type
+
+/** All strategies. A message identifies a strategy by its position in this list. */
+export const strategies = Strategy.literals
+
+/** Upper bound for the size of a message without its lists, in bytes. */
+export const headSize = 64
+
+/** Packs a checksum. */
+export const packChecksum = ({ checked, count, high, low }: Checksum): { count: number; sum: Uint8Array } => ({
+  count,
+  sum: packItems(Uint32Array.of(high, low, checked))
+})
+
+type CompareSets = Extract<SessionRequest, { readonly _tag: "CompareSets" }>
+
+/** Returns whether a packed checksum equals the checksum of this index. */
+export const hasChecksum = <Key>(
+  index: ItemIndex<Key>,
+  { count, sum }: Pick<CompareSets, "count" | "sum">
+): boolean => {
+  const own = packChecksum(index.checksum)
+  return count === own.count && sum.every((byte, at) => byte === own.sum[at])
+}

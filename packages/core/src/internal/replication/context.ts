@@ -1,0 +1,132 @@
+/** State and operations that the parts of the replication protocol share. */
+import type { Message } from "../base/message.ts"
+import type { Peer, ProtocolContext, RandomSource, Timer } from "../base/protocol.ts"
+import type { Proofs } from "../security/proofs.ts"
+import { Members } from "./members.ts"
+import type { Refusal, ReplicaEvent, Settings } from "./model.ts"
+import { ReplicaClock } from "./replicaClock.ts"
+import { signRequest, verifyResponse } from "./signedRequests.ts"
+import { type Time, zero } from "./timestamp.ts"
+
+/** Chooses peers: see `PeerSelection`. */
+export interface Selector {
+  readonly next: (count: number) => ReadonlyArray<Peer>
+  readonly acceptsAnyPeer?: boolean
+}
+
+export interface Options extends Settings {
+  readonly selector: (node: ProtocolContext) => Selector
+  /** Returns this node's incarnation in the membership protocol. */
+  readonly incarnation: () => number
+  /** Signs and verifies writes and requests. Absent if the node has no identity. */
+  readonly proofs?: Proofs | undefined
+  /** Called with each event, after the step in which it happened. */
+  readonly onEvent: (event: ReplicaEvent) => void
+}
+
+/** Age in milliseconds at which a tombstone is removed, even if some members may not have received it. */
+const maxTombstoneAge = 60_000
+
+/** Maximum number of different refusals that the node reports after a step. */
+const maxRefusals = 64
+
+export class ReplicaContext {
+  readonly node: ProtocolContext
+  readonly settings: Settings & { readonly maxTombstoneAge: number }
+  readonly members: Members
+  readonly clock: ReplicaClock
+  readonly selector: Selector
+  readonly proofs: Proofs | undefined
+  readonly #onEvent: (event: ReplicaEvent) => void
+  readonly #onStepEnd: () => void
+  #isInStep = false
+  /** The time of the last step. */
+  lastStepAt = -Infinity
+  #refusals = new Map<string, { collection: string; reason: Refusal; node: string; count: number; ahead: number }>()
+
+  /** @param onStepEnd called once after each step */
+  constructor(
+    node: ProtocolContext,
+    options: Options,
+    onStepEnd: () => void,
+    previous?: { readonly members: Members; readonly clock: Time }
+  ) {
+    this.node = node
+    this.settings = { ...options, maxTombstoneAge: Math.min(maxTombstoneAge, options.retention) }
+    this.members = new Members(node.id, options.incarnation, previous?.members)
+    this.clock = new ReplicaClock(node, this.members, options.maxClockSkew, previous?.clock ?? zero)
+    this.selector = options.selector(node)
+    this.proofs = options.proofs
+    this.#onEvent = options.onEvent
+    this.#onStepEnd = onStepEnd
+  }
+
+  get now(): number {
+    return this.node.now
+  }
+
+  get random(): RandomSource {
+    return this.node.random
+  }
+
+  /** Starts a step. Every entry point of the state machine must call this function first. */
+  step(): void {
+    if (this.#isInStep) return
+    this.lastStepAt = this.now
+    this.#isInStep = true
+    this.node.defer(() => {
+      this.#isInStep = false
+      this.#onStepEnd()
+    })
+  }
+
+  setTimer(delay: number, onTimer: () => void): Timer {
+    return this.node.setTimer(delay, () => {
+      this.step()
+      onTimer()
+    })
+  }
+
+  request(to: Peer, message: Message, onResponse: (response: Message | undefined) => void): void {
+    const { proofs, random } = this
+    const signed = proofs && signRequest(proofs, to.id, message, Math.floor(random.nextDoubleUnsafe() * 2 ** 32))
+    this.node.request(to.address, signed ?? message, (response) => {
+      this.step()
+      if (signed === undefined || response === undefined) return onResponse(response)
+      const verified = verifyResponse(proofs!, to.id, signed, response)
+      if (verified === undefined) this.drop("ReplicaForged")
+      onResponse(verified)
+    })
+  }
+
+  drop(reason: string): void {
+    this.node.count("drops", reason)
+  }
+
+  emit(event: ReplicaEvent): void {
+    this.node.defer(() => this.#onEvent(event))
+  }
+
+  /** Records that this node has refused data from a peer. The node reports all refusals from one step together. */
+  refuse(collection: string, reason: Refusal, node: string, ahead = 0): void {
+    const key = `${reason} ${node} ${collection}`
+    const refusal = this.#refusals.get(key)
+    if (refusal !== undefined) {
+      refusal.count++
+      refusal.ahead = Math.max(refusal.ahead, ahead)
+      return
+    }
+    if (this.#refusals.size >= maxRefusals) return
+    if (this.#refusals.size === 0) this.node.defer(() => this.#reportRefusals())
+    this.#refusals.set(key, { collection, reason, node, count: 1, ahead })
+  }
+
+  #reportRefusals(): void {
+    const refusals = this.#refusals
+    this.#refusals = new Map()
+    for (const refusal of refusals.values()) {
+      this.drop(`Replica${refusal.reason}`)
+      this.#onEvent({ _tag: "Refused", ...refusal })
+    }
+  }
+}

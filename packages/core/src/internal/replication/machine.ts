@@ -1,0 +1,484 @@
+/** The replication protocol of a node: one state machine for all of its replicated collections. */
+import type { Address } from "../../Address.ts"
+import { fnv1a } from "../base/hash.ts"
+import type { Message } from "../base/message.ts"
+import type { Machine, MemberChange, Protocol, ProtocolContext, Timer } from "../base/protocol.ts"
+import { AntiEntropy } from "./antiEntropy.ts"
+import type { ReplicatedCollection } from "./collection.ts"
+import { type Options, ReplicaContext } from "./context.ts"
+import { entryOf } from "./entries.ts"
+import type { Members } from "./members.ts"
+import type {
+  CollectionSize,
+  DroppedEntry,
+  Entry,
+  OpenOptions,
+  OpenResult,
+  Progress,
+  Version,
+  Write,
+  WriteResult
+} from "./model.ts"
+import { type Mutate, OpenCollection } from "./openCollection.ts"
+import { Responder } from "./responder.ts"
+import { chunkLimit } from "./session.ts"
+import { signResponse, verifyRequest } from "./signedRequests.ts"
+import { reportNotOpen } from "./stability.ts"
+import { atMillis, later, type Time } from "./timestamp.ts"
+
+/**
+ * A node whose clock is behind corrects the times of its writes only if it notices the error within this many
+ * milliseconds of starting.
+ */
+const maxCorrectedAge = 60_000
+
+/** A new node sends a summary to each of the first members that it discovers, up to this many. */
+const greetedAtFirst = 4
+
+/**
+ * How early or late a summary may be sent, as a fraction of the interval. Within this window, the summary is
+ * piggybacked on an outgoing datagram. If none is sent, the summary goes out on its own when the window ends.
+ */
+const intervalTolerance = 0.25
+
+/**
+ * Summaries are not piggybacked for this many milliseconds after a write or a message. The peer may not have received
+ * the write yet, and would open a useless session.
+ */
+const quietTime = 50
+
+const none: ReadonlyArray<never> = []
+
+/** The state that the new state machine takes over after a restart. */
+export interface Snapshot {
+  readonly clock: Time
+  readonly members: Members
+  readonly collections: ReadonlyMap<string, ReplicatedCollection>
+  /** The incarnation of this node's replica in each collection. Closed collections are included. */
+  readonly incarnations: ReadonlyMap<string, number>
+}
+
+export class ReplicaMachine implements Machine {
+  readonly #context: ReplicaContext
+  readonly #open = new Map<string, OpenCollection>()
+  readonly #collections = new Map<string, ReplicatedCollection>()
+  /** The collections whose entries are being restored. */
+  readonly #opening = new Map<
+    string,
+    { readonly open: OpenCollection; readonly complete: (result: OpenResult) => void }
+  >()
+  /**
+   * The collections from before a restart. The new state machine takes over each of them when the application opens it
+   * again.
+   */
+  readonly #inherited: Map<string, ReplicatedCollection>
+  readonly #incarnations: Map<string, number>
+  readonly #antiEntropy: AntiEntropy
+  readonly #responder: Responder
+  /** The timer that sends the next summary, unless the summary has already been piggybacked on another datagram. */
+  #intervalTimer: Timer | undefined
+  #lastIntervalAt = -Infinity
+  #isAwaitingStability = false
+  #hasSettledClock = false
+  /** The clock difference that was reported in the last `ClockSkewed` event. */
+  #reportedAhead = 0
+  readonly #startedAt: number
+
+  constructor(node: ProtocolContext, options: Options, previous: ReplicaMachine | undefined) {
+    const snapshot = previous?.snapshot
+    this.#context = new ReplicaContext(node, options, () => this.#endStep(), snapshot)
+    this.#startedAt = node.now
+    // start without the entries after two consecutive defects, because the entries may have caused them
+    this.#inherited = new Map(node.restarts <= 1 ? snapshot?.collections : [])
+    this.#incarnations = new Map(snapshot?.incarnations)
+    this.#antiEntropy = new AntiEntropy(this.#context, this.#collections)
+    this.#responder = new Responder(this.#context, (collection, peer) => this.#antiEntropy.open(collection, peer))
+  }
+
+  get snapshot(): Snapshot {
+    const collections = new Map([...this.#inherited, ...this.#collections])
+    return {
+      clock: this.#context.clock.last,
+      members: this.#context.members,
+      collections,
+      incarnations: new Map([
+        ...this.#incarnations,
+        ...[...collections].map(([name, { replica }]) => [name, replica.incarnation] as const)
+      ])
+    }
+  }
+
+  // ---------------------------------------------------------------------------
+  // reading
+  // ---------------------------------------------------------------------------
+
+  /** Returns the entry for a key, or its tombstone. */
+  read(name: string, key: Uint8Array): Entry | undefined {
+    return this.#collections.get(name)?.read(key)
+  }
+
+  /** Returns all entries except tombstones. The iterator is valid only until the next step. */
+  *entries(name: string): Iterable<Entry> {
+    const entries = this.#collections.get(name)?.entries
+    if (entries === undefined) return
+    for (const entry of entries.all()) if (!entries.isMap || !entry.isTombstone) yield entryOf(entry)
+  }
+
+  /** Returns the dropped entries that can be restored. */
+  *dropped(name: string): Iterable<DroppedEntry> {
+    const collection = this.#collections.get(name)
+    if (collection === undefined) return
+    for (const { entry: { counter, lifetime, millis, replica, value }, key } of collection.tombstones.dropped.all()) {
+      const timeToLive = lifetime === undefined ? undefined : Math.floor(lifetime.expiresAt - this.#context.now)
+      if (timeToLive !== undefined && timeToLive <= 0) continue
+      const { incarnation, node } = replica
+      const version = { timestamp: { millis, counter, node }, incarnation }
+      yield { key, value, state: undefined, version, timeToLive }
+    }
+  }
+
+  /** Returns `undefined` for a collection that is not open. */
+  size(name: string): CollectionSize | undefined {
+    return this.#collections.get(name)?.entries.size
+  }
+
+  // ---------------------------------------------------------------------------
+  // operations of the application
+  // ---------------------------------------------------------------------------
+
+  /** Opens a collection. Opening takes several steps if the collection has many entries. */
+  open(name: string, options: OpenOptions, complete: (result: OpenResult) => void): void {
+    this.#context.step()
+    const problem = this.#conflict(name)
+    if (problem !== undefined) return complete({ _tag: "Refused", problem })
+    const minIncarnation = (this.snapshot.incarnations.get(name) ?? -1) + 1
+    const open = OpenCollection.open(this.#context, name, options, minIncarnation, this.#inherited.get(name))
+    if (typeof open === "string") return complete({ _tag: "Refused", problem: open })
+    const opening = { open, complete }
+    this.#opening.set(name, opening)
+    this.#restore(name, opening)
+  }
+
+  #conflict(name: string): string | undefined {
+    if (this.#open.has(name) || this.#opening.has(name)) return `${name} is open already`
+    const nameHash = fnv1a(name)
+    for (const { collection } of [...this.#open.values(), ...[...this.#opening.values()].map(({ open }) => open)]) {
+      if (collection.nameHash !== nameHash) continue
+      return `the names ${name} and ${collection.name} have the same hash: rename one of them`
+    }
+    return undefined
+  }
+
+  /** Restores some entries, and sets a timer to restore the others in later steps. */
+  #restore(name: string, opening: { readonly open: OpenCollection; readonly complete: (result: OpenResult) => void }) {
+    // the application may have closed the collection in the meantime
+    if (this.#opening.get(name) !== opening) return
+    const { complete, open } = opening
+    const result = open.restore()
+    if (result === undefined) {
+      this.#context.setTimer(1, () => this.#restore(name, opening))
+      return
+    }
+    this.#opening.delete(name)
+    this.#inherited.delete(name)
+    if (result._tag === "Opened") {
+      this.#open.set(name, open)
+      this.#collections.set(name, open.collection)
+      // other nodes may already have entries of the collection
+      this.#antiEntropy.greet(1)
+    }
+    complete(result)
+  }
+
+  close(name: string): void {
+    this.#context.step()
+    const opening = this.#opening.get(name)
+    const open = opening?.open ?? this.#open.get(name)
+    if (open === undefined) return
+    this.#incarnations.set(name, open.collection.replica.incarnation)
+    this.#opening.delete(name)
+    this.#inherited.delete(name)
+    this.#open.delete(name)
+    this.#collections.delete(name)
+    if (opening === undefined) open.close()
+    else opening.complete({ _tag: "NotOpen" })
+  }
+
+  /** Writes to a map. See {@link Write}. */
+  write(name: string, writes: ReadonlyArray<Write>, complete: (result: WriteResult) => void): void {
+    this.#context.step()
+    const open = this.#open.get(name)
+    if (open === undefined) complete({ _tag: "NotOpen" })
+    else open.write(writes, complete)
+  }
+
+  /** Updates a CRDT. `mutate` gets the current state, and returns a delta or `undefined`. */
+  update(name: string, key: Uint8Array, mutate: Mutate, complete: (result: WriteResult) => void): void {
+    this.#context.step()
+    const open = this.#open.get(name)
+    if (open === undefined) complete({ _tag: "NotOpen" })
+    else open.update(key, mutate, complete)
+  }
+
+  /** Receives a rumor with writes from another node. The function copies the bytes that it keeps. */
+  receiveRumor(name: string, batch: Uint8Array, origin: string, publishedAt: number): void {
+    this.#context.step()
+    this.#collections.get(name)?.receiveRumor(batch, origin, publishedAt)
+  }
+
+  /** Reports the progress of a write until it is stable. Returns `false` if the collection is not open. */
+  watch(name: string, version: Version, onProgress: (progress: Progress) => void): boolean {
+    this.#context.step()
+    const open = this.#open.get(name)
+    open?.stability.watch(version, onProgress)
+    return open !== undefined
+  }
+
+  unwatch(name: string, onProgress: (progress: Progress) => void): void {
+    this.#open.get(name)?.stability.unwatch(onProgress)
+  }
+
+  // ---------------------------------------------------------------------------
+  // steps
+  // ---------------------------------------------------------------------------
+
+  start(): void {
+    this.#context.step()
+    this.#setIntervalTimer(this.#context.random.nextDoubleUnsafe())
+  }
+
+  /** @param intervals the delay until the next summary, as a number of intervals */
+  #setIntervalTimer(intervals: number): void {
+    this.#intervalTimer?.cancel()
+    this.#lastIntervalAt = this.#context.now
+    this.#intervalTimer = this.#context.setTimer(intervals * this.#context.settings.antiEntropyInterval, () => {
+      this.#nextInterval()
+      this.#maintain()
+      this.#antiEntropy.next()
+    })
+  }
+
+  #nextInterval(): void {
+    this.#setIntervalTimer(this.#context.selector.acceptsAnyPeer === true ? 1 + intervalTolerance : 1)
+  }
+
+  /** Piggybacks the next summary on another protocol's datagram, if the node is idle. */
+  piggyback(room: number, to: Address): ReadonlyArray<Uint8Array> {
+    const { lastStepAt, node, now, settings: { antiEntropyInterval } } = this.#context
+    const isDue = now - this.#lastIntervalAt >= (1 - intervalTolerance) * antiEntropyInterval
+    if (!isDue || now - lastStepAt < quietTime) return none
+    const summary = this.#antiEntropy.piggyback(room, to)
+    if (summary === undefined) return none
+    this.#nextInterval()
+    // the node is packing messages now, so changes must wait until the next step
+    node.defer(() => {
+      this.#context.step()
+      this.#maintain()
+    })
+    return [summary]
+  }
+
+  #maintain(): void {
+    this.#settleClock()
+    for (const open of this.#open.values()) {
+      open.collection.tombstones.sweep()
+      open.retire()
+    }
+  }
+
+  #endStep(): void {
+    for (const open of this.#open.values()) open.flush()
+    if (!this.#isAwaitingStability) this.#awaitStability()
+  }
+
+  /** Runs the stability protocol once per interval, as long as a collection needs it. */
+  #awaitStability(): void {
+    const open = [...this.#open.values()]
+    this.#isAwaitingStability = open.some(({ stability }) => stability.isInterested)
+    if (!this.#isAwaitingStability) return
+    this.#context.setTimer(this.#context.settings.stabilityInterval, () => {
+      this.#isAwaitingStability = false
+      for (const { stability } of this.#open.values()) stability.tick()
+    })
+  }
+
+  onMember(change: MemberChange): void {
+    this.#context.step()
+    const { members, node, now, settings: { retention } } = this.#context
+    const result = members.update(change, now)
+    members.removeDead(now - retention)
+    // Contact the first few members, because their answers show whether the local clock is correct. Also contact a
+    // returning member, because it may have missed writes.
+    if (result === "Returned" || result === "New" && node.members.size <= greetedAtFirst) {
+      this.#antiEntropy.sendSummary(change.address)
+    }
+  }
+
+  onClockSet(): void {
+    this.#context.step()
+    this.#context.clock.members.set(this.#context.node.wallClock - this.#context.now)
+    this.#settleClock()
+    // the members answer with their own times, which show whether the local clock is now correct
+    this.#antiEntropy.greet()
+  }
+
+  onStop(): void {
+    for (const { collection } of this.#open.values()) collection.publishBatch()
+  }
+
+  // ---------------------------------------------------------------------------
+  // messages
+  // ---------------------------------------------------------------------------
+
+  /**
+   * Returns the live member that has sent a message. Returns undefined if the sender is not a live member. Answers go
+   * to the advertised address of the member, because datagrams can have a different source address.
+   */
+  #senderOf({ sender }: { readonly sender: string }) {
+    const member = this.#context.members.get(sender)
+    if (member !== undefined && member.deadSince === undefined) return member
+    this.#context.drop("Stranger")
+    return undefined
+  }
+
+  receive(_from: Address, message: Message): void {
+    this.#context.step()
+    const { node } = this.#context
+    switch (message._tag) {
+      case "ReplicaSummary": {
+        const member = this.#senderOf(message)
+        if (member === undefined) return
+        this.#antiEntropy.receive(message, member)
+        return this.#settleClock()
+      }
+      case "StabilityReport": {
+        const member = this.#senderOf(message)
+        const answer = member && this.#receiveReport(member, message)
+        if (answer !== undefined) node.send(member!.address, answer)
+        return
+      }
+      case "StabilityRequest": {
+        const member = this.#senderOf(message)
+        if (member === undefined) return
+        const open = this.#open.get(message.collection)
+        if (open === undefined) node.send(member.address, reportNotOpen(message.collection, this.#context))
+        else open.stability.report(member)
+        return
+      }
+      case "StabilityAnswer": {
+        const member = this.#senderOf(message)
+        if (member !== undefined) this.#open.get(message.collection)?.stability.receiveAnswer(member, message)
+        return
+      }
+      // all other messages are only valid over a stream
+      default:
+        return this.#context.drop("Unexpected")
+    }
+  }
+
+  respond(_from: Address, message: Message, limit: number): Message | undefined {
+    this.#context.step()
+    const { node, proofs } = this.#context
+    if (proofs === undefined) return this.#respond(message, limit)
+    if (message._tag !== "ReplicaSigned") return void this.#context.drop("ReplicaForged")
+    const request = verifyRequest(proofs, node.id, message)
+    if (request === undefined) return void this.#context.drop("ReplicaForged")
+    const response = request._tag === "ReplicaSummary"
+      ? this.#antiEntropy.clockSummary()
+      : this.#respond(request, chunkLimit(this.#context, limit))
+    return response && signResponse(proofs, message, response)
+  }
+
+  #respond(message: Message, limit: number): Message | undefined {
+    switch (message._tag) {
+      case "SessionOpen":
+      case "ReconcileRequest":
+      case "SessionClose": {
+        const member = this.#senderOf(message)
+        if (member === undefined) return undefined
+        const collection = this.#collections.get(message.collection)
+        const isReady = collection !== undefined &&
+          !(message._tag === "SessionOpen" && this.#antiEntropy.isFilling(collection))
+        return isReady
+          ? this.#responder.respond(collection, message, member, limit)
+          : { _tag: "CollectionNotReady" }
+      }
+      case "StabilityReport": {
+        const member = this.#senderOf(message)
+        return member && this.#receiveReport(member, message)
+      }
+      default:
+        return undefined
+    }
+  }
+
+  #receiveReport(
+    member: NonNullable<ReturnType<Members["get"]>>,
+    report: Extract<Message, { readonly _tag: "StabilityReport" }>
+  ): Message | undefined {
+    const open = this.#open.get(report.collection)
+    if (open !== undefined) return open.stability.receiveReport(member, report)
+    return report.incarnation === undefined ? undefined : reportNotOpen(report.collection, this.#context)
+  }
+
+  // ---------------------------------------------------------------------------
+  // clock
+  // ---------------------------------------------------------------------------
+
+  /**
+   * Compares the clocks of the members, and decides which time this node uses. If this node has written with a wrong
+   * clock, its writes get the correct time.
+   */
+  #settleClock(): void {
+    const { clock, clock: { members: clocks }, now } = this.#context
+    const { latest } = clocks
+    clocks.settle(now)
+    // ignore small changes, because the clocks of the members differ slightly, and the median changes a little with
+    // each message
+    const isMoved = (from: number, to: number) => Math.abs(to - from) > clocks.tolerance
+    if (isMoved(this.#reportedAhead, clocks.ahead)) {
+      this.#reportedAhead = clocks.ahead
+      this.#context.emit({ _tag: "ClockSkewed", ahead: clocks.ahead })
+    }
+    const isFirst = clocks.isKnown && !this.#hasSettledClock
+    this.#hasSettledClock ||= clocks.isKnown
+    const isNew = now - this.#startedAt < maxCorrectedAge
+    const wasBehind = isFirst && isNew && clocks.latest > clocks.own
+    if (clock.isRefused || wasBehind) this.#restamp()
+    else if (isMoved(latest, clocks.latest)) this.#antiEntropy.greet()
+  }
+
+  #restamp(): void {
+    const { clock, clock: { members: { latest, own, setBack }, now } } = this.#context
+    // The clock may have been corrected in the meantime. If it is unknown how far off the clock was, assume that the
+    // last write happened just now.
+    const ahead = own === latest ? setBack ?? clock.last.millis - now : own - latest
+    let last = atMillis(now)
+    for (const { collection, stability } of this.#open.values()) {
+      last = later(last, collection.restamp(ahead))
+      stability.replaceSuccessors()
+    }
+    clock.last = last
+    this.#antiEntropy.greet()
+  }
+}
+
+/** Makes the replication protocol that a node runs. */
+export const makeProtocol = (options: Options): Protocol<ReplicaMachine> => ({
+  name: "replication",
+  handles: [
+    "ReplicaSummary",
+    "SessionOpen",
+    "SessionOpened",
+    "ReconcileRequest",
+    "ReconcileResponse",
+    "SessionClose",
+    "SessionClosed",
+    "CollectionNotReady",
+    "StabilityReport",
+    "StabilityAnswer",
+    "StabilityRequest",
+    "ReplicaSigned"
+  ],
+  make: (context, previous) => new ReplicaMachine(context, options, previous)
+})

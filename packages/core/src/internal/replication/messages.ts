@@ -1,0 +1,220 @@
+/**
+ * The messages of replication, which compare and transfer replicated collections, and find out which writes are stable.
+ *
+ * Every message that is not a response contains the name of its sender, because a datagram's source address can differ
+ * from the advertised address. A responder stores nothing between two requests. `replication/internal` defines the
+ * format of the packed lists.
+ *
+ * @since 0.1.0
+ */
+import { fieldId } from "effect/encoding/SchemaBinary"
+import * as Schema from "effect/Schema"
+import { ClusterName, Incarnation, NodeId, Uint32 } from "../base/fields.ts"
+import { SessionRequest, SessionResponse } from "../reconciliation/messages.ts"
+
+// -----------------------------------------------------------------------------
+// fields
+// -----------------------------------------------------------------------------
+
+/** The name of a replicated collection, with the same limits as the name of a cluster. */
+export const CollectionName = ClusterName
+
+/** Size of a packed time in bytes. */
+export const timeSize = 8
+
+/**
+ * Size of the summary of a collection in bytes. A summary contains a hash of the name, a checksum of the entries, and a
+ * hash of the version vector.
+ */
+export const summarySize = 24
+
+/** A hybrid logical timestamp: 6 bytes of Unix time in milliseconds, followed by a 2-byte counter. */
+const Time = Schema.Uint8Array.check(
+  Schema.makeFilter((bytes: Uint8Array) => bytes.length === timeSize || `a time of ${timeSize} bytes`)
+)
+
+const Summaries = Schema.Uint8Array.check(
+  Schema.makeFilter((bytes: Uint8Array) => bytes.length % summarySize === 0 || `summaries of ${summarySize} bytes`)
+)
+
+/** A packed version vector. */
+const Versions = Schema.Uint8Array
+
+// -----------------------------------------------------------------------------
+// anti-entropy
+// -----------------------------------------------------------------------------
+
+/**
+ * Contains summaries of the sender's collections. The receiver opens a session if its own copy of a collection differs.
+ */
+export const ReplicaSummary = Schema.TaggedStruct("ReplicaSummary", {
+  /** The summaries. Empty in a response that only contains the sender's clock. */
+  collections: Summaries.pipe(fieldId(1)),
+  sender: NodeId.pipe(fieldId(2)),
+  /** Unix time in milliseconds by the sender's wall clock. */
+  clock: Incarnation.pipe(fieldId(3)),
+  /** Whether the sender's clock is tentative, which means that no other clock has confirmed its time. */
+  tentative: Schema.optionalKey(Schema.Boolean).pipe(fieldId(4))
+})
+
+/** Opens a session, in which two nodes compare a collection. */
+export const SessionOpen = Schema.TaggedStruct("SessionOpen", {
+  collection: CollectionName.pipe(fieldId(1)),
+  sender: NodeId.pipe(fieldId(2)),
+  request: SessionRequest.pipe(fieldId(3)),
+  versions: Versions.pipe(fieldId(4)),
+  /** The garbage-collection watermark: the time of the latest tombstone that the sender has removed. */
+  watermark: Schema.optionalKey(Time).pipe(fieldId(5))
+})
+
+/**
+ * Answers {@link SessionOpen}. {@link SessionClosed} reports the same counters again, to show whether anything has
+ * changed during the session.
+ */
+export const SessionOpened = Schema.TaggedStruct("SessionOpened", {
+  response: SessionResponse.pipe(fieldId(1)),
+  versions: Versions.pipe(fieldId(2)),
+  watermark: Schema.optionalKey(Time).pipe(fieldId(3)),
+  /** A number that changes when the responder opens the collection again. */
+  instance: Uint32.pipe(fieldId(4)),
+  /** Number of times that the responder has collected tombstones. */
+  collected: Uint32.pipe(fieldId(5)),
+  /** Number of entries from peers that the responder has refused. */
+  refused: Uint32.pipe(fieldId(6)),
+  /** Number of entries from peers that the responder has postponed to a later session. */
+  postponed: Uint32.pipe(fieldId(7)),
+  /** Number of requested entries that the responder no longer had. */
+  missed: Uint32.pipe(fieldId(8))
+})
+
+/** A request within a session. */
+export const ReconcileRequest = Schema.TaggedStruct("ReconcileRequest", {
+  collection: CollectionName.pipe(fieldId(1)),
+  sender: NodeId.pipe(fieldId(2)),
+  request: SessionRequest.pipe(fieldId(3))
+})
+
+/** Answers {@link ReconcileRequest}. */
+export const ReconcileResponse = Schema.TaggedStruct("ReconcileResponse", {
+  response: SessionResponse.pipe(fieldId(1))
+})
+
+/** Ends a session. */
+export const SessionClose = Schema.TaggedStruct("SessionClose", {
+  collection: CollectionName.pipe(fieldId(1)),
+  sender: NodeId.pipe(fieldId(2)),
+  /** This field and the next two fields repeat the values of {@link SessionOpened}. */
+  instance: Uint32.pipe(fieldId(3)),
+  refused: Uint32.pipe(fieldId(4)),
+  postponed: Uint32.pipe(fieldId(5)),
+  /**
+   * The sender's version vector at the start of the session. Absent if the sender has not sent all entries that the
+   * responder lacked.
+   */
+  versions: Schema.optionalKey(Versions).pipe(fieldId(6)),
+  watermark: Schema.optionalKey(Time).pipe(fieldId(7))
+})
+
+/** Answers {@link SessionClose} with the current values of the counts in {@link SessionOpened}. */
+export const SessionClosed = Schema.TaggedStruct("SessionClosed", {
+  instance: Uint32.pipe(fieldId(1)),
+  collected: Uint32.pipe(fieldId(2)),
+  missed: Uint32.pipe(fieldId(3)),
+  refused: Uint32.pipe(fieldId(4))
+})
+
+/** Tells the requester that the collection is not open, or is still loading its initial entries from another node. */
+export const CollectionNotReady = Schema.TaggedStruct("CollectionNotReady", {})
+
+// -----------------------------------------------------------------------------
+// stability
+// -----------------------------------------------------------------------------
+
+/** Tells a stability tracker which writes the sender has. */
+export const StabilityReport = Schema.TaggedStruct("StabilityReport", {
+  collection: CollectionName.pipe(fieldId(1)),
+  /** The sender's incarnation in the membership protocol. */
+  memberIncarnation: Incarnation.pipe(fieldId(2)),
+  /** The incarnation of the sender's replica. Absent if the sender has not opened the collection. */
+  incarnation: Schema.optionalKey(Incarnation).pipe(fieldId(3)),
+  /** The sequence number of the report. */
+  number: Uint32.pipe(fieldId(4)),
+  /** The sender's version vector, or only the changes since the last report that was answered. See `partial`. */
+  versions: Versions.pipe(fieldId(5)),
+  /** All future writes by the sender will have a timestamp later than this one. */
+  clock: Time.pipe(fieldId(6)),
+  /**
+   * The timestamp of the earliest write that the sender has received out of order, that is, ahead of an older write
+   * from the same replica.
+   */
+  outOfOrder: Schema.optionalKey(Time).pipe(fieldId(7)),
+  /** Whether the sender needs the answer, because it has tombstones or is waiting for a write to become stable. */
+  interested: Schema.optionalKey(Schema.Boolean).pipe(fieldId(8)),
+  /** Whether the sender has refused entries since its last report. */
+  refusing: Schema.optionalKey(Schema.Boolean).pipe(fieldId(9)),
+  /** The sender is waiting for these writes to become stable. */
+  asked: Schema.optionalKey(Versions).pipe(fieldId(10)),
+  /** Names of dead members that may return. Each name is prefixed with its length. */
+  dead: Schema.optionalKey(Schema.Uint8Array).pipe(fieldId(11)),
+  sender: NodeId.pipe(fieldId(12)),
+  /** Whether `versions` contains only changes. */
+  partial: Schema.optionalKey(Schema.Boolean).pipe(fieldId(13))
+})
+
+/** Answers {@link StabilityReport}. */
+export const StabilityAnswer = Schema.TaggedStruct("StabilityAnswer", {
+  collection: CollectionName.pipe(fieldId(1)),
+  /** The incarnation of the tracker's own replica. */
+  incarnation: Incarnation.pipe(fieldId(2)),
+  /** The sequence number of the report that this message answers. */
+  number: Uint32.pipe(fieldId(3)),
+  /** Hash of the live members that the tracker knows, with their incarnations. */
+  members: Schema.Uint8Array.check(
+    Schema.makeFilter((bytes: Uint8Array) => bytes.length === 8 || "a hash of 8 bytes")
+  ).pipe(fieldId(4)),
+  /** The time up to which all members have all writes. */
+  stable: Schema.optionalKey(Time).pipe(fieldId(5)),
+  /**
+   * One result for each write that the report lists in `asked`. A result gives the time up to which all members have
+   * the writes from that write's replica. It also lists the lagging members.
+   */
+  asked: Schema.optionalKey(Schema.Uint8Array).pipe(fieldId(6)),
+  sender: NodeId.pipe(fieldId(7)),
+  /** Whether the tracker could not use a partial report, and needs the whole version vector. */
+  again: Schema.optionalKey(Schema.Boolean).pipe(fieldId(8))
+})
+
+/** Asks a member for a {@link StabilityReport}. */
+export const StabilityRequest = Schema.TaggedStruct("StabilityRequest", {
+  collection: CollectionName.pipe(fieldId(1)),
+  sender: NodeId.pipe(fieldId(2))
+})
+
+// -----------------------------------------------------------------------------
+// signatures
+// -----------------------------------------------------------------------------
+
+/** Wraps each request and response of this module, if the nodes have identities. */
+export const ReplicaSigned = Schema.TaggedStruct("ReplicaSigned", {
+  /** The encoded request or response. */
+  message: Schema.Uint8Array.pipe(fieldId(1)),
+  /** A random number in a request, so that an old response does not match a new request. 0 in a response. */
+  nonce: Uint32.pipe(fieldId(2)),
+  proof: Schema.Uint8Array.pipe(fieldId(3))
+})
+
+/** The union of all messages in this module. */
+export const members = [
+  ReplicaSummary,
+  SessionOpen,
+  SessionOpened,
+  ReconcileRequest,
+  ReconcileResponse,
+  SessionClose,
+  SessionClosed,
+  CollectionNotReady,
+  StabilityReport,
+  StabilityAnswer,
+  StabilityRequest,
+  ReplicaSigned
+] as const

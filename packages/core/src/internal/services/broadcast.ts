@@ -1,0 +1,213 @@
+/**
+ * Sends payloads to all nodes of the cluster. Each payload belongs to a topic. Applications normally use `Topic`, which
+ * adds a schema.
+ *
+ * @since 0.1.0
+ */
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Option from "effect/Option"
+import type * as Scope from "effect/Scope"
+import { BroadcastOptions } from "../../BroadcastOptions.ts"
+import { GossipError, PayloadTooLarge, TopicTaken } from "../../GossipError.ts"
+import * as GossipMetrics from "../../GossipMetrics.ts"
+import { Identity } from "../../Identity.ts"
+import { PeerSelection } from "../../PeerSelection.ts"
+import { type Rumor, Strategy } from "../../Strategy.ts"
+import { type BroadcastMachine, makeProtocol, type PublishResult } from "../broadcast/broadcastMachine.ts"
+import type { SpreadReport } from "../broadcast/spreadReport.ts"
+import { type Attached, Node } from "../node/node.ts"
+import { Proofs } from "../security/proofs.ts"
+import { strategyMetrics } from "./broadcastMetrics.ts"
+import { builtIn } from "./strategies.ts"
+
+export type { SpreadReport }
+
+// -----------------------------------------------------------------------------
+// models
+// -----------------------------------------------------------------------------
+
+/**
+ * A subscription to a topic.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export interface Subscription {
+  /**
+   * Called once with each rumor on the topic, including rumors that this node has published.
+   *
+   * The function runs in the node's main loop, within the step in which the rumor arrived, so it must return quickly.
+   * The function may call `tell` on the node's other protocols. If the function throws, the node logs the error, and
+   * counts it as `SubscriberDefect`.
+   */
+  readonly onRumor: (rumor: Rumor) => void
+  /** The strategy for the rumors that this node publishes on this topic. Default: the strategy of the node. */
+  readonly strategy?: Strategy | undefined
+}
+
+/** Maximum total size of the payloads that other protocols have queued for publishing, in bytes. */
+const maxWaitingBytes = 16 * 1024 * 1024
+
+/**
+ * The broadcast service of a node.
+ *
+ * **Details**
+ *
+ * A node relays rumors on all topics, even if it does not subscribe to them. Subscriptions continue after a restart of
+ * the node.
+ *
+ * @category services
+ * @since 0.1.0
+ */
+export class Broadcast extends Context.Service<Broadcast, {
+  /**
+   * Publishes a payload. Do not change the bytes afterwards. Completes when the node has begun to spread the rumor, and
+   * returns its id. Fails with `PayloadTooLarge`, or if the node ends.
+   */
+  readonly publish: (topic: string, payload: Uint8Array) => Effect.Effect<number, GossipError>
+
+  /**
+   * Publishes a payload on behalf of another protocol on this node. The node sends the rumor immediately after the
+   * current step.
+   *
+   * Call this function only within a step: in a state machine, or in a callback that a state machine has deferred. If
+   * rumors are published too fast, payloads are queued. If more than 16 MiB are waiting, the node drops the payload,
+   * and counts it as `PublishQueueFull`.
+   */
+  readonly publishInStep: (topic: string, payload: Uint8Array) => void
+
+  /**
+   * Subscribes to a topic until the scope closes. Fails with `TopicTaken` if the node already has a subscription for
+   * this topic.
+   */
+  readonly subscribe: (
+    topic: string,
+    subscription: Subscription
+  ) => Effect.Effect<void, GossipError, Scope.Scope>
+
+  /** Statistics of this node for each strategy. The key is the name of the strategy, or `anti-entropy`. */
+  readonly reports: Effect.Effect<ReadonlyMap<string, SpreadReport>>
+
+  /** Counts a dropped message in the metric `gossip_drops`, with the given reason. */
+  readonly drop: (reason: string) => void
+
+  /**
+   * Never succeeds. Fails with `GaveUp` when the node gives up restarting after defects, and with `Stopped` when it is
+   * closed.
+   */
+  readonly failure: Effect.Effect<never, GossipError>
+}>()("@effect-gossip/core/internal/services/broadcast") {}
+
+// -----------------------------------------------------------------------------
+// constructors
+// -----------------------------------------------------------------------------
+
+/**
+ * Runs the broadcast protocol of a node until the scope closes.
+ *
+ * @category constructors
+ * @since 0.1.0
+ */
+export const make: Effect.Effect<Broadcast["Service"], never, Node | Scope.Scope> = Effect.gen(function*() {
+  const node = yield* Node
+  const identity = Option.getOrUndefined(yield* Effect.serviceOption(Identity))
+  const proofs = identity && new Proofs(identity.signer, node.cluster, node.id)
+  const options = yield* BroadcastOptions
+  const selection = yield* PeerSelection
+  const strategies = yield* builtIn
+  const strategy = (yield* Strategy) ?? strategies[0]
+  const fork = Effect.runForkWith(yield* Effect.context<never>())
+  const subscriptions = new Map<string, Subscription>()
+  const topics = new Map<string, Strategy>()
+  let waitingBytes = 0
+
+  const onRumor = (rumor: Rumor): void => {
+    // a defect in one subscriber must not restart the node
+    try {
+      subscriptions.get(rumor.topic)?.onRumor(rumor)
+    } catch (defect) {
+      node.drop("SubscriberDefect")
+      fork(Effect.logError(`the subscriber of topic ${rumor.topic} failed with a defect`, defect))
+    }
+  }
+
+  const attached: Attached<BroadcastMachine> = yield* node.attach(
+    makeProtocol({
+      ...options,
+      ...{ selection, strategy, strategies, topics, proofs, onRumor },
+      onStrategy: strategyMetrics(node, () => attached.machine().reports())
+    }),
+    {
+      onRestart: () => {
+        // queued payloads are lost when the state machine restarts
+        waitingBytes = 0
+      }
+    }
+  )
+  node.gauge(GossipMetrics.rumorsHeld, {}, () => attached.machine().held.rumors)
+  node.gauge(GossipMetrics.rumorBytesHeld, {}, () => attached.machine().held.bytes)
+  node.gauge(GossipMetrics.rumorsWanted, {}, () => attached.machine().pendingRequests)
+
+  const updateTopics = Effect.ignore(attached.run<void>((machine, complete) => {
+    machine.updateTopics()
+    complete()
+  }))
+
+  return Broadcast.of({
+    publish: Effect.fnUntraced(function*(topic, payload) {
+      const result = yield* attached.run<PublishResult>((machine, complete) =>
+        machine.publish(topic, payload, complete)
+      )
+      if (result._tag === "Published") return result.id
+      const { limit, size } = result
+      return yield* new GossipError({ reason: new PayloadTooLarge({ size, limit }) })
+    }),
+    publishInStep: (topic, payload) => {
+      const { length } = payload
+      if (waitingBytes + length > maxWaitingBytes) return node.drop("PublishQueueFull")
+      waitingBytes += length
+      attached.tell((machine) =>
+        machine.publish(topic, payload, () => {
+          waitingBytes -= length
+        })
+      )
+    },
+    subscribe: Effect.fnUntraced(function*(topic, subscription) {
+      const { strategy } = subscription
+      yield* Effect.acquireRelease(
+        Effect.suspend(() =>
+          subscriptions.has(topic)
+            ? Effect.fail(new GossipError({ reason: new TopicTaken({ topic }) }))
+            : Effect.succeed(subscriptions.set(topic, subscription))
+        ),
+        () => Effect.sync(() => subscriptions.delete(topic))
+      )
+      if (strategy === undefined) return
+      yield* Effect.acquireRelease(
+        Effect.andThen(Effect.sync(() => topics.set(topic, strategy)), updateTopics),
+        () => Effect.andThen(Effect.sync(() => topics.delete(topic)), Effect.timeoutOption(updateTopics, "1 second"))
+      )
+    }),
+    reports: Effect.sync(() => attached.machine().reports()),
+    drop: node.drop,
+    failure: node.failure
+  })
+})
+
+// -----------------------------------------------------------------------------
+// layers
+// -----------------------------------------------------------------------------
+
+/**
+ * Runs the broadcast protocol until the scope of the layer closes. `Gossip.layer` includes this layer.
+ *
+ * **Details**
+ *
+ * Provide {@link Strategy}, {@link PeerSelection} and {@link BroadcastOptions} to this layer to replace their defaults.
+ *
+ * @category layers
+ * @since 0.1.0
+ */
+export const layer: Layer.Layer<Broadcast, never, Node> = Layer.effect(Broadcast, make)

@@ -1,0 +1,124 @@
+/** Runs the membership machine of ClusterBus without a node. */
+import type { Address } from "../../../../src/Address.ts"
+import * as ClusterBus from "../../../../src/ClusterBus.ts"
+import type { Alive } from "../../../../src/internal/base/message.ts"
+import { type BusMachine, makeProtocol } from "../../../../src/internal/membership/bus/busMachine.ts"
+import type { Section } from "../../../../src/internal/membership/bus/messages.ts"
+import type { BusSettings } from "../../../../src/internal/membership/bus/settings.ts"
+import { addressOf, type Of, type Options, peer, TestNode } from "../testNode.ts"
+
+export { addressOf, peer, startedAt, wallClock } from "../testNode.ts"
+
+export const nodeTimeout = 2000
+
+/**
+ * Returns a ping's gossip section about one member. The member answered `pong` milliseconds ago, or is
+ * PFAIL if `pong` is `undefined`.
+ */
+export const section = (index: number, pong?: number, more: Partial<Section> = {}): Section => {
+  const { address, id, incarnation } = peer(index)
+  return { id, address, incarnation, ...(pong === undefined ? undefined : { pong, uptime: 1 }), ...more }
+}
+
+export class BusNode extends TestNode<BusMachine> {
+  constructor({ peers, previous, settings, ...options }: Options & {
+    readonly settings?: Partial<BusSettings>
+    readonly previous?: BusNode["machine"]
+    /** Number of members that the node knows at the start. */
+    readonly peers?: number
+  } = {}) {
+    super(
+      { restarts: previous === undefined ? 0 : 1, ...options },
+      (options) => makeProtocol({ ...ClusterBus.defaults, nodeTimeout, ...settings }, options, () => {}),
+      previous
+    )
+    this.step(() => this.machine.start())
+    for (let i = 1; i <= (peers ?? 0); i++) this.know(i)
+    if (peers !== undefined) this.clear()
+  }
+
+  /** Sends the node a MEET from another node. */
+  know(index: number, more: Partial<typeof Alive.Type> = {}): void {
+    this.ask({ _tag: "Meet", self: { ...peer(index).alive, ...more } })
+  }
+
+  /** Sends the node a ping from a member. */
+  pinged(index: number, sections: ReadonlyArray<Section> = []): void {
+    this.receive({ _tag: "BusPing", self: peer(index).alive, nonce: 1, sections }, addressOf(index))
+  }
+
+  /** Answers the last ping that the node has sent to a member. */
+  ponged(index: number, options: { readonly uptime?: number; readonly sections?: ReadonlyArray<Section> } = {}): void {
+    const { uptime = 1, sections = [] } = options
+    const { message } = this.sent.findLast(({ message, to }) =>
+      message._tag === "BusPing" && to === addressOf(index)
+    )! as {
+      readonly message: Of<"BusPing">
+    }
+    this.receive({ _tag: "BusPong", self: peer(index).alive, nonce: message.nonce, sections, uptime }, addressOf(index))
+  }
+
+  /** Advances time. The members in `answering` answer each ping immediately. */
+  override advance(millis: number, answering: ReadonlyArray<number> = []): void {
+    const end = this.now + millis
+    const indexes = new Map(answering.map((index) => [addressOf(index), index]))
+    while (this.timers.next <= end) {
+      this.now = Math.max(this.now, this.timers.next)
+      const before = this.sent.length
+      this.step(this.timers.take(this.now)!)
+      for (const { message, to } of this.sent.slice(before)) {
+        const index = message._tag === "BusPing" ? indexes.get(to) : undefined
+        if (index !== undefined) this.ponged(index, { uptime: Math.floor(this.now / 100) })
+      }
+    }
+    this.now = end
+  }
+
+  pingsTo(index: number): Array<{ readonly to: Address; readonly message: Of<"BusPing"> }> {
+    return this.messages("BusPing").filter((ping) => ping.to === addressOf(index))
+  }
+}
+
+/**
+ * Advances the time of several nodes in small steps, and delivers their messages if `isOpen` returns true for sender
+ * and receiver.
+ */
+export const run = (
+  nodes: ReadonlyArray<BusNode>,
+  millis: number,
+  isOpen: (from: BusNode, to: BusNode) => boolean = () => true
+): void => {
+  const step = 50
+  for (let passed = 0; passed < millis; passed += step) {
+    for (const node of nodes) node.advance(step)
+    for (let isBusy = true; isBusy;) {
+      isBusy = false
+      for (const node of nodes) {
+        for (const request of node.requests.splice(0)) {
+          isBusy = true
+          const other = nodes.find((other) => other.address === request.to && isOpen(node, other))
+          node.answer(request, other?.ask(request.message, node.address), "unreachable")
+        }
+        for (const { message, to } of node.sent.splice(0)) {
+          isBusy = true
+          const other = nodes.find((other) => other.address === to)
+          if (other !== undefined && isOpen(node, other)) other.receive(message, node.address)
+        }
+      }
+    }
+  }
+}
+
+/** Makes several nodes that know each other. */
+export const cluster = (
+  size: number,
+  settings: (index: number) => Partial<BusSettings> = () => ({})
+): Array<BusNode> => {
+  const nodes = Array.from(
+    { length: size },
+    (_, index) => new BusNode({ index, seeds: index === 0 ? [] : [addressOf(0)], settings: settings(index) })
+  )
+  run(nodes, 3000)
+  for (const node of nodes) node.clear()
+  return nodes
+}
