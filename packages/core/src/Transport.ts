@@ -1,8 +1,8 @@
 /**
- * Transfers bytes between nodes. A transport supports datagrams, which can be lost, and requests, which get a response
- * or fail.
+ * Transfers bytes between nodes. A transport supports datagrams, which can be lost, and connections, which are
+ * reliable.
  *
- * A transport knows nothing about messages or members, and it never retransmits. The other parts of a node work the
+ * A transport knows nothing about messages or members. The other parts of a node work the
  * same way over UDP, in memory and in a simulation. A node relies on the rules in this module. The testkit's
  * `TransportSuite` checks that a transport follows these rules. To define the options of a transport, use
  * `OptionSchema`.
@@ -14,6 +14,7 @@ import * as Context from "effect/Context"
 import type * as Duration from "effect/Duration"
 import type * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
+import type { Socket } from "effect/socket/Socket"
 import type * as Stream from "effect/Stream"
 import type { Address } from "./Address.ts"
 import type { Closed, TooLarge, TransportError, Unreachable } from "./internal/base/transportError.ts"
@@ -35,7 +36,7 @@ import * as messageTransport from "./internal/services/messageTransport.ts"
 export type DatagramReceiver = (from: Address, payload: Uint8Array) => void
 
 /**
- * Called when the transport has refused a datagram or a request. A node counts `reason` in `gossip_drops`, and logs
+ * Called when the transport has refused a datagram or a connection. A node counts `reason` in `gossip_drops`, and logs
  * `text` at most once per minute for each reason.
  *
  * @category models
@@ -44,28 +45,39 @@ export type DatagramReceiver = (from: Address, payload: Uint8Array) => void
 export type RefusalReceiver = (reason: string, text: string) => void
 
 /**
- * Authenticates a stream by the first bytes of its request. A transport can use it to give unauthenticated peers fewer
- * resources. The handler must still check the whole request.
+ * An open connection: a reliable, ordered stream of bytes in both directions, as Effect's `Socket`.
+ *
+ * **Details**
+ *
+ * - Acquire `reader` and `writer` once each. A connection never reconnects, has no timeout, and has no half-closed state.
+ * - The transport can split and join chunks. An empty chunk means that bytes have arrived, but cannot be read yet.
+ * - Unread bytes are bounded: a write waits while the peer does not read. Do not change bytes after writing them.
+ * - A connection closes with its scope, or with a `CloseEvent`. Closing never waits. The peer gets all written bytes,
+ *   and then a `SocketCloseError` with the code 1000.
+ * - A `CloseEvent` with another code than 1000 resets the connection, even while a write waits. A reset discards the
+ *   unsent bytes. Reads and writes then fail at both ends, with a `SocketCloseError` that has the code 1006.
  *
  * @category models
  * @since 0.1.0
  */
-export interface StreamGuard {
-  /** The number of bytes that `isAuthentic` needs. */
-  readonly preambleSize: number
-  /** Call this function at most once for a stream. */
-  readonly isAuthentic: (preamble: Uint8Array) => boolean
+export interface Connection extends Socket {
+  /**
+   * The hash of the handshake, if the connection is encrypted. Only the two ends of this connection have this value.
+   * Nodes with identities sign it, so that no third party can relay their proofs (channel binding, RFC 5056).
+   */
+  readonly handshakeHash?: Uint8Array | undefined
 }
 
 /**
- * Responds to a request from a peer. If the handler dies or is interrupted, the peer's `exchange` fails with `Refused`.
+ * Uses a connection that a peer has opened. The connection closes when the handler ends. The handler learns from a
+ * failed read that the peer has closed the connection.
  *
  * `from` can contain the peer's ephemeral port, on which no transport listens.
  *
  * @category models
  * @since 0.1.0
  */
-export type Handler = (from: Address, request: Uint8Array) => Effect.Effect<Uint8Array>
+export type Handler = (from: Address, connection: Connection) => Effect.Effect<void>
 
 /**
  * Default size limit of datagrams in bytes, as in memberlist. A datagram of this size fits into an Ethernet frame, even
@@ -75,14 +87,6 @@ export type Handler = (from: Address, request: Uint8Array) => Effect.Effect<Uint
  * @since 0.1.0
  */
 export const defaultMaxDatagramSize = 1400
-
-/**
- * Default size limit of requests and responses, in bytes: 4 MiB.
- *
- * @category models
- * @since 0.1.0
- */
-export const defaultMaxExchangeSize = 4 * 1024 * 1024
 
 // -----------------------------------------------------------------------------
 // service
@@ -103,9 +107,6 @@ export class Transport extends Context.Service<Transport, {
 
   /** Maximum size of a datagram, in bytes. */
   readonly maxDatagramSize: number
-
-  /** Maximum size of a request or a response, in bytes. */
-  readonly maxExchangeSize: number
 
   /**
    * Returns all addresses of a seed, in the order in which the node should try them. The function looks up a host name
@@ -133,20 +134,19 @@ export class Transport extends Context.Service<Transport, {
   ) => Effect.Effect<void, TransportError, Scope.Scope>
 
   /**
-   * Sends a request over a stream, and waits for the response. The address must be numeric, as for `send`.
+   * Opens a connection, which lasts until the scope closes. The address must be numeric, as for `send`.
    *
-   * Fails with `Unreachable`, `Refused` (the peer has closed the stream without a response), `TimedOut` or `Closed`. If
-   * the request or the response is larger than the limit of this node, the error is `TooLarge`. If the request is
-   * larger than the limit of the peer, the error is `Refused`. Interruption closes the stream.
+   * Fails with `Unreachable`, `Refused` or `Closed`. If the peer is silent, the effect can wait for minutes, so the
+   * caller must set a timeout.
    */
-  readonly exchange: (to: Address, request: Uint8Array) => Effect.Effect<Uint8Array, TransportError>
+  readonly connect: (to: Address) => Effect.Effect<Connection, TransportError, Scope.Scope>
 
   /**
-   * Responds to requests from peers until the scope closes. There is only one handler at a time. Another call waits
-   * until the current handler has ended. While there is no handler, requests are refused. When the peer closes the
-   * stream, the handler of its request is interrupted.
+   * Runs `handler` in a new fiber for each connection from a peer. Closing the scope interrupts these fibers. There is
+   * only one handler at a time. Another call waits until the current scope has closed. While there is no handler, the
+   * transport refuses connections, or closes them immediately.
    */
-  readonly serve: (handler: Handler, guard?: StreamGuard) => Effect.Effect<void, TransportError, Scope.Scope>
+  readonly accept: (handler: Handler) => Effect.Effect<void, TransportError, Scope.Scope>
 }>()("@effect-gossip/core/Transport") {}
 
 // -----------------------------------------------------------------------------
