@@ -1,9 +1,9 @@
 /**
  * A transport within a single process, for tests and for several nodes in one process. This transport has the same
- * limits as a real network: datagrams have a maximum size, and requests can time out.
+ * limits as a real network: datagrams have a maximum size, and a connection holds at most 4 MiB of unread bytes.
  *
  * The transports share a {@link MemoryNetwork}. The {@link NetworkModel} of the network decides when datagrams and
- * streams arrive. By default they arrive immediately. The simulated network of the testkit is an alternative
+ * connections arrive. By default they arrive immediately. The simulated network of the testkit is an alternative
  * `NetworkModel`.
  *
  * **When to use**
@@ -12,27 +12,24 @@
  *
  * @since 0.1.0
  */
-import * as Cause from "effect/Cause"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
-import * as Exit from "effect/Exit"
-import type * as Fiber from "effect/Fiber"
 import * as FiberSet from "effect/FiberSet"
 import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import * as Address from "./Address.ts"
+import { ConnectionEnd, type Wire } from "./internal/base/connectionEnd.ts"
 import { Exclusive } from "./internal/base/exclusive.ts"
-import { decodeForTransport, duration, integer } from "./internal/base/optionSchema.ts"
+import { decodeForTransport, integer } from "./internal/base/optionSchema.ts"
 import {
   AddressInUse,
   Closed,
+  type Connection,
   type DatagramReceiver,
   defaultMaxDatagramSize,
-  defaultMaxExchangeSize,
   type Handler,
   Refused,
-  TimedOut,
   TooLarge,
   Transport,
   TransportError,
@@ -56,16 +53,7 @@ export const Options = Schema.Struct({
   /** The address of the transport. No other transport on the network may use the address. */
   address: Schema.toType(Address.Address),
   /** Maximum size of a datagram in bytes, at least 1. Default: 1400. */
-  maxDatagramSize: integer(defaultMaxDatagramSize, positive),
-  /** Maximum size of a request or a response in bytes, at least 1. Default: 4 MiB. */
-  maxExchangeSize: integer(defaultMaxExchangeSize, positive),
-  /** The time after which a request fails with `TimedOut`, 1 ms to 24 days. Default: 10 seconds. */
-  streamTimeout: duration("10 seconds", { minimum: "1 millis", maximum: "24 days" }),
-  /**
-   * Maximum number of requests that are handled at the same time, at least 1. The transport refuses further requests.
-   * Default: 1024, so that a thousand nodes can join through one seed.
-   */
-  maxInboundStreams: integer(1024, positive)
+  maxDatagramSize: integer(defaultMaxDatagramSize, positive)
 })
 
 /**
@@ -94,40 +82,40 @@ export interface Packet {
  */
 export type Arrival = "Received" | "NotReceiving" | "NoSuchAddress"
 
-/**
- * One direction of a stream: the request or the response. A refusal also counts as a response.
- *
- * @category models
- * @since 0.1.0
- */
-export type Leg = "Request" | "Answer"
+export type { Wire }
 
 /**
- * The result of a stream. `Abandoned` means that the request has timed out or was interrupted.
+ * The reason why a connection does not open. `Unreachable`: there is no transport at the address. `Refused`: the
+ * transport has no handler.
  *
  * @category models
  * @since 0.1.0
  */
-export type Outcome = "Answered" | "TooLarge" | "Refused" | "Unreachable" | "Closed" | "Broken" | "Abandoned"
+export type Refusal = "Unreachable" | "Refused"
 
 /**
- * An open stream, with one request and one response.
+ * An attempt to open a connection.
  *
  * @category models
  * @since 0.1.0
  */
-export interface Stream {
-  /** The number of the stream. The first stream of a network has the number 0. */
+export interface Dial {
+  /** The number of the connection. The first connection of a network has the number 0. */
   readonly id: number
   readonly from: Address.Address
   readonly to: Address.Address
-  readonly isOpen: () => boolean
-  /** Breaks the stream. The request then fails with `Unreachable`, and the handler of the peer is interrupted. */
-  readonly breakUnsafe: () => void
+  /** The caller's end of the connection. */
+  readonly caller: Wire
+  /** Returns the reason why the peer would not accept the connection now. */
+  readonly refusal: () => Refusal | undefined
+  /** Starts the peer's handler, if it has one, and returns the peer's end. That end sends its signals to `toCaller`. */
+  readonly accept: (toCaller: Wire) => Wire | undefined
+  /** Completes the caller's `connect`, which fails if there is a refusal. */
+  readonly settle: (refusal: Refusal | undefined) => void
 }
 
 /**
- * Decides when datagrams and streams arrive, and which of them are lost. The network calls the functions of a model
+ * Decides when datagrams and connections arrive, and which of them are lost. The network calls the functions of a model
  * synchronously. The functions must not throw.
  *
  * @category models
@@ -145,17 +133,11 @@ export interface NetworkModel {
     deliver: (packet: Packet, to: Address.Address) => Arrival
   ) => void
 
-  /** Called when a stream opens. After that, `leg` is called for each direction. */
-  readonly opened: (stream: Stream) => void
-
   /**
-   * Called when a request or a response is sent. The data arrives when the model calls `arrive`. The model may call
-   * `arrive` only once.
+   * Called when a transport opens a connection. Returns the wire to which the caller's end sends its signals, or
+   * `undefined` to discard them. If the caller stops waiting, its end sends a reset.
    */
-  readonly leg: (stream: Stream, leg: Leg, bytes: number, arrive: () => void) => void
-
-  /** Called when a stream has closed. Data that is still in transit will not arrive. */
-  readonly closed: (stream: Stream, outcome: Outcome) => void
+  readonly connect: (dial: Dial) => Wire | undefined
 }
 
 // -----------------------------------------------------------------------------
@@ -190,9 +172,10 @@ export const idealNetwork: NetworkModel = {
   datagram: (packet, to, deliver) => {
     deliver(packet, to)
   },
-  opened: () => {},
-  leg: (_stream, _leg, _bytes, arrive) => arrive(),
-  closed: () => {}
+  connect: (dial) => {
+    dial.settle(dial.refusal())
+    return dial.accept(dial.caller)
+  }
 }
 
 /**
@@ -242,12 +225,15 @@ const closed = Effect.suspend(() => fail(new Closed({})))
 // `slice` of a Node Buffer returns a view of the same bytes
 const copy = (bytes: Uint8Array): Uint8Array => new Uint8Array(bytes)
 
+/** Maximum number of unread bytes of a connection. This is the largest send buffer of Linux. */
+const window = 4 * 1024 * 1024
+
 type Settings = typeof Options.Type
 
 class Hub {
   readonly endpoints = new Map<Address.Address, Endpoint>()
   readonly model: NetworkModel
-  streams = 0
+  connections = 0
 
   constructor(model: NetworkModel) {
     this.model = model
@@ -280,16 +266,11 @@ class Endpoint {
   readonly transport: Transport["Service"]
   readonly limits: Settings
   readonly receiver = new Exclusive<DatagramReceiver, TransportError>(closed)
-  /** Starts the handler for a request. */
-  readonly server = new Exclusive<
-    (stream: StreamState, request: Uint8Array) => Fiber.Fiber<Uint8Array>,
-    TransportError
-  >(
-    closed
-  )
-  /** The open requests of this endpoint. `handling` contains the requests from peers that it is handling. */
-  readonly calls = new Set<StreamState>()
-  readonly handling = new Set<StreamState>()
+  /** Starts the handler for a connection. */
+  readonly server = new Exclusive<(from: Address.Address, toCaller: Wire) => Wire, TransportError>(closed)
+  private readonly ends = new Set<ConnectionEnd>()
+  /** The functions that complete the pending calls of `connect`. */
+  private readonly dials = new Set<(result: Effect.Effect<void, TransportError>) => void>()
   private isClosed = false
   private readonly hub: Hub
   private readonly address: Address.Address
@@ -303,12 +284,11 @@ class Endpoint {
     this.transport = Transport.of({
       address,
       maxDatagramSize: settings.maxDatagramSize,
-      maxExchangeSize: settings.maxExchangeSize,
       resolve: (address) => Effect.succeed([address]),
       send: (to, datagram) => this.send(to, datagram),
       listen: (receive) => this.receiver.hold(receive),
-      exchange: (to, request) => Effect.suspend(() => this.exchange(to, request)),
-      serve: (handler) => this.serve(handler)
+      connect: (to) => this.connect(to),
+      accept: (handler) => this.accept(handler)
     })
   }
 
@@ -317,8 +297,8 @@ class Endpoint {
     this.hub.endpoints.delete(this.address)
     this.receiver.close()
     this.server.close()
-    for (const stream of Array.from(this.calls)) stream.end("Closed", closed)
-    for (const stream of Array.from(this.handling)) stream.refuse()
+    for (const settle of this.dials) settle(closed)
+    for (const end of this.ends) end.abort()
   }
 
   private send(to: Address.Address, datagram: Uint8Array): TooLarge | Closed | undefined {
@@ -329,143 +309,71 @@ class Endpoint {
     return undefined
   }
 
-  private exchange(to: Address.Address, request: Uint8Array): Effect.Effect<Uint8Array, TransportError> {
-    if (this.isClosed) return closed
-    const limit = this.limits.maxExchangeSize
-    if (request.length > limit) return fail(new TooLarge({ what: "request", size: request.length, limit }))
-    const answer = Effect.withFiber((fiber) =>
-      Effect.callback<Uint8Array, TransportError>((resume) => {
-        // The response arrives in a new task. Otherwise the call stack could grow without a limit when a response
-        // causes the next request.
-        const settle = (result: Effect.Effect<Uint8Array, TransportError>) =>
-          fiber.currentDispatcher.scheduleTask(() => resume(result), 0)
-        const stream = new StreamState(this.hub, this, this.address, to, settle)
-        const bytes = copy(request)
-        this.hub.model.leg(stream, "Request", bytes.length, () => stream.request(bytes))
-        return Effect.sync(() => stream.end("Abandoned", undefined))
-      })
-    )
-    return Effect.timeoutOrElse(answer, {
-      duration: this.limits.streamTimeout,
-      orElse: () => fail(new TimedOut({ address: to }))
-    })
+  private openEnd(peer?: Wire): ConnectionEnd {
+    const end = new ConnectionEnd(window, peer)
+    this.ends.add(end)
+    return end
   }
 
-  private readonly serve: Transport["Service"]["serve"] = Effect.fnUntraced(
+  private closeEnd(end: ConnectionEnd): void {
+    this.ends.delete(end)
+    end.end()
+  }
+
+  private connect(to: Address.Address): Effect.Effect<Connection, TransportError, Scope.Scope> {
+    return Effect.acquireRelease(Effect.sync(() => this.openEnd()), (end) => Effect.sync(() => this.closeEnd(end)))
+      .pipe(
+        Effect.tap((end) => Effect.onError(this.dial(to, end), () => Effect.sync(() => end.abort()))),
+        Effect.map((end) => end.socket)
+      )
+  }
+
+  private dial(to: Address.Address, caller: ConnectionEnd): Effect.Effect<void, TransportError> {
+    return Effect.withFiber((fiber) =>
+      Effect.callback((resume) => {
+        if (this.isClosed) return resume(closed)
+        const settle = (result: Effect.Effect<void, TransportError>) => {
+          // use the caller's scheduler, which a simulation can pause
+          if (this.dials.delete(settle)) fiber.currentDispatcher.scheduleTask(() => resume(result), 0)
+        }
+        this.dials.add(settle)
+        const { endpoints, model } = this.hub
+        const id = this.hub.connections++
+        const server = () => endpoints.get(to)?.server.current
+        caller.peer = model.connect({
+          id,
+          from: this.address,
+          to,
+          caller,
+          refusal: () => server() !== undefined ? undefined : endpoints.has(to) ? "Refused" : "Unreachable",
+          accept: (toCaller) => server()?.(ephemeralAddress(this.address, id), toCaller),
+          settle: (refusal) =>
+            settle(refusal === undefined ? Effect.void : fail(new refusals[refusal]({ address: to })))
+        })
+        return Effect.sync(() => this.dials.delete(settle))
+      })
+    )
+  }
+
+  private readonly accept: Transport["Service"]["accept"] = Effect.fnUntraced(
     { self: this },
     function*(handler: Handler) {
-      const run = yield* FiberSet.makeRuntime<never, Uint8Array, never>()
-      yield* this.server.hold((stream, request) =>
-        run(
-          // the request also arrives in a new task
-          Effect.andThen(Effect.yieldNow, Effect.suspend(() => handler(endOf(stream), request))).pipe(
-            Effect.tapCause((cause) =>
-              Cause.hasInterruptsOnly(cause)
-                ? Effect.void
-                : Effect.logDebug(`refused a request of ${stream.from}, because its handler has failed`, cause)
-            )
-          )
+      const run = yield* FiberSet.makeRuntime<never, void, never>()
+      yield* this.server.hold((from, toCaller) => {
+        const end = this.openEnd(toCaller)
+        // start in a new task, so that the call stack does not grow when a handler opens the next connection
+        const handle = Effect.flatMap(Effect.yieldNow, () => handler(from, end.socket)).pipe(
+          Effect.catchDefect((defect) => Effect.logDebug(`the handler of a connection from ${from} has failed`, defect))
         )
-      )
+        run(handle).addObserver(() => this.closeEnd(end))
+        return end
+      })
     }
   )
 }
 
-/**
- * Returns the address of the caller's end of a stream. As with TCP, the port of this address is random, and no
- * transport listens there.
- */
-const endOf = ({ from, id }: Stream): Address.Address =>
+const refusals = { Refused, Unreachable }
+
+/** Returns the address of the caller's end of a connection. As with TCP, no transport listens on its port. */
+const ephemeralAddress = (from: Address.Address, id: number): Address.Address =>
   Address.makeUnsafe({ host: Address.parts(from).host, port: 49_152 + id % 16_384 })
-
-/** A single stream, from the request to its result. */
-class StreamState implements Stream {
-  readonly id: number
-  readonly from: Address.Address
-  readonly to: Address.Address
-  private readonly hub: Hub
-  private readonly caller: Endpoint
-  private readonly settle: (result: Effect.Effect<Uint8Array, TransportError>) => void
-  private peer: Endpoint | undefined
-  private fiber: Fiber.Fiber<Uint8Array> | undefined
-  private open = true
-  private replied = false
-
-  constructor(
-    hub: Hub,
-    caller: Endpoint,
-    from: Address.Address,
-    to: Address.Address,
-    settle: (result: Effect.Effect<Uint8Array, TransportError>) => void
-  ) {
-    this.id = hub.streams++
-    this.from = from
-    this.to = to
-    this.hub = hub
-    this.caller = caller
-    this.settle = settle
-    caller.calls.add(this)
-    hub.model.opened(this)
-  }
-
-  readonly isOpen = () => this.open
-
-  readonly breakUnsafe = () => this.end("Broken", fail(new Unreachable({ address: this.to })))
-
-  /** Called when the request has arrived at the peer. */
-  request(bytes: Uint8Array): void {
-    if (!this.open || this.peer !== undefined) return
-    const peer = this.hub.endpoints.get(this.to)
-    if (peer === undefined) return this.reply("Unreachable", 0, fail(new Unreachable({ address: this.to })))
-    const handle = peer.server.current
-    if (
-      handle === undefined || peer.handling.size >= peer.limits.maxInboundStreams ||
-      bytes.length > peer.limits.maxExchangeSize
-    ) {
-      return this.refuse()
-    }
-    this.peer = peer
-    peer.handling.add(this)
-    this.fiber = handle(this, bytes)
-    this.fiber.addObserver((exit) => this.answer(exit))
-  }
-
-  /** Called when the peer closes the stream without a response. */
-  refuse(): void {
-    this.reply("Refused", 0, fail(new Refused({ address: this.to })))
-  }
-
-  end(outcome: Outcome, result: Effect.Effect<Uint8Array, TransportError> | undefined): void {
-    if (!this.open) return
-    this.open = false
-    this.caller.calls.delete(this)
-    this.hub.model.closed(this, outcome)
-    this.release()
-    if (result !== undefined) this.settle(result)
-  }
-
-  private answer(exit: Exit.Exit<Uint8Array>): void {
-    this.fiber = undefined
-    if (!this.open) return
-    if (Exit.isFailure(exit)) return this.refuse()
-    const size = exit.value.length
-    const limit = Math.min(this.caller.limits.maxExchangeSize, this.peer!.limits.maxExchangeSize)
-    if (size > limit) return this.reply("TooLarge", 0, fail(new TooLarge({ what: "answer", size, limit })))
-    this.reply("Answered", size, Effect.succeed(copy(exit.value)))
-  }
-
-  private reply(outcome: Outcome, bytes: number, result: Effect.Effect<Uint8Array, TransportError>): void {
-    if (!this.open || this.replied) return
-    this.replied = true
-    this.release()
-    this.hub.model.leg(this, "Answer", bytes, () => this.end(outcome, result))
-  }
-
-  // Called when the peer has responded, or when its response is no longer needed.
-  private release(): void {
-    this.peer?.handling.delete(this)
-    const fiber = this.fiber
-    this.fiber = undefined
-    fiber?.interruptUnsafe()
-  }
-}

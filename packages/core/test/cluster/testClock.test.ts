@@ -69,11 +69,20 @@ describe("nodes under TestClock", { timeout: 10_000 }, () => {
     Effect.gen(function*() {
       let isCut = false
       const { idealNetwork } = MemoryTransport
+      const cuttable = (wire: MemoryTransport.Wire): MemoryTransport.Wire => ({
+        data: (bytes) => isCut ? undefined : wire.data(bytes),
+        credit: (count) => isCut ? undefined : wire.credit(count),
+        close: () => isCut ? undefined : wire.close(),
+        reset: () => isCut ? undefined : wire.reset()
+      })
       const network = MemoryTransport.makeNetwork({
         datagram: (...datagram) => isCut ? undefined : idealNetwork.datagram(...datagram),
-        opened: idealNetwork.opened,
-        leg: (...leg) => isCut ? undefined : idealNetwork.leg(...leg),
-        closed: idealNetwork.closed
+        connect: (dial) => {
+          if (isCut) return undefined
+          dial.settle(dial.refusal())
+          const peer = dial.accept(cuttable(dial.caller))
+          return peer && cuttable(peer)
+        }
       })
       yield* Effect.gen(function*() {
         const a = yield* Layer.build(node(1))
