@@ -1,0 +1,274 @@
+/**
+ * All connections of a node. This module opens and accepts them, limits their number and their memory, and closes the
+ * unused ones. `protocolConnections.ts` and `MemberRpc` decide what the connections carry.
+ */
+import * as Cause from "effect/Cause"
+import * as Clock from "effect/Clock"
+import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
+import * as Latch from "effect/Latch"
+import * as Option from "effect/Option"
+import type * as Scope from "effect/Scope"
+import type { Address } from "../../Address.ts"
+import * as GossipMetrics from "../../GossipMetrics.ts"
+import * as Transport from "../../Transport.ts"
+import { toText } from "../base/bytes.ts"
+import { ConnectionEnd } from "../base/connectionEnd.ts"
+import type { Counters } from "../base/counters.ts"
+import { HandshakeLimit, handshakeTimeout } from "../base/handshakeLimit.ts"
+import type { Directory, Peer } from "../base/protocol.ts"
+import {
+  Connection,
+  type End,
+  ended,
+  type Handlers,
+  type Remote,
+  type Runtime,
+  silent,
+  tickInterval
+} from "./connection.ts"
+import { Handshake, type Local, refused, type Target } from "./handshake.ts"
+import type { RefusalReason } from "./handshakeMessages.ts"
+
+const mebibyte = 1024 * 1024
+
+/** The opener closes a connection that was unused for this many milliseconds. The acceptor waits twice as long. */
+const idleTimeout = 60_000
+
+/** At these numbers, a new connection closes the least recently used one of its group that has no open request. */
+const capacities = { opened: { protocols: 64, calls: 1024 }, accepted: { protocols: 1024, calls: Infinity } }
+
+/** The accepted connections of the protocols may together hold this many requests of the largest size. */
+const maxBufferedRequests = 32
+
+/** The purposes of all connections for RPC begin with this text. */
+export const rpcPrefix = "rpc:"
+
+/** Serves the connections that peers open for one purpose. */
+export interface Server {
+  /** Returns the reason why the server refuses a peer, or `undefined`. */
+  readonly check?: (remote: Remote) => Effect.Effect<RefusalReason | undefined>
+  readonly accept: (connection: Connection) => Handlers
+}
+
+export interface Connections {
+  /** The server for each purpose. */
+  readonly servers: Map<string, Server>
+  /** Starts to open a connection. If that fails, `handlers.onEnd` gets the reason. */
+  readonly open: (target: Target, handlers: Handlers) => Connection
+  /** See {@link isProven}. */
+  readonly isProven: (remote: Remote) => boolean
+  /** Resets the connections of a member that has died. */
+  readonly disconnect: (member: Peer) => void
+  /** Closes all connections, and opens no further ones. */
+  readonly close: () => void
+  /** Handles a connection from the transport. */
+  readonly accept: Transport.Handler
+}
+
+export interface Options extends Local {
+  readonly maxRequestSize: number
+  readonly counters: Counters
+  /** Returns the address at which this node reaches the peer that advertises an address. */
+  readonly route: (to: Address) => Address
+}
+
+interface Entry {
+  readonly connection: Connection
+  readonly target: Target
+  readonly handlers: Handlers
+  readonly side: "opened" | "accepted"
+  readonly group: "protocols" | "calls"
+  usedAt: number
+}
+
+/** Returns whether a peer has proved that it has the key of its name. Without identities, no proof is necessary. */
+export const isProven = (directory: Directory | undefined, remote: Remote | undefined): boolean => {
+  const signer = directory?.signer
+  if (signer === undefined) return true
+  if (remote?.publicKey === undefined) return false
+  const key = signer.keyOf(remote.id)
+  return key !== undefined && toText(key) === toText(remote.publicKey) && !signer.isRevoked(key)
+}
+
+const stopped = ended("this node has ended")
+const unused = ended("the connection was unused")
+
+export const make = Effect.fnUntraced(function*(options: Options) {
+  const { counters, directory, drop, maxRequestSize } = options
+  const transport = yield* Transport.Transport
+  const clock = yield* Clock.Clock
+  const fork = Effect.runForkWith(yield* Effect.context<never>())
+  const track = Fiber.runIn(yield* Effect.scope)
+  const dispatcher = yield* Effect.withFiber((fiber) => Effect.succeed(fiber.currentDispatcher))
+  const now = (): number => Number(clock.monotonicTimeNanosUnsafe()) / 1_000_000
+  const entries = new Map<Connection, Entry>()
+  const servers = new Map<string, Server>()
+  const handshakes = new HandshakeLimit()
+  /** Open while a connection needs ticks. */
+  const active = Latch.makeUnsafe()
+  const bytes = { in: 0, out: 0 }
+  let isClosed = false
+
+  for (const [direction, side] of [["in", "accepted"], ["out", "opened"]] as const) {
+    counters.counter(GossipMetrics.connectionBytes, { direction }, () => bytes[direction])
+    counters.gauge(GossipMetrics.connections, { direction }, () => select((entry) => entry.side === side).length)
+  }
+
+  const runtime: Runtime = {
+    fork,
+    schedule: (task) => dispatcher.scheduleTask(task, 0),
+    onBytes: (connection, direction, size) => {
+      bytes[direction] += size
+      active.openUnsafe()
+      const entry = entries.get(connection)
+      if (entry === undefined || !isServingProtocols(entry)) return
+      // any byte counts, because only the opener knows whether a request is still open
+      connection.wasUsed = true
+      if (sizeOf(entry) > 64 * 1024) limitMemory()
+    }
+  }
+
+  // ---------------------------------------------------------------------------
+  // limits
+  // ---------------------------------------------------------------------------
+
+  const select = (predicate: (entry: Entry) => boolean): Array<Entry> =>
+    [...entries.values()].filter((entry) => entry.connection.end === undefined && predicate(entry))
+
+  const limitMemory = () => {
+    const accepted = select(isServingProtocols)
+    if (accepted.reduce((sum, entry) => sum + sizeOf(entry), 0) <= maxBufferedRequests * maxRequestSize) return
+    drop("ConnectionsFull")
+    accepted.reduce((a, b) => sizeOf(b) > sizeOf(a) ? b : a).connection.reset(ended("it has used too much memory"))
+  }
+
+  const add = (connection: Connection, side: Entry["side"], target: Target, handlers: Handlers): Entry => {
+    const group = target.purpose.startsWith(rpcPrefix) ? "calls" : "protocols"
+    const capacity = capacities[side][group]
+    if (entries.size >= capacity) {
+      const others = select((entry) => entry.side === side && entry.group === group)
+      const idle = others.filter((entry) => !entry.handlers.isBusy()).sort((a, b) => a.usedAt - b.usedAt)
+      for (const entry of idle.slice(0, Math.max(0, others.length + 1 - capacity))) entry.connection.close(unused)
+    }
+    const entry: Entry = { connection, side, group, target, handlers, usedAt: now() }
+    entries.set(connection, entry)
+    if (isClosed) connection.close(stopped)
+    return entry
+  }
+
+  const tick = (entry: Entry) => {
+    const { connection, connection: { remote }, handlers, side } = entry
+    if (remote === undefined) return
+    const isBusy = handlers.isBusy()
+    if (isBusy || connection.wasUsed) entry.usedAt = now()
+    connection.wasUsed = false
+    if (now() - entry.usedAt >= (side === "opened" ? 1 : 2) * idleTimeout) return connection.close(unused)
+    if (remote.publicKey !== undefined && directory()?.signer?.isRevoked(remote.publicKey) === true) {
+      return connection.reset(ended("its key is revoked"))
+    }
+    handlers.onTick?.()
+    // watch unused connections for calls too, because the next call would fail on a dead one
+    if (connection.tick(isBusy || entry.group === "calls")) active.openUnsafe()
+  }
+
+  yield* Effect.forkScoped(Effect.gen(function*() {
+    while (true) {
+      yield* entries.size === 0 ? active.await : Effect.timeoutOption(active.await, idleTimeout)
+      yield* Effect.sleep(tickInterval)
+      active.closeUnsafe()
+      select(() => true).forEach(tick)
+    }
+  }))
+
+  // ---------------------------------------------------------------------------
+  // the life of a connection
+  // ---------------------------------------------------------------------------
+
+  const run = ({ connection, handlers }: Entry, opening: Effect.Effect<void, End, Scope.Scope>) => {
+    const read = Effect.flatMap(Effect.suspend(() => connection.read(maxRequestSize)), handlers.onRecord)
+    return Effect.andThen(opening, Effect.forever(read, { disableYield: true })).pipe(
+      Effect.raceFirst(connection.failure),
+      Effect.catchDefect((defect) =>
+        Effect.andThen(
+          Effect.logError("a connection has a defect", Cause.die(defect)),
+          Effect.fail(ended("it broke this node's transport"))
+        )
+      ),
+      Effect.catch((end) => Effect.sync(() => connection.reset(end))),
+      Effect.scoped,
+      Effect.onExit(() => {
+        connection.close(stopped)
+        entries.delete(connection)
+        return handlers.onEnd(connection.end!)
+      })
+    )
+  }
+
+  const accept: Transport.Handler = (from, socket) =>
+    Effect.gen(function*() {
+      if (isClosed) return
+      const connection = new Connection(runtime)
+      yield* connection.attach(socket)
+      const handshake = new Handshake(options, connection, socket.handshakeHash).accept(from, (remote, purpose) => {
+        const server = servers.get(purpose)
+        return server === undefined ? Effect.succeed("NotServed") : server.check?.(remote) ?? Effect.undefined
+      })
+      const accepted = yield* handshakes.run(from, handshake)
+      if (Option.isNone(accepted)) return connection.reset(silent)
+      const { purpose, remote } = accepted.value
+      connection.open(remote)
+      const handlers = servers.get(purpose)?.accept(connection)
+      if (handlers === undefined) return
+      yield* run(add(connection, "accepted", { address: remote.address, name: remote.id, purpose }, handlers), Effect.void)
+    }).pipe(Effect.scoped, Effect.ignore)
+
+  /** A node calls itself without the network, because it may not reach the address that it advertises. */
+  const connectToSelf = Effect.sync((): Transport.Connection => {
+    const near = new ConnectionEnd(mebibyte)
+    const far = near.peer = new ConnectionEnd(mebibyte, near)
+    track(fork(accept(options.address, far.socket)))
+    return near.socket
+  })
+
+  const connect = Effect.fnUntraced(function*(connection: Connection, target: Target) {
+    const isSelf = target.name === options.id && target.address === options.address
+    const socket = yield* isSelf ? connectToSelf : Effect.mapError(
+      transport.connect(options.route(target.address)),
+      ({ message }): End => ({ kind: "Unreachable", problem: message })
+    )
+    yield* connection.attach(socket)
+    const remote = yield* new Handshake(options, connection, socket.handshakeHash).open(target)
+    if (target.purpose.startsWith(rpcPrefix) && !isProven(directory(), remote)) {
+      return yield* Effect.fail(refused("the node at its address does not have its key"))
+    }
+    connection.open(remote)
+  }, Effect.timeoutOrElse({ duration: handshakeTimeout, orElse: () => Effect.fail(silent) }))
+
+  const connections: Connections = {
+    servers,
+    accept,
+    isProven: (remote) => isProven(directory(), remote),
+    open: (target, handlers) => {
+      const connection = new Connection(runtime)
+      const life = run(add(connection, "opened", target, handlers), connect(connection, target))
+      // start later, so that no handler runs before the caller has the connection
+      runtime.schedule(() => track(fork(life)))
+      return connection
+    },
+    disconnect: ({ address, id }) => {
+      for (const { connection } of select(({ target }) => target.name === id && target.address === address)) {
+        connection.reset(ended("it has died"))
+      }
+    },
+    close: () => {
+      isClosed = true
+      for (const { connection } of select(() => true)) connection.close(stopped)
+    }
+  }
+  return connections
+})
+
+const isServingProtocols = ({ group, side }: Entry): boolean => side === "accepted" && group === "protocols"
+
+const sizeOf = ({ connection }: Entry): number => connection.unread + connection.unsent

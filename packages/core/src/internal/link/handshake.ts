@@ -1,0 +1,233 @@
+/**
+ * The handshake that tells both ends of a connection who speaks. `docs/protocol.md` specifies it.
+ *
+ * ```text
+ *  opener                  acceptor
+ *    Hello          →
+ *                   ←      Challenge     only for an unknown opener, and with identities
+ *    Proof          →
+ *                   ←      Welcome, or Refusal
+ * ```
+ */
+import * as Effect from "effect/Effect"
+import { type Address, parts } from "../../Address.ts"
+import { toText, Writer } from "../base/bytes.ts"
+import { codecOf } from "../base/codec.ts"
+import { assemble, clusterOf, describeForeignVersion, headerSize, refusalOf, versionOf } from "../base/frame.ts"
+import type { Directory, Peer } from "../base/protocol.ts"
+import { secretBytes } from "../security/secretBytes.ts"
+import { type Connection, empty, type End, type Remote } from "./connection.ts"
+import { HandshakeMessage, nonceSize, type Proof, type RefusalReason } from "./handshakeMessages.ts"
+import { RecordType } from "./records.ts"
+
+/** Maximum size of a frame in the handshake, in bytes. */
+const maxFrameSize = 4096
+
+/** This node. */
+export interface Local extends Peer {
+  /** The name of the cluster. `cluster` is the hash of this name. */
+  readonly clusterName: string
+  readonly cluster: number
+  /** Returns the current directory, for reading. */
+  readonly directory: () => Directory | undefined
+  /** Runs `Directory.admit` in a step of the node. */
+  readonly admit: (host: string, peer: Peer, self: Uint8Array | undefined) => Effect.Effect<boolean>
+  readonly drop: (reason: string) => void
+  /** Logs a warning, at most one per minute for each subject. */
+  readonly warn: (subject: string, text: string) => void
+}
+
+/** The node that an opener wants to reach. Without `name` and `isSeed`, any node at the address may accept. */
+export interface Target {
+  readonly address: Address
+  readonly purpose: string
+  readonly name?: string | undefined
+  readonly isSeed?: boolean
+}
+
+type Signed = Pick<typeof Proof.Type, "publicKey" | "signature">
+
+type Role = "opener" | "acceptor"
+
+export const refused = (problem: string): End => ({ kind: "Refused", problem })
+
+const malformed = refused("its handshake was not understood")
+
+const problems: { readonly [R in RefusalReason]: string } = {
+  ForeignVersion: "it cannot read this node's version of the gossip protocol",
+  ForeignCluster: "it belongs to another cluster",
+  Misdirected: "another node now has its address",
+  Unverified: "it has not admitted this node. Check that its datagrams reach the address that this node advertises",
+  BadSignature: "it does not accept the key of this node",
+  Stranger: "it does not know this node as a live member",
+  NotServed: "it does not serve this endpoint",
+  ConnectionsFull: "this node has too many open connections to it"
+}
+
+/** One side of one handshake. */
+export class Handshake {
+  readonly #local: Local
+  readonly #connection: Connection
+  readonly #handshakeHash: Uint8Array
+  /** The frames of both sides, in order. */
+  readonly #frames: Array<Uint8Array> = []
+
+  /** @param handshakeHash the hash of the transport's own handshake, if it encrypts the connection */
+  constructor(local: Local, connection: Connection, handshakeHash: Uint8Array = empty) {
+    this.#local = local
+    this.#connection = connection
+    this.#handshakeHash = handshakeHash
+  }
+
+  // ---------------------------------------------------------------------------
+  // the opener
+  // ---------------------------------------------------------------------------
+
+  open({ address: to, isSeed, name, purpose }: Target): Effect.Effect<Remote, End> {
+    return Effect.gen({ self: this }, function*() {
+      const { address, directory, id } = this.#local
+      const recipient = name !== undefined ? { to: name } : isSeed === true ? { seed: to } : undefined
+      yield* this.#send({ _tag: "Hello", id, address, purpose, nonce: yield* secretBytes(nonceSize), ...recipient })
+      let answer = yield* this.#readAnswer(to)
+      if (answer._tag === "Challenge") {
+        const self = directory()?.describeSelf()
+        // never sign for an unnamed node, because it could relay the signature to another one
+        const signed = name === undefined ? undefined : this.#sign("opener")
+        yield* this.#send({ _tag: "Proof", nonce: answer.nonce, ...self && { self }, ...signed })
+        answer = yield* this.#readAnswer(to)
+      }
+      if (answer._tag !== "Welcome" || name !== undefined && answer.id !== name) return yield* Effect.fail(malformed)
+      if (name === undefined) return { id: answer.id, address: to, publicKey: undefined }
+      if (this.#isValid("acceptor", answer)) return { id: name, address: to, publicKey: answer.publicKey }
+      this.#local.drop("BadSignature")
+      return yield* Effect.fail(refused("its key is revoked, or its signature is false"))
+    })
+  }
+
+  #readAnswer(to: Address): Effect.Effect<HandshakeMessage, End> {
+    return Effect.flatMap(this.#read(), ({ foreign, frame, message }) => {
+      const { clusterName, drop, warn } = this.#local
+      if (foreign === undefined && message !== undefined) {
+        return message._tag === "Refusal" ? Effect.fail(refused(problems[message.reason])) : Effect.succeed(message)
+      }
+      drop(foreign ?? "UndecodableMessage")
+      if (foreign === "ForeignVersion") {
+        const problem = describeForeignVersion(versionOf(frame))
+        warn(`version of ${to}`, `${to} refused this node: ${problem}`)
+        return Effect.fail(refused(problem))
+      }
+      if (message?._tag !== "Refusal" || message.cluster === undefined) return Effect.fail(malformed)
+      const problem = `it belongs to the cluster "${message.cluster}", and this node to "${clusterName}"`
+      warn(
+        `cluster of ${to}`,
+        `${to} refused this node: ${problem}. Give both the same \`cluster\`, or remove the address from the seeds`
+      )
+      return Effect.fail(refused(problem))
+    })
+  }
+
+  // ---------------------------------------------------------------------------
+  // the acceptor
+  // ---------------------------------------------------------------------------
+
+  /** @param check returns the reason why the node does not serve an opener, or `undefined` */
+  accept(
+    from: Address,
+    check: (remote: Remote, purpose: string) => Effect.Effect<RefusalReason | undefined>
+  ): Effect.Effect<{ readonly remote: Remote; readonly purpose: string }, End> {
+    return Effect.gen({ self: this }, function*() {
+      const { address, admit, id } = this.#local
+      const { host } = parts(from)
+      const hello = yield* this.#readHello(host)
+      const directory = this.#local.directory()
+      const isOtherSeed = hello.seed !== undefined && (hello.seed !== address || directory?.isSeed !== true)
+      if (isOtherSeed || hello.to !== undefined && hello.to !== id) return yield* this.#refuse("Misdirected")
+      const isKnown = directory === undefined || directory.isLive(hello) && parts(hello.address).host === host
+      const isSigned = directory?.signer !== undefined && hello.to !== undefined
+      const proof = isKnown && !isSigned ? undefined : yield* this.#challenge()
+      if (isSigned && !this.#isValid("opener", proof!)) return yield* this.#refuse("BadSignature")
+      const remote = { id: hello.id, address: hello.address, publicKey: isSigned ? proof!.publicKey : undefined }
+      if (!isKnown && !(yield* admit(host, remote, proof!.self))) return yield* this.#refuse("Unverified")
+      const reason = yield* check(remote, hello.purpose)
+      if (reason !== undefined) return yield* this.#refuse(reason)
+      yield* this.#send({ _tag: "Welcome", id, address, ...isSigned && this.#sign("acceptor") })
+      return { remote, purpose: hello.purpose }
+    })
+  }
+
+  #readHello(host: string) {
+    return Effect.flatMap(this.#read(), ({ foreign, frame, message }) => {
+      const { clusterName, drop, warn } = this.#local
+      if (foreign === "ForeignVersion") {
+        const version = versionOf(frame)
+        warn(`version ${version}`, `refused a node at ${host}: ${describeForeignVersion(version)}`)
+        return this.#refuse(foreign)
+      }
+      if (foreign === "ForeignCluster") {
+        const theirs = clusterOf(frame).toString(16).padStart(8, "0")
+        warn(
+          `cluster of ${host}`,
+          `refused a node at ${host}: it belongs to another cluster (hash ${theirs}) than this node ("${clusterName}"). ` +
+            "Give both the same `cluster`, or remove the address of this node from its seeds"
+        )
+        return this.#refuse(foreign)
+      }
+      if (foreign === undefined && message?._tag === "Hello") return Effect.succeed(message)
+      drop("Malformed")
+      return Effect.fail(malformed)
+    })
+  }
+
+  #challenge(): Effect.Effect<typeof Proof.Type, End> {
+    return Effect.gen({ self: this }, function*() {
+      const nonce = yield* secretBytes(nonceSize)
+      yield* this.#send({ _tag: "Challenge", nonce })
+      const { message } = yield* this.#read()
+      const isAnswer = message?._tag === "Proof" && toText(message.nonce) === toText(nonce)
+      return isAnswer ? message : yield* this.#refuse("Unverified")
+    })
+  }
+
+  #refuse(reason: RefusalReason): Effect.Effect<never, End> {
+    this.#local.drop(reason)
+    const cluster = reason === "ForeignCluster" && { cluster: this.#local.clusterName }
+    return Effect.andThen(this.#send({ _tag: "Refusal", reason, ...cluster }), Effect.fail(refused(reason)))
+  }
+
+  // ---------------------------------------------------------------------------
+  // both sides
+  // ---------------------------------------------------------------------------
+
+  #send(message: HandshakeMessage): Effect.Effect<void, End> {
+    const frame = assemble(this.#local.cluster, [codecOf(HandshakeMessage).encode(message)])
+    this.#frames.push(frame)
+    return this.#connection.sendHandshake(frame)
+  }
+
+  #read() {
+    return Effect.map(this.#connection.read(maxFrameSize), ({ body, type }) => {
+      const frame = type === RecordType.Handshake ? body.slice() : empty
+      this.#frames.push(frame)
+      const message = codecOf(HandshakeMessage).decode(frame.subarray(headerSize))
+      return { frame, message, foreign: refusalOf(this.#local.cluster, frame) }
+    })
+  }
+
+  /** The signed bytes. `Hello` and `Challenge` contain the cluster, both names, the purpose and both nonces. */
+  get #transcript(): Uint8Array {
+    return new Writer().bytes(this.#handshakeHash).bytes(this.#frames[0]!).bytes(this.#frames[1]!).done()
+  }
+
+  #sign(role: Role): Signed | undefined {
+    const signer = this.#local.directory()?.signer
+    return signer && { publicKey: signer.publicKey, signature: signer.sign(`link ${role}`, this.#transcript) }
+  }
+
+  /** A peer may state no key. It is then never `Proven`, and the membership protocol reports its missing identity. */
+  #isValid(role: Role, { publicKey, signature }: Signed): boolean {
+    const signer = this.#local.directory()?.signer
+    if (signer === undefined || publicKey === undefined) return true
+    return signature !== undefined && !signer.isRevoked(publicKey) &&
+      signer.verify(publicKey, `link ${role}`, this.#transcript, signature)
+  }
+}

@@ -1,0 +1,66 @@
+/** The messages of the handshake that begins each connection. */
+import { fieldId } from "effect/encoding/SchemaBinary"
+import * as Schema from "effect/Schema"
+import { Address } from "../../Address.ts"
+import { bytesOfSize, ClusterName, NodeId, PublicKey, Signature } from "../base/fields.ts"
+
+export const nonceSize = 16
+
+const Nonce = bytesOfSize(nonceSize)
+
+/** The name of the sender, and the address that it advertises. */
+const sender = { id: NodeId.pipe(fieldId(1)), address: Address.pipe(fieldId(2)) }
+
+/** Present if the sender has an identity, and the {@link Hello} names its recipient. */
+const signed = {
+  publicKey: Schema.optionalKey(PublicKey).pipe(fieldId(3)),
+  signature: Schema.optionalKey(Signature).pipe(fieldId(4))
+}
+
+/** The first message of the opener. */
+export const Hello = Schema.TaggedStruct("Hello", {
+  ...sender,
+  /** `control`, `bulk`, or `rpc:` and the name of an endpoint. */
+  purpose: Schema.String.check(Schema.isMaxLength(256)).pipe(fieldId(3)),
+  nonce: Nonce.pipe(fieldId(4)),
+  /** The name that the acceptor must have. */
+  to: Schema.optionalKey(NodeId).pipe(fieldId(5)),
+  /** The acceptor must be a seed, and must advertise this address. */
+  seed: Schema.optionalKey(Address).pipe(fieldId(6))
+})
+
+/** Asks the opener for a {@link Proof}. */
+export const Challenge = Schema.TaggedStruct("Challenge", { nonce: Nonce.pipe(fieldId(1)) })
+
+export const Proof = Schema.TaggedStruct("Proof", {
+  /** The nonce of the {@link Challenge}. */
+  nonce: Nonce.pipe(fieldId(1)),
+  /** The opener's encoded update about itself, for the membership protocol. Absent if the opener has left. */
+  self: Schema.optionalKey(Schema.Uint8Array).pipe(fieldId(2)),
+  ...signed
+})
+
+/** Accepts the connection. */
+export const Welcome = Schema.TaggedStruct("Welcome", { ...sender, ...signed })
+
+/** Refuses the connection. */
+export const Refusal = Schema.TaggedStruct("Refusal", {
+  reason: Schema.Literals([
+    "ForeignVersion",
+    "ForeignCluster",
+    "Misdirected",
+    "Unverified",
+    "BadSignature",
+    "Stranger",
+    "NotServed",
+    "ConnectionsFull"
+  ]).pipe(fieldId(1)),
+  /** The cluster of the acceptor, for `ForeignCluster`. */
+  cluster: Schema.optionalKey(ClusterName).pipe(fieldId(2))
+})
+
+export type RefusalReason = typeof Refusal.Type["reason"]
+
+export const HandshakeMessage = Schema.Union([Hello, Challenge, Proof, Welcome, Refusal])
+
+export type HandshakeMessage = typeof HandshakeMessage.Type

@@ -1,0 +1,133 @@
+/**
+ * The server side of `MemberRpc`: Effect's RPC messages on the connections of one endpoint.
+ *
+ * Effect's `makeProtocolSocketServer` does not fit here, because it cannot tell a handler who has called.
+ */
+import * as Cause from "effect/Cause"
+import * as Effect from "effect/Effect"
+import { constTrue } from "effect/Function"
+import * as Queue from "effect/Queue"
+import type { FromClientEncoded } from "effect/rpc/RpcMessage"
+import * as RpcSerialization from "effect/rpc/RpcSerialization"
+import * as RpcServer from "effect/rpc/RpcServer"
+import { EndpointTaken, fail } from "../../GossipError.ts"
+import { type Connection, ended, type Handlers, type Remote } from "../link/connection.ts"
+import { rpcPrefix } from "../link/connections.ts"
+import { RecordType } from "../link/records.ts"
+import { Node } from "../node/node.ts"
+import { encode, isMember, maxSize, tooLarge, watchMember } from "./rpcConnection.ts"
+
+export const callerHeader = "gossip-caller"
+
+/** Maximum number of connections from one member to one endpoint. */
+const maxPerMember = 256
+
+/** A server waits for about 3 s until a caller is a live member, because the caller may be refuting its death. */
+const memberWait = { attempts: 30, interval: 100 }
+
+interface Client {
+  readonly connection: Connection
+  readonly parser: RpcSerialization.Parser
+}
+
+/** Removes the requests whose callers have already given up, for example while the link was stalled. */
+const withoutInterrupted = (messages: ReadonlyArray<FromClientEncoded>): ReadonlyArray<FromClientEncoded> => {
+  if (!messages.some(({ _tag }) => _tag === "Interrupt")) return messages
+  const interrupted = new Set(messages.flatMap((message) => message._tag === "Interrupt" ? [message.requestId] : []))
+  return messages.filter((message) => message._tag !== "Request" || !interrupted.has(message.id))
+}
+
+const withCaller = (message: FromClientEncoded, caller: string): FromClientEncoded => {
+  if (message._tag !== "Request") return message
+  const others = message.headers.filter(([name]) => name.toLowerCase() !== callerHeader)
+  return { ...message, headers: [...others, [callerHeader, caller]] }
+}
+
+export const make = (endpoint: string) =>
+  RpcServer.Protocol.make(Effect.fnUntraced(function*(onRequest) {
+    const node = yield* Node
+    const serialization = yield* RpcSerialization.RpcSerialization
+    const context = yield* Effect.context<never>()
+    const disconnects = yield* Queue.unbounded<number>()
+    const clients = new Map<number, Client>()
+    let nextId = 0
+
+    const check = Effect.fnUntraced(function*(remote: Remote) {
+      for (let attempt = 0; !isMember(node, remote); attempt++) {
+        if (attempt === memberWait.attempts) return "Stranger" as const
+        yield* Effect.sleep(memberWait.interval)
+      }
+      const own = [...clients.values()].filter(({ connection }) => connection.remote!.id === remote.id)
+      return own.length < maxPerMember ? undefined : "ConnectionsFull" as const
+    })
+
+    const receive = (id: number, { connection, parser }: Client, bytes: Uint8Array) => {
+      const caller = connection.remote!.id
+      try {
+        const messages = withoutInterrupted(parser.decode(bytes) as ReadonlyArray<FromClientEncoded>)
+        return Effect.forEach(messages, (message) => onRequest(id, withCaller(message, caller)), { discard: true })
+      } catch (cause) {
+        connection.reset(ended("it has sent an invalid request"))
+        return Effect.logWarning(
+          `closed the connection of ${caller}, because it has sent an invalid request`,
+          Cause.die(cause)
+        )
+      }
+    }
+
+    const accept = (connection: Connection): Handlers => {
+      const id = nextId++
+      const client = { connection, parser: serialization.makeUnsafe() }
+      clients.set(id, client)
+      return {
+        context,
+        // only the client knows whether it still needs the connection
+        isBusy: constTrue,
+        onTick: watchMember(node, () => connection),
+        onRecord: ({ body, type }) => type === RecordType.Data ? receive(id, client, body) : Effect.void,
+        onEnd: () => {
+          clients.delete(id)
+          return Effect.asVoid(Queue.offer(disconnects, id))
+        }
+      }
+    }
+
+    const { servers } = node.connections
+    const purpose = rpcPrefix + endpoint
+    yield* Effect.acquireRelease(
+      Effect.suspend(() =>
+        servers.has(purpose)
+          ? fail(new EndpointTaken({ endpoint }))
+          : Effect.succeed(servers.set(purpose, { check, accept }))
+      ),
+      () =>
+        Effect.sync(() => {
+          servers.delete(purpose)
+          for (const { connection } of clients.values()) connection.close(ended("the server was closed"))
+        })
+    )
+
+    return {
+      disconnects,
+      send: (clientId, response) =>
+        Effect.suspend(() => {
+          const client = clients.get(clientId)
+          if (client === undefined) return Effect.void
+          return client.connection.whenWritable<never>(() => {
+            const bytes = encode(client.parser, response)
+            // the client then receives this defect as the response
+            if (bytes.length > maxSize) return Effect.die(new Error(tooLarge(bytes.length)))
+            client.connection.send(RecordType.Data, bytes)
+            return Effect.void
+          })
+        }),
+      end: () => Effect.void,
+      clientIds: Effect.sync(() => new Set(clients.keys())),
+      initialMessage: Effect.succeedNone,
+      supportsAck: true,
+      supportsTransferables: false,
+      supportsSpanPropagation: true,
+      supportsNotifications: true,
+      codecFor: serialization.codecFor
+    }
+  }))
