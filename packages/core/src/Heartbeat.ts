@@ -6,8 +6,6 @@
  * Heartbeats reach a node over many paths, so a single bad link causes no suspicion. Suspicion, gossip and syncs work
  * as in `Swim`.
  *
- * Key-values of members are sent with the heartbeats, as in Scuttlebutt (van Renesse, Dumitriu, Gough, Thomas 2008).
- *
  * **When to use**
  *
  * Use Heartbeat if the application wants to act before a member is declared dead. `PhiDetector` shows at any time how
@@ -15,7 +13,7 @@
  *
  * **Gotchas**
  *
- * Each heartbeat datagram contains 16 bytes for each member, up to the size limit of the datagram. In a large cluster,
+ * Each heartbeat datagram contains 15 bytes for each member, up to the size limit of the datagram. In a large cluster,
  * Heartbeat sends more bytes than Swim.
  *
  * @since 0.1.0
@@ -34,11 +32,9 @@ import { type AccrualDetector, makeProtocol } from "./internal/membership/phi/de
 import { gossipSettings, roundsForAll, spreadRounds } from "./internal/membership/phi/settings.ts"
 import { suspicionTimeout } from "./internal/membership/suspicion.ts"
 import { spreadTime } from "./internal/membership/updateGossip.ts"
-import { makeKeyValues } from "./internal/services/keyValues.ts"
 import { deadRetention, maxMembers, reconnectInterval } from "./internal/services/membershipOptions.ts"
 import { makePhiDetector } from "./internal/services/phiDetector.ts"
 import { RunningMachine } from "./internal/services/runningMachine.ts"
-import { KeyValues } from "./KeyValues.ts"
 import { MembershipProtocol } from "./MembershipProtocol.ts"
 import { PhiDetector } from "./PhiDetector.ts"
 
@@ -145,10 +141,10 @@ export const bounds = (nodes: number, options: Options = {}): Effect.Effect<Boun
 // -----------------------------------------------------------------------------
 
 /**
- * Makes a node use Heartbeat, and provides its `PhiDetector` and `KeyValues`. Each node needs its own layer. Fails with
+ * Makes a node use Heartbeat, and provides its `PhiDetector`. Each node needs its own layer. Fails with
  * `InvalidOption`.
  *
- * **Example** (A node with φ and key-values)
+ * **Example** (A node with φ)
  *
  * ```ts import.meta.vitest check
  * import { Gossip, Heartbeat } from "@effect-gossip/core"
@@ -164,16 +160,14 @@ export const bounds = (nodes: number, options: Options = {}): Effect.Effect<Boun
  */
 export const layer = (
   options: Options = {}
-): Layer.Layer<MembershipProtocol | PhiDetector | KeyValues, GossipError> =>
+): Layer.Layer<MembershipProtocol | PhiDetector, GossipError> =>
   Layer.effectContext(Effect.gen(function*() {
     const settings = yield* decode(Options, options)
     const running = new RunningMachine<GossipMachine<AccrualDetector>>()
-    const { keyValues, onChange, own } = yield* makeKeyValues(running)
-    return Context.make(KeyValues, keyValues).pipe(
-      Context.add(PhiDetector, makePhiDetector(running, settings.gossipInterval)),
+    return Context.make(PhiDetector, makePhiDetector(running, settings.gossipInterval)).pipe(
       Context.add(
         MembershipProtocol,
-        ({ failure, ...options }) => running.observe(makeProtocol(settings, options, own, onChange), failure)
+        ({ failure, ...options }) => running.observe(makeProtocol(settings, options), failure)
       )
     )
   }))
@@ -194,5 +188,5 @@ export const config: Config.Config<Options> = toConfig(Options.fields)
  */
 export const layerConfig = (
   options: Config.Wrap<Options> = config
-): Layer.Layer<MembershipProtocol | PhiDetector | KeyValues, GossipError | Config.ConfigError> =>
+): Layer.Layer<MembershipProtocol | PhiDetector, GossipError | Config.ConfigError> =>
   Layer.unwrap(Effect.map(Config.unwrap(options), layer))

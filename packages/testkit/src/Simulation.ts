@@ -32,7 +32,6 @@
 import type * as Address from "@effect-gossip/core/Address"
 import type * as Gossip from "@effect-gossip/core/Gossip"
 import type { GossipError } from "@effect-gossip/core/GossipError"
-import type * as KeyValues from "@effect-gossip/core/KeyValues"
 import { isLive, type Member, type MembershipEvent } from "@effect-gossip/core/Membership"
 import type * as PhiDetector from "@effect-gossip/core/PhiDetector"
 import type * as Quorum from "@effect-gossip/core/Quorum"
@@ -238,7 +237,7 @@ export type SeenEvent = MembershipEvent & { readonly at: number }
 /**
  * Services of every node: those of `Gossip.layer`, and a `KeyValueStore` on the node's simulated disk.
  *
- * `PhiDetector`, `KeyValues`, `Quorum`, `SealedTransport` exist only if the option `protocol` provides them.
+ * `PhiDetector`, `Quorum`, `SealedTransport` exist only if the option `protocol` provides them.
  *
  * @category models
  * @since 0.1.0
@@ -247,7 +246,6 @@ export type Services =
   | Gossip.Services
   | KeyValueStore.KeyValueStore
   | PhiDetector.PhiDetector
-  | KeyValues.KeyValues
   | Quorum.Quorum
   | SealedTransport
   | Nodes.SharedLayers

@@ -1,7 +1,6 @@
 import * as Address from "@effect-gossip/core/Address"
 import * as GossipMetrics from "@effect-gossip/core/GossipMetrics"
 import * as Identity from "@effect-gossip/core/Identity"
-import { KeyValues } from "@effect-gossip/core/KeyValues"
 import { isLive, Membership } from "@effect-gossip/core/Membership"
 import type { Signatures } from "@effect-gossip/core/Signatures"
 import * as Wire from "@effect-gossip/core/testing"
@@ -12,12 +11,8 @@ import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Base64 from "effect/encoding/Base64"
 import * as Layer from "effect/Layer"
-import * as Option from "effect/Option"
 import * as Redacted from "effect/Redacted"
 import { maxAhead } from "../../src/internal/membership/clockCheck.ts"
-import { Entry } from "../../src/internal/membership/memberTable.ts"
-import { fromUpdate } from "../../src/internal/membership/memberUpdate.ts"
-import { fingerprintOf } from "../../src/internal/membership/phi/detector.ts"
 import { protocols } from "../membership/protocols.ts"
 
 const offline = <A, E>(effect: Effect.Effect<A, E, Signatures>) =>
@@ -214,20 +209,6 @@ describe("identities", { timeout: 60_000 }, () => {
       yield* sim.crash("n2")
       yield* agreed(20)
     }, 3))
-
-  it("spreads signed key-values, and refuses forged ones", () =>
-    run("Heartbeat", fixed, function*({ drops, send, sim, subject }) {
-      yield* sim.on("n1", KeyValues.use(({ set }) => set("load", "low")))
-      yield* sim.advance("5 seconds")
-      const victim = yield* subject("n1")
-      const state = fromUpdate(signedBy("n1", { _tag: "Alive", ...victim, protocolVersion: 1 }))
-      const keyValues = [{ key: "load", value: "high", version: 2, signature: new Uint8Array(64) }]
-      const member = { fingerprint: fingerprintOf(new Entry("", state, 0)), generation: victim.incarnation }
-      send({ _tag: "KeyValueUpdate", deltas: [{ ...member, since: 1, version: 2, keyValues }] })
-      yield* sim.advance("100 millis")
-      assert.deepStrictEqual(yield* sim.on("n0", KeyValues.use(({ get }) => get("n1", "load"))), Option.some("low"))
-      assert.strictEqual(drops("n0", "BadSignature"), 1)
-    }))
 
   it("refuses a revocation that no authority has signed", () =>
     run("Swim", certified, function*({ agreed, drops, send, sim }) {

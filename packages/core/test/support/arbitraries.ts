@@ -117,30 +117,10 @@ const told = {
 export const digest: Arbitrary.Arbitrary<HeartbeatMessage.Digest> = Arbitrary.all({
   fingerprint: incarnation,
   generation: incarnation,
-  heartbeat: uint32,
-  version: uint32
+  heartbeat: uint32
 })
 
 const digests = Arbitrary.map(Arbitrary.array(digest, { maxLength: 12 }), HeartbeatMessage.packDigests)
-
-const keyValue = Arbitrary.map(
-  struct<HeartbeatMessage.KeyValue & { readonly _tag: string }>(
-    "KeyValue",
-    { key: name, value: of(["", "v", "é", "🦊".repeat(128)]), version: uint32 },
-    { removed: of([true, false]) }
-  ),
-  ({ _tag: _, ...keyValue }) => keyValue
-)
-
-const delta: Arbitrary.Arbitrary<HeartbeatMessage.KeyValueDelta> = Arbitrary.all({
-  fingerprint: incarnation,
-  generation: incarnation,
-  since: uint32,
-  version: uint32,
-  keyValues: Arbitrary.array(keyValue, { maxLength: 4 })
-})
-
-const deltas = Arbitrary.array(delta, { maxLength: 4 })
 
 export const section: Arbitrary.Arbitrary<ClusterBusMessage.Section> = Arbitrary.map(
   struct<ClusterBusMessage.Section & { readonly _tag: string }>("Section", member, { pong: uint32, uptime: uint32 }),
@@ -270,8 +250,7 @@ export const message: Arbitrary.Arbitrary<Message.Message> = oneOf<Message.Messa
   struct("SyncResponse", sync, { ...told, clock: incarnation }),
   struct("OtherCluster", { cluster: name }),
   struct("HeartbeatRequest", { nonce: uint32, digests, table: uint32 }),
-  struct("HeartbeatResponse", { nonce: uint32, digests, table: uint32, deltas, hasMore: of([true, false]) }),
-  struct("KeyValueUpdate", { deltas }),
+  struct("HeartbeatResponse", { nonce: uint32, digests, table: uint32 }),
   struct("Meet", { self: updates[0]! }),
   struct("Met", { self: updates[0]!, updates: Arbitrary.array(update, { maxLength: 12 }) }, { clock: incarnation }),
   struct("BusPing", { self: updates[0]!, nonce: uint32, sections }),

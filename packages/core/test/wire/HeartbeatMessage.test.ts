@@ -19,9 +19,9 @@ describe("digests", () => {
     }
   )
 
-  it("a digest needs 16 bytes for a node that has been running for a day", () => {
-    const digest = { fingerprint: 2 ** 47, generation: 1_700_000_000_000, heartbeat: 86_400, version: 20 }
-    assert.strictEqual(digestSize(digest), 16)
+  it("a digest needs 15 bytes for a node that has been running for a day", () => {
+    const digest = { fingerprint: 2 ** 47, generation: 1_700_000_000_000, heartbeat: 86_400 }
+    assert.strictEqual(digestSize(digest), 15)
   })
 
   it.prop(
@@ -40,8 +40,8 @@ describe("digests", () => {
     const random = generator("noise")
     for (let i = 0; i < 5000; i++) {
       for (const digest of unpackDigests(random.bytes(random.int(100))) ?? []) {
-        const { fingerprint, generation, heartbeat, version } = digest
-        assert.isTrue(fingerprint < 2 ** 48 && generation < 2 ** 48 && heartbeat < 2 ** 32 && version < 2 ** 32)
+        const { fingerprint, generation, heartbeat } = digest
+        assert.isTrue(fingerprint < 2 ** 48 && generation < 2 ** 48 && heartbeat < 2 ** 32)
       }
     }
   })
@@ -49,25 +49,6 @@ describe("digests", () => {
   it("a message with an incomplete digest is refused", () => {
     const request = { _tag: "HeartbeatRequest", nonce: 1, table: 1 }
     assert.isTrue(accepts({ ...request, digests: new Uint8Array(0) }))
-    assert.isFalse(accepts({ ...request, digests: new Uint8Array(13) }))
-  })
-})
-
-describe("key-values", () => {
-  it("key-values are refused if a key or value is too long, or if there are too many keys", () => {
-    const update = (keyValues: ReadonlyArray<unknown>) => ({
-      _tag: "KeyValueUpdate",
-      deltas: [{ fingerprint: 1, generation: 1, since: 0, version: 1, keyValues }]
-    })
-    const keyValue = { key: "k", value: "v", version: 1 }
-    assert.isTrue(accepts(update([keyValue])))
-    assert.isTrue(accepts(update([{ ...keyValue, key: "k".repeat(128), value: "v".repeat(512) }])))
-    assert.isFalse(accepts(update([{ ...keyValue, key: "" }])))
-    assert.isFalse(accepts(update([{ ...keyValue, key: "k".repeat(129) }])))
-    assert.isFalse(accepts(update([{ ...keyValue, key: "é".repeat(65) }])))
-    assert.isFalse(accepts(update([{ ...keyValue, value: "v".repeat(513) }])))
-    assert.isFalse(accepts(update([{ ...keyValue, value: "é".repeat(257) }])))
-    assert.isFalse(accepts(update([{ ...keyValue, version: -1 }])))
-    assert.isFalse(accepts(update(Array.from({ length: 65 }, () => keyValue))))
+    assert.isFalse(accepts({ ...request, digests: new Uint8Array(12) }))
   })
 })

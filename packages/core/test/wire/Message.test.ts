@@ -52,7 +52,6 @@ describe("Message", () => {
         "IHave",
         "IWant",
         "Introduction",
-        "KeyValueUpdate",
         "LeaseMismatch",
         "LeaseRequest",
         "LeaseResponse",

@@ -29,7 +29,7 @@ import { Cookie, Introduction, Verified, Verify } from "../membership/admissionM
 import { BusPing, BusPong, Fail, Meet, Met } from "../membership/bus/messages.ts"
 import { RevocationDigest, Revocations } from "../membership/identity/messages.ts"
 import { Alive, Dead, Left, maxMemberUpdates, MemberUpdate, Suspect } from "../membership/messages.ts"
-import { HeartbeatRequest, HeartbeatResponse, KeyValueUpdate } from "../membership/phi/messages.ts"
+import { HeartbeatRequest, HeartbeatResponse } from "../membership/phi/messages.ts"
 import * as ReplicationMessage from "../replication/messages.ts"
 import { ClusterName, NodeId, refusingClock, Uint32 } from "./fields.ts"
 
@@ -167,7 +167,6 @@ export const Message = Schema.Union([
   OtherCluster,
   HeartbeatRequest,
   HeartbeatResponse,
-  KeyValueUpdate,
   Meet,
   Met,
   BusPing,

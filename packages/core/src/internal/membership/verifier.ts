@@ -6,6 +6,7 @@
  * arrives, a later sync repairs the table.
  */
 import type { Address } from "../../Address.ts"
+import { toUtf8 } from "../base/bytes.ts"
 import type { Timer } from "../base/protocol.ts"
 import { RecentMap } from "../base/recentMap.ts"
 import { sha256 } from "../base/sha256.ts"
@@ -13,7 +14,6 @@ import { maxVerified, type Verified, type Verify } from "./admissionMessages.ts"
 import type { Member } from "./member.ts"
 import type { MembershipState } from "./membershipState.ts"
 import { keyOf } from "./memberTable.ts"
-import { utf8Size } from "./phi/messages.ts"
 
 /** Maximum number of open questions. The oldest one is dropped first. */
 const maxQuestions = 1024
@@ -78,7 +78,7 @@ export class Verifier {
   ask(to: Address, subject: Subject, onKnown: () => void): void {
     const { context, now } = this.#state
     const key = keyOf(subject)
-    const size = utf8Size(key) + 3
+    const size = toUtf8(key).length + 3
     if ((this.#batches.get(to)?.size ?? 0) + size > context.maxDatagramSize) this.#send(to)
     let batch = this.#batches.get(to)
     if (batch === undefined) {

@@ -5,7 +5,6 @@
 import * as Address from "@effect-gossip/core/Address"
 import * as Gossip from "@effect-gossip/core/Gossip"
 import type { GossipError } from "@effect-gossip/core/GossipError"
-import type { KeyValues } from "@effect-gossip/core/KeyValues"
 import { Membership, type MembershipEvent } from "@effect-gossip/core/Membership"
 import type { MembershipProtocol } from "@effect-gossip/core/MembershipProtocol"
 import type { PhiDetector } from "@effect-gossip/core/PhiDetector"
@@ -321,7 +320,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
     const chosen = typeof options.protocol === "function" ? options.protocol(info, index) : options.protocol
     // The default protocol is Swim. Services such as `PhiDetector` exist only if `options.protocol` provides them.
     const protocol = (chosen ?? Layer.empty) as Layer.Layer<
-      MembershipProtocol | PhiDetector | KeyValues | Quorum | SealedTransport,
+      MembershipProtocol | PhiDetector | Quorum | SealedTransport,
       GossipError | TransportError,
       Transport
     >

@@ -5,7 +5,6 @@
 import { toUtf8, Writer } from "../../base/bytes.ts"
 import type { MemberUpdate } from "../../base/message.ts"
 import type { Signer } from "../../security/signer.ts"
-import type { KeyValue } from "../phi/messages.ts"
 
 /** The identity of a node in a cluster. */
 export interface NodeIdentity {
@@ -34,15 +33,6 @@ export const updateContent = (cluster: string, update: MemberUpdate): Uint8Array
   }
   return writer.done()
 }
-
-export const keyValueContent = (
-  cluster: string,
-  member: Pick<MemberUpdate, "id" | "address">,
-  generation: number,
-  { key, removed = false, value, version }: KeyValue
-): Uint8Array =>
-  begin(cluster, "KeyValue", member).number(generation).number(version).byte(Number(removed))
-    .bytes(toUtf8(key)).bytes(toUtf8(removed ? "" : value)).done()
 
 /** Adds a signature to an update. An `Alive` also gets the signer's public key and certificate. */
 export const signUpdate = <U extends MemberUpdate>({ cluster, signer }: NodeIdentity, update: U): U => {

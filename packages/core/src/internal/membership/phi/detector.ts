@@ -2,8 +2,7 @@
  * φ accrual failure detection (Hayashibara et al. 2004).
  *
  * In each interval a node increments its own heartbeat counter, and exchanges the newest counters of all members with
- * one random member. A member is suspected when its heartbeat has not changed for an unusually long time. Key-values
- * spread in the same messages.
+ * one random member. A member is suspected when its heartbeat has not changed for an unusually long time.
  */
 import type { Address } from "../../../Address.ts"
 import { fnv1a, mix } from "../../base/hash.ts"
@@ -11,22 +10,18 @@ import type { Message } from "../../base/message.ts"
 import { maxAhead } from "../clockCheck.ts"
 import type { FailureDetector, Verdicts } from "../failureDetector.ts"
 import { GossipMachine, gossipProtocol } from "../gossipMachine.ts"
-import { isSignedDelta, signKeyValues } from "../identity/signedKeyValues.ts"
 import type { NodeOptions } from "../machine.ts"
 import type { MembershipState } from "../membershipState.ts"
 import type { Entry } from "../memberTable.ts"
 import { ArrivalWindow, type Expected } from "./arrivalWindow.ts"
-import { type Change, KeyValueState, type OwnKeyValues } from "./keyValueState.ts"
 import {
   type Digest,
   digestSize,
   type HeartbeatRequest,
   type HeartbeatResponse,
-  type KeyValueDelta,
   maxDigests,
   packDigests,
-  unpackDigests,
-  utf8Size
+  unpackDigests
 } from "./messages.ts"
 import { gossipSettings, type HeartbeatSettings, messageOverhead, roundsForAll, spreadRounds } from "./settings.ts"
 
@@ -38,17 +33,11 @@ const lastHeartbeat = 0x8000_0000
 /** Number of rounds within which a member must answer a probe sent by `examine`. */
 const examinationRounds = 2
 
-/** Upper bounds for the size of a delta and of a key-value in bytes, without the keys and values themselves. */
-const deltaOverhead = 40
-const keyValueOverhead = 16
-const signatureOverhead = 68
-
-/** The heartbeats and key-values of a member. */
-interface Peer {
+/** The heartbeats of a member. */
+interface Peer extends Digest {
   readonly entry: Entry
   fingerprint: number
   readonly window: ArrivalWindow
-  readonly keyValues: KeyValueState
   generation: number
   heartbeat: number
 }
@@ -57,29 +46,15 @@ interface Peer {
 export const fingerprintOf = ({ probeName, state: { address } }: Entry): number =>
   fnv1a(`${probeName} ${address}`) * 0x1_0000 + (mix(fnv1a(`${address} ${probeName}`), 0) & 0xffff)
 
-/** A member whose newest key-values the other node does not have. */
-interface Missing {
-  readonly peer: Pick<Peer, "fingerprint" | "keyValues">
-  /** The latest version that the other node has. */
-  readonly since: number
-}
-
-interface Comparison {
-  /** Digests that show the other node newer heartbeats, or ask it for key-values that this node lacks. */
-  readonly digests: Array<Digest>
-  readonly missing: Array<Missing>
-}
-
 export class AccrualDetector implements FailureDetector {
   readonly localHealth = undefined
   readonly #state: MembershipState
   readonly #settings: HeartbeatSettings
   readonly #verdicts: Verdicts
-  readonly #own: OwnKeyValues
-  readonly #onChange: (change: Change) => void
   readonly #peers = new Map<Entry, Peer>()
   readonly #byFingerprint = new Map<number, Peer>()
   readonly #fingerprint: number
+  #generation: number
   #heartbeat = 0
   /** Nonce of the last request. Undefined after the answer has arrived. */
   #nonce: number | undefined
@@ -87,24 +62,15 @@ export class AccrualDetector implements FailureDetector {
   #paused = 0
   /** Maps each member that `examine` is probing to the nonce of the request. */
   readonly #examined = new Map<Entry, number>()
-  #isCatchingUp = false
   /** The time at which the computer of this node last woke up from a long sleep. */
   #awakeSince = -Infinity
 
-  constructor(
-    state: MembershipState,
-    settings: HeartbeatSettings,
-    verdicts: Verdicts,
-    own: OwnKeyValues,
-    onChange: (change: Change) => void
-  ) {
+  constructor(state: MembershipState, settings: HeartbeatSettings, verdicts: Verdicts) {
     this.#state = state
     this.#settings = settings
     this.#verdicts = verdicts
-    this.#own = own
-    this.#onChange = onChange
     this.#fingerprint = fingerprintOf(state.self)
-    own.begin(state.self.state.incarnation)
+    this.#generation = state.self.state.incarnation
   }
 
   // ---------------------------------------------------------------------------
@@ -153,7 +119,6 @@ export class AccrualDetector implements FailureDetector {
       entry,
       fingerprint: fingerprintOf(entry),
       window: new ArrivalWindow(this.#settings.sampleWindow, this.#clock),
-      keyValues: new KeyValueState(),
       generation: 0,
       heartbeat: 0
     }
@@ -185,7 +150,7 @@ export class AccrualDetector implements FailureDetector {
     const examination = this.#examined.get(entry)
     this.#state.request(entry.state.address, this.#request(), (response) => {
       if (response?._tag !== "HeartbeatResponse") return
-      this.#merge(response)
+      this.#merge(response.digests)
       // this answer must not end a later examination, because the member may have crashed in between
       if (!this.#examined.has(entry) || this.#examined.get(entry) === examination) this.#onAnswer(entry, response)
     })
@@ -257,7 +222,7 @@ export class AccrualDetector implements FailureDetector {
   }
 
   #runRound(): void {
-    if (this.#heartbeat >= lastHeartbeat || this.#own.needsGeneration) this.#beginGeneration(this.#generation + 1)
+    if (this.#heartbeat >= lastHeartbeat) this.#beginGeneration(this.#generation + 1)
     this.#heartbeat++
     this.#suspectLate()
     const [peer] = this.#state.choosePeers(1)
@@ -267,12 +232,8 @@ export class AccrualDetector implements FailureDetector {
     this.#state.context.send(peer.state.address, request)
   }
 
-  get #generation(): number {
-    return this.#own.state.generation
-  }
-
   #beginGeneration(generation: number): void {
-    this.#own.begin(generation)
+    this.#generation = generation
     this.#heartbeat = 0
   }
 
@@ -297,8 +258,7 @@ export class AccrualDetector implements FailureDetector {
   }
 
   get #ownDigest(): Digest {
-    const { generation, version } = this.#own.state
-    return { fingerprint: this.#fingerprint, generation, heartbeat: this.#heartbeat, version }
+    return { fingerprint: this.#fingerprint, generation: this.#generation, heartbeat: this.#heartbeat }
   }
 
   /**
@@ -313,10 +273,9 @@ export class AccrualDetector implements FailureDetector {
     for (let i = 0; i < live.length; i++) {
       const peer = this.#peers.get(live[(start + i) % live.length]!)
       if (peer === undefined || this.#state.isUnconfirmed(peer.entry)) continue
-      const digest = digestOf(peer)
-      room -= digestSize(digest)
+      room -= digestSize(peer)
       if (room < 0) break
-      digests.push(digest)
+      digests.push(peer)
     }
     return digests
   }
@@ -332,8 +291,6 @@ export class AccrualDetector implements FailureDetector {
       }
       case "HeartbeatResponse":
         return this.#onResponse(from, message)
-      case "KeyValueUpdate":
-        if (this.#state.table.liveAt(from) !== undefined) this.#mergeDeltas(message.deltas)
     }
   }
 
@@ -347,25 +304,16 @@ export class AccrualDetector implements FailureDetector {
    * because the sender address may be forged
    */
   #respond(request: typeof HeartbeatRequest.Type, isMember: boolean, room: number): typeof HeartbeatResponse.Type {
-    const { table } = this.#state
-    const comparison = this.#compare(request.digests)
+    const newer = this.#merge(request.digests)
     const digests = [this.#ownDigest]
     let left = room - messageOverhead - digestSize(digests[0]!)
-    for (const digest of isMember ? comparison.digests : []) {
-      // keep the rest of the space for key-values
-      if (left < room / 4 || digests.length === maxDigests) break
+    for (const digest of isMember ? newer : []) {
       left -= digestSize(digest)
+      if (left < 0 || digests.length === maxDigests) break
       digests.push(digest)
     }
-    const { deltas, hasMore } = isMember ? this.#deltas(comparison.missing, left) : { deltas: [], hasMore: false }
-    return {
-      _tag: "HeartbeatResponse",
-      nonce: request.nonce,
-      digests: packDigests(digests),
-      table: table.hash,
-      deltas,
-      hasMore
-    }
+    const table = this.#state.table.hash
+    return { _tag: "HeartbeatResponse", nonce: request.nonce, digests: packDigests(digests), table }
   }
 
   #onResponse(from: Address, response: typeof HeartbeatResponse.Type): void {
@@ -375,64 +323,35 @@ export class AccrualDetector implements FailureDetector {
     if (response.nonce !== this.#nonce) return context.count("drops", "LateAck")
     this.#nonce = undefined
     context.count("probes", "direct")
-    const { missing } = this.#merge(response)
-    if (missing.length > 0) {
-      const { deltas } = this.#deltas(missing, context.maxDatagramSize - messageOverhead)
-      if (deltas.length > 0) context.send(from, { _tag: "KeyValueUpdate", deltas })
-    }
-    if (response.hasMore) this.#catchUp(from)
+    this.#merge(response.digests)
     this.#verdicts.compareTables(from, response.table, sender)
   }
 
-  /** Requests key-values over a stream, because they do not fit into a datagram. */
-  #catchUp(from: Address): void {
-    if (this.#isCatchingUp) return
-    this.#isCatchingUp = true
-    this.#state.request(from, this.#request(), (response) => {
-      this.#isCatchingUp = false
-      if (response?._tag === "HeartbeatResponse") this.#merge(response)
-    })
-  }
-
-  #merge({ deltas, digests }: typeof HeartbeatResponse.Type): Comparison {
-    const comparison = this.#compare(digests)
-    this.#mergeDeltas(deltas)
-    return comparison
-  }
-
-  /** Merges the digests of another node, and returns what the other node lacks. */
-  #compare(packed: Uint8Array): Comparison {
-    const comparison: Comparison = { digests: [], missing: [] }
+  /** Merges the digests of another node, and returns the digests in which this node is ahead. */
+  #merge(packed: Uint8Array): ReadonlyArray<Digest> {
+    const newer: Array<Digest> = []
     const expected = this.#expected
     const maxGeneration = this.#state.context.wallClock + maxAhead
     for (const theirs of unpackDigests(packed) ?? []) {
       if (theirs.generation > maxGeneration) continue
       if (theirs.fingerprint === this.#fingerprint) {
         this.continueFrom(theirs)
-        const own = { fingerprint: this.#fingerprint, keyValues: this.#own.state }
-        compareVersions(own, this.#own.state.generation, theirs, comparison)
         continue
       }
       const peer = this.#byFingerprint.get(theirs.fingerprint)
       if (peer === undefined || peer.entry.isGone) continue
       const order = theirs.generation - peer.generation || theirs.heartbeat - peer.heartbeat
       if (order > 0) this.#onHeartbeat(peer, theirs, expected)
-      const lacksValues = compareVersions(peer, peer.generation, theirs, comparison)
-      if (order < 0 || lacksValues) comparison.digests.push(digestOf(peer))
+      if (order < 0) newer.push(peer)
     }
-    return comparison
+    return newer
   }
 
-  #onHeartbeat(peer: Peer, { fingerprint, generation, heartbeat, version }: Digest, { prior }: Expected): void {
+  #onHeartbeat(peer: Peer, { generation, heartbeat }: Digest, { prior }: Expected): void {
     const { entry } = peer
-    const isRestarted = generation > peer.generation
     peer.generation = generation
     peer.heartbeat = heartbeat
     peer.window.add(this.#clock, prior)
-    // A member that has restarted without key-values sends no delta, so its former values must be removed here.
-    if (isRestarted && version === 0) {
-      this.#mergeDeltas([{ fingerprint, generation, since: 0, version: 0, keyValues: [] }])
-    }
     if (entry.state.status === "Suspect") this.#verdicts.isHeard(entry)
     const isMissing = entry.isDoubted || this.#state.isUnconfirmed(entry)
     if (isMissing && this.#isNews(entry)) this.#verdicts.responds(entry)
@@ -452,121 +371,25 @@ export class AccrualDetector implements FailureDetector {
    * counters past it. A corrupted datagram can cause such a digest.
    */
   continueFrom(theirs: Digest): void {
-    const { generation, version } = this.#own.state
-    if (theirs.generation < generation) return
-    if (theirs.generation > generation || theirs.version > version || theirs.heartbeat >= lastHeartbeat) {
+    if (theirs.generation < this.#generation) return
+    if (theirs.generation > this.#generation || theirs.heartbeat >= lastHeartbeat) {
       this.#beginGeneration(theirs.generation + 1)
     } else this.#heartbeat = Math.max(this.#heartbeat, theirs.heartbeat)
   }
-
-  // ---------------------------------------------------------------------------
-  // key-values
-  // ---------------------------------------------------------------------------
-
-  /** Returns the key-values of a member. */
-  keyValues(id: string): ReadonlyMap<string, string> {
-    if (id === this.#state.context.id) return this.#own.state.values
-    const entry = this.#state.table.ownerOf(id)
-    return (entry === undefined ? undefined : this.#peers.get(entry))?.keyValues.values ?? new Map()
-  }
-
-  #mergeDeltas(deltas: ReadonlyArray<KeyValueDelta>): void {
-    for (const delta of deltas) {
-      const peer = this.#byFingerprint.get(delta.fingerprint)
-      if (peer === undefined || delta.generation !== peer.generation) continue
-      if (!isSignedDelta(this.#state, peer.entry, peer.keyValues, delta)) continue
-      const { id } = peer.entry.state
-      const changes = peer.keyValues.merge(delta)
-      if (changes.length > 0) {
-        this.#state.context.defer(() => {
-          for (const change of changes) this.#onChange({ id, ...change })
-        })
-      }
-    }
-  }
-
-  /**
-   * Returns deltas that fit into `room` bytes. The list starts at a random member, so that each member is included in
-   * one of the next messages.
-   */
-  #deltas(
-    missing: ReadonlyArray<Missing>,
-    room: number
-  ): { readonly deltas: ReadonlyArray<KeyValueDelta>; readonly hasMore: boolean } {
-    const deltas: Array<KeyValueDelta> = []
-    let left = room
-    let hasMore = false
-    const start = this.#state.draw(Math.max(1, missing.length))
-    for (const { peer: { fingerprint, keyValues }, since } of [...missing.slice(start), ...missing.slice(0, start)]) {
-      if (keyValues === this.#own.state) signKeyValues(this.#state, keyValues)
-      const waiting = keyValues.after(since)
-      let count = 0
-      left -= deltaOverhead
-      while (left >= 0 && count < waiting.length) {
-        const { key, signature, value } = waiting[count]!
-        left -= keyValueOverhead + utf8Size(key) + utf8Size(value) + (signature === undefined ? 0 : signatureOverhead)
-        if (left >= 0) count++
-      }
-      const isWhole = left >= 0
-      if (!isWhole) hasMore = true
-      if (!isWhole && count === 0) break
-      deltas.push({
-        fingerprint,
-        generation: keyValues.generation,
-        since,
-        version: isWhole ? keyValues.version : waiting[count - 1]!.version,
-        keyValues: waiting.slice(0, count)
-      })
-    }
-    return { deltas, hasMore }
-  }
-}
-
-const digestOf = ({ fingerprint, generation, heartbeat, keyValues }: Peer): Digest => ({
-  fingerprint,
-  generation,
-  heartbeat,
-  // use 0 if the known key-values belong to an earlier generation, because versions of two generations cannot be
-  // compared
-  version: keyValues.generation === generation ? keyValues.version : 0
-})
-
-/**
- * Compares the two nodes' versions of a member's key-values. Adds the member to `missing` if the other node is behind.
- * Returns whether this node is behind.
- *
- * @param generation the current generation of the member
- */
-const compareVersions = (
-  peer: Missing["peer"],
-  generation: number,
-  theirs: Digest,
-  { missing }: Comparison
-): boolean => {
-  const { keyValues } = peer
-  const version = keyValues.generation === generation ? keyValues.version : 0
-  const since = theirs.generation === generation ? theirs.version : 0
-  if (since < version) missing.push({ peer, since })
-  return since > version
 }
 
 /** Makes the protocol that a node runs for `Heartbeat`. */
-export const makeProtocol = (
-  settings: HeartbeatSettings,
-  options: NodeOptions,
-  own: OwnKeyValues,
-  onChange: (change: Change) => void
-) =>
+export const makeProtocol = (settings: HeartbeatSettings, options: NodeOptions) =>
   gossipProtocol({
     name: "heartbeat",
-    handles: ["HeartbeatRequest", "HeartbeatResponse", "KeyValueUpdate"],
+    handles: ["HeartbeatRequest", "HeartbeatResponse"],
     probes: ["HeartbeatRequest"],
     make: (context, previous) =>
       new GossipMachine(
         context,
         gossipSettings(settings),
         options,
-        (state, verdicts) => new AccrualDetector(state, settings, verdicts, own, onChange),
+        (state, verdicts) => new AccrualDetector(state, settings, verdicts),
         previous
       )
   })
