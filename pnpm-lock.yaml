@@ -53,6 +53,9 @@ importers:
       '@effect-gossip/core':
         specifier: workspace:*
         version: link:packages/core
+      '@effect-gossip/services':
+        specifier: workspace:*
+        version: link:packages/services
       '@effect-gossip/testkit':
         specifier: workspace:*
         version: link:packages/testkit
@@ -98,12 +101,6 @@ importers:
       typescript:
         specifier: 'catalog:'
         version: 7.0.2
-      vega:
-        specifier: 6.4.0
-        version: 6.4.0
-      vega-lite:
-        specifier: 6.5.0
-        version: 6.5.0(vega@6.4.0)
       verdaccio:
         specifier: 6.10.4
         version: 6.10.4(bare-buffer@3.7.4)(supports-color@7.2.0)(typanion@3.14.0)
@@ -119,6 +116,9 @@ importers:
       '@effect-gossip/core':
         specifier: workspace:^
         version: link:../packages/core
+      '@effect-gossip/services':
+        specifier: workspace:^
+        version: link:../packages/services
       '@effect-gossip/testkit':
         specifier: workspace:^
         version: link:../packages/testkit
@@ -177,6 +177,67 @@ importers:
 
   packages/core:
     devDependencies:
+      '@effect/vitest':
+        specifier: 'catalog:'
+        version: 4.2.1(effect@4.2.1)(vitest@5.1.2(@types/node@24.19.5)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1)))
+      effect:
+        specifier: 'catalog:'
+        version: 4.2.1
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.2(@types/node@24.19.5)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
+
+  packages/lab:
+    dependencies:
+      '@effect-gossip/cluster':
+        specifier: workspace:^
+        version: link:../cluster
+      '@effect-gossip/core':
+        specifier: workspace:^
+        version: link:../core
+      '@effect-gossip/services':
+        specifier: workspace:^
+        version: link:../services
+      '@effect-gossip/testkit':
+        specifier: workspace:^
+        version: link:../testkit
+      '@effect-gossip/transport-udp':
+        specifier: workspace:^
+        version: link:../transport-udp
+      '@effect/platform-node':
+        specifier: 'catalog:'
+        version: 4.2.1(effect@4.2.1)(redis@6.3.1)
+      '@effect/sql-pg':
+        specifier: 'catalog:'
+        version: 4.2.1(effect@4.2.1)
+      effect:
+        specifier: 'catalog:'
+        version: 4.2.1
+      rolldown:
+        specifier: 1.5.0
+        version: 1.5.0
+      vega:
+        specifier: 6.4.0
+        version: 6.4.0
+      vega-lite:
+        specifier: 6.5.0
+        version: 6.5.0(vega@6.4.0)
+    devDependencies:
+      '@effect/vitest':
+        specifier: 'catalog:'
+        version: 4.2.1(effect@4.2.1)(vitest@5.1.2(@types/node@24.19.5)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1)))
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.2(@types/node@24.19.5)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
+
+  packages/services:
+    devDependencies:
+      '@effect-gossip/core':
+        specifier: workspace:^
+        version: link:../core
+      '@effect-gossip/testkit':
+        specifier: workspace:^
+        version: link:../testkit
       '@effect/vitest':
         specifier: 'catalog:'
         version: 4.2.1(effect@4.2.1)(vitest@5.1.2(@types/node@24.19.5)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1)))

@@ -5,8 +5,8 @@ const ci = process.env.CI !== undefined && process.env.CI !== ""
 export default defineConfig({
   test: {
     include: ["packages/*/test/**/*.test.ts", "examples/**/*.test.ts", "scripts/**/*.test.ts"],
-    // `scripts/vitest` contains tests that fail on purpose
-    exclude: ["**/node_modules/**", "**/dist/**", "**/build/**", "scripts/vitest/**"],
+    // the fixtures of the testkit are tests that fail on purpose
+    exclude: ["**/node_modules/**", "**/dist/**", "**/build/**", "packages/testkit/test/fixtures/**"],
     // `it.effect` and `assert.deepStrictEqual` compare Effect's data types by value.
     setupFiles: ["./scripts/vitest.setup.ts"],
     testTimeout: 180_000,

@@ -4,7 +4,7 @@ import config from "./vitest.config.ts"
 
 // Files in which `TEST_SCALE` increases the number of nodes or seeds. `packages/core/test/support/scale.ts` reads this
 // variable.
-const scaled = fs.globSync(["packages/*/test/**/*.test.ts", "scripts/*.test.ts"])
+const scaled = fs.globSync("packages/*/test/**/*.test.ts")
   .filter((file) => /support\/scale\.ts|TEST_SCALE/.test(fs.readFileSync(file, "utf8")))
 
 /** Runs long searches and large clusters, which would take too long for each run of CI: see `docs/testing.md`. */

@@ -4,8 +4,8 @@
  *     npx --yes pnpm@12.21.0 example:guestbook
  *     npx --yes pnpm@12.21.0 example:guestbook --cluster
  */
-import { GossipRateLimiter, GossipReactivity } from "@effect-gossip/cluster"
 import { Gossip, Membership, Swim } from "@effect-gossip/core"
+import { GossipRateLimiter, GossipReactivity } from "@effect-gossip/services"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"

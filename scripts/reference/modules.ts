@@ -68,4 +68,6 @@ const readPackage = (directory: string): ReadonlyArray<ModuleGroup> => {
   }))
 }
 
-export const groups: ReadonlyArray<ModuleGroup> = ["core", "transport-udp", "cluster", "testkit"].flatMap(readPackage)
+export const groups: ReadonlyArray<ModuleGroup> = ["core", "transport-udp", "cluster", "services", "testkit"].flatMap(
+  readPackage
+)

@@ -1,17 +1,10 @@
 /**
- * Effect Cluster on gossip, and Effect's services for a whole cluster.
+ * Effect Cluster on gossip.
  *
  * @since 0.1.0
  */
 export * as ClusterStatus from "./ClusterStatus.ts"
 export * as EntityRegistry from "./EntityRegistry.ts"
 export * as EntityTopic from "./EntityTopic.ts"
-export * as GossipCircuitBreaker from "./GossipCircuitBreaker.ts"
 export * as GossipCluster from "./GossipCluster.ts"
-export * as GossipConfigProvider from "./GossipConfigProvider.ts"
-export * as GossipKeyValueStore from "./GossipKeyValueStore.ts"
-export * as GossipPersistedCache from "./GossipPersistedCache.ts"
-export * as GossipPersistence from "./GossipPersistence.ts"
-export * as GossipRateLimiter from "./GossipRateLimiter.ts"
-export * as GossipReactivity from "./GossipReactivity.ts"
 export * as GossipRunnerStorage from "./GossipRunnerStorage.ts"

@@ -1,4 +1,3 @@
-export * as Experiment from "./Experiment.ts"
 export * as Fault from "./Fault.ts"
 export * as Invariant from "./Invariant.ts"
 export * as Latency from "./Latency.ts"

@@ -5,7 +5,7 @@ import * as Fault from "../src/Fault.ts"
 import * as Invariant from "../src/Invariant.ts"
 import { it } from "../src/Vitest.ts"
 
-// the output of failed tests is tested in scripts/vitest.test.ts
+// the output of failed tests is tested in packages/testkit/test/Vitest.system.test.ts
 
 describe("it.simulation", () => {
   for (const clock of ["VirtualTime", "TestClock"] as const) {

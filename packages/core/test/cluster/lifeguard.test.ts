@@ -122,7 +122,7 @@ describe("16 nodes", { timeout: 120_000 }, () => {
   })
 })
 
-// with 8 nodes, `pnpm test` checks this in scripts/lab.test.ts
+// with 8 nodes, `pnpm test` checks this in packages/lab/test/lab.system.test.ts
 describe.runIf(isScale)("32 nodes, 4 of which stall for 16 s repeatedly", { timeout: 240_000 }, () => {
   const run = (options: Partial<Swim.Options>) =>
     Simulation.runUnsafe(

@@ -1,0 +1,185 @@
+/** `pnpm bench`: measures the figures quoted in the documentation on this machine. */
+import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
+import * as NodeServices from "@effect/platform-node/NodeServices"
+import { Console, Effect, Option } from "effect"
+import { Command, Flag } from "effect/cli"
+import { FetchHttpClient } from "effect/http"
+import { execFile } from "node:child_process"
+import { promisify } from "node:util"
+import { int, json, plot, write } from "../commonFlags.ts"
+import * as broadcast from "./broadcast.ts"
+import * as cluster from "./cluster/measure.ts"
+import * as costs from "./costs.ts"
+import * as replication from "./replication.ts"
+import * as sealing from "./sealing.ts"
+import * as services from "./services/measure.ts"
+import * as sim from "./sim.ts"
+import * as spread from "./spread.ts"
+
+const seed = Flag.String("seed").pipe(
+  Flag.withDescription("All randomness comes from it"),
+  Flag.withDefault("bench")
+)
+
+const print = (title: string, figures: { readonly [name: string]: number | string }, asJson: boolean) =>
+  asJson
+    ? Console.log(JSON.stringify(figures))
+    : Console.log(
+      [title, ...Object.entries(figures).map(([name, value]) => `  ${name.padEnd(30)} ${value}`)].join("\n")
+    )
+
+const simulation = Command.make(
+  "sim",
+  {
+    nodes: int("nodes", "Nodes of the cluster", 2, 2000, 200),
+    seconds: int("seconds", "Virtual seconds of idling that are measured", 1, 3600, 60),
+    seed,
+    json
+  },
+  Effect.fn(function*(options) {
+    const figures = sim.cluster(options)
+    const speedup = yield* Effect.promise(() => sim.speedup(5))
+    yield* print(`a simulated cluster of ${options.nodes} nodes`, { ...figures, ...speedup }, options.json)
+  })
+).pipe(Command.withDescription("What a simulated cluster costs: forming, idling, losing a tenth of its nodes"))
+
+const spreading = Command.make(
+  "spread",
+  {
+    nodes: int("nodes", "Nodes of the cluster", 4, 1000, 64),
+    seed,
+    plot,
+    json
+  },
+  Effect.fn(function*(options) {
+    const { curves, ...figures } = spread.measure(options)
+    yield* write(options.plot, spread.plot(curves, options.nodes))
+    yield* print(`what ${options.nodes} simulated nodes know, and when`, figures, options.json)
+  })
+).pipe(Command.withDescription("How joining, a crash and a leave become known: virtual milliseconds until all know"))
+
+const broadcasting = Command.make(
+  "broadcast",
+  {
+    nodes: int("nodes", "Nodes, each on UDP in this process", 2, 500, 64),
+    publishes: int("publishes", "How many messages are published, one after another", 1, 100_000, 100),
+    size: int("size", "Bytes of a payload", 16, 1_000_000, 100),
+    pause: int("pause", "Milliseconds between a message that has arrived everywhere and the next", 0, 60_000, 50),
+    strategy: Flag.Literals("strategy", Object.keys(broadcast.strategies) as Array<broadcast.Strategy>).pipe(
+      Flag.withDescription("How it spreads"),
+      Flag.withDefault("push-then-pull")
+    ),
+    json
+  },
+  Effect.fn(function*(options) {
+    const figures = yield* broadcast.measure(options)
+    yield* print(`what ${options.nodes} nodes on UDP are told, and when`, figures, options.json)
+  })
+).pipe(Command.withDescription("How soon all nodes have what one publishes, over UDP on this machine: milliseconds"))
+
+const replicating = Command.make(
+  "replication",
+  {
+    nodes: int("nodes", "Nodes, each on UDP in this process; one more joins them", 2, 100, 5),
+    keys: int("keys", "Keys of the map", 100, 1_000_000, 100_000),
+    size: int("size", "Bytes of a value", 8, 100_000, 100),
+    writesPerSecond: int("writes-per-second", "Writes of all nodes together", 1, 100_000, 5000),
+    seconds: int("seconds", "For how long they write", 1, 3600, 60),
+    transport: Flag.Literals("transport", ["udp", "memory"]).pipe(
+      Flag.withDescription("Over UDP and TCP, or within the process"),
+      Flag.withDefault("udp")
+    ),
+    strategy: Flag.Literals("strategy", Object.keys(broadcast.strategies) as Array<broadcast.Strategy>).pipe(
+      Flag.withDescription("How new writes spread"),
+      Flag.withDefault("push-then-pull")
+    ),
+    json
+  },
+  Effect.fn(function*(options) {
+    const figures = yield* replication.measure(options)
+    yield* print(`a replicated map at ${options.nodes} nodes`, figures, options.json)
+  })
+).pipe(Command.withDescription("What a replicated map carries: many keys, a node that joins, and writes for a while"))
+
+/** Measures a figure in a separate process. */
+const measureAlone = (name: costs.Name, env: Record<string, string> = {}) =>
+  Effect.promise(async () => {
+    const args = ["--expose-gc", import.meta.filename, "costs", "--only", name, "--json"]
+    const { stdout } = await promisify(execFile)(process.execPath, args, { env: { ...process.env, ...env } })
+    return (JSON.parse(stdout.trim().split("\n").at(-1)!) as { readonly [name: string]: number })[name]!
+  })
+
+const round = (value: number): number => Number(value.toPrecision(3))
+
+const costing = Command.make(
+  "costs",
+  {
+    only: Flag.Literals("only", costs.names).pipe(
+      Flag.withDescription("Measure this figure alone, in this process"),
+      Flag.optional
+    ),
+    json
+  },
+  Effect.fn(function*({ json, only }) {
+    if (Option.isSome(only)) {
+      const figure = { [only.value]: round(yield* costs.measure(only.value)) }
+      return yield* Console.log(json ? JSON.stringify(figure) : `${only.value} ${figure[only.value]}`)
+    }
+    const measured: { [name: string]: number } = {}
+    const targets: { [name: string]: number } = {}
+    let holds = true
+    for (const name of costs.names) {
+      const value = measured[name] = yield* measureAlone(name)
+      const target = round(costs.targetOf(name, measured["echo"]!))
+      const { title, unit } = costs.figures[name]
+      const isMet = value <= target
+      holds &&= isMet
+      if (name !== "echo") targets[name] = target
+      const limit = name === "echo" ? "" : `  (at most ${target})`
+      yield* Console.log(`${isMet ? "✓" : "✗"} ${title.padEnd(40)} ${String(value).padStart(7)} ${unit}${limit}`)
+    }
+    if (json) yield* Console.log(JSON.stringify({ ...measured, targets, holds }))
+  })
+).pipe(Command.withDescription("What a node costs, against targets: about 5 minutes. Run `pnpm build` before"))
+
+const sealed = Command.make(
+  "sealing",
+  { json },
+  Effect.fn(function*({ json }) {
+    const figures = yield* sealing.measure(measureAlone)
+    if (json) yield* Console.log(JSON.stringify(figures))
+  })
+).pipe(Command.withDescription("The costs of sealed and plain nodes side by side: about 2 minutes"))
+
+const clustering = Command.make(
+  "cluster",
+  { trials: int("trials", "How often each runner is killed and frozen", 1, 100, 1), json },
+  Effect.fn(function*({ json, trials }) {
+    const figures = yield* cluster.measure({ trials })
+    if (json) yield* Console.log(JSON.stringify(figures))
+  })
+).pipe(
+  Command.withDescription(
+    "How long the entities of Effect Cluster do not answer after a crash: about 10 minutes, with PostgreSQL"
+  ),
+  Command.provide(FetchHttpClient.layer)
+)
+
+const serving = Command.make(
+  "services",
+  { json },
+  Effect.fn(function*({ json }) {
+    const figures = yield* services.measure
+    if (json) yield* Console.log(JSON.stringify(figures))
+  })
+).pipe(
+  Command.withDescription("Effect's services in memory, on gossip and with Redis: about 2 minutes, with redis-server"),
+  Command.provide(FetchHttpClient.layer)
+)
+
+const bench = Command.make("bench").pipe(
+  Command.withDescription("Measures what effect-gossip costs on this machine"),
+  Command.withSubcommands([costing, sealed, simulation, spreading, broadcasting, replicating, clustering, serving])
+)
+
+Command.run(bench, { version: "0.1.0" }).pipe(Effect.provide(NodeServices.layer), NodeRuntime.runMain)

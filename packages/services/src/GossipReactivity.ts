@@ -1,0 +1,126 @@
+/**
+ * Effect's `Reactivity` for a cluster: an invalidation at one node reruns queries, atoms and `SqlClient.reactive` at
+ * all nodes. Other nodes get the invalidation a few milliseconds later. After a partition, a node catches up on the
+ * invalidations from the last hour. A key is sent to other nodes only if it is a string, a number, a boolean or plain
+ * JSON data.
+ *
+ * **Gotchas**
+ *
+ * Do not provide `Reactivity.layer` closer to your code than this layer: the invalidations would then stay local. Give
+ * this layer to an atom runtime with `runtime(...)`, because `addGlobalLayer` has no effect.
+ *
+ * An invalidation can overtake a write to replicated data. To follow a `ReplicatedMap`, use its `changes`.
+ *
+ * @since 0.1.0
+ */
+import type * as Gossip from "@effect-gossip/core/Gossip"
+import type { GossipError } from "@effect-gossip/core/GossipError"
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Hash from "effect/Hash"
+import * as Latch from "effect/Latch"
+import * as Layer from "effect/Layer"
+import * as Option from "effect/Option"
+import * as Reactivity from "effect/reactivity/Reactivity"
+import * as Schema from "effect/Schema"
+import * as Invalidations from "./internal/invalidations.ts"
+
+type Keys = Parameters<Reactivity.Reactivity["invalidate"]>[0]
+
+const Ids = Schema.Array(Schema.Unknown)
+const KeysText = Schema.fromJsonString(Schema.Union([Ids, Schema.Record(Schema.String, Ids)]))
+const decode = Schema.decodeOption(KeysText)
+
+/** Encodes keys. Returns `None` if another process would hash them differently, as happens with class instances. */
+const encode = (keys: Keys) =>
+  Option.filter(
+    Schema.encodeOption(KeysText)(keys),
+    (text) =>
+      text.length <= Invalidations.maxKeyLength &&
+      Option.exists(decode(text), (copy) => Hash.hash(copy) === Hash.hash(keys))
+  )
+
+// convert numbers to strings: Effect compares them as strings anyway, and JSON cannot represent every number
+const normalize = (key: unknown) => typeof key === "bigint" || typeof key === "number" ? String(key) : key
+
+/** Splits a group of keys into individual keys. */
+const split = (keys: Keys): ReadonlyArray<Keys> =>
+  Schema.is(Ids)(keys)
+    ? keys.map((key) => [normalize(key)])
+    : Object.entries(keys).flatMap(([table, ids]) => [[table], ...ids.map((id) => ({ [table]: [normalize(id)] }))])
+
+/** The keys to send when `withBatch` ends. */
+const Batch = Context.Reference<Array<Keys> | undefined>("@effect-gossip/services/GossipReactivity/Batch", {
+  defaultValue: () => undefined
+})
+
+const make = Effect.gen(function*() {
+  const local = yield* Reactivity.Reactivity
+  const send = yield* Invalidations.make({
+    channel: "Reactivity",
+    retention: "1 hour",
+    onRemote: (texts) =>
+      local.withBatch(Effect.forEach(texts.flatMap((text) => Option.toArray(decode(text))), local.invalidate))
+  })
+  const fork = Effect.runForkWith(yield* Effect.context<never>())
+  const warnOfKey = yield* Effect.cachedWithTTL(
+    Effect.logWarning(
+      "an invalidation stays at this node: use strings, numbers or JSON of at most 4096 characters as keys"
+    ),
+    "1 minute"
+  )
+
+  // `invalidateUnsafe` cannot wait, so a fiber sends the keys
+  const unsent = new Set<string>()
+  const hasUnsent = yield* Latch.make()
+  const publish = (keys: Keys): void => {
+    for (const text of split(keys).map(encode)) {
+      if (Option.isSome(text)) unsent.add(text.value)
+      else fork(warnOfKey)
+    }
+    hasUnsent.openUnsafe()
+  }
+  const flush = Effect.suspend(() => {
+    const texts = [...unsent]
+    unsent.clear()
+    hasUnsent.closeUnsafe()
+    return Effect.catch(send(texts), ({ message }) => Effect.logWarning(`other nodes miss an invalidation: ${message}`))
+  })
+  yield* Effect.addFinalizer(() => flush)
+  // yield first, so that all keys of a batch are sent together
+  yield* hasUnsent.whenOpen(Effect.andThen(Effect.yieldNow, flush)).pipe(Effect.forever, Effect.forkScoped)
+
+  const invalidate = Effect.fnUntraced(function*(keys: Keys) {
+    const batch = yield* Batch
+    if (batch === undefined) publish(keys)
+    else batch.push(keys)
+    yield* local.invalidate(keys)
+  })
+
+  return Reactivity.Reactivity.of({
+    ...local,
+    invalidate,
+    invalidateUnsafe: (keys) => {
+      publish(keys)
+      local.invalidateUnsafe(keys)
+    },
+    mutation: (keys, effect) => Effect.tap(effect, invalidate(keys)),
+    withBatch: (effect) =>
+      Effect.acquireUseRelease(
+        Effect.sync((): Array<Keys> => []),
+        (batch) => local.withBatch(Effect.provideService(effect, Batch, batch)),
+        (batch) => Effect.sync(() => batch.forEach(publish))
+      )
+  })
+})
+
+/**
+ * Use this layer in place of `Reactivity.layer`. SQL clients in the same graph of layers get the invalidations too.
+ *
+ * @category layers
+ * @since 0.1.0
+ */
+export const layer: Layer.Layer<Reactivity.Reactivity, GossipError, Gossip.Services> = Layer.provide(
+  Layer.effect(Reactivity.Reactivity, make),
+  Reactivity.layer
+)

@@ -1,0 +1,39 @@
+import { GossipPersistence } from "@effect-gossip/services"
+import { assert } from "@effect/vitest"
+import { Duration, Effect } from "effect"
+import { Persistence } from "effect/persistence"
+import { suite } from "./suite.ts"
+
+const use = <A, E>(run: (store: Persistence.BackingPersistenceStore) => Effect.Effect<A, E>, storeId = "first") =>
+  Effect.flatMap(Persistence.BackingPersistence.use(({ make }) => make(storeId)), run)
+
+const value = { list: [1, "two", null] }
+const read = use(({ getMany }) => getMany(["x", "y", "z"]))
+
+suite(
+  { effect: Persistence.layerBackingMemory, gossip: GossipPersistence.layer },
+  {
+    *"keeps each value for its time to live"({ a, advance, b, spread }) {
+      yield* a(
+        use(({ setMany }) =>
+          setMany([["x", value, undefined], ["y", value, Duration.seconds(8)], ["z", value, Duration.zero]])
+        )
+      )
+      yield* spread
+      assert.deepStrictEqual(yield* b(read), [value, value, undefined])
+      yield* advance("8010 millis")
+      assert.deepStrictEqual(yield* b(read), [value, undefined, undefined])
+    },
+    *"removes one key, and clears one store"({ a, b, spread }) {
+      for (const storeId of ["first", "second"]) {
+        for (const key of ["x", "y"]) yield* a(use(({ set }) => set(key, value, undefined), storeId))
+      }
+      yield* a(use(({ remove }) => remove("x")))
+      yield* spread
+      yield* b(use(({ clear }) => clear, "second"))
+      yield* spread
+      assert.deepStrictEqual(yield* b(read), [undefined, value, undefined])
+      assert.isUndefined(yield* a(use(({ get }) => get("y"), "second")))
+    }
+  }
+)

@@ -1,0 +1,121 @@
+import { GossipRateLimiter } from "@effect-gossip/services"
+import { Fault } from "@effect-gossip/testkit"
+import { it } from "@effect-gossip/testkit/Vitest"
+import { assert } from "@effect/vitest"
+import { Duration, Effect, Layer } from "effect"
+import { RateLimiter } from "effect/persistence"
+import { suite } from "./suite.ts"
+
+const { RateLimiter: Limiter, RateLimiterStore: Store } = RateLimiter
+const layer = Layer.provideMerge(RateLimiter.layer, GossipRateLimiter.layerStore)
+const algorithms = ["fixed-window", "token-bucket"] as const
+
+/** Sends requests at the same time, and returns the number of admitted ones. */
+const burst = (count: number, options: Parameters<RateLimiter.RateLimiter["consume"]>[0]) =>
+  Effect.map(
+    Effect.replicateEffect(Effect.isSuccess(Limiter.use(({ consume }) => consume(options))), count, {
+      concurrency: count
+    }),
+    (results) => results.filter(Boolean).length
+  )
+
+const minutes = (duration: Duration.Input) => Math.round(Duration.toMinutes(duration))
+
+suite(
+  { effect: Layer.provideMerge(RateLimiter.layer, RateLimiter.layerStoreMemory), gossip: layer },
+  {
+    *"a fixed window admits its limit for each key, and opens again"({ a, advance, b }) {
+      const options = { limit: 5, window: "20 seconds" } as const
+      for (const key of ["x", "y", "z"]) {
+        assert.deepStrictEqual(
+          [yield* a(burst(3, { ...options, key })), yield* b(burst(4, { ...options, key }))],
+          [3, 2]
+        )
+      }
+      yield* advance("21 seconds")
+      assert.strictEqual(yield* b(burst(6, { ...options, key: "x" })), 5)
+    },
+    *"refused tokens are not stored, and only a window without a limit grows"({ a, b }) {
+      const take = (key: string, tokens: number, limit?: number) =>
+        Effect.map(
+          Store.use(({ fixedWindow }) => fixedWindow({ key, tokens, limit, refillRate: Duration.minutes(1) })),
+          ([count, ttl]) => [count, minutes(ttl)]
+        )
+      assert.deepStrictEqual(
+        [yield* a(take("x", 4, 5)), yield* b(take("x", 3, 5)), yield* a(take("x", 1, 5))],
+        [[4, 5], [7, 5], [5, 5]]
+      )
+      assert.deepStrictEqual([yield* a(take("y", 4)), yield* b(take("y", 3))], [[4, 4], [7, 7]])
+    },
+    *"a token bucket refills, keeps fractions, and stores a debt only if it may overflow"({ a, advance, b }) {
+      const take = (tokens: number, allowOverflow = false) =>
+        Effect.map(
+          Store.use(({ tokenBucket }) =>
+            tokenBucket({ key: "x", tokens, limit: 3, refillRate: Duration.seconds(20), allowOverflow })
+          ),
+          ([remaining]) => remaining
+        )
+      assert.deepStrictEqual([yield* a(take(2.5)), yield* b(take(1)), yield* b(take(2, true))], [0.5, -0.5, -1.5])
+      yield* advance("21 seconds")
+      assert.strictEqual(yield* a(take(0)), -0.5)
+    },
+    *"an adaptive limit waits after a response with status 429"({ a, b }) {
+      const request = { key: "x", tokens: 1 }
+      const consume = Store.use((store) =>
+        store.adaptiveConsume({ ...request, fallbackLimit: 5, fallbackWindow: Duration.minutes(1) })
+      )
+      const { epoch, phase } = yield* a(consume)
+      yield* a(
+        Store.use((store) =>
+          store.adaptiveFeedback({ ...request, epoch, status: 429, retryAfter: Duration.minutes(5) })
+        )
+      )
+      const next = yield* b(consume)
+      assert.deepStrictEqual([phase, next.phase, minutes(next.delay)], ["inactive", "cooldown", 5])
+    }
+  }
+)
+
+for (const algorithm of algorithms) {
+  const options = { algorithm, key: "x", limit: 98, window: "1 day" } as const
+
+  it.simulation(
+    `${algorithm}: five nodes admit 98 of 500 simultaneous requests`,
+    { nodes: 5, layer },
+    Effect.fnUntraced(function*(sim) {
+      yield* sim.advance("3 seconds")
+      const counts = yield* Effect.forEach(sim.running(), (name) => sim.on(name, burst(100, options)), {
+        concurrency: 5
+      })
+      assert.strictEqual(counts.reduce((sum, count) => sum + count), 98)
+    })
+  )
+
+  it.simulation(
+    `${algorithm}: a node that is cut off continues from the last count`,
+    { nodes: 3, layer },
+    Effect.fnUntraced(function*(sim) {
+      yield* sim.advance("3 seconds")
+      yield* sim.on("n0", burst(1, { ...options, tokens: 95 }))
+      for (const name of sim.running()) yield* sim.on(name, burst(1, { ...options, tokens: 10 }))
+      for (const name of sim.running()) yield* sim.partition([name])
+      for (const name of sim.running()) assert.strictEqual(yield* sim.on(name, burst(10, options)), 3)
+    })
+  )
+}
+
+it.simulation(
+  "an owner that stalls for 1.5 s keeps its key",
+  { nodes: 3, layer },
+  Effect.fnUntraced(function*(sim) {
+    for (const name of sim.running()) {
+      const options = { key: "x", limit: 10, window: "10 seconds" } as const
+      yield* sim.advance("11 seconds")
+      yield* sim.inject(Fault.pause(name, { for: "1500 millis" }))
+      const counts = yield* Effect.forEach(sim.running(), (name) => sim.on(name, burst(10, options)), {
+        concurrency: 3
+      })
+      assert.strictEqual(counts.reduce((sum, count) => sum + count), 10)
+    }
+  })
+)

@@ -1,0 +1,83 @@
+/** Tests the report of a failed simulation. The simulation runs in a separate vitest process. */
+import { assert, describe, it } from "@effect/vitest"
+import { spawnSync } from "node:child_process"
+import { mkdtempSync, readFileSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+
+const root = join(import.meta.dirname, "../../..")
+
+/**
+ * Runs `failing.test.ts`: the tests with this name, or all tests. Returns the report of each failure, and the whole
+ * output.
+ */
+const run = (name = "", replay?: string) => {
+  const directory = mkdtempSync(join(tmpdir(), "gossip-vitest-"))
+  const { SIMULATION_REPLAY: _, ...environment } = process.env
+  const result = spawnSync(
+    process.execPath,
+    [join(root, "node_modules/vitest/vitest.mjs"), "run", "--root", join(import.meta.dirname, "fixtures"), "-t", name],
+    {
+      cwd: directory,
+      env: { ...environment, NO_COLOR: "1", ...(replay === undefined ? undefined : { SIMULATION_REPLAY: replay }) },
+      encoding: "utf8"
+    }
+  )
+  const output = result.stdout + result.stderr
+  const failures = output.split(/^ FAIL {2}/m).slice(1).map((report) => {
+    const timeline = /timeline: (\S+\.html)/.exec(report)?.[1]
+    return {
+      report,
+      html: timeline === undefined ? undefined : readFileSync(join(directory, timeline), "utf8"),
+      replay: /replay: SIMULATION_REPLAY='(.*)' vitest run (\S+) -t (.*)/.exec(report)
+    }
+  })
+  rmSync(directory, { recursive: true })
+  return { output, failures }
+}
+
+describe("the report of a failed simulation", () => {
+  // run all failing tests in one process, which is faster
+  const [assertion, testClock, search] = run().failures
+
+  it("the report contains the error, the seed, the faults, a replay command and a timeline", () => {
+    const { html, replay, report } = assertion!
+    assert.include(report, "expected 2 to equal 3")
+    assert.include(report, "with seed 42 and these faults:")
+    assert.include(report, "at 1 s  n1 is paused for 1 s")
+    assert.strictEqual(
+      replay?.[1],
+      "{\"seed\":42,\"faults\":[{\"_tag\":\"Pause\",\"at\":1000,\"for\":1000,\"node\":\"n1\"}]}"
+    )
+    assert.strictEqual(replay?.[2], "failing.test.ts")
+    assert.strictEqual(replay?.[3], "'^it'\\''s a failing assertion$'")
+    assert.include(html, "<svg")
+  })
+
+  it("the report has the same form with `TestClock`", () => {
+    const { replay, report } = testClock!
+    assert.include(report, "expected 2 to equal 3")
+    assert.include(report, "with seed 7")
+    assert.strictEqual(replay?.[1], "{\"seed\":7,\"faults\":[]}")
+  })
+
+  it("the report contains the smallest failing schedule that the search has found, and this schedule can be replayed", () => {
+    const { html, replay, report } = search!
+    assert.match(report, /invariant "all run" is violated after [\d.]+ s: one does not/)
+    assert.match(report, /smallest schedule that still fails/)
+    assert.match(report, /at 5 s {2}n\d crashes/)
+    assert.include(html, "<svg")
+    const [again] = run("a failing search", replay![1]!).failures
+    assert.include(again!.report, "invariant \"all run\" is violated after 5 s: one does not")
+    assert.notInclude(again!.report, "smallest schedule")
+    assert.strictEqual(again!.replay?.[1], replay![1])
+    assert.include(run("a failing search", "{\"seed\":1,\"faults\":[]}").output, "1 passed")
+  })
+
+  it("the report explains what is wrong with an invalid replay token", () => {
+    assert.include(
+      run("a failing search", "seed 1").output,
+      "expected the text that a failed run prints after \"replay:\""
+    )
+  })
+})
