@@ -1,7 +1,7 @@
 /**
  * Conformance suite for implementations of `Transport`.
  *
- * The suite registers its tests with vitest. The tests check datagrams, requests over streams, limits, errors and the
+ * The suite registers its tests with vitest. The tests check datagrams, connections, limits, errors and the
  * release of resources.
  *
  * **Gotchas**
@@ -33,11 +33,12 @@ import type * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as TestClock from "effect/testing/TestClock"
+import { connections } from "./internal/transportSuite/connections.ts"
 import { datagrams } from "./internal/transportSuite/datagrams.ts"
-import { exchanges } from "./internal/transportSuite/exchanges.ts"
 import type { OpenOptions, Register } from "./internal/transportSuite/fixture.ts"
 import { lifecycle } from "./internal/transportSuite/lifecycle.ts"
 import { peer } from "./internal/transportSuite/peer.ts"
+import { transfers } from "./internal/transportSuite/transfers.ts"
 import * as VirtualTime from "./VirtualTime.ts"
 
 // -----------------------------------------------------------------------------
@@ -54,6 +55,7 @@ export type {
   OpenOptions
 }
 
+export { echo, roundTrip } from "./internal/transportSuite/ends.ts"
 export { type Peer, peer, type Receiver } from "./internal/transportSuite/peer.ts"
 
 /**
@@ -69,7 +71,7 @@ export interface Options<R = never, E = never> {
   /** Services that the transports of one test share, for example a network. Default: none. */
   readonly shared?: Layer.Layer<R, E> | undefined
 
-  /** An address at which no transport is listening. Requests to this address must fail before `streamTimeout`. */
+  /** An address at which no transport is listening. A connection to this address must fail within 4 seconds. */
   readonly unreachable: Address
 
   /** Clock of the tests: the real clock, virtual time, or Effect's `TestClock`, which the suite advances. */
@@ -116,7 +118,9 @@ export const suite = <R = never, E = never>(name: string, options: Options<R, E>
   }
   describe(name, () => {
     describe("datagrams", () => datagrams(register))
-    describe("exchanges", () => exchanges(register))
+    describe("connections", () => connections(register))
+    describe("the end that connects", () => transfers(register, "client"))
+    describe("the end that accepts", () => transfers(register, "server"))
     describe("lifecycle", () => lifecycle(register))
   })
 }

@@ -71,7 +71,7 @@ export const datagrams = (test: Register): void => {
       const b = yield* open()
       const receiver = yield* b.datagrams
       const reason = yield* reasonOf(a.send(b.address, new Uint8Array(101)))
-      assert.deepInclude(reason, { _tag: "TooLarge", what: "datagram", size: 101, limit: 100 })
+      assert.deepInclude(reason, { _tag: "TooLarge", size: 101, limit: 100 })
       yield* settle
       yield* a.send(b.address, bytes(1))
       const packets = yield* take(receiver, 1)

@@ -1,9 +1,9 @@
 import type { Address } from "@effect-gossip/core/Address"
 import type { TransportError } from "@effect-gossip/core/Transport"
 import type * as Cause from "effect/Cause"
-import type * as Duration from "effect/Duration"
 import type * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
+import type { SocketError } from "effect/socket/Socket"
 import type { Peer } from "./peer.ts"
 
 /** Options for a transport in a test. The transport may choose any value for an omitted option. */
@@ -13,9 +13,6 @@ export interface OpenOptions {
   /** The address to open, which another transport of the test uses or has used. */
   readonly address?: Address | undefined
   readonly maxDatagramSize?: number | undefined
-  readonly maxExchangeSize?: number | undefined
-  /** Time limit for a request. */
-  readonly streamTimeout?: Duration.Input | undefined
 }
 
 /** Services for the tests. */
@@ -32,5 +29,5 @@ export interface Fixture {
 /** Registers a test. */
 export type Register = (
   name: string,
-  test: (fixture: Fixture) => Effect.Effect<void, TransportError | Cause.TimeoutError, Scope.Scope>
+  test: (fixture: Fixture) => Effect.Effect<void, TransportError | SocketError | Cause.TimeoutError, Scope.Scope>
 ) => void

@@ -1,0 +1,125 @@
+/** Helpers that read from and write to the ends of a connection. */
+import type { Address } from "@effect-gossip/core/Address"
+import type { Connection, Handler, Transport } from "@effect-gossip/core/Transport"
+import * as Deferred from "effect/Deferred"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Scope from "effect/Scope"
+import * as Socket from "effect/socket/Socket"
+import type { Fixture } from "./fixture.ts"
+import { within } from "./helpers.ts"
+
+/** One end of a connection. */
+export interface End extends Socket.Writer {
+  /** Waits for at least `size` bytes, and returns all bytes that it has read. */
+  readonly read: (size: number) => Effect.Effect<Uint8Array, Socket.SocketError>
+  /** Reads until the connection ends. Returns the bytes and the close code. */
+  readonly readToEnd: Effect.Effect<{ readonly bytes: Uint8Array; readonly code: number }>
+}
+
+const join = (chunks: ReadonlyArray<Uint8Array>): Uint8Array => {
+  const bytes = new Uint8Array(chunks.reduce((size, chunk) => size + chunk.length, 0))
+  let at = 0
+  for (const chunk of chunks) {
+    bytes.set(chunk, at)
+    at += chunk.length
+  }
+  return bytes
+}
+
+/** Returns the code of the expected `SocketCloseError`. */
+export const codeOf = <A>(effect: Effect.Effect<A, Socket.SocketError>): Effect.Effect<number> =>
+  Effect.matchEffect(effect, {
+    onFailure: ({ reason }) => reason._tag === "SocketCloseError" ? Effect.succeed(reason.code) : Effect.die(reason),
+    onSuccess: () => Effect.die(new Error("expected a SocketCloseError, but the operation has succeeded"))
+  }).pipe(within, Effect.orDie)
+
+/** Acquires the reader and the writer of a connection. */
+export const endOf = Effect.fnUntraced(function*(connection: Connection) {
+  const pull = yield* Socket.readerBytes(connection)
+  const writer = yield* connection.writer
+  const chunks: Array<Uint8Array> = []
+  const collect = Effect.fnUntraced(function*(missing: number) {
+    while (missing > 0) {
+      for (const chunk of yield* pull) {
+        chunks.push(chunk)
+        missing -= chunk.length
+      }
+    }
+  })
+  const end: End = {
+    write: (chunk) => writer.write(chunk),
+    writeAll: (chunks) => writer.writeAll(chunks),
+    read: (size) => Effect.map(collect(size), () => join(chunks.splice(0))),
+    readToEnd: Effect.map(codeOf(collect(Infinity)), (code) => ({ bytes: join(chunks.splice(0)), code }))
+  }
+  return end
+})
+
+/** Returns a handler that uses its end of a connection, and ignores that the connection fails. */
+export const handlerOf = <A>(use: (end: End) => Effect.Effect<A, Socket.SocketError>): Handler => (_, connection) =>
+  endOf(connection).pipe(Effect.flatMap(use), Effect.scoped, Effect.ignore)
+
+/**
+ * A handler that sends all bytes back.
+ *
+ * @category testing
+ * @since 0.1.0
+ */
+export const echo: Handler = handlerOf((end) => Effect.forever(Effect.flatMap(end.read(1), end.write)))
+
+/**
+ * Opens a connection, writes `bytes`, and returns the response as soon as it has at least the same size. Then closes
+ * the connection. Fails with `TimeoutError` after 4 seconds.
+ *
+ * @category testing
+ * @since 0.1.0
+ */
+export const roundTrip = Effect.fnUntraced(
+  function*(from: Pick<Transport["Service"], "connect">, to: Address, bytes: Uint8Array) {
+    const end = yield* endOf(yield* from.connect(to))
+    const [response] = yield* Effect.all([end.read(bytes.length), end.write(bytes)], { concurrency: 2 })
+    return response
+  },
+  Effect.scoped,
+  within
+)
+
+/** Runs an effect in its own scope. Returns its result, and an effect that closes this scope. */
+export const closable = Effect.fnUntraced(function*<A, E>(effect: Effect.Effect<A, E, Scope.Scope>) {
+  const scope = yield* Scope.fork(yield* Effect.scope)
+  return [yield* Scope.provide(effect, scope), within(Scope.close(scope, Exit.void))] as const
+})
+
+/**
+ * Connects two new transports. For each end, `release` closes the scope or ends the handler, and `closeTransport`
+ * closes the transport.
+ */
+export const connectedPair = Effect.fnUntraced(function*({ open }: Fixture) {
+  const [a, closeA] = yield* closable(open())
+  const [b, closeB] = yield* closable(open())
+  const accepted = yield* Deferred.make<readonly [Address, Connection]>()
+  const released = yield* Deferred.make<void>()
+  const handlerEnded = yield* Deferred.make<void>()
+  const [, stopAccepting] = yield* closable(
+    b.accept((from, connection) =>
+      Deferred.succeed(accepted, [from, connection]).pipe(
+        Effect.andThen(Deferred.await(released)),
+        Effect.ensuring(Deferred.succeed(handlerEnded, undefined))
+      )
+    )
+  )
+  const [outgoing, release] = yield* closable(within(a.connect(b.address)))
+  const client = { ...yield* endOf(outgoing), connection: outgoing, release, closeTransport: closeA }
+  // a transport may call the handler only when the first byte arrives
+  yield* client.write(new Uint8Array(1))
+  const [from, incoming] = yield* within(Deferred.await(accepted))
+  const server = {
+    ...yield* endOf(incoming),
+    connection: incoming,
+    release: Effect.andThen(Deferred.succeed(released, undefined), within(Deferred.await(handlerEnded))),
+    closeTransport: closeB
+  }
+  yield* within(server.read(1))
+  return { client, server, from, handlerEnded, stopAccepting }
+})
