@@ -30,8 +30,7 @@ export const traceHash = (seed: number): string =>
         : Latency.exponential({ mean: "20 millis", min: "1 millis" }),
       loss: 0.05,
       duplication: 0.05,
-      reordering: { probability: 0.05, delay: "150 millis" },
-      streamLoss: 0.05
+      reordering: { probability: 0.05, delay: "150 millis" }
     }
   }, (sim) =>
     Effect.gen(function*() {

@@ -276,8 +276,8 @@ const measureLoad = Effect.fnUntraced(function*(sim: Simulation.Simulation, { id
     nodeSeconds: nodes * idle / 1000,
     messages: after.datagramsSent - before.datagramsSent,
     bytes: after.datagramBytesSent - before.datagramBytesSent,
-    exchanges: after.exchanges - before.exchanges,
-    exchangeBytes: after.exchangeBytesSent - before.exchangeBytesSent,
+    exchanges: after.connections - before.connections,
+    exchangeBytes: after.streamBytesSent - before.streamBytesSent,
     busiest: idle === 0 ? 0 : Math.max(...bytesOf().map((bytes, index) => bytes - bytesBefore[index]!)) * 1000 / idle
   }
 })

@@ -171,8 +171,7 @@ export const LinkOptions = Schema.Struct({
   corruption: Schema.optionalKey(Probability),
   bandwidth: Schema.optionalKey(Schema.Finite.check(Schema.isGreaterThan(0))),
   queue: Schema.optionalKey(Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0))),
-  mtu: Schema.optionalKey(Schema.Int.check(Schema.isGreaterThan(0))),
-  streamLoss: Schema.optionalKey(Probability)
+  mtu: Schema.optionalKey(Schema.Int.check(Schema.isGreaterThan(0)))
 })
 
 /**
@@ -196,12 +195,26 @@ export const Link = Schema.TaggedStruct("Link", {
 })
 
 /**
- * Open streams break. See {@link breakStreams}.
+ * A firewall drops all packets of one protocol. See {@link blockUdp} and {@link blockTcp}.
  *
  * @category schemas
  * @since 0.1.0
  */
-export const BreakStreams = Schema.TaggedStruct("BreakStreams", {
+export const Block = Schema.TaggedStruct("Block", {
+  ...lasting,
+  protocol: Schema.Literals(["UDP", "TCP"]),
+  group: Group,
+  to: Schema.optionalKey(Group),
+  oneWay: Schema.optionalKey(Schema.Boolean)
+})
+
+/**
+ * Open connections are reset. See {@link resetConnections}.
+ *
+ * @category schemas
+ * @since 0.1.0
+ */
+export const ResetConnections = Schema.TaggedStruct("ResetConnections", {
   ...at,
   group: Group,
   from: Schema.optionalKey(Group)
@@ -283,7 +296,8 @@ export const Fault = Schema.Union([
   Partition,
   OneWayPartition,
   Link,
-  BreakStreams,
+  Block,
+  ResetConnections,
   Nat,
   Lookups,
   Disk,
@@ -352,6 +366,19 @@ export interface Lasting extends At {
   readonly for?: Duration.Input | undefined
 }
 
+/**
+ * Start and duration of a fault, and the links of a group that it affects.
+ *
+ * @category options
+ * @since 0.1.0
+ */
+export interface OnLinks extends Lasting {
+  /** The nodes at the other end of the links. Default: all nodes. */
+  readonly to?: Group | undefined
+  /** Whether the fault affects only the group's outgoing packets. Default: false. */
+  readonly oneWay?: boolean | undefined
+}
+
 const millis = (input: Duration.Input): number => Duration.toMillis(Duration.fromInputUnsafe(input))
 
 const start = (options: At | undefined): { readonly at: number } => ({ at: millis(options?.at ?? 0) })
@@ -374,6 +401,8 @@ const defined = <A extends object>(
  *
  * Without `for` the node stays down. With `disk: "lost"` it restarts with an empty disk, with `address: "new"` at an
  * unused address, and with `id: "new"` under another id.
+ *
+ * Peers get no notice: their connections stall, and are reset when they send to the restarted node.
  *
  * @category constructors
  * @since 0.1.0
@@ -451,7 +480,7 @@ export const clockDrift = (node: string, rate: number, options?: Lasting): Fault
 })
 
 /**
- * Partitions a group from another group, or from all other nodes. Messages are lost and open streams break.
+ * Partitions a group from another group, or from all other nodes. Datagrams are lost, and connections stall.
  *
  * @category constructors
  * @since 0.1.0
@@ -488,8 +517,8 @@ export const oneWayPartition: {
  */
 export const link = (
   group: Group,
-  link: Partial<SimulatedNetwork.Link>,
-  options?: Lasting & { readonly to?: Group | undefined; readonly oneWay?: boolean | undefined }
+  link: Partial<Pick<SimulatedNetwork.Link, keyof LinkOptions>>,
+  options?: OnLinks
 ): Fault => {
   const { latency, reordering, ...rest } = link
   return {
@@ -507,14 +536,39 @@ export const link = (
   }
 }
 
+const block = (protocol: "UDP" | "TCP", group: Group, options: OnLinks | undefined): Fault => ({
+  _tag: "Block",
+  protocol,
+  group,
+  ...span(options),
+  ...defined({ to: options?.to, oneWay: options?.oneWay })
+})
+
 /**
- * Breaks all open streams of a group, or those between it and another group.
+ * Drops all datagrams on the links of a group, as a firewall does. Connections still work.
  *
  * @category constructors
  * @since 0.1.0
  */
-export const breakStreams = (group: Group, options?: At & { readonly from?: Group | undefined }): Fault => ({
-  _tag: "BreakStreams",
+export const blockUdp = (group: Group, options?: OnLinks): Fault => block("UDP", group, options)
+
+/**
+ * Drops all TCP segments on the links of a group, as a firewall does. Open connections stall, and new ones get no
+ * answer. Datagrams still arrive.
+ *
+ * @category constructors
+ * @since 0.1.0
+ */
+export const blockTcp = (group: Group, options?: OnLinks): Fault => block("TCP", group, options)
+
+/**
+ * Resets all open connections of a group, or those between it and another group. Their undelivered bytes are lost.
+ *
+ * @category constructors
+ * @since 0.1.0
+ */
+export const resetConnections = (group: Group, options?: At & { readonly from?: Group | undefined }): Fault => ({
+  _tag: "ResetConnections",
   group,
   ...start(options),
   ...defined({ from: options?.from })
@@ -718,7 +772,7 @@ export const arbitraryUnsafe = (nodes: Group, bounds?: Bounds): Arbitrary.Arbitr
  * @since 0.1.0
  */
 export const durationOf = (fault: Fault): number =>
-  fault._tag === "ClockJump" || fault._tag === "BreakStreams" ? 0 : fault.for ?? Infinity
+  fault._tag === "ClockJump" || fault._tag === "ResetConnections" ? 0 : fault.for ?? Infinity
 
 /**
  * Returns the time at which the last fault starts or ends, in milliseconds. For a fault that never ends, its start time
@@ -745,11 +799,12 @@ export const endOf = (schedule: Schedule): number => {
 export const nodes = (fault: Fault): ReadonlyArray<string> => {
   switch (fault._tag) {
     case "Partition":
-    case "BreakStreams":
+    case "ResetConnections":
       return [...fault.group, ...fault.from ?? []]
     case "OneWayPartition":
       return [...fault.from, ...fault.to ?? []]
     case "Link":
+    case "Block":
       return [...fault.group, ...fault.to ?? []]
     case "Lookups":
       return fault.group ?? []

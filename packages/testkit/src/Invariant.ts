@@ -291,11 +291,12 @@ const touchedBy = (fault: Fault.Fault, all: ReadonlyArray<string>): ReadonlySet<
       return smaller(fault.group, fault.from)
     case "OneWayPartition":
       return smaller(fault.from, fault.to)
+    case "Block":
     case "Link":
-      if (fault.link.corruption !== undefined) return new Set(all)
+      if (fault._tag === "Link" && fault.link.corruption !== undefined) return new Set(all)
       return fault.to === undefined ? new Set(fault.group) : smaller(fault.group, fault.to)
-    // no node is affected: members open new streams, and they do not look up host names again
-    case "BreakStreams":
+    // no node is affected: members open new connections, and they do not look up host names again
+    case "ResetConnections":
     case "Lookups":
       return new Set()
     default:

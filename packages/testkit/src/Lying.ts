@@ -224,11 +224,6 @@ export const transport = (
   const falsified = (frame: Uint8Array, maxSize: number) => isLying() ? liar.falsifyFrame(frame, maxSize) : frame
   return {
     ...honest,
-    send: (to, datagram) => honest.send(to, falsified(datagram, honest.maxDatagramSize)),
-    exchange: (to, request) => honest.exchange(to, falsified(request, honest.maxExchangeSize)),
-    serve: (handler) =>
-      honest.serve((from, request) =>
-        Effect.map(handler(from, request), (answer) => falsified(answer, honest.maxExchangeSize))
-      )
+    send: (to, datagram) => honest.send(to, falsified(datagram, honest.maxDatagramSize))
   }
 }

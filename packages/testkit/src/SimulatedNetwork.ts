@@ -1,7 +1,8 @@
 /**
  * A network for tests, with latency, loss, duplication, reordering, corruption, limited bandwidth and partitions.
  *
- * All random decisions come from a seed. Limits and handlers work as in `MemoryTransport`.
+ * All random decisions come from a seed. Limits and handlers work as in `MemoryTransport`. Connections behave like TCP
+ * on Linux: connecting takes a round trip, a new connection starts slowly, and loss or a partition delays its bytes.
  *
  * **When to use**
  *
@@ -45,9 +46,9 @@ import * as Latency from "./Latency.ts"
  * @since 0.1.0
  */
 export interface Link {
-  /** Time from sending to arrival, for datagrams, requests and responses. */
+  /** Time from sending to arrival, for datagrams and TCP segments. */
   readonly latency: Latency.Input
-  /** Probability that a datagram is lost. */
+  /** Probability that a datagram or a TCP segment is lost. A connection sends a lost segment again. */
   readonly loss: number
   /** Probability that a datagram arrives twice. The copy has its own latency. */
   readonly duplication: number
@@ -61,19 +62,20 @@ export interface Link {
   readonly corruption: number
   /**
    * Bytes per second, above 0. `undefined` means no limit. The time to send the data is added to the latency, and later
-   * data waits in the queue. A datagram waits for all earlier datagrams, but for at most `queue / 2` bytes of stream
-   * data. Stream data waits for all earlier data.
+   * data waits in the queue. Connections fill half of the queue, and then take turns.
    */
   readonly bandwidth: number | undefined
   /**
    * Capacity of the send queue in bytes, 0 or more, for a link with limited bandwidth. A datagram is lost if the queue
-   * has no space for it. Stream data is never lost.
+   * has no space for it. TCP segments wait.
    */
   readonly queue: number
   /** Largest datagram in bytes, 1 or more. Larger datagrams are lost. `undefined` means no limit. */
   readonly mtu: number | undefined
-  /** Probability that a stream breaks instead of delivering a request or response. */
-  readonly streamLoss: number
+  /** Whether a firewall drops all datagrams. */
+  readonly blocksUdp: boolean
+  /** Whether a firewall drops all TCP segments. */
+  readonly blocksTcp: boolean
 }
 
 /**
@@ -87,11 +89,6 @@ export interface Options {
   readonly seed?: string | number | undefined
   /** Properties of all links. Default: 1 ms latency, no loss and no limits. */
   readonly link?: Partial<Link> | undefined
-  /**
-   * Effect of a partition on streams. With `break`, open requests fail immediately, and later requests fail after the
-   * latency of the link. With `stall`, nothing is delivered, so that requests time out. Default: `break`.
-   */
-  readonly cutStreams?: "break" | "stall" | undefined
 }
 
 /**
@@ -103,22 +100,21 @@ export interface Options {
  * @category options
  * @since 0.1.0
  */
-export const defaults: { readonly seed: string | number; readonly link: Link; readonly cutStreams: "break" | "stall" } =
-  {
-    seed: 0,
-    link: {
-      latency: Latency.constant("1 millis"),
-      loss: 0,
-      duplication: 0,
-      reordering: { probability: 0, delay: Latency.constant("10 millis") },
-      corruption: 0,
-      bandwidth: undefined,
-      queue: 65_536,
-      mtu: undefined,
-      streamLoss: 0
-    },
-    cutStreams: "break"
+export const defaults: { readonly seed: string | number; readonly link: Link } = {
+  seed: 0,
+  link: {
+    latency: Latency.constant("1 millis"),
+    loss: 0,
+    duplication: 0,
+    reordering: { probability: 0, delay: Latency.constant("10 millis") },
+    corruption: 0,
+    bandwidth: undefined,
+    queue: 65_536,
+    mtu: undefined,
+    blocksUdp: false,
+    blocksTcp: false
   }
+}
 
 /**
  * One or more addresses.
@@ -210,7 +206,7 @@ export interface Nat {
 /**
  * The reason why a datagram did not arrive. `TooBig`: the datagram exceeded the MTU of the link. `LinkFull`: the queue
  * of the link was full. `Nat`: a NAT rejected the datagram. `NoSuchAddress` and `NotReceiving`: no transport has the
- * address, or it has no handler for datagrams.
+ * address, or it has no handler for datagrams. `Blocked`: the link blocks UDP.
  *
  * @category models
  * @since 0.1.0
@@ -219,13 +215,27 @@ export type DropReason =
   | "Loss"
   | "Partition"
   | "Crash"
+  | "Blocked"
   | "TooBig"
   | "LinkFull"
   | "Nat"
   | Exclude<MemoryTransport.Arrival, "Received">
 
 /**
+ * The reason why a connection has ended. `Closed` is the normal end. `Abandoned`: the caller stopped waiting for the
+ * handshake. `TimedOut`: TCP gave up. `Crash`: a machine lost power.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export type Outcome = "Closed" | "Reset" | "Abandoned" | "TimedOut" | "Crash" | MemoryTransport.Refusal
+
+/**
  * An event with its time, in milliseconds since the network was created. Ids of datagrams and streams count from 0.
+ *
+ * A connection begins with `StreamOpened` at its first SYN, and ends with `StreamClosed` when both ends have closed.
+ * Each write causes `StreamSent`, and `StreamDelivered` when its last byte has arrived. In these two events, `from` is
+ * the writer.
  *
  * @category models
  * @since 0.1.0
@@ -260,19 +270,19 @@ export type Event =
     }
     | { readonly _tag: "StreamOpened"; readonly id: number; readonly from: Address; readonly to: Address }
     | {
-      readonly _tag: "StreamLeg"
+      readonly _tag: "StreamSent"
       readonly id: number
       readonly from: Address
       readonly to: Address
-      readonly leg: MemoryTransport.Leg
       readonly bytes: number
     }
+    | { readonly _tag: "StreamDelivered"; readonly id: number; readonly from: Address; readonly to: Address }
     | {
       readonly _tag: "StreamClosed"
       readonly id: number
       readonly from: Address
       readonly to: Address
-      readonly outcome: MemoryTransport.Outcome
+      readonly outcome: Outcome
     }
     | { readonly _tag: "Note"; readonly text: string }
   )
@@ -290,10 +300,12 @@ export interface Counters {
   readonly datagramsReceived: number
   /** Payload bytes. */
   readonly datagramBytesReceived: number
-  /** Number of requests over streams. */
-  readonly exchanges: number
-  /** Bytes of sent requests and responses. */
-  readonly exchangeBytesSent: number
+  /** Number of attempts to open a connection. */
+  readonly connections: number
+  /** Number of sockets that are open now. A connection has one socket at each end. */
+  readonly openConnections: number
+  /** Bytes written to connections, without retransmissions. */
+  readonly streamBytesSent: number
 }
 
 /**
@@ -370,7 +382,7 @@ export class SimulatedNetwork extends Context.Service<SimulatedNetwork, {
 
   /**
    * Partitions a group from another group, or from all others. Datagrams that are in transit between them are lost, and
-   * their streams break.
+   * their connections stall until the partition ends.
    */
   readonly partition: (group: Group, from?: Group | "others") => Effect.Effect<Partition>
 
@@ -378,19 +390,22 @@ export class SimulatedNetwork extends Context.Service<SimulatedNetwork, {
   readonly partitionOneWay: (from: Group, to?: Group | "others") => Effect.Effect<Partition>
 
   /**
-   * Disconnects an address, as when its machine loses power, and breaks its streams. The fibers of the node continue to
-   * run.
+   * Discards the connections of an address without telling the peers, as when its machine loses power. The machine is
+   * silent until a transport opens at the address again. Then it answers old connections with a reset.
    */
+  readonly powerOff: (address: Address) => Effect.Effect<void>
+
+  /** Disconnects an address from all others. Its connections stall, and the fibers of the node continue to run. */
   readonly crash: (address: Address) => Effect.Effect<void>
 
   /** Connects an address again after `crash`. */
   readonly restore: (address: Address) => Effect.Effect<void>
 
   /**
-   * Breaks the open streams between two groups, or all streams of a group, and returns how many were broken. Default:
-   * all streams.
+   * Resets the connections between two groups, or all connections of a group, and returns their number. Both ends
+   * notice it immediately. Default: all connections.
    */
-  readonly breakStreams: (group?: Group | "all", from?: Group | "others" | "all") => Effect.Effect<number>
+  readonly resetConnections: (group?: Group | "all", from?: Group | "others" | "all") => Effect.Effect<number>
 
   /** Ends all partitions and reconnects all crashed addresses. Link settings stay in effect. */
   readonly heal: Effect.Effect<void>
@@ -440,7 +455,7 @@ export const make: (
     const link = yield* orInvalid(Links.compileAll({ ...defaults.link, ...options?.link }))
     const timing = yield* Timing.make
     return serviceOf(
-      new Network(String(options?.seed ?? defaults.seed), link, options?.cutStreams ?? defaults.cutStreams, timing)
+      new Network(String(options?.seed ?? defaults.seed), link, timing)
     )
   }
 )
@@ -553,7 +568,6 @@ const serviceOf = (network: Network): SimulatedNetwork["Service"] => {
     const text = `${name}: ${LinkSet.format(between)}`
     trace.note(text)
     partitions.add(between)
-    network.breakCrossingStreams()
     return {
       heal: Effect.sync(() => {
         trace.note(`healed ${text}`)
@@ -592,6 +606,7 @@ const serviceOf = (network: Network): SimulatedNetwork["Service"] => {
           return yield* new TransportError({ reason: new AddressInUse({ address: taken }) })
         }
         const transport = yield* open(options)
+        endpoints.getOrMake(identity).isOff = false
         yield* Effect.acquireRelease(
           Effect.sync(() => routes.open(identity, addresses)),
           () => Effect.sync(() => routes.close(identity))
@@ -603,15 +618,15 @@ const serviceOf = (network: Network): SimulatedNetwork["Service"] => {
           address: addresses[0],
           resolve: (address) => names.resolve(identity, addresses, address),
           send: (to, datagram) => routes.reaches(identity, to) ? transport.send(to, datagram) : unreachable(to),
-          exchange: (to, request) => {
+          connect: (to) => Effect.suspend(() => {
             const peer = routes.identityOf(to)
             if (!routes.reaches(identity, to)) return fail(to)
             // all transports that used this address have closed
             if (peer === undefined) return Effect.delay(fail(to), "1 millis")
-            return transport.exchange(peer, request)
-          },
-          serve: (handler) =>
-            transport.serve((caller, request) => handler(routes.callerOf(caller, addresses[0]), request))
+            return transport.connect(peer)
+          }),
+          accept: (handler) =>
+            transport.accept((caller, connection) => handler(routes.callerOf(caller, addresses[0]), connection))
         })
       }),
     addresses,
@@ -665,22 +680,22 @@ const serviceOf = (network: Network): SimulatedNetwork["Service"] => {
     partition: (group, from = "others") => Effect.sync(() => partition("partition", linksOf(group, from, true))),
     partitionOneWay: (from, to = "others") =>
       Effect.sync(() => partition("one-way partition", linksOf(from, to, false))),
+    powerOff: (address) => Effect.sync(() => network.powerOff(identityOf(address))),
     crash: (address) =>
       Effect.sync(() => {
         trace.note(`crash: ${address}`)
         partitions.crash(identityOf(address))
-        network.breakCrossingStreams()
       }),
     restore: (address) =>
       Effect.sync(() => {
         trace.note(`restore: ${address}`)
         partitions.restore(identityOf(address))
       }),
-    breakStreams: (group = "all", from = "all") =>
+    resetConnections: (group = "all", from = "all") =>
       Effect.sync(() => {
         const between = linksOf(group, from, true)
-        trace.note(`break streams: ${LinkSet.format(between)}`)
-        return network.breakStreams(between)
+        trace.note(`reset connections: ${LinkSet.format(between)}`)
+        return network.resetConnections(between)
       }),
     heal: Effect.sync(() => {
       trace.note("heal")

@@ -146,7 +146,10 @@ export interface RunOptions<R = never, E = never> extends Options<R, E> {
    * checked once more. Default: the longest `within` of the invariants, plus one second.
    */
   readonly settle?: Duration.Input | undefined
-  /** Maximum virtual time of the run. Default: 24 hours. */
+  /**
+   * Maximum virtual time of the run, after which it dies with `NotFinished`. Default: 20 minutes in addition to the time
+   * that passes in `advance` and `until`, and 24 hours in total. A program that waits forever therefore fails early.
+   */
   readonly atMost?: Duration.Input | undefined
   /** Whether the program may use the clock, timers and randomness of the host: see {@link VirtualTime.RunOptions}. */
   readonly hostAccess?: VirtualTime.RunOptions["hostAccess"]
@@ -446,6 +449,9 @@ const clockStep = 0.001
 /** Time limit for the finalizers of all nodes, in milliseconds. */
 const closeTimeout = 60_000
 
+/** Default limit of the virtual time that passes outside `advance` and `until`, in milliseconds. */
+const maxWaiting = 20 * 60_000
+
 const positive = (option: string, input: Duration.Input): Effect.Effect<number, SimulationError> => {
   const millis = Option.match(Duration.fromInput(input), { onNone: () => NaN, onSome: Duration.toMillis })
   return millis > 0
@@ -469,6 +475,20 @@ const build = Effect.fnUntraced(function*<R, E>(
 
   // works for both clocks, because virtual time implements `TestClock`
   const advance = TestClock.adjust
+
+  let timeLimit = maxWaiting
+  /** Advances time on behalf of the program. This time does not count as waiting. */
+  const pass = (duration: Duration.Input) =>
+    Effect.suspend(() => {
+      timeLimit += Option.match(Duration.fromInput(duration), { onNone: () => 0, onSome: Duration.toMillis })
+      return advance(duration)
+    })
+
+  /** Ends the run when the program has waited too long. */
+  const watchdog = Effect.gen(function*() {
+    while (network.now() < timeLimit) yield* Effect.sleep(Math.ceil(timeLimit - network.now()))
+    onDefect(new VirtualTime.VirtualTimeError({ reason: new VirtualTime.NotFinished({ atMost: timeLimit }) }))
+  })
 
   /** Advances time while waiting for a fiber. */
   const join = Effect.fnUntraced(function*<A, E>(fiber: Fiber.Fiber<A, E>) {
@@ -504,7 +524,7 @@ const build = Effect.fnUntraced(function*<R, E>(
       if (left < clockStep) {
         return yield* Nodes.fail(new NotReached({ atMost: Duration.format(Duration.millis(limit)) }))
       }
-      yield* advance(Math.min(step, left))
+      yield* pass(Math.min(step, left))
     }
   })
 
@@ -555,7 +575,7 @@ const build = Effect.fnUntraced(function*<R, E>(
     },
     running: () => nodes.all.flatMap(({ info, process }) => process === undefined ? [] : [info.name]),
     now: network.now,
-    advance,
+    advance: pass,
     until,
     start: (name, options) => disturbing(nodes.start(name, options)),
     join: (name) => disturbing(nodes.join(name)),
@@ -609,7 +629,7 @@ const build = Effect.fnUntraced(function*<R, E>(
     ? Effect.void
     // close the nodes concurrently, because the application in one node may wait for another node
     : Effect.forEach(nodes.all, ({ info }) => nodes.start(info.name), { concurrency: "unbounded", discard: true })
-  return { simulation, nodes, trace, faults, startNodes }
+  return { simulation, nodes, trace, faults, startNodes, watchdog }
 })
 
 // -----------------------------------------------------------------------------
@@ -681,10 +701,11 @@ export const runEffect = Effect.fnUntraced(function*<A, E, R = never, E2 = never
   const interval = yield* positive("checkEvery", checkEvery)
   const nodesScope = yield* Scope.make()
   const { nodes, trace, value } = yield* Effect.gen(function*() {
-    const { faults: injection, nodes, simulation, startNodes, trace } = yield* build(options, observer)
+    const { faults: injection, nodes, simulation, startNodes, trace, watchdog } = yield* build(options, observer)
+    if (options.atMost === undefined) yield* Effect.forkScoped(watchdog, { startImmediately: true })
     const checks = yield* Checks.start(simulation, invariants, interval, trace)
     // inject the faults scheduled for time 0 before the nodes start, except for faults that need a running process
-    const needProcesses: ReadonlySet<Fault.Kind> = new Set(["Crash", "Join", "Pause", "BreakStreams"])
+    const needProcesses: ReadonlySet<Fault.Kind> = new Set(["Crash", "Join", "Pause", "ResetConnections"])
     const isInitial = (fault: Fault.Fault) => fault.at === 0 && !needProcesses.has(fault._tag)
     const done = Effect.gen(function*() {
       yield* simulation.inject(faults.filter(isInitial))

@@ -39,7 +39,7 @@ describe("Fault", () => {
         Fault.link(["n1"], { mtu: 500 }, { oneWay: true, for: "2 seconds" }),
         "links from n1: no datagram above 500 bytes, for 2 s"
       ],
-      [Fault.breakStreams(["n1"], { from: ["n2"] }), "streams between n1 and n2 break"],
+      [Fault.resetConnections(["n1"], { from: ["n2"] }), "streams between n1 and n2 break"],
       [Fault.nat("n1", { reachable: false }), "n1 is behind a NAT that accepts only replies until the end"],
       [
         Fault.lookups({ failures: 0.5, latency: "10 millis", order: "nearest" }, { for: "1 second" }),

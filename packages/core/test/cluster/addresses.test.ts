@@ -101,7 +101,7 @@ describe("a node that cannot be reached at its advertised address", () => {
     Simulation.runUnsafe({ nodes: 4, seed: 1, start: false, layer: Alerts.layer }, (sim) =>
       Effect.gen(function*() {
         yield* sim.network.setNat(sim.nodes[2]!.address, { outside, reachable: false })
-        yield* sim.inject([Fault.link(["n2"], { loss: 1 })])
+        yield* sim.inject([Fault.blockUdp(["n2"])])
         for (const { name } of sim.nodes) yield* sim.start(name)
         yield* sim.advance("30 seconds")
         yield* messagesArrive(sim, ["small"])

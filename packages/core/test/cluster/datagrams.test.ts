@@ -27,10 +27,10 @@ const others = ["n0", "n1", "n2"]
 const texts = ["small", "x".repeat(1000)]
 
 const blocked = {
-  "n3 receives no datagrams": Fault.link(others, { loss: 1 }, { to: ["n3"], oneWay: true }),
-  "n3 sends no datagrams": Fault.link(["n3"], { loss: 1 }, { to: others, oneWay: true }),
-  "no datagram passes between two groups": Fault.link(["n0", "n1"], { loss: 1 }, { to: ["n2", "n3"] }),
-  "no datagram passes at all": Fault.link(nodes, { loss: 1 }, { to: nodes }),
+  "n3 receives no datagrams": Fault.blockUdp(others, { to: ["n3"], oneWay: true }),
+  "n3 sends no datagrams": Fault.blockUdp(["n3"], { to: others, oneWay: true }),
+  "no datagram passes between two groups": Fault.blockUdp(["n0", "n1"], { to: ["n2", "n3"] }),
+  "no datagram passes at all": Fault.blockUdp(nodes, { to: nodes }),
   "no datagram above 500 bytes passes": Fault.link(nodes, { mtu: 500 }, { to: nodes })
 }
 
@@ -100,13 +100,13 @@ describe("when datagrams are lost, messages and keys reach every node over strea
   it("nodes switch back from streams to datagrams once datagrams get through again", () => {
     Simulation.runUnsafe({ nodes, seed: 1, layer }, (sim) =>
       Effect.gen(function*() {
-        yield* sim.inject([Fault.link(nodes, { loss: 1 }, { to: nodes, for: "10 seconds" })])
+        yield* sim.inject([Fault.blockUdp(nodes, { to: nodes, for: "10 seconds" })])
         yield* sim.advance("30 seconds")
         const before = sim.network.totals()
         yield* sim.advance("5 seconds")
         const after = sim.network.totals()
         assert.isAtLeast(after.datagramsSent - before.datagramsSent, 2 * 5 * nodes.length - 2)
-        assert.isAtMost(after.exchanges - before.exchanges, 2)
+        assert.isAtMost(after.connections - before.connections, 2)
       }))
   })
 

@@ -107,7 +107,7 @@ describe("16 nodes", { timeout: 120_000 }, () => {
         nodes: 16,
         seed: "datagrams",
         atMost: "1 hour",
-        faults: [Fault.link(["n5"], { loss: 1 }, { at: "5 seconds", for: "2 minutes" })]
+        faults: [Fault.blockUdp(["n5"], { at: "5 seconds", for: "2 minutes" })]
       },
       (sim) =>
         Effect.gen(function*() {

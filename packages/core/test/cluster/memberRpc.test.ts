@@ -348,7 +348,7 @@ describe("calls during random faults", { timeout: 120_000 }, () => {
       maxShrinks: 20,
       faults: Arbitrary.map(
         Fault.arbitraryUnsafe(nodes, {
-          kinds: ["Crash", "Pause", "Partition", "OneWayPartition", "Link", "BreakStreams"],
+          kinds: ["Crash", "Pause", "Partition", "OneWayPartition", "Link", "ResetConnections"],
           from: "5 seconds",
           within: "20 seconds",
           longest: "15 seconds",

@@ -98,7 +98,7 @@ describe("presence", () => {
         )
         yield* sim.until(isComplete, { atMost: "1 second", every: "50 millis" })
         yield* sim.advance("5 seconds")
-        const bytes = () => sim.network.totals().datagramBytesSent + sim.network.totals().exchangeBytesSent
+        const bytes = () => sim.network.totals().datagramBytesSent + sim.network.totals().streamBytesSent
         const before = bytes()
         const all = Array.from({ length: 1000 }, (_, i) => [`player-n3-${i}`, i === 7 ? -1 : i] as const)
         yield* players(sim, "n3", (players) => players.setAll(all))

@@ -52,7 +52,7 @@ describe("a topic", () => {
         Effect.gen(function*() {
           yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
           const heard = yield* listen(sim)
-          const sent = () => sim.network.totals().exchangeBytesSent
+          const sent = () => sim.network.totals().streamBytesSent
           const before = sent()
           for (let i = 0; i < 3; i++) {
             yield* sim.on("n0", Reports.use((reports) => reports.publish(`${i} `.padEnd(700_000, "x"))))
@@ -60,7 +60,7 @@ describe("a topic", () => {
           yield* sim.advance("8 seconds")
           yield* sim.crash("n0")
           yield* sim.advance("5 seconds")
-          yield* sim.network.breakStreams()
+          yield* sim.network.resetConnections()
           // the link needs 34 s to carry all messages once, so the test has no time to send them twice
           yield* sim.advance("30 seconds")
           assert.deepStrictEqual([...heard.values()], [3, 3, 3, 3])

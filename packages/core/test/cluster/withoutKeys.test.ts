@@ -125,7 +125,7 @@ for (const [title, layer] of Object.entries(protocols)) {
     it("admits a node that no datagram reaches", () => {
       run([], (sim) =>
         Effect.gen(function*() {
-          yield* sim.inject([Fault.link(["late"], { loss: 1 })])
+          yield* sim.inject([Fault.blockUdp(["late"])])
           yield* sim.start("late")
           yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
         }))

@@ -160,7 +160,7 @@ describe("a cluster with Heartbeat", () => {
           const before = sim.network.totals()
           yield* sim.advance("30 seconds")
           const after = sim.network.totals()
-          assert.strictEqual(after.exchanges, before.exchanges)
+          assert.strictEqual(after.connections, before.connections)
           return {
             datagrams: (after.datagramsSent - before.datagramsSent) / nodes / 30,
             bytes: (after.datagramBytesSent - before.datagramBytesSent) / nodes / 30

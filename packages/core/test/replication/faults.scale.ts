@@ -61,7 +61,7 @@ describe("maps agree on the latest writes", { timeout: 3_600_000 }, () => {
       layer: Numbers.layer,
       faults: Arbitrary.map(
         Fault.arbitraryUnsafe(nodes, {
-          kinds: ["Partition", "OneWayPartition", "Link", "Pause", "BreakStreams"],
+          kinds: ["Partition", "OneWayPartition", "Link", "Pause", "ResetConnections"],
           from: "5 seconds",
           within: "30 seconds",
           longest: "20 seconds"

@@ -98,15 +98,15 @@ describe("SimulatedNetwork streams", () => {
   )
 
   both(
-    "breakStreams breaks open streams, but not later ones",
+    "resetConnections breaks open streams, but not later ones",
     Effect.gen(function*() {
       const network = yield* SimulatedNetwork.SimulatedNetwork
       const { a, b, interrupted, reason } = yield* exchanging
       yield* TestClock.adjust("5 millis")
-      assert.strictEqual(yield* network.breakStreams(), 1)
+      assert.strictEqual(yield* network.resetConnections(), 1)
       assert.strictEqual(yield* reason, "Unreachable")
       assert.isTrue(yield* Deferred.isDone(interrupted))
-      assert.strictEqual(yield* network.breakStreams(), 0)
+      assert.strictEqual(yield* network.resetConnections(), 0)
       const later = yield* Effect.forkChild(a.exchange(b.address, bytes(1)))
       yield* TestClock.adjust("1 second")
       assert.isTrue(Exit.isSuccess(yield* Fiber.await(later)))
@@ -114,7 +114,7 @@ describe("SimulatedNetwork streams", () => {
   )
 
   both(
-    "breakStreams selects streams by group, whichever side opened them",
+    "resetConnections selects streams by group, whichever side opened them",
     Effect.gen(function*() {
       const network = yield* SimulatedNetwork.SimulatedNetwork
       const nodes = yield* cluster(3)
@@ -138,12 +138,12 @@ describe("SimulatedNetwork streams", () => {
         assert.strictEqual(count, broken.length)
         return broken.join(" ")
       })
-      assert.strictEqual(yield* brokenBy(network.breakStreams(a)), "aa ab ac ba ca")
-      assert.strictEqual(yield* brokenBy(network.breakStreams(a, "others")), "ab ac ba ca")
-      assert.strictEqual(yield* brokenBy(network.breakStreams([a, b], "others")), "ac bc ca cb")
-      assert.strictEqual(yield* brokenBy(network.breakStreams([a, b], c)), "ac bc ca cb")
-      assert.strictEqual(yield* brokenBy(network.breakStreams(b, c)), "bc cb")
-      assert.strictEqual(yield* brokenBy(network.breakStreams()), "aa ab ac ba bb bc ca cb cc")
+      assert.strictEqual(yield* brokenBy(network.resetConnections(a)), "aa ab ac ba ca")
+      assert.strictEqual(yield* brokenBy(network.resetConnections(a, "others")), "ab ac ba ca")
+      assert.strictEqual(yield* brokenBy(network.resetConnections([a, b], "others")), "ac bc ca cb")
+      assert.strictEqual(yield* brokenBy(network.resetConnections([a, b], c)), "ac bc ca cb")
+      assert.strictEqual(yield* brokenBy(network.resetConnections(b, c)), "bc cb")
+      assert.strictEqual(yield* brokenBy(network.resetConnections()), "aa ab ac ba bb bc ca cb cc")
     })
   )
 

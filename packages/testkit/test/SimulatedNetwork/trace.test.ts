@@ -73,13 +73,13 @@ describe("SimulatedNetwork counters and trace", () => {
         datagramsReceived: 0,
         datagramBytesReceived: 0,
         exchanges: 1,
-        exchangeBytesSent: 20
+        streamBytesSent: 20
       })
       assert.deepInclude(network.countersOf(b.address), {
         datagramsReceived: 2,
         datagramBytesReceived: 15,
         exchanges: 0,
-        exchangeBytesSent: 50
+        streamBytesSent: 50
       })
       assert.deepInclude(network.totals(), {
         datagramsSent: 3,
@@ -87,7 +87,7 @@ describe("SimulatedNetwork counters and trace", () => {
         datagramsReceived: 2,
         datagramBytesReceived: 15,
         exchanges: 1,
-        exchangeBytesSent: 70
+        streamBytesSent: 70
       })
       assert.deepInclude(network.countersOf(addressOf(77)), { datagramsSent: 0 })
     })

@@ -67,7 +67,7 @@ export const traffic = (test: Register): void => {
         yield* sim.advance("10 minutes")
         const after = sim.network.totals()
         assert.strictEqual(after.datagramsSent, before.datagramsSent)
-        assert.strictEqual(after.exchanges, before.exchanges)
+        assert.strictEqual(after.connections, before.connections)
       }),
     () => ({ start: false })
   )

@@ -1,7 +1,7 @@
 /** State that a simulated network keeps for each address. */
 import type { Address } from "@effect-gossip/core/Address"
 import type * as Random from "effect/Random"
-import type { Counters } from "../../SimulatedNetwork.ts"
+import type { Counters, Outcome } from "../../SimulatedNetwork.ts"
 import * as SplitRandom from "../splitRandom.ts"
 import { type LinkQueue, LinkQueues } from "./linkQueues.ts"
 
@@ -10,8 +10,9 @@ export class MutableCounters implements Counters {
   datagramBytesSent = 0
   datagramsReceived = 0
   datagramBytesReceived = 0
-  exchanges = 0
-  exchangeBytesSent = 0
+  connections = 0
+  openConnections = 0
+  streamBytesSent = 0
 }
 
 /**
@@ -22,6 +23,10 @@ export class MutableCounters implements Counters {
  */
 export class Endpoint {
   readonly counters = new MutableCounters()
+  /** The open TCP sockets. */
+  readonly sockets = new Set<{ drop(outcome: Outcome): void }>()
+  /** Whether the machine has lost power, so that it sends no resets. */
+  isOff = false
   /** Hash of the address. The trace hash uses this number in place of the address. */
   readonly hash: number
   readonly latency: Random.Random

@@ -17,7 +17,8 @@ export interface CompiledLink {
   readonly bandwidth: number
   readonly queue: number
   readonly mtu: number
-  readonly streamLoss: number
+  readonly blocksUdp: boolean
+  readonly blocksTcp: boolean
 }
 
 /** An option with an invalid value. */
@@ -76,7 +77,8 @@ const compilers: { readonly [K in keyof Link]: Compiler<Link[K]> } = {
     value >= 1
       ? Result.succeed({ mtu: value })
       : Result.fail({ option, problem: `expected a number of bytes, 1 or more, received ${value}` }),
-  streamLoss: (value, option) => Result.map(probability(value, option), (streamLoss) => ({ streamLoss }))
+  blocksUdp: (blocksUdp) => Result.succeed({ blocksUdp }),
+  blocksTcp: (blocksTcp) => Result.succeed({ blocksTcp })
 }
 
 /** Overrides some properties of some links. */

@@ -1,4 +1,4 @@
-/** Delivers, delays and drops the datagrams and streams of a simulated network. */
+/** Delivers, delays and drops the datagrams of a simulated network, and keeps its connections. */
 import type { Address } from "@effect-gossip/core/Address"
 import type * as MemoryTransport from "@effect-gossip/core/MemoryTransport"
 import type { DropReason, Totals } from "../../SimulatedNetwork.ts"
@@ -10,6 +10,7 @@ import * as LinkSet from "./linkSet.ts"
 import { NameService } from "./nameService.ts"
 import { Partitions } from "./partitions.ts"
 import { Routes } from "./routes.ts"
+import { TcpConnection } from "./tcpConnection.ts"
 import { codes, NetworkTrace } from "./trace.ts"
 
 type Deliver = (packet: MemoryTransport.Packet, to: Address) => MemoryTransport.Arrival
@@ -21,12 +22,14 @@ export class Network implements MemoryTransport.NetworkModel {
   readonly names: NameService
   readonly partitions = new Partitions()
   readonly routes = new Routes()
-  private readonly streams = new Set<MemoryTransport.Stream>()
-  private readonly total = new MutableCounters()
+  readonly total = new MutableCounters()
+  readonly timing: Timing
+  private readonly connections = new Set<TcpConnection>()
   private readonly dropped: Record<DropReason, number> = {
     Loss: 0,
     Partition: 0,
     Crash: 0,
+    Blocked: 0,
     TooBig: 0,
     LinkFull: 0,
     Nat: 0,
@@ -36,15 +39,12 @@ export class Network implements MemoryTransport.NetworkModel {
   private duplicates = 0
   private corrupted = 0
   private datagrams = 0
-  private readonly cutStreams: "break" | "stall"
-  private readonly timing: Timing
 
-  constructor(seed: string, link: CompiledLink, cutStreams: "break" | "stall", timing: Timing) {
+  constructor(seed: string, link: CompiledLink, timing: Timing) {
     this.endpoints = new Endpoints(seed)
     this.trace = new NetworkTrace(timing, this.endpoints)
     this.links = new Links(link)
     this.names = new NameService(this.endpoints, this.trace)
-    this.cutStreams = cutStreams
     this.timing = timing
   }
 
@@ -90,6 +90,7 @@ export class Network implements MemoryTransport.NetworkModel {
     const barrier = this.partitions.between(from, to)
     if (barrier !== undefined) return this.drop(id, endpoint, from, to, barrier)
     if (problem !== undefined) return this.drop(id, endpoint, from, to, problem)
+    if (link.blocksUdp) return this.drop(id, endpoint, from, to, "Blocked")
     if (size > link.mtu) return this.drop(id, endpoint, from, to, "TooBig")
     const wait = this.datagramQueueTime(link, endpoint, to, size)
     if (wait === undefined) return this.drop(id, endpoint, from, to, "LinkFull")
@@ -165,74 +166,28 @@ export class Network implements MemoryTransport.NetworkModel {
   }
 
   // ---------------------------------------------------------------------------
-  // streams
+  // connections
   // ---------------------------------------------------------------------------
 
-  opened(stream: MemoryTransport.Stream): void {
-    this.streams.add(stream)
-    const { from, id, to } = stream
-    const endpoint = this.endpoints.getOrMake(from)
-    endpoint.counters.exchanges++
-    this.total.exchanges++
-    this.trace.record(codes.opened, id, endpoint.hash, to)
-    if (this.trace.isObserved) this.trace.emit({ _tag: "StreamOpened", at: this.trace.at(), id, from, to })
+  connect(dial: MemoryTransport.Dial): MemoryTransport.Wire {
+    const connection: TcpConnection = new TcpConnection(this, dial, () => this.connections.delete(connection))
+    this.connections.add(connection)
+    return connection.caller
   }
 
-  leg(stream: MemoryTransport.Stream, leg: MemoryTransport.Leg, bytes: number, arrive: () => void): void {
-    const [from, to] = leg === "Request" ? [stream.from, stream.to] : [stream.to, stream.from]
-    const endpoint = this.endpoints.getOrMake(from)
-    endpoint.counters.exchangeBytesSent += bytes
-    this.total.exchangeBytesSent += bytes
-    this.trace.record(codes.legs[leg], stream.id, endpoint.hash, to)
-    this.trace.hash.int(bytes)
-    if (this.trace.isObserved) {
-      const { from, id, to } = stream
-      this.trace.emit({ _tag: "StreamLeg", at: this.trace.at(), id, from, to, leg, bytes })
-    }
-    const link = this.links.get(from, to)
-    const latency = link.latency(endpoint.streams)
-    const isLost = link.streamLoss > 0 && endpoint.streams.nextDoubleUnsafe() < link.streamLoss
-    const wait = this.streamQueueTime(link, endpoint, to, bytes)
-    this.timing.schedule(sum(wait, latency), () => {
-      if (!stream.isOpen()) return
-      if (isLost) stream.breakUnsafe()
-      else if (!this.isCut(stream)) arrive()
-      else if (this.cutStreams === "break") stream.breakUnsafe()
-    })
+  /** Resets the established connections on these links, and returns their number. */
+  resetConnections(links: LinkSet.LinkSet): number {
+    const selected = Array.from(this.connections).filter(({ dial, roundTrip }) =>
+      roundTrip !== undefined && LinkSet.includes(links, dial.from, dial.to)
+    )
+    for (const connection of selected) connection.end("Reset")
+    return selected.length
   }
 
-  private streamQueueTime(link: CompiledLink, endpoint: Endpoint, to: Address, bytes: number): number {
-    if (link.bandwidth === Infinity) return 0
-    const now = this.timing.now()
-    return endpoint.queueTo(to, now).stream(now, bytes, link.bandwidth) - now
-  }
-
-  closed(stream: MemoryTransport.Stream, outcome: MemoryTransport.Outcome): void {
-    this.streams.delete(stream)
-    const { from, id, to } = stream
-    this.trace.record(codes.outcomes[outcome], id, this.endpoints.getOrMake(from).hash, to)
-    if (this.trace.isObserved) this.trace.emit({ _tag: "StreamClosed", at: this.trace.at(), id, from, to, outcome })
-  }
-
-  /** Breaks the open streams on these links and returns how many were broken. */
-  breakStreams(links: LinkSet.LinkSet): number {
-    const broken = Array.from(this.streams).filter(({ from, to }) => LinkSet.includes(links, from, to))
-    for (const stream of broken) stream.breakUnsafe()
-    return broken.length
-  }
-
-  /** Breaks the streams that cross a partition, unless `cutStreams` is `stall`. */
-  breakCrossingStreams(): void {
-    if (this.cutStreams === "stall") return
-    for (const stream of Array.from(this.streams)) {
-      if (this.isCut(stream)) stream.breakUnsafe()
-    }
-  }
-
-  // a stream needs both directions, because the receiver sends acknowledgements
-  private isCut(stream: MemoryTransport.Stream): boolean {
-    return !this.routes.admits(stream.to) || this.partitions.between(stream.from, stream.to) !== undefined ||
-      this.partitions.between(stream.to, stream.from) !== undefined
+  powerOff(address: Address): void {
+    const endpoint = this.endpoints.getOrMake(address)
+    endpoint.isOff = true
+    for (const socket of endpoint.sockets) socket.drop("Crash")
   }
 }
 

@@ -1,7 +1,6 @@
 /** Hashes the events on a simulated network and passes them to observers. */
 import type { Address } from "@effect-gossip/core/Address"
-import type * as MemoryTransport from "@effect-gossip/core/MemoryTransport"
-import type { DropReason, Event } from "../../SimulatedNetwork.ts"
+import type { DropReason, Event, Outcome } from "../../SimulatedNetwork.ts"
 import type { Timing } from "../timing.ts"
 import { TraceHash } from "../traceHash.ts"
 import type { Endpoints } from "./endpoints.ts"
@@ -15,9 +14,10 @@ export const codes: {
   readonly note: number
   readonly corrupted: number
   readonly lookup: number
-  readonly legs: Readonly<Record<MemoryTransport.Leg, number>>
+  readonly written: number
+  readonly read: number
   readonly drops: Readonly<Record<DropReason, number>>
-  readonly outcomes: Readonly<Record<MemoryTransport.Outcome, number>>
+  readonly outcomes: Readonly<Record<Outcome, number>>
 } = {
   sent: 1,
   duplicated: 2,
@@ -26,18 +26,20 @@ export const codes: {
   note: 5,
   corrupted: 6,
   lookup: 7,
-  legs: { Request: 10, Answer: 11 },
+  written: 10,
+  read: 11,
   drops: {
     Loss: 20,
     Partition: 21,
     Crash: 22,
+    Blocked: 23,
     NotReceiving: 24,
     NoSuchAddress: 25,
     TooBig: 26,
     LinkFull: 27,
     Nat: 28
   },
-  outcomes: { Answered: 30, TooLarge: 31, Refused: 32, Unreachable: 33, Closed: 34, Broken: 35, Abandoned: 36 }
+  outcomes: { Closed: 30, Reset: 31, Refused: 32, Unreachable: 33, TimedOut: 34, Crash: 35, Abandoned: 36 }
 }
 
 export class NetworkTrace {

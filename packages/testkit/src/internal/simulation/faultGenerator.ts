@@ -45,7 +45,6 @@ export const arbitrary = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
     Schema.Struct({ loss: probability }),
     Schema.Struct({ duplication: probability }),
     Schema.Struct({ corruption: Schema.Literals([0.05, 0.1, 0.2, 0.4]) }),
-    Schema.Struct({ streamLoss: probability }),
     Schema.Struct({
       reordering: Schema.Struct({ probability, delay: Schema.Literals([10, 100, 1000]) })
     }),
@@ -59,6 +58,7 @@ export const arbitrary = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
     Schema.Struct({ mtu: Schema.Literals([100, 500, 1200]) })
   ])
   const guests = ["guest0", "guest1"].filter((name) => !bounds.nodes.includes(name))
+  const protocol = Schema.Literals(["UDP", "TCP"])
   const oneWay = Schema.optionalKey(Schema.Boolean)
   // the second group; without it, the fault applies to all other nodes; `withoutOverlap` removes nodes that are in both
   // groups
@@ -88,7 +88,8 @@ export const arbitrary = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
     Partition: Schema.TaggedStruct("Partition", { at, for: span, group, from: other }),
     OneWayPartition: Schema.TaggedStruct("OneWayPartition", { at, for: span, from: group, to: other }),
     Link: Schema.TaggedStruct("Link", { at, for: span, group, to: other, link, oneWay }),
-    BreakStreams: Schema.TaggedStruct("BreakStreams", { at, group, from: other }),
+    Block: Schema.TaggedStruct("Block", { at, for: span, protocol, group, to: other, oneWay }),
+    ResetConnections: Schema.TaggedStruct("ResetConnections", { at, group, from: other }),
     Nat: Schema.TaggedStruct("Nat", { ...lasting, reachable: Schema.Boolean }),
     Lookups: Schema.TaggedStruct("Lookups", {
       at,
@@ -137,15 +138,16 @@ const withoutOverlap = (fault: Fault): Fault => {
   }
   switch (fault._tag) {
     case "Partition":
-    case "BreakStreams": {
+    case "ResetConnections": {
       const { from: all, ...rest } = fault
       const from = others(fault.group, all)
       return from === undefined ? rest : { ...rest, from }
     }
     case "OneWayPartition":
+    case "Block":
     case "Link": {
       const { to: all, ...rest } = fault
-      const to = others(fault._tag === "Link" ? fault.group : fault.from, all)
+      const to = others(fault._tag === "OneWayPartition" ? fault.from : fault.group, all)
       return to === undefined ? rest : { ...rest, to }
     }
     default:
@@ -203,7 +205,7 @@ const simplerFaults = (fault: Fault, from: number): ReadonlyArray<Fault> => {
     variants.push(rest)
   }
   if (fault._tag === "Nat" && !fault.reachable) variants.push({ ...fault, reachable: true })
-  if (fault._tag === "Link" && fault.oneWay !== undefined) {
+  if ("oneWay" in fault && fault.oneWay !== undefined) {
     const { oneWay: _, ...rest } = fault
     variants.push(rest)
   }

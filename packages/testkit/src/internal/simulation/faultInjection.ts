@@ -70,6 +70,8 @@ const withoutEffect = (fault: Fault.Fault, names: ReadonlyArray<string>): string
   return undefined
 }
 
+const blocking = { UDP: { blocksUdp: true }, TCP: { blocksTcp: true } }
+
 const decode = Schema.decodeUnknownEffect(Fault.Schedule)
 
 /**
@@ -233,12 +235,14 @@ export const make = Effect.fnUntraced(function*<R>(
         return yield* onNetwork(fault.group, fault.from, "others", network.partition)
       case "OneWayPartition":
         return yield* onNetwork(fault.from, fault.to, "others", network.partitionOneWay)
+      case "Block":
       case "Link": {
+        const link = fault._tag === "Link" ? fault.link : blocking[fault.protocol]
         const setLink = fault.oneWay === true ? network.setLinkOneWay : network.setLink
-        return yield* onNetwork(fault.group, fault.to, "all", (group, to) => setLink(group, to, fault.link))
+        return yield* onNetwork(fault.group, fault.to, "all", (group, to) => setLink(group, to, link))
       }
-      case "BreakStreams":
-        return yield* onNetwork(fault.group, fault.from, "all", network.breakStreams)
+      case "ResetConnections":
+        return yield* onNetwork(fault.group, fault.from, "all", network.resetConnections)
       case "Lookups": {
         const group = yield* addresses(fault.group, "all")
         const { reset } = yield* orInvalid(withoutNotes(network.setLookups(group, fault.lookups)))

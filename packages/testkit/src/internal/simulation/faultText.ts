@@ -36,19 +36,14 @@ export const format = (fault: Fault): string => {
       }`
     case "OneWayPartition":
       return `messages from ${names(fault.from)} to ${others(fault.to)} are lost ${during(fault)}`
-    case "Link": {
-      const { group, link, oneWay, to } = fault
-      const links = to === undefined
-        ? `${oneWay === true ? "from" : "of"} ${names(group)}`
-        : oneWay === true
-        ? `from ${names(group)} to ${names(to)}`
-        : `between ${names(group)} and ${names(to)}`
-      return `links ${links}: ${linkOptions(link)}, ${during(fault)}`
-    }
-    case "BreakStreams":
+    case "Link":
+      return `${links(fault)}: ${linkOptions(fault.link)}, ${during(fault)}`
+    case "Block":
+      return `${links(fault)} block ${fault.protocol} ${during(fault)}`
+    case "ResetConnections":
       return fault.from === undefined
-        ? `streams of ${names(fault.group)} break`
-        : `streams between ${names(fault.group)} and ${names(fault.from)} break`
+        ? `connections of ${names(fault.group)} are reset`
+        : `connections between ${names(fault.group)} and ${names(fault.from)} are reset`
     case "Nat":
       return `${fault.node} is behind a NAT${fault.reachable ? "" : " that accepts only replies"} ${during(fault)}`
     case "Lookups":
@@ -75,6 +70,13 @@ const during = (fault: { readonly for?: number | undefined }): string =>
 const names = (group: Group): string => group.join(", ")
 
 const others = (group: Group | undefined): string => group === undefined ? "all others" : names(group)
+
+const links = ({ group, oneWay, to }: Extract<Fault, { readonly _tag: "Link" | "Block" }>): string =>
+  to === undefined
+    ? `links ${oneWay === true ? "from" : "of"} ${names(group)}`
+    : oneWay === true
+    ? `links from ${names(group)} to ${names(to)}`
+    : `links between ${names(group)} and ${names(to)}`
 
 const latencyText = (latency: Latency): string => {
   if (typeof latency === "number") return `${latency} ms`
@@ -109,6 +111,5 @@ const linkOptions = (link: LinkOptions): string =>
     ...(link.corruption === undefined ? [] : [`${percent(link.corruption)} corrupted`]),
     ...(link.bandwidth === undefined ? [] : [`${link.bandwidth} bytes/s`]),
     ...(link.queue === undefined ? [] : [`a queue of ${link.queue} bytes`]),
-    ...(link.mtu === undefined ? [] : [`no datagram above ${link.mtu} bytes`]),
-    ...(link.streamLoss === undefined ? [] : [`${percent(link.streamLoss)} of the streams break`])
+    ...(link.mtu === undefined ? [] : [`no datagram above ${link.mtu} bytes`])
   ].join(", ") || "no change"

@@ -468,6 +468,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
   const crashNode = Effect.fnUntraced(function*(node: Node<R>) {
     const { leaving, process, starting } = node
     node.process = node.starting = node.leaving = undefined
+    yield* network.powerOff(node.machine)
     for (const ending of [process, starting, leaving]) {
       if (ending !== undefined) yield* Scope.close(ending.socket, Exit.void)
     }

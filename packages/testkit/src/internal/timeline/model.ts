@@ -36,7 +36,7 @@ export interface Kind {
   readonly count: number
 }
 
-/** A datagram, a duplicate of one, or a request or response over a stream. */
+/** A datagram, a duplicate of one, or a write to a connection: by its opener (`Request`) or the peer (`Response`). */
 export interface Arrow {
   readonly sort: "Datagram" | "Copy" | "Request" | "Response"
   /** Lanes of the sender and the receiver. */
@@ -122,7 +122,7 @@ export interface Model {
   readonly totals: {
     readonly datagrams: number
     readonly lost: number
-    readonly exchanges: number
+    readonly connections: number
     readonly failed: number
   }
 }
@@ -218,11 +218,12 @@ const reasons: Readonly<Record<string, string>> = {
   Nat: "rejected by a NAT",
   NotReceiving: "the receiver is not listening",
   NoSuchAddress: "no transport has this address",
-  TooLarge: "too large",
+  Blocked: "the link blocks UDP",
   Refused: "refused by the peer",
   Unreachable: "no transport has this address",
   Closed: "closed by the sender or receiver",
-  Broken: "the stream broke",
+  Reset: "the connection was reset",
+  TimedOut: "the peer did not answer",
   Abandoned: "timed out or interrupted"
 }
 
@@ -282,11 +283,18 @@ interface Sent {
   fates: number
 }
 
-interface Exchange {
+interface Write {
   readonly from: number
   readonly to: number
-  readonly legs: { Request?: { at: number; bytes: number }; Answer?: { at: number; bytes: number } }
-  closed?: { readonly at: number; readonly outcome: string }
+  readonly sent: number
+  readonly bytes: number
+}
+
+interface Connection {
+  /** The SYN, or the first write if the recording begins later. */
+  readonly opening: Write
+  readonly undelivered: Array<Write>
+  isUsed: boolean
 }
 
 interface MutableLane {
@@ -310,7 +318,7 @@ class Builder {
   readonly laneOfName = new Map<string, number>()
   readonly laneOfAddress = new Map<string, number>()
   readonly sent = new Map<number, Sent>()
-  readonly exchanges = new Map<number, Exchange>()
+  readonly connections = new Map<number, Connection>()
   readonly faults = new Map<number, { at: number; end: number | undefined; fault: Fault.Fault }>()
   arrows: Array<Arrow> = []
   readonly marks: Array<Mark> = []
@@ -321,7 +329,7 @@ class Builder {
   firstArrow: number | undefined
   undrawn = 0
   unknownAddresses = 0
-  totals = { datagrams: 0, lost: 0, exchanges: 0, failed: 0 }
+  totals = { datagrams: 0, lost: 0, connections: 0, failed: 0 }
 
   constructor(timeline: Timeline) {
     this.cluster = Wire.clusterHash(timeline.cluster ?? "default")
@@ -473,34 +481,25 @@ class Builder {
     })
   }
 
-  private exchange({ closed, from, legs, to }: Exchange): void {
+  private connection(event: Extract<SimulationEvent, { readonly _tag: "StreamOpened" | "StreamSent" }>): Connection {
+    this.firstArrow ??= event.at
+    const opening = { from: this.at(event.from), to: this.at(event.to), sent: event.at, bytes: 0 }
+    const connection = this.connections.get(event.id) ?? { opening, undelivered: [], isUsed: false }
+    this.connections.set(event.id, connection)
+    return connection
+  }
+
+  private write({ opening }: Connection, write: Write, end: number, fate: Arrow["fate"], reason?: string): void {
     const kind = this.kind("Stream")
     this.kinds.values[kind]!.count++
-    const { Answer: answer, Request: request } = legs
-    const outcome = closed?.outcome
-    const didEnd = closed !== undefined && (outcome === "Answered" || answer !== undefined && wasAnswered.has(outcome!))
-    const contentOf = (text: string) => this.contents.add(`exchange ${text}`, () => [[kind, this.text(text), -1]])
-    const common = { from, to, isCorrupted: false, probe: -1 }
-    const last = answer ?? request
-    const fateOf = (leg: typeof last): Arrow["fate"] =>
-      leg !== last || didEnd ? "Arrived" : closed === undefined ? "UnderWay" : "Lost"
-    const remarkOf = (leg: typeof last): number =>
-      leg !== last || outcome === undefined || outcome === "Answered" ? -1 : this.text(describeReason(outcome))
-    const close = closed?.at ?? this.end
-    if (request !== undefined) {
-      this.arrow({
-        ...common,
-        ...{ sort: "Request", sent: request.at, end: answer?.at ?? close, bytes: request.bytes },
-        ...{ fate: fateOf(request), content: contentOf("request"), remark: remarkOf(request) }
-      })
-    }
-    if (answer !== undefined) {
-      this.arrow({
-        ...common,
-        ...{ from: to, to: from, sort: "Response", sent: answer.at, end: close, bytes: answer.bytes },
-        ...{ fate: fateOf(answer), content: contentOf("response"), remark: remarkOf(answer) }
-      })
-    }
+    const sort = write.from === opening.from ? "Request" : "Response"
+    const text = write === opening ? "connect" : sort.toLowerCase()
+    this.arrow({
+      ...write,
+      ...{ sort, end, fate, isCorrupted: false, probe: -1 },
+      content: this.contents.add(`stream ${text}`, () => [[kind, this.text(text), -1]]),
+      remark: reason === undefined ? -1 : this.text(describeReason(reason))
+    })
   }
 
   add(event: SimulationEvent): void {
@@ -537,22 +536,29 @@ class Builder {
           : this.fate(sent, at, "Lost", event.reason)
       }
       case "StreamOpened":
-        this.totals.exchanges++
-        this.firstArrow ??= at
-        return void this.exchanges.set(event.id, { from: this.at(event.from), to: this.at(event.to), legs: {} })
-      case "StreamLeg": {
-        const exchange = this.exchanges.get(event.id)
-        if (exchange === undefined) return
-        exchange.legs[event.leg] = { at, bytes: event.bytes }
+        this.totals.connections++
+        return void this.connection(event)
+      case "StreamSent": {
+        const connection = this.connection(event)
+        connection.isUsed = true
+        connection.undelivered.push({ from: this.at(event.from), to: this.at(event.to), sent: at, bytes: event.bytes })
         return
       }
+      case "StreamDelivered": {
+        const connection = this.connections.get(event.id)
+        const index = connection?.undelivered.findIndex(({ from }) => from === this.at(event.from)) ?? -1
+        if (connection === undefined || index < 0) return
+        return this.write(connection, connection.undelivered.splice(index, 1)[0]!, at, "Arrived")
+      }
       case "StreamClosed": {
-        if (event.outcome !== "Answered") this.totals.failed++
-        const exchange = this.exchanges.get(event.id)
-        if (exchange === undefined) return
-        this.exchanges.delete(event.id)
-        exchange.closed = { at, outcome: event.outcome }
-        return this.exchange(exchange)
+        const hasFailed = event.outcome !== "Closed"
+        if (hasFailed) this.totals.failed++
+        const connection = this.connections.get(event.id)
+        if (connection === undefined) return
+        this.connections.delete(event.id)
+        const lost = hasFailed && !connection.isUsed ? [connection.opening] : connection.undelivered
+        for (const write of lost) this.write(connection, write, at, "Lost", event.outcome)
+        return
       }
       case "Note":
         if (this.notes.length >= maxFlags) return void this.undrawn++
@@ -634,7 +640,9 @@ class Builder {
 
   finish(timeline: Timeline): Model {
     for (const sent of this.sent.values()) if (sent.fates === 0) this.fate(sent, this.end, "UnderWay", undefined)
-    for (const exchange of this.exchanges.values()) this.exchange(exchange)
+    for (const connection of this.connections.values()) {
+      for (const write of connection.undelivered) this.write(connection, write, this.end, "UnderWay")
+    }
     for (const [lane, { isRunning, lives }] of this.lanes.entries()) {
       if (isRunning && lives.at(-1)!.leaves !== Infinity) this.cease(lane, this.end)
     }
@@ -693,7 +701,6 @@ class Builder {
 }
 
 // outcomes that arrive as a response from the peer
-const wasAnswered: ReadonlySet<string> = new Set(["TooLarge", "Refused", "Unreachable"])
 
 /** Makes the model of a run. Ignores events after the end of the run, when the nodes close. */
 export const make = (timeline: Timeline): Model => {
@@ -710,12 +717,12 @@ export const make = (timeline: Timeline): Model => {
 
 /** Returns the duration of the run and the numbers of its nodes and messages. */
 export const summary = (model: Model): ReadonlyArray<string> => {
-  const { datagrams, exchanges, failed, lost } = model.totals
+  const { datagrams, connections, failed, lost } = model.totals
   return [
     seconds(model.end),
     many(model.lanes.filter((lane) => !lane.isUnknown).length, "node"),
     `${many(datagrams, "datagram")}, ${count(lost)} lost`,
-    `${many(exchanges, "request")} over streams${failed === 0 ? "" : `, ${count(failed)} failed`}`
+    `${many(connections, "connection")}${failed === 0 ? "" : `, ${count(failed)} failed`}`
   ]
 }
 

@@ -1,0 +1,215 @@
+/**
+ * A simulated TCP connection: the handshake, the two sockets, and the ways in which they close.
+ *
+ * This code plays the part of the kernel. It therefore continues while the process of a node is paused.
+ */
+import type { Address } from "@effect-gossip/core/Address"
+import type { Dial, Wire } from "@effect-gossip/core/MemoryTransport"
+import type { Outcome } from "../../SimulatedNetwork.ts"
+import type { Timing } from "../timing.ts"
+import { TcpFlow } from "./tcpFlow.ts"
+import { type TcpNetwork, TcpPath } from "./tcpPath.ts"
+import { codes } from "./trace.ts"
+
+/** The time until the first repetition of a SYN, in milliseconds. It doubles with each repetition. */
+const synTimeout = 1000
+/** `tcp_syn_retries`: an attempt fails after 127 seconds. */
+const synRetries = 6
+
+/** A part of a stream. `Open` is the last step of the handshake. `Open` and `Close` count as one byte each. */
+type Part = Uint8Array | "Open" | "Close"
+
+export class TcpConnection {
+  readonly dial: Dial
+  readonly network: TcpNetwork
+  readonly caller: TcpSocket
+  readonly callee: TcpSocket
+  /** The duration of the handshake in milliseconds, once it is complete. */
+  roundTrip: number | undefined
+  private readonly onClosed: () => void
+  private outcome: Outcome | undefined
+  private synTimer: ReturnType<Timing["schedule"]> | undefined
+
+  constructor(network: TcpNetwork, dial: Dial, onClosed: () => void) {
+    const { from, id, to } = dial
+    this.network = network
+    this.dial = dial
+    this.onClosed = onClosed
+    this.caller = new TcpSocket(this, from, to)
+    this.callee = new TcpSocket(this, to, from)
+    this.caller.open(dial.caller)
+    this.caller.path.count("connections", 1)
+    network.trace.record(codes.opened, id, this.caller.path.sender.hash, to)
+    if (network.trace.isObserved) network.trace.emit({ _tag: "StreamOpened", at: network.trace.at(), id, from, to })
+    this.sendSyn(0)
+  }
+
+  /** Closes both sockets immediately. */
+  end(outcome: Outcome): void {
+    this.callee.drop(outcome)
+    this.caller.drop(outcome)
+  }
+
+  /** Called when a socket has closed. The first reason is the outcome of the connection. */
+  onDropped(reason: Outcome): void {
+    const { dial: { from, id, to }, network: { trace } } = this
+    const outcome = this.outcome ??= reason
+    this.synTimer?.cancel()
+    if (this.caller.isOpen || this.callee.isOpen) return
+    this.onClosed()
+    trace.record(codes.outcomes[outcome], id, this.caller.path.sender.hash, to)
+    if (trace.isObserved) trace.emit({ _tag: "StreamClosed", at: trace.at(), id, from, to, outcome })
+  }
+
+  private sendSyn(retries: number): void {
+    const { callee, caller, dial, network: { timing } } = this
+    if (retries > synRetries) {
+      dial.settle("Unreachable")
+      return this.end("TimedOut")
+    }
+    const sentAt = timing.now()
+    this.synTimer = timing.schedule(synTimeout << retries, () => this.sendSyn(retries + 1))
+    caller.path.signal(() => {
+      const refusal = dial.refusal()
+      callee.path.signal(() => {
+        if (!caller.isOpen || this.roundTrip !== undefined) return
+        this.synTimer?.cancel()
+        dial.settle(refusal)
+        if (refusal !== undefined) return this.end(refusal)
+        this.roundTrip = timing.now() - sentAt
+        caller.write("Open")
+      })
+    })
+  }
+}
+
+/** The state of a connection on one machine. As a `Wire`, it receives the signals of the process on that machine. */
+export class TcpSocket implements Wire {
+  readonly connection: TcpConnection
+  /** The path to the peer. */
+  readonly path: TcpPath
+  private state: "New" | "Open" | "Closing" | "Gone" = "New"
+  /** The end of the connection in the process. */
+  private process: Wire | undefined
+  private flow: TcpFlow | undefined
+  private readonly undelivered: Array<Part> = []
+  private delivered = 0
+
+  constructor(connection: TcpConnection, from: Address, to: Address) {
+    this.connection = connection
+    this.path = new TcpPath(connection.network, from, to, connection.dial.to)
+  }
+
+  get isOpen(): boolean {
+    return this.state === "Open" || this.state === "Closing"
+  }
+
+  private get peer(): TcpSocket {
+    return this === this.connection.caller ? this.connection.callee : this.connection.caller
+  }
+
+  open(process: Wire): void {
+    this.state = "Open"
+    this.process = process
+    this.path.sender.sockets.add(this)
+    this.path.count("openConnections", 1)
+  }
+
+  /** Closes the socket without telling the peer. */
+  drop(outcome: Outcome): void {
+    const wasOpen = this.isOpen
+    this.state = "Gone"
+    if (!wasOpen) return
+    this.flow?.stop()
+    this.process?.reset()
+    this.path.sender.sockets.delete(this)
+    this.path.count("openConnections", -1)
+    this.connection.onDropped(outcome)
+    // the peer's retransmissions could no longer affect any process
+    if (this.peer.state === "Closing" || this.peer.state === "New") this.peer.drop(outcome)
+  }
+
+  data(bytes: Uint8Array): void {
+    const { dial: { id }, network: { trace } } = this.connection
+    const { from, sender, to } = this.path
+    this.path.count("streamBytesSent", bytes.length)
+    trace.record(codes.written, id, sender.hash, to)
+    trace.hash.int(bytes.length)
+    if (trace.isObserved) trace.emit({ _tag: "StreamSent", at: trace.at(), id, from, to, bytes: bytes.length })
+    this.write(bytes)
+  }
+
+  // Window updates are never lost, so the model needs no window probes.
+  credit(count: number): void {
+    this.connection.network.timing.schedule(this.path.latency(), () => this.peer.process?.credit(count))
+  }
+
+  close(): void {
+    if (this.connection.roundTrip === undefined) return this.drop("Abandoned")
+    if (this.peer.state === "Gone") return this.drop("Closed")
+    this.state = "Closing"
+    this.write("Close")
+  }
+
+  reset(): void {
+    this.drop(this.connection.roundTrip === undefined ? "Abandoned" : "Reset")
+    this.sendReset()
+  }
+
+  write(part: Part): void {
+    this.undelivered.push(part)
+    this.flow ??= this.makeFlow()
+    this.flow.write(typeof part === "string" ? 1 : part.length)
+  }
+
+  private sendReset(): void {
+    if (this.peer.isOpen && !this.path.sender.isOff) this.path.signal(() => this.peer.drop("Reset"))
+  }
+
+  private makeFlow(): TcpFlow {
+    const { connection, path, peer } = this
+    return new TcpFlow(
+      {
+        draw: (count) => path.draw(count),
+        send: (size, arrive) => path.send(size, arrive && (() => peer.state === "Gone" ? peer.sendReset() : arrive())),
+        acknowledge: (arrive) => peer.path.signal(arrive),
+        deliver: (position) => this.deliver(position),
+        timeOut: () => this.drop("TimedOut")
+      },
+      connection.network.timing,
+      connection.roundTrip!
+    )
+  }
+
+  /** Passes all parts before `position` to the peer's process. */
+  private deliver(position: number): void {
+    const { connection, peer, undelivered } = this
+    while (this.delivered < position && peer.state !== "Gone") {
+      const part = undelivered.shift()!
+      const count = typeof part === "string" ? 1 : Math.min(part.length, position - this.delivered)
+      this.delivered += count
+      if (part === "Open") peer.accept()
+      else if (part === "Close") {
+        peer.process?.close()
+        connection.end("Closed")
+      } else {
+        if (count < part.length) undelivered.unshift(part.subarray(count))
+        else this.recordDelivery()
+        peer.process?.data(part.subarray(0, count))
+      }
+    }
+  }
+
+  private accept(): void {
+    const process = this.connection.dial.accept(this)
+    if (process === undefined) this.reset()
+    else this.open(process)
+  }
+
+  private recordDelivery(): void {
+    const { dial: { id }, network: { trace } } = this.connection
+    const { from, sender, to } = this.path
+    trace.record(codes.read, id, sender.hash, to)
+    if (trace.isObserved) trace.emit({ _tag: "StreamDelivered", at: trace.at(), id, from, to })
+  }
+}

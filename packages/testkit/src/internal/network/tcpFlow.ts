@@ -1,0 +1,203 @@
+/**
+ * One direction of a TCP connection: congestion control and loss recovery, with the constants of Linux.
+ *
+ * A flow knows only positions in the stream, and no bytes. It sends flights: runs of segments that arrive together or
+ * are lost together. Times are in milliseconds.
+ */
+import type { Timing } from "../timing.ts"
+
+/** The payload of a segment on Ethernet, in bytes. */
+export const segmentSize = 1448
+
+const initialWindow = 10 * segmentSize
+const minWindow = 2 * segmentSize
+/** The factor by which a loss reduces the congestion window, as in CUBIC. */
+const decrease = 0.7
+const minTimeout = 200
+const maxTimeout = 120_000
+/** `tcp_retries2`: a silent peer ends the connection after about 15 minutes. */
+const maxRetries = 15
+
+/** The network between the two ends of a flow. */
+export interface Path {
+  /** Returns the size of the next flight, 1 to `count` bytes, and whether random loss hits it. */
+  draw(count: number): readonly [size: number, isLost: boolean]
+  /** Sends a flight. Returns when it leaves the link's queue, and when the queue has space for the next one. */
+  send(size: number, arrive: (() => void) | undefined): { readonly leavesAt: number; readonly nextAt: number }
+  /** Sends an acknowledgement in the opposite direction. */
+  acknowledge(arrive: () => void): void
+  /** Called when all bytes before `position` have arrived. */
+  deliver(position: number): void
+  /** Called when the flow gives up. */
+  timeOut(): void
+}
+
+interface Range {
+  start: number
+  readonly end: number
+}
+
+interface Flight extends Readonly<Range> {
+  readonly number: number
+  leavesAt: number
+  hasArrived: boolean
+}
+
+type Timer = ReturnType<Timing["schedule"]>
+
+export class TcpFlow {
+  private readonly path: Path
+  private readonly timing: Timing
+  private isStopped = false
+
+  // positions in the stream
+  private written = 0
+  private sent = 0
+  private acknowledged = 0
+  private received = 0
+  /** Ranges that have arrived after a gap. */
+  private readonly early: Array<Range> = []
+
+  private readonly flights: Array<Flight> = []
+  private lost: Array<Range> = []
+  private flightCount = 0
+  private inFlight = 0
+  private mostInFlight = 0
+  private window = initialWindow
+  private threshold = Infinity
+  /** The loss of a flight before this one does not reduce the window again. */
+  private recoveryEnd = 0
+
+  private roundTrip: number
+  private variation: number
+  /** The number of probes since the last acknowledgement. The first is the tail loss probe, the others are timeouts. */
+  private probes = 0
+  private probeTimer: Timer | undefined
+  private nextAt = 0
+  private queueTimer: Timer | undefined
+
+  /** @param roundTrip the duration of the handshake */
+  constructor(path: Path, timing: Timing, roundTrip: number) {
+    this.path = path
+    this.timing = timing
+    this.roundTrip = roundTrip
+    this.variation = roundTrip / 2
+  }
+
+  write(count: number): void {
+    this.written += count
+    this.sendAll()
+  }
+
+  /** Sends nothing more. Flights that are in transit still arrive. */
+  stop(): void {
+    this.isStopped = true
+    this.probeTimer?.cancel()
+    this.queueTimer?.cancel()
+  }
+
+  private sendAll(): void {
+    if (this.isStopped) return
+    // after a timeout, only probes are sent until the peer answers
+    while (this.probes < 2 && this.queueTimer === undefined) {
+      const range = this.lost[0] ?? { start: this.sent, end: this.written }
+      const space = Math.ceil((this.window - this.inFlight) / segmentSize) * segmentSize
+      if (space <= 0 || range.start === range.end || this.waitForQueue()) break
+      const flight = this.send(range.start, Math.min(space, range.end - range.start))
+      this.flights.push(flight)
+      this.inFlight += flight.end - flight.start
+      this.sent = Math.max(this.sent, flight.end)
+      range.start = flight.end
+      if (range.start === range.end) this.lost.shift()
+    }
+    this.mostInFlight = Math.max(this.mostInFlight, this.inFlight)
+    if (this.probes === 0) this.scheduleProbe()
+  }
+
+  private waitForQueue(): boolean {
+    const wait = this.nextAt - this.timing.now()
+    if (wait <= 0) return false
+    this.queueTimer = this.timing.schedule(wait, () => {
+      this.queueTimer = undefined
+      this.nextAt = 0
+      this.sendAll()
+    })
+    return true
+  }
+
+  private send(start: number, count: number): Flight {
+    const [size, isLost] = this.path.draw(count)
+    const sentAt = this.timing.now()
+    const flight = { start, end: start + size, number: this.flightCount++, leavesAt: 0, hasArrived: false }
+    const { leavesAt, nextAt } = this.path.send(size, isLost ? undefined : () => this.arrive(flight, sentAt))
+    flight.leavesAt = leavesAt
+    this.nextAt = nextAt
+    return flight
+  }
+
+  private arrive(flight: Flight, sentAt: number): void {
+    flight.hasArrived = true
+    const { early } = this
+    early.splice(early.findLastIndex(({ start }) => start <= flight.start) + 1, 0, flight)
+    while (early.length > 0 && early[0]!.start <= this.received) {
+      this.received = Math.max(this.received, early.shift()!.end)
+    }
+    const position = this.received
+    this.path.deliver(position)
+    if (!this.isStopped) this.path.acknowledge(() => this.onAcknowledged(flight, position, sentAt))
+  }
+
+  /** Flights arrive in order, so an acknowledgement reveals which earlier flights were lost (RACK, RFC 8985). */
+  private onAcknowledged({ number }: Flight, position: number, sentAt: number): void {
+    // RFC 6298
+    const error = this.timing.now() - sentAt - this.roundTrip
+    this.variation += (Math.abs(error) - this.variation) / 4
+    this.roundTrip += error / 8
+
+    while (this.flights.length > 0 && this.flights[0]!.number <= number) {
+      const flight = this.flights.shift()!
+      const { end, start } = flight
+      this.inFlight -= end - start
+      if (!flight.hasArrived) this.lost.push({ start, end })
+      if (flight.number < this.recoveryEnd) continue
+      if (flight.hasArrived) this.growWindow(end - start)
+      else this.reduceWindow()
+    }
+    this.acknowledged = Math.max(this.acknowledged, position)
+    for (const range of this.lost) range.start = Math.max(range.start, this.acknowledged)
+    this.lost = this.lost.filter(({ end, start }) => start < end)
+    this.probes = 0
+    this.sendAll()
+  }
+
+  private growWindow(count: number): void {
+    const step = this.window < this.threshold ? count : segmentSize * count / this.window
+    // a window that the sender does not use does not grow
+    this.window = Math.max(this.window, Math.min(this.window + step, 2 * this.mostInFlight))
+  }
+
+  private reduceWindow(): void {
+    this.threshold = Math.max(minWindow, decrease * this.window)
+    this.window = this.probes < 2 ? this.threshold : minWindow
+    this.recoveryEnd = this.flightCount
+  }
+
+  private scheduleProbe(): void {
+    this.probeTimer?.cancel()
+    this.probeTimer = undefined
+    const oldest = this.flights[0]
+    if (oldest === undefined) return
+    const timeout = this.roundTrip + Math.max(minTimeout, 4 * this.variation)
+    // the peer may delay the acknowledgement of a single segment
+    const isSingle = this.flights.length === 1 && this.inFlight <= segmentSize
+    const queued = oldest.leavesAt - this.timing.now()
+    const delay = this.probes === 0
+      ? Math.min(Math.max(0, queued) + 2 * this.roundTrip + (isSingle ? minTimeout : 2), queued + timeout)
+      : Math.min(timeout * (1 << this.probes - 1), maxTimeout)
+    this.probeTimer = this.timing.schedule(Math.max(0, delay), () => {
+      if (this.probes++ > maxRetries) return this.path.timeOut()
+      this.send(oldest.start, Math.min(segmentSize, oldest.end - oldest.start))
+      this.scheduleProbe()
+    })
+  }
+}

@@ -1,0 +1,106 @@
+/** Carries the packets of one direction of a TCP connection over a simulated link, in order. */
+import type { Address } from "@effect-gossip/core/Address"
+import type { Counters } from "../../SimulatedNetwork.ts"
+import type { Timing } from "../timing.ts"
+import type { Endpoint, Endpoints, MutableCounters } from "./endpoints.ts"
+import type { CompiledLink, Links } from "./links.ts"
+import type { Partitions } from "./partitions.ts"
+import type { Routes } from "./routes.ts"
+import { type Path, segmentSize } from "./tcpFlow.ts"
+import type { NetworkTrace } from "./trace.ts"
+
+/** The parts of a simulated network that connections use. */
+export interface TcpNetwork {
+  readonly timing: Timing
+  readonly endpoints: Endpoints
+  readonly links: Links
+  readonly partitions: Partitions
+  readonly routes: Routes
+  readonly trace: NetworkTrace
+  readonly total: MutableCounters
+}
+
+/** The longest time for which a flight of several segments occupies a link, in seconds. */
+const maxFlightTime = 0.005
+
+export class TcpPath implements Pick<Path, "draw" | "send"> {
+  readonly from: Address
+  readonly to: Address
+  readonly sender: Endpoint
+  private readonly network: TcpNetwork
+  private readonly callee: Address
+  private readonly inTransit: Array<() => void> = []
+  private lastArrival = 0
+  /** The result for the segment that ended the previous flight. */
+  private nextIsLost: boolean | undefined
+
+  constructor(network: TcpNetwork, from: Address, to: Address, callee: Address) {
+    this.network = network
+    this.from = from
+    this.to = to
+    this.callee = callee
+    this.sender = network.endpoints.getOrMake(from)
+  }
+
+  count(counter: keyof Counters, amount: number): void {
+    this.sender.counters[counter] += amount
+    this.network.total[counter] += amount
+  }
+
+  latency(): number {
+    return this.link.latency(this.sender.streams)
+  }
+
+  draw(count: number): readonly [size: number, isLost: boolean] {
+    const { bandwidth, loss } = this.link
+    const limit = Math.min(count, Math.max(1, Math.floor(bandwidth * maxFlightTime / segmentSize)) * segmentSize)
+    if (loss === 0) return [limit, false]
+    const isLost = this.nextIsLost ?? this.drawLoss()
+    this.nextIsLost = undefined
+    for (let size = segmentSize; size < limit; size += segmentSize) {
+      if (this.drawLoss() === isLost) continue
+      this.nextIsLost = !isLost
+      return [size, isLost]
+    }
+    return [limit, isLost]
+  }
+
+  /** Connections fill half of the link's queue, and then take turns. */
+  send(size: number, arrive: (() => void) | undefined): ReturnType<Path["send"]> {
+    const { bandwidth, queue } = this.link
+    const now = this.network.timing.now()
+    const isLimited = bandwidth !== Infinity
+    const leavesAt = isLimited ? this.sender.queueTo(this.to, now).stream(now, size, bandwidth) : now
+    if (arrive !== undefined && !this.isCut()) {
+      this.lastArrival = Math.max(this.lastArrival, leavesAt + this.latency())
+      // a queue keeps the order even if rounding swaps two timers
+      this.inTransit.push(arrive)
+      this.network.timing.schedule(Math.round((this.lastArrival - now) * 1000) / 1000, this.arriveNext)
+    }
+    return { leavesAt, nextAt: isLimited ? leavesAt - 1000 * (queue / 2) / bandwidth : now }
+  }
+
+  /** Sends a packet without payload, which can be lost. */
+  signal(arrive: () => void): void {
+    if (!this.drawLoss()) this.send(0, arrive)
+  }
+
+  private readonly arriveNext = (): void => {
+    const arrive = this.inTransit.shift()!
+    if (!this.isCut()) arrive()
+  }
+
+  private get link(): CompiledLink {
+    return this.network.links.get(this.from, this.to)
+  }
+
+  private drawLoss(): boolean {
+    const { loss } = this.link
+    return loss > 0 && this.sender.streams.nextDoubleUnsafe() < loss
+  }
+
+  private isCut(): boolean {
+    const { partitions, routes } = this.network
+    return this.link.blocksTcp || !routes.admits(this.callee) || partitions.between(this.from, this.to) !== undefined
+  }
+}
