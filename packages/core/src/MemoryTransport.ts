@@ -14,6 +14,7 @@
  */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
+import type * as Fiber from "effect/Fiber"
 import * as FiberSet from "effect/FiberSet"
 import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
@@ -268,7 +269,8 @@ class Endpoint {
   readonly receiver = new Exclusive<DatagramReceiver, TransportError>(closed)
   /** Starts the handler for a connection. */
   readonly server = new Exclusive<(from: Address.Address, toCaller: Wire) => Wire, TransportError>(closed)
-  private readonly ends = new Set<ConnectionEnd>()
+  /** The open ends. An accepted end has the fiber of its handler. */
+  private readonly ends = new Map<ConnectionEnd, Fiber.Fiber<void> | undefined>()
   /** The functions that complete the pending calls of `connect`. */
   private readonly dials = new Set<(result: Effect.Effect<void, TransportError>) => void>()
   private isClosed = false
@@ -298,7 +300,10 @@ class Endpoint {
     this.receiver.close()
     this.server.close()
     for (const settle of this.dials) settle(closed)
-    for (const end of this.ends) end.abort()
+    for (const [end, handler] of this.ends) {
+      end.abort()
+      handler?.interruptUnsafe()
+    }
   }
 
   private send(to: Address.Address, datagram: Uint8Array): TooLarge | Closed | undefined {
@@ -309,9 +314,9 @@ class Endpoint {
     return undefined
   }
 
-  private openEnd(peer?: Wire): ConnectionEnd {
-    const end = new ConnectionEnd(window, peer)
-    this.ends.add(end)
+  private openEnd(): ConnectionEnd {
+    const end = new ConnectionEnd(window)
+    this.ends.set(end, undefined)
     return end
   }
 
@@ -360,12 +365,14 @@ class Endpoint {
     function*(handler: Handler) {
       const run = yield* FiberSet.makeRuntime<never, void, never>()
       yield* this.server.hold((from, toCaller) => {
-        const end = this.openEnd(toCaller)
+        const end = new ConnectionEnd(window, toCaller)
         // start in a new task, so that the call stack does not grow when a handler opens the next connection
         const handle = Effect.flatMap(Effect.yieldNow, () => handler(from, end.socket)).pipe(
           Effect.catchDefect((defect) => Effect.logDebug(`the handler of a connection from ${from} has failed`, defect))
         )
-        run(handle).addObserver(() => this.closeEnd(end))
+        const fiber = run(handle)
+        this.ends.set(end, fiber)
+        fiber.addObserver(() => this.closeEnd(end))
         return end
       })
     }
