@@ -1,6 +1,6 @@
 /**
- * The transport for a real network, on Node.js, Bun and Deno: datagrams over UDP, and requests over TCP on the same
- * port number.
+ * The transport for a real network, on Node.js, Bun and Deno: datagrams over UDP, and connections over TCP on the
+ * same port number.
  *
  * **Example** (A node on all interfaces)
  *
@@ -10,8 +10,8 @@
  * const Network = UdpTransport.layer({ host: "0.0.0.0", port: 7946 })
  * ```
  *
- * The resources that peers can use are limited: at most `maxInboundStreams` open streams, `maxExchangeSize` bytes per
- * request, and `streamTimeout` for each stream.
+ * Peers can open at most `maxInboundConnections` connections. The transport reads from a connection only as fast as
+ * the node does. After the node closes a connection, the peer has 5 seconds to read the remaining bytes.
  *
  * **Gotchas**
  *
@@ -21,10 +21,9 @@
  */
 import * as Address from "@effect-gossip/core/Address"
 import { Cipher } from "@effect-gossip/core/Cipher"
-import { decodeForTransport, duration, integer, requiredInteger, toConfig } from "@effect-gossip/core/OptionSchema"
+import { decodeForTransport, integer, requiredInteger, toConfig } from "@effect-gossip/core/OptionSchema"
 import {
   defaultMaxDatagramSize,
-  defaultMaxExchangeSize,
   Transport,
   type TransportError
 } from "@effect-gossip/core/Transport"
@@ -40,9 +39,7 @@ import * as addresses from "./internal/addresses.ts"
 import * as Bind from "./internal/bind.ts"
 import { nativeCipher } from "./internal/cipher.ts"
 import * as Datagrams from "./internal/datagrams.ts"
-import { maxPayloadSize } from "./internal/frame.ts"
-import * as Inbound from "./internal/inboundStreams.ts"
-import * as Outbound from "./internal/outboundStreams.ts"
+import * as Connections from "./internal/connections.ts"
 import { advertisedText, hostText, parseAdvertised, parseHost } from "./internal/settings.ts"
 import * as Shutdown from "./internal/shutdown.ts"
 
@@ -50,7 +47,6 @@ import * as Shutdown from "./internal/shutdown.ts"
 // options
 // -----------------------------------------------------------------------------
 
-const streams = { minimum: 1, maximum: 65_535 }
 const bufferSize = { minimum: 0, maximum: 2 ** 30 }
 
 /**
@@ -85,9 +81,6 @@ export const Options = Schema.Struct({
    */
   maxDatagramSize: integer(defaultMaxDatagramSize, { minimum: 1, maximum: 65_507 }),
 
-  /** Maximum size of a request or a response in bytes, 1 to 4,294,967,295. Default: 4 MiB. */
-  maxExchangeSize: integer(defaultMaxExchangeSize, { minimum: 1, maximum: maxPayloadSize }),
-
   /**
    * Size of the kernel's buffer for received datagrams in bytes, up to 1 GiB. If the kernel has a lower limit, that
    * limit applies. Set it to 0 to keep the system default. Default: 2 MiB, as in memberlist.
@@ -98,31 +91,10 @@ export const Options = Schema.Struct({
   kernelSendBufferSize: integer(0, bufferSize),
 
   /**
-   * Maximum duration of a stream, 1 millisecond to 24 days. The limit applies to both inbound and outbound streams.
-   * Default: 10 seconds, as in memberlist on a LAN (`TCPTimeout`).
+   * Maximum number of connections that peers can have open at the same time, 1 to 1,000,000. Each one needs a file
+   * descriptor. Above the limit, the host with the most connections loses its newest one. Default: 4096.
    */
-  streamTimeout: duration("10 seconds", { minimum: "1 millis", maximum: "24 days" }),
-
-  /**
-   * Maximum number of streams that peers can have open at the same time, 1 to 65,535. The transport closes further
-   * streams at once, and counts them. Default: 128, which is memberlist's limit on concurrent push-pull syncs.
-   */
-  maxInboundStreams: integer(128, streams),
-
-  /**
-   * Maximum number of streams that a node with keys has not authenticated yet, 1 to 65,535. These streams do not count
-   * for `maxInboundStreams`. At the limit, the host with the most streams loses its oldest one. Default: 64.
-   */
-  maxPendingStreams: integer(64, streams),
-
-  /** Time in which a stream to a node with keys must authenticate itself, 1 ms to 1 minute. Default: 2 seconds. */
-  authenticationTimeout: duration("2 seconds", { minimum: "1 millis", maximum: "1 minute" }),
-
-  /**
-   * Maximum number of streams that this node can have open to its peers, 1 to 65,535. Further requests wait for a free
-   * stream, for at most `streamTimeout`. Default: 128.
-   */
-  maxOutboundStreams: integer(128, streams)
+  maxInboundConnections: integer(4096, { minimum: 1, maximum: 1_000_000 })
 })
 
 /**
@@ -136,14 +108,14 @@ export type Options = typeof Options.Encoded
 // -----------------------------------------------------------------------------
 
 /**
- * Opens the sockets of the transport. Closing the scope closes the sockets and all open streams.
+ * Opens the sockets of the transport. Closing the scope closes the sockets and all connections.
  *
  * Fails with `AddressInUse`, `AddressNotAvailable`, `PermissionDenied`, `UnknownHost` or `InvalidOption`. After a
  * failure, no socket stays open.
  *
  * Host names are looked up by the `Dns` service if the context contains one, and otherwise by the operating system.
- * `send` and `exchange` accept only numeric addresses, so that a peer cannot make this node look up names. `resolve`
- * accepts names. The `from` address of a request is the source address of the TCP connection. You cannot use this
+ * `send` and `connect` accept only numeric addresses, so that a peer cannot make this node look up names. `resolve`
+ * accepts names. The `from` address of a connection is the source address of its socket. You cannot use this
  * address to reach the peer, because nothing listens at that port.
  *
  * @category constructors
@@ -172,8 +144,7 @@ export const make: (
     const reach = addresses.makeReach(bound.address, names)
     const shutdown = Shutdown.make()
     const { listen, send } = yield* Datagrams.make({ socket: bound.socket, settings, reach, shutdown })
-    const { serve } = yield* Inbound.make({ server: bound.server, settings, shutdown })
-    const { exchange } = yield* Outbound.make({ settings, reach, shutdown })
+    const { accept, connect } = yield* Connections.make({ server: bound.server, settings, reach, shutdown })
     // this finalizer is added last and runs first, so that operations fail with `Closed` before the sockets close
     yield* Effect.addFinalizer(() => shutdown.begin)
     if (NetAddress.isLoopback(advertised) && !NetAddress.isLoopback(ip)) {
@@ -186,12 +157,11 @@ export const make: (
     return Transport.of({
       address,
       maxDatagramSize: settings.maxDatagramSize,
-      maxExchangeSize: settings.maxExchangeSize,
       resolve: reach.resolve,
       send,
       listen,
-      exchange,
-      serve
+      connect,
+      accept
     })
   }
 )

@@ -110,7 +110,7 @@ const unknownHost = (host: string, cause: unknown): TransportError => errors.fai
 /** Decides which addresses the sockets of a transport can reach. */
 export interface Reach {
   /**
-   * Returns where to send datagrams and open streams for an address, or the reason why the transport cannot reach it.
+   * Returns where to send datagrams and open connections for an address, or the reason why the transport cannot reach it.
    */
   readonly route: (address: Address.Address) => Result.Result<Route, Unreachable>
   /** Resolves a seed, and returns the addresses that the transport can reach. */
@@ -120,7 +120,7 @@ export interface Reach {
 }
 
 export interface Route {
-  /** The socket address for streams. */
+  /** The socket address for connections. */
   readonly inet: NetAddress.InetAddress
   /** The socket address for datagrams, in the address family of the UDP socket. */
   readonly datagram: NetAddress.InetAddress

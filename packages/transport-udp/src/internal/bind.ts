@@ -2,18 +2,17 @@
  * Opens the sockets of a transport: a UDP socket and a TCP server on the same address and port.
  */
 import type { TransportError } from "@effect-gossip/core/Transport"
-import * as NodeSocketServer from "@effect/platform-node/NodeSocketServer"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import { constVoid } from "effect/Function"
 import * as NetAddress from "effect/net/NetAddress"
 import * as Scope from "effect/Scope"
-import type * as SocketServer from "effect/socket/SocketServer"
 import * as Dgram from "node:dgram"
+import * as Net from "node:net"
 import * as errors from "./errors.ts"
 
 export interface Bound {
-  readonly server: SocketServer.SocketServer["Service"]
+  readonly server: Net.Server
   readonly socket: Dgram.Socket
   readonly address: NetAddress.InetAddress
 }
@@ -34,14 +33,14 @@ export const bind = (
 ): Effect.Effect<Bound, TransportError, Scope.Scope> =>
   samePort(port, {
     first: (port) => listen(ip, port),
-    portOf: (server) => portOf(server.address),
+    portOf,
     second: (port) => bindDatagrams(ip, port),
     attempts
   }).pipe(
     Effect.map(([server, socket]) => ({
       server,
       socket,
-      address: NetAddress.inetAddressUnsafe(ip, portOf(server.address))
+      address: NetAddress.inetAddressUnsafe(ip, portOf(server))
     }))
   )
 
@@ -73,22 +72,24 @@ export const samePort = <A, B>(port: number, options: {
     })
   )
 
-const portOf = (address: NetAddress.SocketAddress): number => NetAddress.isInetAddress(address) ? address.port : 0
+const portOf = (server: Net.Server): number => (server.address() as Net.AddressInfo).port
 
 const describe = (ip: NetAddress.IpAddress, port: number, protocol: "tcp" | "udp") =>
   `${NetAddress.formatUrlHost(ip)}:${port}/${protocol}`
 
+/** Closes an accepted socket. A new server does this with all sockets, until the transport removes this listener. */
+export const refuseConnection = (socket: Net.Socket): void => void socket.on("error", constVoid).destroy()
+
 const listen = (ip: NetAddress.IpAddress, port: number) =>
-  NodeSocketServer.make({
-    host: NetAddress.formatIp(ip),
-    port,
-    // without this option, workers of Node's cluster module would share the port
-    exclusive: true,
-    noDelay: true
-  }).pipe(
-    Effect.mapError((error) => errors.openFailure(describe(ip, port, "tcp"), error.reason.cause)),
-    // binding a numeric address takes hardly any time, so it need not be interruptible
-    Effect.uninterruptible
+  Effect.acquireRelease(
+    Effect.callback<Net.Server, TransportError>((resume) => {
+      const server = Net.createServer({ noDelay: true, allowHalfOpen: true, pauseOnConnect: true })
+      server.on("connection", refuseConnection)
+      server.once("error", (cause) => resume(Effect.fail(errors.openFailure(describe(ip, port, "tcp"), cause))))
+      // without `exclusive`, workers of Node's cluster module would share the port
+      server.listen({ host: NetAddress.formatIp(ip), port, exclusive: true }, () => resume(Effect.succeed(server)))
+    }),
+    (server) => Effect.callback<void>((resume) => void server.close(() => resume(Effect.void)))
   )
 
 const bindDatagrams = (ip: NetAddress.IpAddress, port: number) =>

@@ -1,5 +1,5 @@
 /**
- * Converts errors from Node.js and from Effect's sockets to `TransportError` reasons.
+ * Converts errors from Node.js to `TransportError` reasons.
  */
 import * as Transport from "@effect-gossip/core/Transport"
 
@@ -9,9 +9,6 @@ export const failure = (reason: Transport.TransportErrorReason): Transport.Trans
 
 export const closed = (cause?: unknown): Transport.TransportError =>
   failure(new Transport.Closed(cause === undefined ? {} : { cause }))
-
-export const unreachable = (address: string, cause: unknown): Transport.TransportError =>
-  failure(new Transport.Unreachable({ address, cause }))
 
 /** Returns the system error code, such as `EADDRINUSE`. The function searches the error and its causes. */
 export const codeOf = (error: unknown): string | undefined => {
@@ -42,22 +39,15 @@ export const openFailure = (address: string, cause: unknown): Transport.Transpor
   }
 }
 
-/** Returns the error for a stream to `address` that ended without a response. */
-export const streamFailure = (address: string, cause: unknown, opened: boolean): Transport.TransportError => {
+/** Returns the error for a connection to `address` that could not be opened. */
+export const connectFailure = (address: string, cause: unknown): Transport.TransportError => {
   switch (codeOf(cause)) {
-    case "ETIMEDOUT":
-      return failure(new Transport.TimedOut({ address }))
-    // a peer that refuses a stream resets it, and the reset can arrive before the socket reports that it is connected
+    // the reset of a peer that refuses a connection can arrive before the socket reports that it is connected
     case "ECONNRESET":
     case "ECONNABORTED":
     case "EPIPE":
       return failure(new Transport.Refused({ address, cause }))
-    case "EHOSTUNREACH":
-    case "ENETUNREACH":
-    case "EHOSTDOWN":
-    case "ENETDOWN":
-      return unreachable(address, cause)
     default:
-      return opened ? failure(new Transport.Refused({ address, cause })) : unreachable(address, cause)
+      return failure(new Transport.Unreachable({ address, cause }))
   }
 }

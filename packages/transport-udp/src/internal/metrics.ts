@@ -3,39 +3,15 @@
  */
 import * as Metric from "effect/Metric"
 
-/**
- * The reason why the transport closed an inbound stream without a response.
- *
- * - `capacity`: `maxInboundStreams` were open.
- * - `unauthenticated`: `authenticationTimeout` passed, or `maxPendingStreams` were open.
- * - `unserved`: no handler was running.
- * - `tooLarge`: the peer announced a request above `maxExchangeSize`.
- * - `malformed`: the peer sent more bytes than it had announced.
- * - `timeout`: `streamTimeout` passed.
- * - `gone`: the peer closed the stream before it got its response.
- * - `handler`: the handler died, was interrupted, or returned more than `maxExchangeSize`.
- */
-export type StreamRefusal =
-  | "capacity"
-  | "unauthenticated"
-  | "unserved"
-  | "tooLarge"
-  | "malformed"
-  | "timeout"
-  | "gone"
-  | "handler"
-
-const streams = Metric.counter("gossip_udp_streams_refused_total", {
-  description: "Inbound streams closed without an answer, by reason",
+/** Number of connections from peers that the transport has reset, because `maxInboundConnections` were open. */
+export const connectionsRefused = Metric.counter("gossip_udp_connections_refused_total", {
+  description: "Connections from peers that were reset at the limit",
   incremental: true
 })
 
-/** Counts the inbound streams that were closed without a response. */
-export const streamRefused = (reason: StreamRefusal) => Metric.withAttributes(streams, { reason })
-
-/** Number of open inbound streams. */
-export const streamsOpen = Metric.gauge("gossip_udp_streams_open", {
-  description: "Inbound streams that are open"
+/** Number of open connections from peers. */
+export const connectionsOpen = Metric.gauge("gossip_udp_connections_open", {
+  description: "Open connections from peers"
 })
 
 /**
@@ -47,8 +23,8 @@ export const datagramsUnanswerable = Metric.counter("gossip_udp_datagrams_unansw
   incremental: true
 })
 
-/** Number of UDP socket errors that are not tied to a particular send, such as ICMP errors. */
+/** Number of socket errors that belong to no send and to no connection, such as ICMP errors. */
 export const socketErrors = Metric.counter("gossip_udp_socket_errors_total", {
-  description: "Errors of the UDP socket that no send caused",
+  description: "Errors of the UDP socket or the TCP server that no send caused",
   incremental: true
 })

@@ -13,7 +13,7 @@ export type Settings = typeof Options.Type
 export const parseHost = (text: string): Option.Option<Host.Host> => {
   const bare = text.startsWith("[") && text.endsWith("]") ? text.slice(1, -1) : text
   return Option.getSuccess(Host.hostFromString(bare)).pipe(
-    // refuse link-local IPv6 addresses: Node's server reports them with a zone, which NodeSocketServer cannot read
+    // refuse link-local IPv6 addresses, because their zone has no meaning on other machines
     Option.filter((host) => !NetAddress.isScopedIpv6Literal(host)),
     Option.map((host) => NetAddress.isIpAddress(host) ? NetAddress.toCanonical(host) : host)
   )

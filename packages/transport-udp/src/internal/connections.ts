@@ -1,0 +1,126 @@
+/** Opens and accepts the TCP connections of the transport. */
+import type { Address } from "@effect-gossip/core/Address"
+import type { Transport, TransportError } from "@effect-gossip/core/Transport"
+import * as Effect from "effect/Effect"
+import * as FiberSet from "effect/FiberSet"
+import * as Option from "effect/Option"
+import * as Scope from "effect/Scope"
+import * as Semaphore from "effect/Semaphore"
+import * as Net from "node:net"
+import * as addresses from "./addresses.ts"
+import { refuseConnection } from "./bind.ts"
+import * as errors from "./errors.ts"
+import { HostShares } from "./hostShares.ts"
+import * as metrics from "./metrics.ts"
+import type { Settings } from "./settings.ts"
+import type { Shutdown } from "./shutdown.ts"
+import { TcpConnection } from "./tcpConnection.ts"
+
+/** Maximum number of closed connections that wait for their peer. At the limit, the oldest one stops waiting. */
+const maxLingering = 128
+
+export const make = Effect.fnUntraced(function*(options: {
+  readonly server: Net.Server
+  readonly settings: Settings
+  readonly reach: addresses.Reach
+  readonly shutdown: Shutdown
+}) {
+  const { reach, server, settings, shutdown } = options
+  const context = yield* Effect.context<never>()
+
+  const all = new Set<TcpConnection>()
+  const lingering = new Set<TcpConnection>()
+  yield* Effect.addFinalizer(() => Effect.sync(() => all.forEach((tcp) => tcp.release())))
+
+  const track = (socket: Net.Socket): TcpConnection => {
+    const tcp = new TcpConnection(socket, () => {
+      if (lingering.add(tcp).size <= maxLingering) return
+      const [oldest] = lingering
+      lingering.delete(oldest!)
+      oldest!.release()
+    })
+    all.add(tcp)
+    socket.on("close", () => {
+      all.delete(tcp)
+      lingering.delete(tcp)
+    })
+    return tcp
+  }
+
+  // ---------------------------------------------------------------------------
+  // connecting
+  // ---------------------------------------------------------------------------
+
+  const dial = (to: Address, { inet }: addresses.Route) =>
+    Effect.callback<TcpConnection, TransportError>((resume) => {
+      if (shutdown.begun()) return resume(Effect.fail(errors.closed()))
+      const host = addresses.toNativeHost(inet)
+      const socket = Net.connect({ host, port: inet.port, noDelay: true, allowHalfOpen: true })
+      const tcp = track(socket)
+      const fail = (cause: unknown) =>
+        resume(Effect.fail(shutdown.begun() ? errors.closed() : errors.connectFailure(to, cause)))
+      socket.on("error", fail).on("close", fail).once("connect", () => {
+        // TCP can connect a socket to itself if no server listens at the port
+        if (socket.localPort === inet.port && socket.localAddress === socket.remoteAddress) {
+          return void socket.destroy(new Error("nothing listens there"))
+        }
+        socket.off("error", fail).off("close", fail)
+        resume(Effect.succeed(tcp))
+      })
+      return Effect.sync(() => tcp.reset())
+    })
+
+  const connect: Transport["Service"]["connect"] = Effect.fnUntraced(function*(to) {
+    const route = yield* Effect.mapError(Effect.fromResult(reach.route(to)), errors.failure)
+    const tcp = yield* Effect.acquireRelease(dial(to, route), (tcp) => Effect.sync(() => tcp.close()), {
+      interruptible: true
+    })
+    return tcp.connection
+  })
+
+  // ---------------------------------------------------------------------------
+  // accepting
+  // ---------------------------------------------------------------------------
+
+  const accepted = new HostShares<TcpConnection>(settings.maxInboundConnections)
+  let startHandler: ((from: Address, tcp: TcpConnection, onEnd: () => void) => void) | undefined
+
+  server.on("error", () => metrics.socketErrors.updateUnsafe(1, context))
+  server.off("connection", refuseConnection).on("connection", (socket) => {
+    const host = socket.remoteAddress ?? ""
+    const from = addresses.fromNative(host, socket.remotePort ?? 0)
+    const start = startHandler
+    if (start === undefined || Option.isNone(from)) return refuseConnection(socket)
+    const tcp = track(socket)
+    const displaced = accepted.add(host, tcp)
+    if (displaced !== undefined) {
+      metrics.connectionsRefused.updateUnsafe(1, context)
+      displaced.reset()
+      if (displaced === tcp) return
+    }
+    metrics.connectionsOpen.updateUnsafe(accepted.size, context)
+    start(from.value, tcp, () => {
+      tcp.close()
+      accepted.delete(host, tcp)
+      metrics.connectionsOpen.updateUnsafe(accepted.size, context)
+    })
+  })
+
+  const transportScope = yield* Scope.fork(yield* Effect.scope)
+  const turn = Semaphore.makeUnsafe(1)
+  const accept: Transport["Service"]["accept"] = Effect.fnUntraced(function*(handler) {
+    yield* shutdown.orClosed(turn.takeScoped(1))
+    // the handlers end with the scope of the caller, or with the transport
+    const scope = yield* Effect.acquireRelease(Scope.fork(transportScope), Scope.close)
+    const fibers = yield* Scope.provide(FiberSet.make<void, never>(), scope)
+    const fork = yield* FiberSet.runtime(fibers)()
+    yield* Scope.addFinalizer(scope, Effect.sync(() => startHandler = undefined))
+    startHandler = (from, tcp, onEnd) =>
+      fork(Effect.catchDefect(
+        Effect.suspend(() => handler(from, tcp.connection)),
+        (defect) => Effect.logError(`the handler of a connection from ${from} has failed`, defect)
+      )).addObserver(onEnd)
+  })
+
+  return { connect, accept }
+})

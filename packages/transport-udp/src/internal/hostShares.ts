@@ -1,0 +1,37 @@
+/**
+ * Limits the number of connections from peers. One host can use all places, but only until another host needs one.
+ *
+ * Above the limit, the host with the most connections loses its newest one. Older connections stay, because they have
+ * probably passed the handshake of the node.
+ */
+export class HostShares<A> {
+  readonly #capacity: number
+  /** The connections of each host, oldest first. */
+  readonly #hosts = new Map<string, Array<A>>()
+  size = 0
+
+  constructor(capacity: number) {
+    this.#capacity = capacity
+  }
+
+  /** Adds a connection. Above the limit, removes and returns the connection to close, which can be the new one. */
+  add(host: string, connection: A): A | undefined {
+    const own = this.#hosts.get(host) ?? []
+    own.push(connection)
+    this.#hosts.set(host, own)
+    if (++this.size <= this.#capacity) return undefined
+    const [busiest, connections] = [...this.#hosts].reduce((a, b) => b[1].length > a[1].length ? b : a, [host, own])
+    const newest = connections.at(-1)!
+    this.delete(busiest, newest)
+    return newest
+  }
+
+  delete(host: string, connection: A): void {
+    const connections = this.#hosts.get(host) ?? []
+    const index = connections.lastIndexOf(connection)
+    if (index < 0) return
+    connections.splice(index, 1)
+    this.size--
+    if (connections.length === 0) this.#hosts.delete(host)
+  }
+}

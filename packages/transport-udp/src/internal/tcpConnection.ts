@@ -1,0 +1,191 @@
+/**
+ * Implements the rules of `Connection` on a TCP socket.
+ *
+ * Effect's `NodeSocket` does not fit: it cannot reset a connection, and its close lasts as long as the peer does not
+ * read.
+ */
+import type { Connection } from "@effect-gossip/core/Transport"
+import { isArrayNonEmpty, type NonEmptyReadonlyArray } from "effect/Array"
+import * as Effect from "effect/Effect"
+import * as Socket from "effect/socket/Socket"
+import type * as Net from "node:net"
+import { clearTimeout, setTimeout } from "node:timers"
+import { codeOf } from "./errors.ts"
+
+/** The time that the peer gets to read the last bytes and to close its end, in milliseconds. A reset follows. */
+const lingerTimeout = 5000
+
+/** A closed connection stops reading after it has discarded this number of bytes. */
+const maxDiscarded = 16 * 1024
+
+type Failure = Effect.Effect<never, Socket.SocketError>
+type Resume<A> = (result: Effect.Effect<A, Socket.SocketError>) => void
+
+const failure = (code: number): Failure =>
+  Effect.fail(new Socket.SocketError({ reason: new Socket.SocketCloseError({ code }) }))
+
+const closed = failure(1000)
+const broken = failure(1006)
+
+export class TcpConnection {
+  readonly #socket: Net.Socket
+  readonly #onLinger: () => void
+  readonly #writers = new Set<Resume<void>>()
+  #reader: Resume<NonEmptyReadonlyArray<Uint8Array>> | undefined
+  #unread: Array<Uint8Array> = []
+  #discarded = 0
+  /** The result of all operations after the connection has ended. */
+  #failure: Failure | undefined
+
+  /** @param onLinger called when this end has closed, and begins to wait for the peer */
+  constructor(socket: Net.Socket, onLinger: () => void) {
+    this.#socket = socket
+    this.#onLinger = onLinger
+    socket.on("data", (chunk) => this.#receive(chunk))
+    socket.on("drain", () => this.#resumeWriters(Effect.void))
+    socket.on("end", () => this.#receiveEnd())
+    socket.on("error", () => this.#fail(broken))
+    socket.on("close", () => this.#fail(broken))
+  }
+
+  readonly connection: Connection = Socket.make({
+    reader: Effect.succeed({
+      pull: Effect.callback((resume) => this.#pull(resume)),
+      upgrade: Socket.SocketUpgradeError.unsupported
+    }),
+    writer: Effect.succeed({
+      write: (chunk) =>
+        Socket.isCloseEvent(chunk)
+          ? Effect.sync(() => chunk.code === 1000 ? this.close() : this.reset())
+          : this.#write([chunk]),
+      writeAll: (chunks) => this.#write(chunks)
+    })
+  })
+
+  // ---------------------------------------------------------------------------
+  // reading
+  // ---------------------------------------------------------------------------
+
+  #pull(resume: Resume<NonEmptyReadonlyArray<Uint8Array>>): Effect.Effect<void> | void {
+    const unread = this.#unread
+    if (isArrayNonEmpty(unread)) {
+      this.#unread = []
+      return resume(Effect.succeed(unread))
+    }
+    if (this.#failure !== undefined) return resume(this.#failure)
+    this.#reader = resume
+    this.#socket.resume()
+    return this.#cancelPull
+  }
+
+  readonly #cancelPull = Effect.sync(() => {
+    this.#reader = undefined
+  })
+
+  #receive(buffer: Uint8Array): void {
+    if (this.#failure !== undefined) {
+      this.#discarded += buffer.length
+      if (this.#discarded > maxDiscarded) this.#socket.pause()
+      return
+    }
+    // use a plain view, because `slice` of a `Buffer` does not copy
+    const chunk = new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.length)
+    if (this.#reader !== undefined) return this.#resumeReader(Effect.succeed([chunk]))
+    this.#unread.push(chunk)
+    this.#socket.pause()
+  }
+
+  #resumeReader(result: Effect.Effect<NonEmptyReadonlyArray<Uint8Array>, Socket.SocketError>): void {
+    const resume = this.#reader
+    this.#reader = undefined
+    resume?.(result)
+  }
+
+  #receiveEnd(): void {
+    const finish = (error?: Error | null) => {
+      this.#socket.destroy()
+      this.#fail(codeOf(error) === "ECONNRESET" ? broken : closed)
+    }
+    if (this.#failure !== undefined || this.#socket.writableLength > 0) return finish()
+    // libuv reports a reset that directly follows data as a normal end. An empty write returns the hidden error.
+    this.#socket.write("", finish)
+  }
+
+  // ---------------------------------------------------------------------------
+  // writing
+  // ---------------------------------------------------------------------------
+
+  #write(chunks: NonEmptyReadonlyArray<Uint8Array | string>): Effect.Effect<void, Socket.SocketError> {
+    return Effect.suspend(() => {
+      if (this.#failure !== undefined) return this.#failure
+      const socket = this.#socket
+      if (chunks.length === 1) socket.write(chunks[0])
+      else {
+        // a corked socket passes all chunks to one system call
+        socket.cork()
+        for (const chunk of chunks) socket.write(chunk)
+        socket.uncork()
+      }
+      return this.#isFull() ? this.#awaitDrain : Effect.void
+    })
+  }
+
+  #isFull(): boolean {
+    return this.#socket.writableNeedDrain && this.#socket.writableLength > 0
+  }
+
+  readonly #awaitDrain = Effect.callback<void, Socket.SocketError>((resume) => {
+    if (this.#failure !== undefined || !this.#isFull()) return resume(this.#failure ?? Effect.void)
+    this.#writers.add(resume)
+    return Effect.sync(() => this.#writers.delete(resume))
+  })
+
+  #resumeWriters(result: Effect.Effect<void, Socket.SocketError>): void {
+    const writers = [...this.#writers]
+    this.#writers.clear()
+    for (const resume of writers) resume(result)
+  }
+
+  // ---------------------------------------------------------------------------
+  // closing
+  // ---------------------------------------------------------------------------
+
+  /**
+   * Closes the connection after the written bytes. The socket stays open until the peer has closed too. Otherwise the
+   * kernel would answer further bytes of the peer with a reset, and discard the unsent ones.
+   */
+  close(): void {
+    this.#unread = []
+    if (this.#failure !== undefined) return
+    // the timer belongs to the socket, so it does not use the `Clock`
+    const timer = setTimeout(() => this.reset(), lingerTimeout).unref()
+    this.#socket.once("close", () => clearTimeout(timer))
+    this.#socket.end().resume().unref()
+    this.#onLinger()
+    this.#fail(closed)
+  }
+
+  /** Sends a TCP reset, which also discards the unsent bytes in the kernel. */
+  reset(): void {
+    const socket = this.#socket
+    // libuv refuses a reset in the short time in which it shuts a socket down
+    const isShuttingDown = socket.writableEnded && !socket.writableFinished && socket.writableLength === 0
+    if (socket.destroyed || socket.connecting || isShuttingDown) socket.destroy()
+    else socket.resetAndDestroy()
+    this.#unread = []
+    this.#fail(broken)
+  }
+
+  /** Frees the socket immediately. If the kernel has all written bytes, it still sends them. */
+  release(): void {
+    if (this.#socket.writableLength === 0) this.#socket.destroy()
+    this.reset()
+  }
+
+  #fail(failure: Failure): void {
+    if (this.#failure !== undefined) return
+    this.#failure = failure
+    this.#resumeReader(failure)
+    this.#resumeWriters(failure)
+  }
+}
