@@ -11,14 +11,13 @@
  */
 import type { NonEmptyReadonlyArray } from "effect/Array"
 import * as Context from "effect/Context"
-import type * as Duration from "effect/Duration"
 import type * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { Socket } from "effect/socket/Socket"
 import type * as Stream from "effect/Stream"
 import type { Address } from "./Address.ts"
+import * as messageTransport from "./internal/base/messageTransport.ts"
 import type { Closed, TooLarge, TransportError, Unreachable } from "./internal/base/transportError.ts"
-import * as messageTransport from "./internal/services/messageTransport.ts"
 
 // -----------------------------------------------------------------------------
 // model
@@ -52,8 +51,9 @@ export type RefusalReceiver = (reason: string, text: string) => void
  * - Acquire `reader` and `writer` once each. A connection never reconnects, has no timeout, and has no half-closed state.
  * - The transport can split and join chunks. An empty chunk means that bytes have arrived, but cannot be read yet.
  * - Unread bytes are bounded: a write waits while the peer does not read. Do not change bytes after writing them.
- * - A connection closes with its scope, or with a `CloseEvent`. Closing never waits. The peer gets all written bytes,
- *   and then a `SocketCloseError` with the code 1000.
+ * - A connection closes with its scope, with the scope of its reader, or with a `CloseEvent`. Closing never waits. The
+ *   peer gets all written bytes, and then a `SocketCloseError` with the code 1000. If the peer does not read them
+ *   within a few seconds, the transport may reset the connection.
  * - A `CloseEvent` with another code than 1000 resets the connection, even while a write waits. A reset discards the
  *   unsent bytes. Reads and writes then fail at both ends, with a `SocketCloseError` that has the code 1006.
  *
@@ -166,28 +166,27 @@ export interface MessageChannel<E = never> {
    * interpret it.
    */
   readonly address: Address
-  /** Sends a message to a peer. A failure means that the peer cannot be reached. */
+  /** Sends a message of up to 257 KiB to a peer. A failure means that the peer cannot be reached. */
   readonly send: (to: Address, message: Uint8Array) => Effect.Effect<void, E>
   /** The messages from peers, each with the address of its sender. The transport closes when the stream ends. */
   readonly messages: Stream.Stream<readonly [from: Address, message: Uint8Array], E>
   /** Maximum size of a datagram, in bytes. Default: {@link defaultMaxDatagramSize}. */
   readonly maxDatagramSize?: number
-  /**
-   * Maximum size of a request or a response, in bytes. The channel must accept messages that are 11 bytes larger than
-   * this limit. Default: {@link defaultMaxExchangeSize}.
-   */
-  readonly maxExchangeSize?: number
-  /** The time after which a request fails with `TimedOut`. Default: 10 seconds. */
-  readonly requestTimeout?: Duration.Input
 }
 
 /**
- * Makes a transport from any channel that carries messages. The channel may lose messages, and may deliver them in any
- * order.
+ * Makes a transport from a channel that carries messages in order.
  *
  * **When to use**
  *
  * Use it when no existing transport supports your network. Check your transport with the testkit's `TransportSuite`.
+ *
+ * **Gotchas**
+ *
+ * The transport never sends a message again. If the channel loses, repeats or reorders a message of a connection, the
+ * next message resets that connection, and its open calls fail.
+ *
+ * A connection holds at most 256 KiB of unread bytes. With 4,096 open connections, the transport refuses further ones.
  *
  * **Example** (Nodes in worker threads that share a `BroadcastChannel`)
  *
@@ -222,12 +221,7 @@ export interface MessageChannel<E = never> {
 export const fromMessages = <E>(
   channel: MessageChannel<E>
 ): Effect.Effect<Transport["Service"], never, Scope.Scope> =>
-  messageTransport.make({
-    maxDatagramSize: defaultMaxDatagramSize,
-    maxExchangeSize: defaultMaxExchangeSize,
-    requestTimeout: "10 seconds",
-    ...channel
-  })
+  messageTransport.make({ maxDatagramSize: defaultMaxDatagramSize, ...channel })
 
 // -----------------------------------------------------------------------------
 // errors

@@ -22,11 +22,7 @@
 import * as Address from "@effect-gossip/core/Address"
 import { Cipher } from "@effect-gossip/core/Cipher"
 import { decodeForTransport, integer, requiredInteger, toConfig } from "@effect-gossip/core/OptionSchema"
-import {
-  defaultMaxDatagramSize,
-  Transport,
-  type TransportError
-} from "@effect-gossip/core/Transport"
+import { defaultMaxDatagramSize, Transport, type TransportError } from "@effect-gossip/core/Transport"
 import * as Config from "effect/Config"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -38,8 +34,8 @@ import type * as Scope from "effect/Scope"
 import * as addresses from "./internal/addresses.ts"
 import * as Bind from "./internal/bind.ts"
 import { nativeCipher } from "./internal/cipher.ts"
-import * as Datagrams from "./internal/datagrams.ts"
 import * as Connections from "./internal/connections.ts"
+import * as Datagrams from "./internal/datagrams.ts"
 import { advertisedText, hostText, parseAdvertised, parseHost } from "./internal/settings.ts"
 import * as Shutdown from "./internal/shutdown.ts"
 

@@ -2,6 +2,7 @@ import { Membership, Swim } from "@effect-gossip/core"
 import type * as Address from "@effect-gossip/core/Address"
 import * as Gossip from "@effect-gossip/core/Gossip"
 import type { TransportError } from "@effect-gossip/core/Transport"
+import { echo, roundTrip } from "@effect-gossip/testkit/TransportSuite"
 import * as UdpTransport from "@effect-gossip/transport-udp/UdpTransport"
 import { assert, describe, it } from "@effect/vitest"
 import * as Context from "effect/Context"
@@ -67,66 +68,49 @@ describe("closing", () => {
     leavesNothing(Effect.scoped(Effect.gen(function*() {
       const [a, b] = [yield* open(), yield* open()]
       const receiver = yield* b.datagrams
-      yield* b.serve((_from, request) => Effect.succeed(request))
+      yield* b.accept(echo)
       for (let i = 0; i < 20; i++) {
         yield* a.send(b.address, bytes(i))
-        yield* a.exchange(b.address, bytes(i))
+        yield* roundTrip(a, b.address, bytes(i))
       }
       yield* receiver.pull
     }))))
 
   it.live("all running operations fail with Closed, and leave nothing behind", () =>
     leavesNothing(Effect.scoped(Effect.gen(function*() {
-      const { close, transport } = yield* openIn({ maxOutboundStreams: 2 })
+      const { close, transport } = yield* openIn()
       const silent = yield* listen((socket) => socket.resume())
       const fork = <A, R>(effect: Effect.Effect<A, TransportError, R>) =>
         Effect.forkChild(tagOf(Effect.asVoid(effect)), { startImmediately: true })
 
       const handling = yield* Deferred.make<void>()
       let interrupted = false
-      yield* transport.serve(() =>
+      yield* transport.accept(() =>
         Deferred.succeed(handling, void 0).pipe(
           Effect.andThen(Effect.never),
           Effect.onInterrupt(() => Effect.sync(() => interrupted = true))
         )
       )
       yield* transport.datagrams
-      const half = yield* connect(transport.address)
-      half.socket.write(bytes(0, 0, 0, 9, 1))
-      const whole = yield* connect(transport.address)
-      whole.socket.write(bytes(0, 0, 0, 1, 1))
+      yield* transport.connect(silent.address)
+      const peer = yield* connect(transport.address)
       yield* Deferred.await(handling)
 
       const pending = [
         yield* fork(Effect.scoped(transport.datagrams)),
-        yield* fork(Effect.scoped(transport.serve(() => Effect.never))),
-        yield* fork(transport.exchange(silent.address, bytes(1))),
-        yield* fork(transport.exchange(silent.address, bytes(2))),
-        // this request waits for a free stream, because only two streams may be open
-        yield* fork(transport.exchange(silent.address, bytes(3)))
+        yield* fork(Effect.scoped(transport.accept(() => Effect.never)))
       ]
       yield* Effect.sleep("20 millis")
       for (const fiber of pending) assert.isUndefined(fiber.pollUnsafe())
+      pending.push(yield* fork(transport.connect(silent.address)))
 
       yield* close
       for (const fiber of pending) assert.strictEqual(yield* Fiber.join(fiber), "Closed")
       assert.isTrue(interrupted)
-      yield* half.ended
-      yield* whole.ended
-      assert.strictEqual(whole.received().length, 0)
-      yield* eventually("closed streams", () => silent.open.size, (size) => size === 0)
+      yield* peer.ended
+      yield* eventually("closed connections", () => silent.open.size, (size) => size === 0)
       yield* rebind(transport.address)
     }))))
-
-  it.live("all later operations fail with Closed", () =>
-    Effect.gen(function*() {
-      const { close, transport } = yield* openIn()
-      yield* close
-      assert.strictEqual(yield* tagOf(transport.send(transport.address, bytes(1))), "Closed")
-      assert.strictEqual(yield* tagOf(transport.exchange(transport.address, bytes(1))), "Closed")
-      assert.strictEqual(yield* tagOf(Effect.scoped(transport.datagrams)), "Closed")
-      assert.strictEqual(yield* tagOf(Effect.scoped(transport.serve(() => Effect.never))), "Closed")
-    }))
 
   it.live("a transport can be closed twice, and after a peer has closed its socket", () =>
     Effect.gen(function*() {
@@ -140,11 +124,11 @@ describe("closing", () => {
 
   it.live("closing a transport does not wait for a peer that does not read", () =>
     leavesNothing(Effect.scoped(Effect.gen(function*() {
-      const { close, transport } = yield* openIn({ maxExchangeSize: 64 * 1024 * 1024 })
-      yield* transport.serve(() => Effect.succeed(new Uint8Array(64 * 1024 * 1024)))
+      const { close, transport } = yield* openIn()
+      yield* transport.accept(echo)
       const peer = yield* connect(transport.address)
       peer.socket.pause()
-      peer.socket.write(bytes(0, 0, 0, 0))
+      peer.socket.write(new Uint8Array(64 * 1024 * 1024))
       yield* Effect.sleep("50 millis")
       yield* Effect.timeout(close, "1 second")
       yield* rebind(transport.address)
@@ -156,8 +140,8 @@ describe("closing", () => {
       for (let i = 0; i < 50; i++) {
         yield* Effect.scoped(Effect.gen(function*() {
           const transport = yield* open({ port: portOf(address) })
-          yield* transport.serve((_from, request) => Effect.succeed(request))
-          yield* transport.exchange(address, bytes(i))
+          yield* transport.accept(echo)
+          yield* roundTrip(transport, address, bytes(i))
         }))
       }
     })))
@@ -180,16 +164,16 @@ describe("interrupting", () => {
       }
     })))
 
-  it.live("interrupting a running request leaks no resources", () =>
+  it.live("interrupting a new connection leaks no resources", () =>
     leavesNothing(Effect.scoped(Effect.gen(function*() {
       const [a, b] = [yield* open(), yield* open()]
-      yield* b.serve((_from, request) => Effect.as(Effect.yieldNow, request))
+      yield* b.accept(echo)
       for (let moments = 0; moments < 30; moments++) {
-        const asking = yield* Effect.forkChild(a.exchange(b.address, bytes(1)), { startImmediately: true })
+        const asking = yield* Effect.forkChild(roundTrip(a, b.address, bytes(1)), { startImmediately: true })
         for (let i = 0; i < moments; i++) yield* Effect.yieldNow
         yield* Fiber.interrupt(asking)
       }
-      assert.deepStrictEqual(yield* a.exchange(b.address, bytes(1)), bytes(1))
+      assert.deepStrictEqual(yield* roundTrip(a, b.address, bytes(1)), bytes(1))
     }))))
 })
 

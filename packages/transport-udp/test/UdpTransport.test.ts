@@ -1,10 +1,10 @@
 import * as Address from "@effect-gossip/core/Address"
-import { Transport } from "@effect-gossip/core/Transport"
+import { type Handler, Transport } from "@effect-gossip/core/Transport"
+import { echo, roundTrip } from "@effect-gossip/testkit/TransportSuite"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import { assert, describe, it } from "@effect/vitest"
 import * as Config from "effect/Config"
 import * as ConfigProvider from "effect/ConfigProvider"
-import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
@@ -12,23 +12,7 @@ import * as Dns from "effect/net/Dns"
 import * as Scope from "effect/Scope"
 import * as Dgram from "node:dgram"
 import { isMainThread } from "node:worker_threads"
-import {
-  bytes,
-  eventually,
-  filled,
-  freeAddress,
-  listen,
-  live6,
-  open,
-  portOf,
-  reasonOf,
-  refused,
-  tagOf,
-  take,
-  udp,
-  untilRefused,
-  withMetrics
-} from "./utils.ts"
+import { bytes, filled, freeAddress, listen, live6, open, portOf, reasonOf, tagOf, take, udp } from "./utils.ts"
 
 /** A name service with fixed addresses. */
 const names = {
@@ -38,8 +22,16 @@ const names = {
 }
 const withNames = Effect.provide(Dns.layerStatic({ hosts: names }))
 
-/** A handler that responds with the request itself. */
-const echo = (_from: Address.Address, request: Uint8Array) => Effect.succeed(request)
+/** A handler that writes a text. */
+const answer = (text: (from: Address.Address) => Effect.Effect<string>): Handler => (from, connection) =>
+  Effect.gen(function*() {
+    const writer = yield* connection.writer
+    yield* writer.write(yield* text(from))
+  }).pipe(Effect.scoped, Effect.orDie)
+
+const answerWithHost = answer((from) => Effect.succeed(Address.parts(from).host))
+
+const decode = (bytes: Uint8Array) => new TextDecoder().decode(bytes)
 
 describe("options", () => {
   const bad: ReadonlyArray<readonly [option: keyof UdpTransport.Options, value: unknown]> = [
@@ -66,16 +58,9 @@ describe("options", () => {
     ["maxDatagramSize", -1],
     ["maxDatagramSize", 65_508],
     ["maxDatagramSize", Number.POSITIVE_INFINITY],
-    ["maxExchangeSize", 0],
-    ["maxExchangeSize", 2 ** 32],
     ["kernelReceiveBufferSize", -1],
     ["kernelSendBufferSize", 0.5],
-    ["streamTimeout", 0],
-    ["streamTimeout", -1],
-    ["streamTimeout", Number.POSITIVE_INFINITY],
-    ["streamTimeout", "soon"],
-    ["maxInboundStreams", 0],
-    ["maxOutboundStreams", -5]
+    ["maxInboundConnections", 0]
   ]
   it.live.each(bad)(
     "an invalid option fails with an error that names the option: %s = %j",
@@ -93,15 +78,14 @@ describe("options", () => {
         Effect.provide(UdpTransport.layerConfig({
           host: Config.String("HOST"),
           port: Config.Port("PORT").pipe(Config.withDefault(0)),
-          advertise: Config.String("ADVERTISE"),
-          streamTimeout: Config.Duration("TIMEOUT")
+          advertise: Config.String("ADVERTISE")
         }))
       )
       assert.match(transport.address, /^10\.9\.8\.7:\d+$/)
     }).pipe(
       Effect.provideService(
         ConfigProvider.ConfigProvider,
-        ConfigProvider.fromUnknown({ HOST: "127.0.0.1", ADVERTISE: "10.9.8.7", TIMEOUT: "3 seconds" })
+        ConfigProvider.fromUnknown({ HOST: "127.0.0.1", ADVERTISE: "10.9.8.7" })
       )
     ))
 
@@ -128,19 +112,18 @@ describe("options", () => {
     Effect.gen(function*() {
       const transport = yield* open()
       assert.strictEqual(transport.maxDatagramSize, 1400)
-      assert.strictEqual(transport.maxExchangeSize, 4 * 1024 * 1024)
     }))
 })
 
 describe("binding", () => {
-  it.live("with port 0, the transport uses the same free port for datagrams and streams", () =>
+  it.live("with port 0, the transport uses the same free port for datagrams and connections", () =>
     Effect.gen(function*() {
       const [a, b] = [yield* open(), yield* open()]
       const receiver = yield* b.datagrams
-      yield* b.serve(echo)
+      yield* b.accept(echo)
       yield* a.send(b.address, bytes(1))
       assert.deepStrictEqual((yield* take(receiver, 1))[0]!.payload, bytes(1))
-      assert.deepStrictEqual(yield* a.exchange(b.address, bytes(2)), bytes(2))
+      assert.deepStrictEqual(yield* roundTrip(a, b.address, bytes(2)), bytes(2))
     }))
 
   it.live("with port 0, each transport gets a different port", () =>
@@ -214,8 +197,8 @@ describe("binding", () => {
   it.live("the transport can bind to a host name that the operating system can look up", () =>
     Effect.gen(function*() {
       const transport = yield* open({ host: "localhost" })
-      yield* transport.serve(echo)
-      assert.deepStrictEqual(yield* transport.exchange(transport.address, bytes(1)), bytes(1))
+      yield* transport.accept(echo)
+      assert.deepStrictEqual(yield* roundTrip(transport, transport.address, bytes(1)), bytes(1))
     }))
 
   it.live("the transport binds to the IPv4 address of a host name if it has one", () =>
@@ -228,17 +211,17 @@ describe("binding", () => {
       const [a, b] = [yield* open({ host: "::1" }), yield* open({ host: "[::1]" })]
       assert.match(a.address, /^\[::1\]:\d+$/)
       const receiver = yield* b.datagrams
-      yield* b.serve((from, request) => Effect.succeed(bytes(Address.parts(from).host === "::1" ? 1 : 0, ...request)))
+      yield* b.accept(answerWithHost)
       yield* a.send(b.address, bytes(7))
       assert.deepStrictEqual(yield* take(receiver, 1), [{ from: a.address, payload: bytes(7) }])
-      assert.deepStrictEqual(yield* a.exchange(b.address, bytes(8)), bytes(1, 8))
+      assert.strictEqual(decode(yield* roundTrip(a, b.address, bytes(8))), "::1")
     }))
 
   live6("uses both families for ::, and identifies IPv4 peers by their IPv4 address", () =>
     Effect.gen(function*() {
       const [both, v4, v6] = [yield* open({ host: "::" }), yield* open(), yield* open({ host: "::1" })]
       const receiver = yield* both.datagrams
-      yield* both.serve((from) => Effect.succeed(new TextEncoder().encode(Address.parts(from).host)))
+      yield* both.accept(answerWithHost)
       const port = portOf(both.address)
 
       yield* v4.send(Address.makeUnsafe({ host: "127.0.0.1", port }), bytes(4))
@@ -255,8 +238,8 @@ describe("binding", () => {
       assert.deepStrictEqual((yield* take(receiver4, 1))[0]!.payload, bytes(44))
       assert.deepStrictEqual((yield* take(receiver6, 1))[0]!.payload, bytes(66))
 
-      const answer = yield* v4.exchange(Address.makeUnsafe({ host: "127.0.0.1", port }), bytes())
-      assert.strictEqual(new TextDecoder().decode(answer), "127.0.0.1")
+      const host = yield* roundTrip(v4, Address.makeUnsafe({ host: "127.0.0.1", port }), bytes(1))
+      assert.strictEqual(decode(host), "127.0.0.1")
     }))
 })
 
@@ -269,10 +252,10 @@ describe("the advertised address", () => {
   it.live("the advertised address has the bound port if the option `advertise` contains only a host", () =>
     Effect.gen(function*() {
       const transport = yield* open({ advertise: "10.9.8.7" })
-      yield* transport.serve(echo)
+      yield* transport.accept(echo)
       const bound = Address.makeUnsafe({ host: "127.0.0.1", port: portOf(transport.address) })
       assert.match(transport.address, /^10\.9\.8\.7:/)
-      assert.deepStrictEqual(yield* transport.exchange(bound, bytes(1)), bytes(1))
+      assert.deepStrictEqual(yield* roundTrip(transport, bound, bytes(1)), bytes(1))
     }))
 
   it.live("the advertised address has the port from the option `advertise`", () =>
@@ -294,8 +277,8 @@ describe("the advertised address", () => {
     Effect.gen(function*() {
       const transport = yield* open({ host: "0.0.0.0" })
       assert.notInclude(transport.address, "0.0.0.0")
-      yield* transport.serve(echo)
-      assert.deepStrictEqual(yield* transport.exchange(transport.address, bytes(1)), bytes(1))
+      yield* transport.accept(echo)
+      assert.deepStrictEqual(yield* roundTrip(transport, transport.address, bytes(1)), bytes(1))
     }))
 })
 
@@ -447,274 +430,29 @@ describe("datagrams", () => {
     }))
 })
 
-describe("exchange", () => {
-  const pair = Effect.gen(function*() {
-    return [yield* open(), yield* open()] as const
-  })
-
-  for (const size of [0, 1, 1400, 65_536, 1_000_000, 4 * 1024 * 1024]) {
-    it.live(`a request can get a response of ${size} bytes`, () =>
-      Effect.gen(function*() {
-        const [a, b] = yield* pair
-        yield* b.serve((_from, request) => Effect.succeed(request.map((byte) => byte ^ 0xff)))
-        const answer = yield* a.exchange(b.address, filled(size))
-        assert.isTrue(Buffer.compare(answer, filled(size).map((byte) => byte ^ 0xff)) === 0)
-      }))
-  }
-
-  it.live("a request fails with TooLarge if the request is above the limit, and sends nothing", () =>
-    Effect.gen(function*() {
-      const a = yield* open({ maxExchangeSize: 100 })
-      let streams = 0
-      const { address } = yield* listen(() => streams++)
-      const reason = yield* reasonOf(a.exchange(address, filled(101)))
-      assert.deepInclude(reason, { _tag: "TooLarge", what: "request", size: 101, limit: 100 })
-      yield* Effect.sleep("20 millis")
-      assert.strictEqual(streams, 0)
-    }))
-
-  it.live("a request fails with Refused if the request is above the limit of the peer", () =>
-    Effect.gen(function*() {
-      const [a, b] = [yield* open(), yield* open({ maxExchangeSize: 100 })]
-      yield* b.serve(echo)
-      assert.strictEqual(yield* tagOf(a.exchange(b.address, filled(2_000_000))), "Refused")
-      assert.strictEqual(yield* refused("tooLarge"), 1)
-    }).pipe(withMetrics))
-
-  it.live("a request fails with TooLarge if the response is above the limit", () =>
-    Effect.gen(function*() {
-      const [a, b] = [yield* open({ maxExchangeSize: 100 }), yield* open({ maxExchangeSize: 100 })]
-      yield* b.serve(() => Effect.succeed(filled(101)))
-      const reason = yield* reasonOf(a.exchange(b.address, bytes(1)))
-      assert.deepInclude(reason, { _tag: "TooLarge", what: "answer", size: 101, limit: 100 })
-      assert.strictEqual(yield* refused("handler"), 1)
-    }).pipe(withMetrics))
-
-  it.live("a request fails with Unreachable if nothing listens at the address", () =>
+describe("connections", () => {
+  it.live("a connection fails with Unreachable if the address is a host name or of the other address family", () =>
     Effect.gen(function*() {
       const a = yield* open()
-      const reason = yield* reasonOf(a.exchange(yield* freeAddress, bytes(1)))
-      assert.strictEqual(reason._tag, "Unreachable")
-    }))
-
-  it.live("a request fails with Unreachable if the address is a host name or of the other address family", () =>
-    Effect.gen(function*() {
-      const a = yield* open()
-      for (const to of ["localhost:7946", "[::1]:7946"]) {
-        assert.strictEqual(yield* tagOf(a.exchange(Address.fromStringUnsafe(to), bytes(1))), "Unreachable")
+      yield* a.accept(echo)
+      for (const host of ["localhost", "::1"]) {
+        const to = Address.makeUnsafe({ host, port: portOf(a.address) })
+        assert.strictEqual(yield* tagOf(a.connect(to)), "Unreachable")
       }
     }))
 
-  it.live("a request fails with Refused if the peer has no handler", () =>
-    Effect.gen(function*() {
-      const [a, b] = yield* pair
-      assert.strictEqual(yield* tagOf(a.exchange(b.address, bytes(1))), "Refused")
-      assert.strictEqual(yield* refused("unserved"), 1)
-    }).pipe(withMetrics))
-
-  it.live("a request fails with Refused if the handler dies, throws or is interrupted; the next request succeeds", () =>
-    Effect.gen(function*() {
-      const [a, b] = yield* pair
-      yield* b.serve((_from, request) => {
-        switch (request[0]) {
-          case 1:
-            return Effect.die("no")
-          case 2:
-            return Effect.interrupt
-          case 3:
-            throw new Error("no")
-          default:
-            return Effect.succeed(request)
-        }
-      })
-      for (const kind of [1, 2, 3]) assert.strictEqual(yield* tagOf(a.exchange(b.address, bytes(kind))), "Refused")
-      assert.deepStrictEqual(yield* a.exchange(b.address, bytes(4)), bytes(4))
-      assert.strictEqual(yield* refused("handler"), 3)
-    }).pipe(withMetrics))
-
-  it.live("a request fails with TimedOut if the peer sends nothing", () =>
-    Effect.gen(function*() {
-      const a = yield* open({ streamTimeout: "100 millis" })
-      const { address, open: streams } = yield* listen((socket) => socket.resume())
-      assert.strictEqual(yield* tagOf(a.exchange(address, bytes(1))), "TimedOut")
-      yield* eventually("closed stream", () => streams.size, (size) => size === 0)
-    }))
-
-  it.live("a request fails with TimedOut if the peer never reads a large request, and leaves no socket", () =>
-    Effect.gen(function*() {
-      const a = yield* open({ streamTimeout: "100 millis", maxExchangeSize: 64 * 1024 * 1024 })
-      const { address } = yield* listen((socket) => socket.pause())
-      const before = sockets()
-      assert.strictEqual(yield* tagOf(a.exchange(address, new Uint8Array(64 * 1024 * 1024))), "TimedOut")
-      // one socket is left, because the silent peer is in the same process and keeps its end of the stream open
-      yield* eventually("one socket less", sockets, (now) => now <= before + 1)
-    }))
-
-  it.live("a request fails with TimedOut if the peer sends only a byte from time to time", () =>
-    Effect.gen(function*() {
-      const a = yield* open({ streamTimeout: "150 millis" })
-      const { address } = yield* listen((socket) => {
-        socket.write(bytes(0, 0, 1, 0))
-        const timer = setInterval(() => socket.write(bytes(0)), 10)
-        socket.on("close", () => clearInterval(timer))
-      })
-      assert.strictEqual(yield* tagOf(a.exchange(address, bytes(1))), "TimedOut")
-    }))
-
-  it.live("a request fails with Refused if the response is incomplete", () =>
+  it.live("a handler inherits the context of the fiber that called `accept`", () =>
     Effect.gen(function*() {
       const a = yield* open()
-      for (const part of [bytes(), bytes(0, 0), bytes(0, 0, 0, 3, 1, 2)]) {
-        const { address } = yield* listen((socket) => socket.end(part))
-        assert.strictEqual(yield* tagOf(a.exchange(address, bytes(1))), "Refused")
-      }
-    }))
-
-  it.live("a request fails with Refused if the peer sends extra bytes after its response", () =>
-    Effect.gen(function*() {
-      const a = yield* open()
-      const { address } = yield* listen((socket) => socket.end(bytes(0, 0, 0, 1, 1, 2)))
-      assert.strictEqual(yield* tagOf(a.exchange(address, bytes(1))), "Refused")
-    }))
-
-  it.live("a request fails with Refused if the peer resets the stream", () =>
-    Effect.gen(function*() {
-      const a = yield* open()
-      const { address } = yield* listen((socket) => socket.once("data", () => socket.resetAndDestroy()))
-      assert.strictEqual(yield* tagOf(a.exchange(address, bytes(1))), "Refused")
-    }))
-
-  it.live("a request fails with TooLarge at once if the peer announces 4 GiB", () =>
-    Effect.gen(function*() {
-      const a = yield* open()
-      const { address } = yield* listen((socket) => socket.write(bytes(255, 255, 255, 255)))
-      const reason = yield* reasonOf(a.exchange(address, bytes(1)))
-      assert.deepInclude(reason, { _tag: "TooLarge", what: "answer", size: 0xffff_ffff })
-    }))
-
-  it.live("interrupting a request closes its stream, which interrupts the handler of the peer", () =>
-    Effect.gen(function*() {
-      const [a, b] = yield* pair
-      const started = yield* Deferred.make<void>()
-      const interrupted = yield* Deferred.make<void>()
-      yield* b.serve(() =>
-        Deferred.succeed(started, void 0).pipe(
-          Effect.andThen(Effect.never),
-          Effect.onInterrupt(() => Deferred.succeed(interrupted, void 0))
-        )
-      )
-      const asking = yield* Effect.forkChild(a.exchange(b.address, bytes(1)))
-      yield* Deferred.await(started)
-      yield* Fiber.interrupt(asking)
-      yield* Deferred.await(interrupted).pipe(Effect.timeout("5 seconds"))
-      yield* untilRefused("gone", 1)
-    }).pipe(withMetrics))
-
-  it.live("the handlers of several requests run concurrently", () =>
-    Effect.gen(function*() {
-      const [a, b] = yield* pair
-      const all = yield* Deferred.make<void>()
-      let running = 0
-      yield* b.serve((_from, request) =>
-        Effect.suspend(() => ++running === 20 ? Deferred.succeed(all, void 0) : Deferred.await(all)).pipe(
-          Effect.as(request)
-        )
-      )
-      const answers = yield* Effect.all(Array.from({ length: 20 }, (_, i) => a.exchange(b.address, bytes(i))), {
-        concurrency: "unbounded"
-      })
-      assert.deepStrictEqual(answers.map((answer) => answer[0]), Array.from({ length: 20 }, (_, i) => i))
-    }))
-
-  it.live("the transport opens at most maxOutboundStreams streams at the same time", () =>
-    Effect.gen(function*() {
-      const [a, b] = [yield* open({ maxOutboundStreams: 3 }), yield* open()]
-      let running = 0
-      let most = 0
-      yield* b.serve((_from, request) =>
-        Effect.acquireUseRelease(
-          Effect.sync(() => most = Math.max(most, ++running)),
-          () => Effect.as(Effect.sleep("5 millis"), request),
-          () => Effect.sync(() => running--)
-        )
-      )
-      yield* Effect.all(Array.from({ length: 12 }, (_, i) => a.exchange(b.address, bytes(i))), {
-        concurrency: "unbounded"
-      })
-      assert.strictEqual(most, 3)
-    }))
-
-  it.live("the transport can send a request to its own address", () =>
-    Effect.gen(function*() {
-      const a = yield* open()
-      yield* a.serve(echo)
-      assert.deepStrictEqual(yield* a.exchange(a.address, bytes(1)), bytes(1))
-    }))
-})
-
-describe("serve", () => {
-  it.live("only one handler is active at a time: the next one waits until the first one ends", () =>
-    Effect.gen(function*() {
-      const [a, b] = [yield* open(), yield* open()]
-      const scope = yield* Scope.make()
-      yield* Scope.provide(b.serve(() => Effect.succeed(bytes(1))), scope)
-      const second = yield* Effect.forkScoped(b.serve(() => Effect.succeed(bytes(2))), { startImmediately: true })
-      assert.deepStrictEqual(yield* a.exchange(b.address, bytes()), bytes(1))
-      assert.isUndefined(second.pollUnsafe())
-      yield* Scope.close(scope, Exit.void)
-      yield* Fiber.join(second)
-      assert.deepStrictEqual(yield* a.exchange(b.address, bytes()), bytes(2))
-    }))
-
-  it.live("requests are refused when the scope of `serve` has closed, and a new handler can start", () =>
-    Effect.gen(function*() {
-      const [a, b] = [yield* open(), yield* open()]
-      for (let i = 0; i < 3; i++) {
-        yield* Effect.scoped(Effect.gen(function*() {
-          yield* b.serve(echo)
-          assert.deepStrictEqual(yield* a.exchange(b.address, bytes(i)), bytes(i))
-        }))
-        assert.strictEqual(yield* tagOf(a.exchange(b.address, bytes(i))), "Refused")
-      }
-    }))
-
-  it.live("when the scope of `serve` closes, running handlers are interrupted and their requests are refused", () =>
-    Effect.gen(function*() {
-      const [a, b] = [yield* open(), yield* open()]
-      const started = yield* Deferred.make<void>()
-      let interrupted = false
-      const scope = yield* Scope.make()
-      yield* Scope.provide(
-        b.serve(() =>
-          Deferred.succeed(started, void 0).pipe(
-            Effect.andThen(Effect.never),
-            Effect.onInterrupt(() => Effect.sync(() => interrupted = true))
-          )
-        ),
-        scope
-      )
-      const asking = yield* Effect.forkChild(tagOf(a.exchange(b.address, bytes(1))))
-      yield* Deferred.await(started)
-      yield* Scope.close(scope, Exit.void)
-      assert.isTrue(interrupted)
-      assert.strictEqual(yield* Fiber.join(asking), "Refused")
-    }))
-
-  it.live("a handler inherits the context of the fiber that called `serve`", () =>
-    Effect.gen(function*() {
-      const [a, b] = [yield* open(), yield* open()]
-      yield* b.serve(() =>
-        Effect.map(Effect.currentSpan, (span) => new TextEncoder().encode(span.name)).pipe(Effect.orDie)
-      ).pipe(Effect.withSpan("serving"))
-      assert.strictEqual(new TextDecoder().decode(yield* a.exchange(b.address, bytes())), "serving")
+      const spanName = Effect.map(Effect.orDie(Effect.currentSpan), (span) => span.name)
+      yield* a.accept(answer(() => spanName)).pipe(Effect.withSpan("accepting"))
+      assert.strictEqual(decode(yield* roundTrip(a, a.address, bytes(1))), "accepting")
     }))
 })
 
 // -----------------------------------------------------------------------------
 // open sockets of the process
 // -----------------------------------------------------------------------------
-
-const sockets = () => process.getActiveResourcesInfo().filter((name) => /^(TCP|UDP)/.test(name)).length
 
 /** Closes a UDP socket directly, bypassing the transport that owns it. */
 const closeNatively = (port: number) => {

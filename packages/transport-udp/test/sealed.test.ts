@@ -1,17 +1,17 @@
-import { SealedTransport, Transport } from "@effect-gossip/core"
+import { SealedTransport, type Transport } from "@effect-gossip/core"
 import { Cipher, portable } from "@effect-gossip/core/Cipher"
+import { echo, roundTrip } from "@effect-gossip/testkit/TransportSuite"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import { assert, describe, it } from "@effect/vitest"
 import { Context, Effect, Layer, type Redacted } from "effect"
-import { bytes, connect, refused, untilRefused, withMetrics } from "./utils.ts"
+import { bytes, connect, eventually } from "./utils.ts"
 
-const udp = (options: Partial<UdpTransport.Options> = {}) =>
-  Layer.build(UdpTransport.layer({ host: "127.0.0.1", port: 0, ...options }))
+const udp = () => Layer.build(UdpTransport.layer({ host: "127.0.0.1", port: 0 }))
 
-/** Seals a transport, which then returns each request as its response. */
+/** Seals a transport, which then sends all received bytes back. */
 const seal = Effect.fnUntraced(function*(keys: Redacted.Redacted<string>, inner: Context.Context<Transport.Transport>) {
   const { transport } = yield* Effect.provideContext(SealedTransport.make({ keys }), inner)
-  yield* transport.serve((_, request) => Effect.succeed(request))
+  yield* transport.accept(echo)
   return transport
 })
 
@@ -21,26 +21,20 @@ describe("a sealed UDP transport", () => {
       const keys = yield* SealedTransport.generateKey
       const server = yield* seal(keys, yield* udp())
       const client = yield* seal(keys, Context.add(yield* udp(), Cipher, portable))
-      assert.deepStrictEqual(yield* client.exchange(server.address, bytes(1, 2)), bytes(1, 2))
+      assert.deepStrictEqual(yield* roundTrip(client, server.address, bytes(1, 2)), bytes(1, 2))
     }))
 
-  it.live("answers a member while a stranger on the same host opens 200 slow streams", () =>
+  it.live("answers a member while a stranger on the same host opens 300 silent connections", () =>
     Effect.gen(function*() {
       const keys = yield* SealedTransport.generateKey
-      const server = yield* seal(keys, yield* udp({ authenticationTimeout: "1 minute", streamTimeout: "1 minute" }))
-      yield* Effect.replicateEffect(connect(server.address), 200)
-      yield* untilRefused("unauthenticated", 200 - 64)
+      const server = yield* seal(keys, yield* udp())
+      const silent = yield* Effect.replicateEffect(connect(server.address), 300)
+      yield* eventually(
+        "256 handshakes",
+        () => silent.filter((peer) => !peer.hasEnded()).length,
+        (open) => open === 256
+      )
       const client = yield* seal(keys, yield* udp())
-      assert.deepStrictEqual(yield* client.exchange(server.address, bytes(1)), bytes(1))
-    }).pipe(withMetrics))
-
-  it.live("gives the long timeout only to a stream with an authentic preamble", () =>
-    Effect.gen(function*() {
-      const options = { authenticationTimeout: "1 second", streamTimeout: "2 seconds" } as const
-      const server = Context.get(yield* udp(options), Transport.Transport)
-      yield* server.serve(() => Effect.never, { preambleSize: 1, isAuthentic: ([first]) => first === 1 })
-      for (const first of [0, 1]) (yield* connect(server.address)).socket.write(bytes(0, 0, 0, 9, first))
-      yield* untilRefused("timeout", 1)
-      assert.strictEqual(yield* refused("unauthenticated"), 1)
-    }).pipe(withMetrics))
+      assert.deepStrictEqual(yield* roundTrip(client, server.address, bytes(1)), bytes(1))
+    }))
 })

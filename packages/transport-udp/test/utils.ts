@@ -4,7 +4,7 @@
 import * as Address from "@effect-gossip/core/Address"
 import type { Packet } from "@effect-gossip/core/MemoryTransport"
 import type { TransportError, TransportErrorReason } from "@effect-gossip/core/Transport"
-import { type Peer, peer, type Receiver } from "@effect-gossip/testkit/TransportSuite"
+import { peer, type Receiver } from "@effect-gossip/testkit/TransportSuite"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import { it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
@@ -14,9 +14,6 @@ import type * as Scope from "effect/Scope"
 import * as Dgram from "node:dgram"
 import * as Net from "node:net"
 import * as Os from "node:os"
-import * as metrics from "../src/internal/metrics.ts"
-
-export type Service = Peer
 
 export const hasLoopback6 = Object.values(Os.networkInterfaces()).flat().some((entry) => entry?.address === "::1")
 
@@ -53,27 +50,16 @@ export const take = Effect.fnUntraced(function*(receiver: Receiver, count: numbe
 })
 
 /** Waits until a condition holds. Fails after about 5 seconds. */
-export const eventually = <A>(what: string, sample: () => A, holds: (a: A) => boolean) =>
-  eventuallyEffect(what, Effect.sync(sample), holds)
-
-const eventuallyEffect = Effect.fnUntraced(
-  function*<A>(what: string, sample: Effect.Effect<A>, holds: (a: A) => boolean) {
+export const eventually = Effect.fnUntraced(
+  function*<A>(what: string, sample: () => A, holds: (a: A) => boolean) {
     for (let i = 0;; i++) {
-      const now = yield* sample
+      const now = sample()
       if (holds(now)) return
       if (i === 500) return yield* Effect.die(new Error(`${what} does not come about: ${JSON.stringify(now)}`))
       yield* Effect.sleep("10 millis")
     }
   }
 )
-
-/** Returns the number of inbound streams that were refused for the given reason. */
-export const refused = (reason: metrics.StreamRefusal) =>
-  Effect.map(Metric.value(metrics.streamRefused(reason)), (state) => state.count)
-
-/** Waits until `count` inbound streams were refused for the given reason. */
-export const untilRefused = (reason: metrics.StreamRefusal, count: number) =>
-  eventuallyEffect(`${count} streams refused for ${reason}`, refused(reason), (now) => now === count)
 
 /** Runs a test with its own metrics. */
 export const withMetrics = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
@@ -85,21 +71,22 @@ export const withMetrics = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
 
 export interface Client {
   readonly socket: Net.Socket
-  readonly received: () => Uint8Array
-  /** Completes when the transport has ended or reset the stream. */
+  /** Completes when the transport has ended or reset the connection. */
   readonly ended: Effect.Effect<void>
   readonly hasEnded: () => boolean
 }
 
 /** Opens a TCP connection to a transport, without sending anything. */
-export const connect = (to: Address.Address): Effect.Effect<Client, Error, Scope.Scope> =>
+export const connect = (
+  to: Address.Address,
+  options: Partial<Net.TcpNetConnectOpts> = {}
+): Effect.Effect<Client, Error, Scope.Scope> =>
   Effect.gen(function*() {
     const { host, port } = Address.parts(to)
     const socket = yield* Effect.acquireRelease(
-      Effect.sync(() => Net.connect({ host, port }).on("error", constVoid)),
+      Effect.sync(() => Net.connect({ ...options, host, port }).on("error", constVoid)),
       (socket) => Effect.sync(() => socket.destroy())
     )
-    const pieces: Array<Uint8Array> = []
     let ended = false
     const waiting = new Set<() => void>()
     const end = () => {
@@ -107,16 +94,15 @@ export const connect = (to: Address.Address): Effect.Effect<Client, Error, Scope
       waiting.forEach((resume) => resume())
     }
     socket.on("end", end).on("close", end)
-    socket.on("data", (piece) => pieces.push(piece))
+    socket.resume()
     yield* Effect.callback<void, Error>((resume) => {
-      // the transport may reset the stream before the socket reports that it is connected
+      // the transport may reset the connection before the socket reports that it is connected
       const onError = (error: Error & { code?: string }) =>
         resume(error.code === "ECONNRESET" ? Effect.void : Effect.fail(error))
       socket.once("connect", () => resume(Effect.void)).once("error", onError)
     })
     return {
       socket,
-      received: () => new Uint8Array(Buffer.concat(pieces)),
       hasEnded: () => ended,
       ended: Effect.callback<void>((resume) => {
         if (ended) return resume(Effect.void)
@@ -126,14 +112,14 @@ export const connect = (to: Address.Address): Effect.Effect<Client, Error, Scope
   })
 
 /** Opens a TCP server that is not part of a transport. */
-export const listen = (onStream: (socket: Net.Socket) => void, options: { host?: string; port?: number } = {}) =>
+export const listen = (onConnection: (socket: Net.Socket) => void, options: { host?: string; port?: number } = {}) =>
   Effect.acquireRelease(
     Effect.callback<{ server: Net.Server; open: Set<Net.Socket>; address: Address.Address }, Error>((resume) => {
       const open = new Set<Net.Socket>()
       const server = Net.createServer((socket) => {
         open.add(socket)
         socket.on("error", constVoid).on("close", () => open.delete(socket))
-        onStream(socket)
+        onConnection(socket)
       })
       const host = options.host ?? "127.0.0.1"
       server.once("error", (error) => resume(Effect.fail(error)))

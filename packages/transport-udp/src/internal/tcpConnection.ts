@@ -18,6 +18,7 @@ const lingerTimeout = 5000
 /** A closed connection stops reading after it has discarded this number of bytes. */
 const maxDiscarded = 16 * 1024
 
+type Chunks = NonEmptyReadonlyArray<Uint8Array>
 type Failure = Effect.Effect<never, Socket.SocketError>
 type Resume<A> = (result: Effect.Effect<A, Socket.SocketError>) => void
 
@@ -31,7 +32,7 @@ export class TcpConnection {
   readonly #socket: Net.Socket
   readonly #onLinger: () => void
   readonly #writers = new Set<Resume<void>>()
-  #reader: Resume<NonEmptyReadonlyArray<Uint8Array>> | undefined
+  #reader: Resume<Chunks> | undefined
   #unread: Array<Uint8Array> = []
   #discarded = 0
   /** The result of all operations after the connection has ended. */
@@ -49,8 +50,8 @@ export class TcpConnection {
   }
 
   readonly connection: Connection = Socket.make({
-    reader: Effect.succeed({
-      pull: Effect.callback((resume) => this.#pull(resume)),
+    reader: Effect.as(Effect.addFinalizer(() => Effect.sync(() => this.close())), {
+      pull: Effect.callback<Chunks, Socket.SocketError>((resume) => this.#pull(resume)),
       upgrade: Socket.SocketUpgradeError.unsupported
     }),
     writer: Effect.succeed({
@@ -66,7 +67,7 @@ export class TcpConnection {
   // reading
   // ---------------------------------------------------------------------------
 
-  #pull(resume: Resume<NonEmptyReadonlyArray<Uint8Array>>): Effect.Effect<void> | void {
+  #pull(resume: Resume<Chunks>): Effect.Effect<void> | void {
     const unread = this.#unread
     if (isArrayNonEmpty(unread)) {
       this.#unread = []
@@ -95,7 +96,7 @@ export class TcpConnection {
     this.#socket.pause()
   }
 
-  #resumeReader(result: Effect.Effect<NonEmptyReadonlyArray<Uint8Array>, Socket.SocketError>): void {
+  #resumeReader(result: Effect.Effect<Chunks, Socket.SocketError>): void {
     const resume = this.#reader
     this.#reader = undefined
     resume?.(result)

@@ -102,6 +102,16 @@ export const connections = (test: Register): void => {
       assert.strictEqual((yield* client.readToEnd).code, 1000)
     }))
 
+  test("closing the scope of the reader closes the connection", ({ open }) =>
+    Effect.gen(function*() {
+      const a = yield* open()
+      yield* a.accept(echo)
+      const [end, close] = yield* closable(endOf(yield* within(a.connect(a.address))))
+      const reading = yield* Effect.forkChild(end.readToEnd, { startImmediately: true })
+      yield* close
+      assert.strictEqual((yield* Fiber.join(reading)).code, 1000)
+    }))
+
   test("a handler keeps running after the peer has closed the connection", (fixture) =>
     Effect.gen(function*() {
       const { client, handlerEnded, server } = yield* connectedPair(fixture)

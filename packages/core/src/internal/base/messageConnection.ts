@@ -1,0 +1,104 @@
+/**
+ * One connection of `Transport.fromMessages`, and the format of its messages.
+ *
+ * A message has a header of 14 bytes: its kind (1), whether its sender has opened the connection (1), the id of the
+ * connection (8), and a sequence number (4). Numbers are big-endian.
+ */
+import * as Deferred from "effect/Deferred"
+import * as Effect from "effect/Effect"
+import { ConnectionEnd } from "./connectionEnd.ts"
+
+export const kinds = { datagram: 0, open: 1, accept: 2, data: 3, credit: 4, close: 5, reset: 6 } as const
+
+const headerSize = 14
+
+/** Maximum number of unread bytes of a connection. */
+const windowSize = 256 * 1024
+
+export interface Message {
+  readonly kind: number
+  readonly isFromOpener: boolean
+  readonly id: bigint
+  readonly sequence: number
+  readonly payload: Uint8Array
+}
+
+const viewOf = (bytes: Uint8Array) => new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+
+/** Encodes a message. Omitted fields are zero. */
+export const encode = (kind: number, fields: Partial<Message>): Uint8Array => {
+  const { id = 0n, isFromOpener = false, payload = [], sequence = 0 } = fields
+  const bytes = new Uint8Array(headerSize + payload.length)
+  const view = viewOf(bytes)
+  view.setUint8(0, kind)
+  view.setUint8(1, Number(isFromOpener))
+  view.setBigUint64(2, id)
+  view.setUint32(10, sequence)
+  bytes.set(payload, headerSize)
+  return bytes
+}
+
+/** Decodes a message, and copies its payload. Returns `undefined` if the message is too short. */
+export const decode = (bytes: Uint8Array): Message | undefined => {
+  if (bytes.length < headerSize) return undefined
+  const view = viewOf(bytes)
+  return {
+    kind: view.getUint8(0),
+    isFromOpener: view.getUint8(1) === 1,
+    id: view.getBigUint64(2),
+    sequence: view.getUint32(10),
+    payload: new Uint8Array(bytes.subarray(headerSize))
+  }
+}
+
+/** Numbers the messages of a connection, and resets the connection at a gap. */
+export class MessageConnection {
+  /** Completes with `true` when the peer accepts the connection, or with `false` when it ends before that. */
+  readonly accepted = Deferred.makeUnsafe<boolean>()
+  /** Completes when the connection sends and receives no more messages. */
+  readonly ended = Deferred.makeUnsafe<void>()
+  readonly #post: (kind: number, fields: Partial<Message>) => void
+  #sent = 0
+  #received = 0
+
+  constructor(post: (kind: number, fields: Partial<Message>) => void) {
+    this.#post = post
+  }
+
+  readonly end = new ConnectionEnd(windowSize, {
+    data: (bytes) => this.send(kinds.data, bytes),
+    credit: (count) => this.send(kinds.credit, Uint8Array.of(count >>> 24, count >>> 16, count >>> 8, count)),
+    close: () => this.send(kinds.close),
+    reset: () => this.send(kinds.reset)
+  })
+
+  send(kind: number, payload: Uint8Array = new Uint8Array(0)): void {
+    this.#post(kind, { sequence: this.#sent++, payload })
+    if (kind === kinds.close || kind === kinds.reset) this.#finish()
+  }
+
+  receive({ kind, payload, sequence }: Message): void {
+    if (kind !== kinds.reset && sequence !== this.#received++ >>> 0) return this.end.abort()
+    switch (kind) {
+      case kinds.open:
+        return this.send(kinds.accept)
+      case kinds.accept:
+        return void Deferred.doneUnsafe(this.accepted, Effect.succeed(true))
+      case kinds.data:
+        return this.end.data(payload)
+      case kinds.credit:
+        return payload.length === 4 ? this.end.credit(viewOf(payload).getUint32(0)) : this.end.abort()
+      case kinds.close:
+        this.end.close()
+        return this.#finish()
+      case kinds.reset:
+        this.end.reset()
+        return this.#finish()
+    }
+  }
+
+  #finish(): void {
+    Deferred.doneUnsafe(this.ended, Effect.void)
+    Deferred.doneUnsafe(this.accepted, Effect.succeed(false))
+  }
+}
