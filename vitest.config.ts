@@ -1,7 +1,10 @@
 import { defineConfig } from "vitest/config"
 
-const ci = process.env.CI !== undefined && process.env.CI !== ""
+/** Returns the reporters of a run. `.ci/run` reads the number of tests from the JSON reports. */
+export const reporters = (name: string) =>
+  process.env.CI ? { reporters: ["default", "json"], outputFile: `build/test-reports/${name}.json` } : {}
 
+/** Runs all tests. `pnpm test` and `pnpm test:system` each run one part: see `CONTRIBUTING.md`. */
 export default defineConfig({
   test: {
     include: ["packages/*/test/**/*.test.ts", "examples/**/*.test.ts", "scripts/**/*.test.ts"],
@@ -16,8 +19,6 @@ export default defineConfig({
     // global state
     isolate: false,
     // these tests start several processes each
-    maxConcurrency: 2,
-    // CI reads the number of tests from this report.
-    reporters: ci ? ["default", ["json", { outputFile: "build/test-report.json" }]] : ["default"]
+    maxConcurrency: 2
   }
 })

@@ -48,7 +48,7 @@ const visit = (room: string) => Effect.flatMap(Room.client, (client) => client(r
 const read = (room: string) => Effect.flatMap(Room.client, (client) => client(room).Read())
 
 it.simulation(
-  "the status contains each shard once, and no dead runner",
+  "the status contains each shard once, and no dead runner [slow]",
   { nodes: 3, layer },
   (sim) =>
     Effect.gen(function*() {
@@ -89,7 +89,7 @@ it.simulation(
     })
 )
 
-it.simulation("a registry lists 10,000 entities on 10 runners within a second", {
+it.simulation("a registry lists 10,000 entities on 10 runners within a second [slow]", {
   nodes: 10,
   layer: Rooms.layer
 }, (sim) =>

@@ -10,7 +10,7 @@ import * as GossipCluster from "../src/GossipCluster.ts"
 const isScale = process.env["TEST_SCALE"] === "true"
 const { protocol } = ClusterTest
 
-it.simulation("no shard has two owners, and all shards are served 30 s after the last fault", {
+it.simulation("no shard has two owners, and all shards are served 30 s after the last fault [slow]", {
   nodes: 4,
   protocol,
   gossip: { seeds: ["n0", "n1", "n2"] },

@@ -5,7 +5,7 @@ import { strategies, variants } from "./strategies.ts"
 const { "a network that duplicates and reorders": harsh = {} } = BroadcastSuite.defaults.links
 
 for (const [name, options] of Object.entries({ ...strategies, ...variants })) {
-  BroadcastSuite.suite(name, {
+  BroadcastSuite.suite(name === "PushThenPull" ? name : `${name} [slow]`, {
     ...options,
     ...(isScale
       ? {
@@ -13,8 +13,7 @@ for (const [name, options] of Object.entries({ ...strategies, ...variants })) {
         bounds: { spread: "20 seconds", repaired: "2 minutes" },
         timeout: "10 minutes"
       }
-      // `pnpm test` runs only a part of the suite: the default strategy with 8 nodes, on the fault-free network and
-      // with low packet loss
+      // only the default strategy runs on all networks
       : name === "PushThenPull"
       ? undefined
       : { nodes: [5], links: { "a network that duplicates and reorders": harsh }, loss: [0.2] })

@@ -80,7 +80,7 @@ describe("ClusterBus", () => {
     }
   })
 
-  it("satisfies the membership invariants when a minority of the nodes fails", () => {
+  it("satisfies the membership invariants when a minority of the nodes fails [slow]", () => {
     const found = Simulation.explore({
       nodes: 5,
       protocol,
@@ -93,7 +93,7 @@ describe("ClusterBus", () => {
     assert.strictEqual(found._tag, "Held", Simulation.format(found))
   })
 
-  it("satisfies the membership invariants when a majority fails and returns", () => {
+  it("satisfies the membership invariants when a majority fails and returns [slow]", () => {
     const found = Simulation.explore({
       nodes: 5,
       protocol,

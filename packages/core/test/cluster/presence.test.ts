@@ -82,7 +82,7 @@ const statusOf = (sim: Sim, observer: string, id: string) =>
   Effect.map(sim.members(observer), (members) => members.find((member) => member.id === id)?.status)
 
 describe("presence", () => {
-  it("all 10 nodes list 10,000 entries within a second, and an update does not resend unchanged entries", () => {
+  it("all 10 nodes list 10,000 entries within a second, and an update does not resend unchanged entries [slow]", () => {
     Simulation.runUnsafe({ nodes: 10, seed: 1, layer: Players.layer }, (sim: Sim) =>
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })

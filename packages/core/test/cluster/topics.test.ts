@@ -69,7 +69,7 @@ describe("a topic", () => {
     )
   })
 
-  it("with batches, needs at most 6 datagrams per operation in challenge 3e of Gossip Glomers", () => {
+  it("with batches, needs at most 6 datagrams per operation in challenge 3e of Gossip Glomers [slow]", () => {
     const nodes = 25
     // half of the operations are reads, which need no messages
     const operationsPerSecond = 100

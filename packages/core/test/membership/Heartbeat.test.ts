@@ -130,7 +130,7 @@ describe("a cluster with Heartbeat", () => {
     )
 
   for (const loss of [0, 0.05]) {
-    it(`declares each crashed member dead within the bound, and no other member, with ${loss * 100}% loss`, () => {
+    it(`declares each crashed member dead within the bound, and no other member, with ${loss * 100}% loss [slow]`, () => {
       for (const seed of [1, 2]) {
         const { after, wrong } = crashes({ nodes: 8, loss, seed })
         assert.deepStrictEqual(wrong, [])
@@ -142,7 +142,7 @@ describe("a cluster with Heartbeat", () => {
     })
   }
 
-  it("satisfies the membership invariants under random faults", () => {
+  it("satisfies the membership invariants under random faults [slow]", () => {
     const exploration = Simulation.explore({
       nodes: 5,
       seeds: 4,
@@ -152,7 +152,7 @@ describe("a cluster with Heartbeat", () => {
     assert.strictEqual(exploration._tag, "Held", exploration._tag === "Broken" ? exploration.problem : undefined)
   })
 
-  it("sends at most two full datagrams per second, whatever the cluster size", () => {
+  it("sends at most two full datagrams per second, whatever the cluster size [slow]", () => {
     const bytes = (nodes: number) =>
       Simulation.runUnsafe({ nodes, protocol: Heartbeat.layer(), atMost: "1 hour" }, (sim) =>
         Effect.gen(function*() {

@@ -329,7 +329,7 @@ describe("states of the largest size", () => {
   ]
 
   for (const [name, crdt, bytes, write] of full) {
-    it(`with many ${name} is decoded and merged quickly`, () => {
+    it(`with many ${name} is decoded and merged quickly [slow]`, () => {
       const encoded = bytes()
       assert.isAbove(encoded.length, limit - 100)
       const state = Schema.decodeSync(crdt.schema)(encoded)

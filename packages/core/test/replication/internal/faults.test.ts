@@ -8,7 +8,7 @@ const seeds = scaled(80, 1000)
 const seedsWithLiar = scaled(20, 1000)
 
 describe("replicas under faults", () => {
-  it(`lose no deletes or writes, and never report a write as stable too early, with ${seeds} seeds`, () => {
+  it(`lose no deletes or writes, and never report a write as stable too early, with ${seeds} seeds [slow]`, () => {
     assert.deepStrictEqual(search(0, seeds), undefined)
   }, 300_000)
 

@@ -171,7 +171,7 @@ describe("stability", () => {
     }
   })
 
-  it("the number of stability messages is proportional to the number of nodes", () => {
+  it("the number of stability messages is proportional to the number of nodes [slow]", () => {
     const count = 200
     const cluster = new Cluster(count, {
       antiEntropyInterval: 3_600_000

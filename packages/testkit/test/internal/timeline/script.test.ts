@@ -131,7 +131,7 @@ describe("timeline/script", () => {
     }
   })
 
-  it("describes the item under the pointer, and keeps the description after a click", () => {
+  it("describes the item under the pointer, and keeps the description after a click [slow]", () => {
     const { send, texts } = open(page, "#t=0.9-1.2")
     for (let y = 0; y < 600; y += 9) {
       for (let x = 0; x < 1000; x += 23) send("over.pointermove", { clientX: x, clientY: y })

@@ -172,7 +172,7 @@ describe("tables that exceed the size of a sync", () => {
     assert.strictEqual(seen.size, 401)
   })
 
-  it("a table is also sent in parts if it has more updates than a message may contain", () => {
+  it("a table is also sent in parts if it has more updates than a message may contain [slow]", () => {
     const node = new SwimNode({ maxExchangeSize: 64 * 1024 * 1024, settings: { maxMembers: 100_000 } })
     for (let i = 1; i <= 66_000; i++) {
       node.step(() => node.machine.receive(addressOf(1), peer(i).alive, new Uint8Array(8)))
