@@ -21,11 +21,12 @@ import {
   UnknownMember
 } from "./GossipError.ts"
 import * as GossipMetrics from "./GossipMetrics.ts"
+import { codecOf } from "./internal/base/codec.ts"
+import { maxMetadataSize } from "./internal/base/fields.ts"
 import { wireVersion } from "./internal/base/formatVersion.ts"
-import { encodeMessage } from "./internal/base/frame.ts"
-import { maxMetadataSize } from "./internal/base/message.ts"
 import { Subscriptions } from "./internal/base/subscription.ts"
 import { DisabledDefences } from "./internal/link/defences.ts"
+import { Message as BusMessage } from "./internal/membership/bus/messages.ts"
 import { EventBuffer } from "./internal/membership/eventBuffer.ts"
 import type { ForgetResult } from "./internal/membership/forgetting.ts"
 import { type NodeIdentity, signUpdate } from "./internal/membership/identity/signedContent.ts"
@@ -350,7 +351,13 @@ const metadataLimit = (node: Node["Service"], identity: NodeIdentity | undefined
     votes: false
   } as const
   const self = identity === undefined ? alive : signUpdate(identity, alive)
-  const largest = encodeMessage({ _tag: "BusPong", self, nonce: 0xffff_ffff, sections: [], uptime: 0xffff_ffff })
+  const largest = codecOf(BusMessage).encode({
+    _tag: "BusPong",
+    self,
+    nonce: 0xffff_ffff,
+    sections: [],
+    uptime: 0xffff_ffff
+  })
   return Math.max(0, Math.min(maxMetadataSize, node.maxMessageSize - (largest.length - maxMetadataSize)))
 }
 

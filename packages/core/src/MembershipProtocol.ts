@@ -10,6 +10,7 @@ import type * as Effect from "effect/Effect"
 import type { GossipError } from "./GossipError.ts"
 import type { Protocol } from "./internal/base/protocol.ts"
 import type { MembershipMachine, NodeOptions } from "./internal/membership/machine.ts"
+import type { Message } from "./internal/membership/protocol.ts"
 
 /**
  * Options that a node gives to its membership protocol.
@@ -30,5 +31,5 @@ export interface Options extends NodeOptions {
  */
 export class MembershipProtocol extends Context.Service<
   MembershipProtocol,
-  (options: Options) => Protocol<MembershipMachine>
+  (options: Options) => Protocol<Message, MembershipMachine>
 >()("@effect-gossip/core/MembershipProtocol") {}

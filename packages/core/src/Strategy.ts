@@ -12,8 +12,8 @@
  */
 import * as Context from "effect/Context"
 import type { Address } from "./Address.ts"
-import type { Message } from "./internal/base/message.ts"
 import type { LiveMembers, RandomSource } from "./internal/base/protocol.ts"
+import type { Message } from "./internal/broadcast/messages.ts"
 import type { Selector } from "./PeerSelection.ts"
 
 // -----------------------------------------------------------------------------

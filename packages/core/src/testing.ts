@@ -4,8 +4,8 @@
  *
  * @since 0.1.0
  */
+export * from "./internal/base/fields.ts"
 export * from "./internal/base/frame.ts"
-export * from "./internal/base/message.ts"
 export * from "./internal/base/protocol.ts"
 export * as BroadcastMachine from "./internal/broadcast/broadcastMachine.ts"
 export { hashId } from "./internal/broadcast/contentId.ts"
@@ -18,7 +18,9 @@ export * from "./internal/link/messages.ts"
 export * from "./internal/membership/admissionMessages.ts"
 export * from "./internal/membership/bus/messages.ts"
 export { signUpdate } from "./internal/membership/identity/signedContent.ts"
+export * from "./internal/membership/messages.ts"
 export * from "./internal/membership/phi/messages.ts"
+export * from "./internal/membership/swim/messages.ts"
 export * from "./internal/reconciliation/index.ts"
 export * from "./internal/reconciliation/messages.ts"
 export { packBatch, packEntry, packRecord, type VersionedValue } from "./internal/replication/encoding.ts"
@@ -27,4 +29,16 @@ export { signRequest } from "./internal/replication/signedRequests.ts"
 export { signBatch, signEntries } from "./internal/replication/signedWrites.ts"
 export { replicaId } from "./internal/replication/versionVector.ts"
 export { Proofs } from "./internal/security/proofs.ts"
+export {
+  decode,
+  decodeMessage,
+  decodeMessages,
+  decodeRequest,
+  decodeSingle,
+  encode,
+  encodeMessage,
+  Message,
+  type Tag,
+  tags
+} from "./internal/services/allMessages.ts"
 export { Broadcast } from "./internal/services/broadcast.ts"

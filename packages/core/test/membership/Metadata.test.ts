@@ -7,13 +7,13 @@ import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import * as Address from "../../src/Address.ts"
 import * as Gossip from "../../src/Gossip.ts"
-import * as Frame from "../../src/internal/base/frame.ts"
 import type { Member } from "../../src/internal/membership/member.ts"
 import { packSections } from "../../src/internal/services/metadataSections.ts"
 import { Membership } from "../../src/Membership.ts"
 import * as MemoryTransport from "../../src/MemoryTransport.ts"
 import * as Metadata from "../../src/Metadata.ts"
 import * as Swim from "../../src/Swim.ts"
+import * as Frame from "../support/wire.ts"
 
 class Role extends Metadata.Service<Role>()("test/Role", {
   schema: Schema.Struct({

@@ -9,7 +9,7 @@ import * as Invariant from "@effect-gossip/testkit/Invariant"
 import type { Simulation } from "@effect-gossip/testkit/Simulation"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import { clusterHash, decode } from "../../src/internal/base/frame.ts"
+import { clusterHash, decode } from "../support/wire.ts"
 
 /** No node suspects another one. */
 export const noSuspicion = Invariant.ofEvents(

@@ -13,8 +13,6 @@ import * as GossipMetrics from "../../src/GossipMetrics.ts"
 import * as Identity from "../../src/Identity.ts"
 import { binary } from "../../src/internal/base/binary.ts"
 import { toUtf8 } from "../../src/internal/base/bytes.ts"
-import { clusterHash, encode } from "../../src/internal/base/frame.ts"
-import type { Message } from "../../src/internal/base/message.ts"
 import { type Content, hashId } from "../../src/internal/broadcast/contentId.ts"
 import { packEntries } from "../../src/internal/reconciliation/messages.ts"
 import { packBatch, packEntry, packRecord, type VersionedValue } from "../../src/internal/replication/encoding.ts"
@@ -30,6 +28,7 @@ import type { Signatures } from "../../src/Signatures.ts"
 import * as Swim from "../../src/Swim.ts"
 import * as Topic from "../../src/Topic.ts"
 import { Transport } from "../../src/Transport.ts"
+import { clusterHash, encode, type Message } from "../support/wire.ts"
 
 const texts = { key: Schema.String, value: Schema.String }
 

@@ -4,11 +4,11 @@
  */
 import type { Address } from "../../src/Address.ts"
 import * as Addresses from "../../src/Address.ts"
-import type { Message } from "../../src/internal/base/message.ts"
 import type { Counter, LogLevel, ProtocolContext, RandomSource, Timer } from "../../src/internal/base/protocol.ts"
 import { Timers } from "../../src/internal/base/timers.ts"
 import { MemberList } from "../../src/internal/link/memberList.ts"
 import { generator } from "./generator.ts"
+import type { Message } from "./wire.ts"
 
 export interface Sent {
   readonly to: Address

@@ -1,9 +1,9 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Arbitrary from "effect/Arbitrary"
 import * as Schema from "effect/Schema"
-import * as Message from "../../src/internal/base/message.ts"
 import { maxRumorIds, packIds, rumorIdSize, unpackIds } from "../../src/internal/broadcast/messages.ts"
 import * as Arbitraries from "../support/arbitraries.ts"
+import * as Message from "../support/wire.ts"
 
 const accepts = Schema.is(Message.Message)
 

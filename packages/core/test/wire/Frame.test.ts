@@ -4,11 +4,11 @@ import * as Effect from "effect/Effect"
 import { fieldId, toCodec } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
 import * as Address from "../../src/Address.ts"
-import * as Frame from "../../src/internal/base/frame.ts"
-import type { Message } from "../../src/internal/base/message.ts"
 import * as Arbitraries from "../support/arbitraries.ts"
 import { generator } from "../support/generator.ts"
 import { scaled } from "../support/scale.ts"
+import type { Message } from "../support/wire.ts"
+import * as Frame from "../support/wire.ts"
 
 /** Number of hostile frames. */
 const frames = scaled(20_000, 100_000)

@@ -1,10 +1,10 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Arbitrary from "effect/Arbitrary"
 import * as Schema from "effect/Schema"
-import * as Message from "../../src/internal/base/message.ts"
 import { digestSize, packDigests, unpackDigests } from "../../src/internal/membership/phi/messages.ts"
 import * as Arbitraries from "../support/arbitraries.ts"
 import { generator } from "../support/generator.ts"
+import * as Message from "../support/wire.ts"
 
 const accepts = Schema.is(Message.Message)
 

@@ -3,9 +3,9 @@ import { fieldId, toCodec } from "effect/encoding/SchemaBinary"
 import * as Exit from "effect/Exit"
 import * as Schema from "effect/Schema"
 import * as Address from "../../src/Address.ts"
-import { decode, encode, encodeMessage } from "../../src/internal/base/frame.ts"
-import * as Message from "../../src/internal/base/message.ts"
 import * as Arbitraries from "../support/arbitraries.ts"
+import * as Message from "../support/wire.ts"
+import { decode, encode, encodeMessage } from "../support/wire.ts"
 
 const cluster = 0xc1a551c
 const address = Address.fromStringUnsafe("10.0.0.1:7946")

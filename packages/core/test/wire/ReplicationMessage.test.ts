@@ -1,7 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
-import { decode, encode } from "../../src/internal/base/frame.ts"
 import { summarySize } from "../../src/internal/replication/messages.ts"
 import * as Arbitraries from "../support/arbitraries.ts"
+import { decode, encode } from "../support/wire.ts"
 
 const cluster = 0xc1a551c
 

@@ -5,7 +5,6 @@ import type * as Context from "effect/Context"
 import { constVoid } from "effect/Function"
 import * as Metric from "effect/Metric"
 import * as GossipMetrics from "../../GossipMetrics.ts"
-import type { Tag } from "./message.ts"
 
 type Attributes = { readonly [name: string]: string }
 
@@ -26,7 +25,7 @@ export class Counters {
   readonly datagramBytesIn: Cell
   readonly datagramBytesOut: Cell
   readonly duplicates: Cell
-  readonly #messages = { in: new Map<Tag, Cell>(), out: new Map<Tag, Cell>() }
+  readonly #messages = { in: new Map<string, Cell>(), out: new Map<string, Cell>() }
 
   constructor(context: Context.Context<never>, attributes: Attributes) {
     this.#context = context
@@ -39,7 +38,7 @@ export class Counters {
   }
 
   /** Counts a message. */
-  message(kind: Tag, direction: "in" | "out"): void {
+  message(kind: string, direction: "in" | "out"): void {
     const cells = this.#messages[direction]
     let cell = cells.get(kind)
     if (cell === undefined) cells.set(kind, cell = this.#register(GossipMetrics.messages, { kind, direction }))

@@ -21,13 +21,8 @@
  *
  * @since 0.1.0
  */
-import type * as Effect from "effect/Effect"
-import { toCodec } from "effect/encoding/SchemaBinary"
-import * as Schema from "effect/Schema"
-import * as probes from "../membership/swim/probeCodec.ts"
 import { describeReadable, isReadable, wireVersion } from "./formatVersion.ts"
 import { fnv1a } from "./hash.ts"
-import { Message } from "./message.ts"
 
 /** The first byte of each frame. */
 export const magic = 0xe6
@@ -43,36 +38,17 @@ export const headerSize = 10
  * - `ForeignVersion`: the frame has a protocol version that this release cannot read;
  * - `ForeignCluster`: the frame belongs to another cluster;
  * - `Misdirected`: the frame is for another node, which had this address before;
- * - `UndecodableMessage`: the kind of the message is unknown, or its fields do not match its schema.
+ * - `UndecodableMessage`: the message does not match its schema.
  */
-export const DropReason = Schema.Literals([
-  "Malformed",
-  "ForeignVersion",
-  "ForeignCluster",
-  "Misdirected",
-  "UndecodableMessage"
-])
-
-/** @since 0.1.0 */
-export type DropReason = typeof DropReason.Type
+export type DropReason = "Malformed" | "ForeignVersion" | "ForeignCluster" | "Misdirected" | "UndecodableMessage"
 
 /** The content of a frame. For a dropped frame, `messages` is empty, and `dropped` has a single reason. */
-export interface Decoded {
-  readonly messages: ReadonlyArray<Message>
+export interface Decoded<A> {
+  readonly messages: ReadonlyArray<A>
   /** The encoded form of each message. These arrays are views of the frame, not copies. */
   readonly encoded: ReadonlyArray<Uint8Array>
   /** One reason for each dropped message, or a single reason for the whole frame. */
   readonly dropped: ReadonlyArray<DropReason>
-}
-
-const codec = toCodec(Message)
-const encodeSync = Schema.encodeSync(codec)
-const decodeExit = Schema.decodeUnknownExit(codec)
-
-/** Decodes the result of {@link encodeMessage}. Returns `undefined` for other bytes. */
-export const decodeMessage = (bytes: Uint8Array): Message | undefined => {
-  const exit = decodeExit(bytes)
-  return exit._tag === "Success" ? exit.value : undefined
 }
 
 /**
@@ -82,21 +58,7 @@ export const decodeMessage = (bytes: Uint8Array): Message | undefined => {
 const maxUndecodable = 64
 
 const none: ReadonlyArray<never> = []
-const refused = (reason: DropReason): Decoded => ({ messages: none, encoded: none, dropped: [reason] })
-
-/**
- * Encodes a message with a length prefix. The result is a view of a buffer that the next call overwrites. Copy the
- * result if you need it for longer. Throws a `SchemaError` if the message does not match its schema, which is a bug in
- * the sender.
- */
-export const encodeMessage = (message: Message): Uint8Array => probes.encode(message) ?? encodeSync(message)
-
-/**
- * Like {@link encodeMessage}, but fails instead of throwing. Use it for messages that contain values supplied by the
- * application.
- */
-export const encodeMessageEffect: (message: Message) => Effect.Effect<Uint8Array, Schema.SchemaError> = Schema
-  .encodeEffect(codec)
+const refused = (reason: DropReason): Decoded<never> => ({ messages: none, encoded: none, dropped: [reason] })
 
 /** Returns the hash of a cluster's name for the header. */
 export const clusterHash = (cluster: string): number => fnv1a(cluster)
@@ -137,31 +99,28 @@ export const assemble = (
   return frame
 }
 
-/** Encodes a frame with a single message. */
-export const encode = (cluster: number, message: Message): Uint8Array => assemble(cluster, [encodeMessage(message)])
-
-/** Skips messages that the node has already received. */
-export interface Deduplication {
-  /** Returns whether to skip the message between `start` and `end`. */
-  readonly isKnown: (bytes: Uint8Array, start: number, end: number) => boolean
-  /** Called with each decoded message. `isKnown` is always called for the message first. */
-  readonly onDecoded: (message: Message) => void
+/** Decodes the messages of a frame, one at a time. */
+export interface Decoder<A> {
+  /** Returns `undefined` if the bytes are not a valid message. */
+  readonly decode: (bytes: Uint8Array) => A | undefined
+  /** Returns whether to skip the message between `start` and `end`. It is called right before `decode`. */
+  readonly skips?: (frame: Uint8Array, start: number, end: number) => boolean
 }
 
 /**
  * Decodes a frame. Never throws, whatever the frame contains. Time and memory use are at most linear in the size of the
  * frame.
  */
-export const decode = (cluster: number, frame: Uint8Array, deduplication?: Deduplication): Decoded => {
+export const decode = <A>(cluster: number, frame: Uint8Array, decoder: Decoder<A>): Decoded<A> => {
   const foreign = refusalOf(cluster, frame)
   if (foreign !== undefined) return refused(foreign)
   // a frame without messages is malformed
-  return frame.length === headerSize ? refused("Malformed") : decodeMessages(frame, headerSize, deduplication)
+  return frame.length === headerSize ? refused("Malformed") : decodeMessages(frame, headerSize, decoder)
 }
 
 /** Decodes the messages from `start` to the end of the bytes. See {@link decode}. */
-export const decodeMessages = (frame: Uint8Array, start: number, deduplication?: Deduplication): Decoded => {
-  const messages: Array<Message> = []
+export const decodeMessages = <A>(frame: Uint8Array, start: number, decoder: Decoder<A>): Decoded<A> => {
+  const messages: Array<A> = []
   const encoded: Array<Uint8Array> = []
   const dropped: Array<DropReason> = []
   let offset = start
@@ -171,13 +130,12 @@ export const decodeMessages = (frame: Uint8Array, start: number, deduplication?:
       dropped.push("Malformed")
       break
     }
-    if (deduplication === undefined || !deduplication.isKnown(frame, offset, end)) {
+    if (decoder.skips?.(frame, offset, end) !== true) {
       const bytes = frame.subarray(offset, end)
-      const message = probes.decode(frame, offset, end) ?? decodeMessage(bytes)
+      const message = decoder.decode(bytes)
       if (message !== undefined) {
         messages.push(message)
         encoded.push(bytes)
-        deduplication?.onDecoded(message)
       } else {
         dropped.push("UndecodableMessage")
         if (dropped.length === maxUndecodable && end < frame.length) {
@@ -192,23 +150,9 @@ export const decodeMessages = (frame: Uint8Array, start: number, deduplication?:
 }
 
 /** Decodes a request or a response: a frame with exactly one message. */
-export const decodeSingle = (cluster: number, frame: Uint8Array): Decoded => {
+export const decodeSingle = <A>(cluster: number, frame: Uint8Array, decoder: Decoder<A>): Decoded<A> => {
   const several = refusalOf(cluster, frame) === undefined && endOfMessage(frame, headerSize) !== frame.length
-  return several ? refused("Malformed") : decode(cluster, frame)
-}
-
-/** Maximum size of an `AnswerLimit`, in bytes. */
-const maxLimitSize = 16
-
-/** Decodes a request: a frame with one message, and optionally an `AnswerLimit` before it. */
-export const decodeRequest = (cluster: number, frame: Uint8Array): Decoded & { readonly limit: number } => {
-  const end = refusalOf(cluster, frame) === undefined ? endOfMessage(frame, headerSize) : Infinity
-  if (end >= frame.length) return { ...decodeSingle(cluster, frame), limit: Infinity }
-  const isLimited = end <= headerSize + maxLimitSize && endOfMessage(frame, end) === frame.length
-  const { dropped, encoded, messages } = isLimited ? decode(cluster, frame) : refused("Malformed")
-  const [first] = messages
-  if (first?._tag !== "AnswerLimit") return { ...refused(dropped[0] ?? "Malformed"), limit: Infinity }
-  return { dropped, encoded: encoded.slice(1), messages: messages.slice(1), limit: first.bytes }
+  return several ? refused("Malformed") : decode(cluster, frame, decoder)
 }
 
 /**
@@ -243,7 +187,7 @@ const uint32At = (frame: Uint8Array, at: number): number =>
 // Returns the position after the message that begins at `start`, or `Infinity` if its length is invalid. The length is
 // a varint: 7 bits per byte, the least significant bits first. The length has at most 4 bytes, because a frame is
 // smaller than 2^28 bytes.
-const endOfMessage = (frame: Uint8Array, start: number): number => {
+export const endOfMessage = (frame: Uint8Array, start: number): number => {
   let length = 0
   let factor = 1
   for (let i = start; i < start + 4 && i < frame.length; i++) {

@@ -11,7 +11,7 @@
  * @since 0.1.0
  */
 import type { Address } from "../../Address.ts"
-import type { Message, Tag } from "./message.ts"
+import type { AnyMessage, FastCodec, Messages } from "./codec.ts"
 
 /** The part of Effect's `Random` that a state machine needs. */
 export interface RandomSource {
@@ -23,6 +23,14 @@ export interface RandomSource {
 export interface Peer {
   readonly id: string
   readonly address: Address
+}
+
+/** The sender of a message. The link layer creates this value. A protocol never reads the sender from a message. */
+export interface Sender {
+  /** The address for answers: the address that the sender advertises, or else the source of its message. */
+  readonly address: Address
+  /** The live member that has sent the message. Undefined only for messages that the protocol accepts from anyone. */
+  readonly member: Peer | undefined
 }
 
 /** All live members other than this node. All protocols of a node share this list. */
@@ -81,7 +89,7 @@ export type LogLevel = "Debug" | "Info" | "Warn" | "Error"
  * Callbacks run in later steps of the same state machine. After a restart the node drops the callbacks of the old state
  * machine.
  */
-export interface ProtocolContext {
+export interface ProtocolContext<In = AnyMessage> {
   /** The name of the node. */
   readonly id: string
   /** The address that the node advertises. */
@@ -111,7 +119,7 @@ export interface ProtocolContext {
    *
    * @param name the name of the recipient. Default: the member that is known at the address
    */
-  readonly send: (to: Address, message: Message, name?: string) => void
+  readonly send: (to: Address, message: In, name?: string) => void
   /**
    * Sends a datagram that contains only updates from {@link Machine.piggyback}. Sends nothing if there are no updates.
    */
@@ -124,8 +132,8 @@ export interface ProtocolContext {
    */
   readonly request: (
     to: Address,
-    message: Message,
-    onResponse: (response: Message | undefined, problem: string) => void,
+    message: In,
+    onResponse: (response: In | undefined, problem: string) => void,
     recipient?: Recipient
   ) => void
   /**
@@ -151,10 +159,19 @@ export interface ProtocolContext {
 }
 
 /** The decision about a request: pass it to its protocol, close the stream, or respond with another message. */
-export type Verdict = "Serve" | "Refuse" | Message
+export type Verdict = "Serve" | "Refuse" | AnyMessage
 
-/** Tells the node which senders are members. A node without a gate responds to all senders. */
-export interface Gate {
+/** Tells the link layer about the members. A node without a directory responds to all senders. */
+export interface Directory {
+  /**
+   * Returns the name of the member at an address.
+   *
+   * @param isLive whether to return only a live member. Otherwise the function also returns the last dead member at the
+   *   address. The node puts this name into its messages, so that another node that now has the address ignores them
+   */
+  readonly nameAt: (address: Address, isLive: boolean) => string | undefined
+  /** Whether this node has no seeds, or is itself one of its seeds. */
+  readonly isSeed: boolean
   /** Returns whether an address belongs to no member, neither a live nor a dead one. */
   readonly isStranger: (address: Address) => boolean
   /**
@@ -162,22 +179,28 @@ export interface Gate {
    *
    * @param isTrusted whether a live member advertises the host
    */
-  readonly check: (host: string, isTrusted: boolean, request: Message, decide: (verdict: Verdict) => void) => void
+  readonly check: (host: string, isTrusted: boolean, request: AnyMessage, decide: (verdict: Verdict) => void) => void
   /** Returns the answer to the cookie of a peer. Returns undefined if this node has left. */
-  readonly introduction: (cookie: number) => Message | undefined
+  readonly introduction: (cookie: number) => AnyMessage | undefined
 }
 
 /** A running protocol. */
-export interface Machine {
+export interface Machine<In = AnyMessage> {
   /** Runs as the first step of the state machine. */
   readonly start: () => void
+
+  /** Called before each step of this state machine. */
+  readonly onStepStart?: () => void
+
+  /** Called after each step of this state machine, before the actions that the step has deferred. */
+  readonly onStepEnd?: () => void
 
   /**
    * Handles a message that arrived in a datagram.
    *
    * @param encoded the encoded message, so that the state machine can forward it unchanged
    */
-  readonly receive: (from: Address, message: Message, encoded: Uint8Array) => void
+  readonly receive: (sender: Sender, message: In, encoded: Uint8Array) => void
 
   /**
    * Returns the response to a request that arrived over a stream. Returns `undefined` to refuse the request.
@@ -185,7 +208,7 @@ export interface Machine {
    * @param limit maximum size of the response in bytes, which is lower on a slow link. A response may exceed it only if
    *   it contains a single part that cannot be divided
    */
-  readonly respond?: (from: Address, message: Message, limit: number) => Message | undefined
+  readonly respond?: (sender: Sender, message: In, limit: number) => In | undefined
 
   /**
    * Returns encoded messages to add to a datagram that the node is about to send. The total size of these messages is
@@ -202,33 +225,38 @@ export interface Machine {
   /** Runs as the state machine's last step. Messages sent in this step still go out. */
   readonly onStop?: () => void
 
-  /**
-   * Returns the name of the member at an address. Only membership protocols implement this function.
-   *
-   * @param isLive whether to return only a live member. Otherwise the function also returns the last dead member at the
-   *   address. The node puts this name into its messages, so that another node that now has the address ignores them
-   */
-  readonly nameAt?: (address: Address, isLive: boolean) => string | undefined
-
-  /** Whether this node has no seeds, or is itself one of its seeds. Only membership protocols implement this. */
-  readonly isSeed?: boolean
-
-  /** Only membership protocols have a gate. */
-  readonly gate?: Gate
+  /** Only membership protocols have a directory. */
+  readonly directory?: Directory
 }
 
-/** A protocol that a node can run. Within a node, only one protocol handles each kind of message. */
-export interface Protocol<M extends Machine> {
+/** Tells the link layer how to treat the messages of a protocol. */
+export interface Traffic<In extends AnyMessage = AnyMessage> {
   readonly name: string
-  /** The kinds of messages that the protocol handles. */
-  readonly handles: ReadonlyArray<Tag>
+  /** All messages that the protocol sends and receives. Within a node, only one protocol handles each kind. */
+  readonly messages: Messages<In>
+  readonly fastCodec?: FastCodec<In>
+  /**
+   * The senders whose messages reach the protocol. `Anyone` is for membership. `Members` are the live members. `Proven`
+   * also requires the member's own key if the cluster has identities.
+   */
+  readonly accepts: "Anyone" | "Members" | "Proven"
+  /** The exceptions to `accepts`: the kinds of messages that reach the protocol from any sender. */
+  readonly fromAnyone?: ReadonlyArray<In["_tag"]>
   /** The kinds of messages for which a second copy has no effect. The node drops such copies without decoding them. */
-  readonly idempotent?: ReadonlyArray<Tag>
+  readonly idempotent?: ReadonlyArray<In["_tag"]>
   /**
    * The kinds of messages that a live peer answers immediately. If no answer arrives, the node checks whether datagrams
    * reach the peer.
    */
-  readonly probes?: ReadonlyArray<Tag>
+  readonly probes?: ReadonlyArray<In["_tag"]>
+  /** The kinds of messages that get their own datagram, without piggybacked updates. */
+  readonly alone?: ReadonlyArray<In["_tag"]>
+  /** The kinds of messages that test whether a stranger exists. It gets one per minute even if it has sent nothing. */
+  readonly challenges?: ReadonlyArray<In["_tag"]>
+}
+
+/** A protocol that a node can run. */
+export interface Protocol<In extends AnyMessage, M extends Machine<In>> extends Traffic<In> {
   /** @param previous after a restart, the state machine that is being replaced. Its state may be invalid */
-  readonly make: (context: ProtocolContext, previous: M | undefined) => M
+  readonly make: (context: ProtocolContext<In>, previous: M | undefined) => M
 }

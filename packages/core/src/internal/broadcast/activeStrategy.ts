@@ -1,10 +1,11 @@
 import type { Address } from "../../Address.ts"
 import type { Selector } from "../../PeerSelection.ts"
 import type { Host, PushOptions, Rumor, Strategy, StrategyInstance, StrategyMessage } from "../../Strategy.ts"
-import { encodeMessage } from "../base/frame.ts"
+import { codecOf } from "../base/codec.ts"
 import type { LiveMembers, RandomSource } from "../base/protocol.ts"
 import type { Environment } from "./environment.ts"
 import type { LazyPush } from "./lazyPush.ts"
+import { Message } from "./messages.ts"
 import { Rounds } from "./rounds.ts"
 import type { Counts } from "./spreadCounts.ts"
 
@@ -82,7 +83,7 @@ export class ActiveStrategy implements Host {
   }
 
   encode(rumor: Rumor): Uint8Array {
-    return encodeMessage(this.#environment.sender.message(rumor))
+    return codecOf(Message).encode(this.#environment.sender.message(rumor))
   }
 
   rumor(id: number): Rumor | undefined {

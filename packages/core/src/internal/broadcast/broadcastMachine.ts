@@ -12,6 +12,7 @@ import type { Rumor, Strategy } from "../../Strategy.ts"
 import type { Machine, Protocol } from "../base/protocol.ts"
 import type { Proofs } from "../security/proofs.ts"
 import * as machine from "./machine.ts"
+import type { Message } from "./messages.ts"
 import type { SpreadReport } from "./spreadReport.ts"
 
 // -----------------------------------------------------------------------------
@@ -34,7 +35,7 @@ export type PublishResult =
  * @category models
  * @since 0.1.0
  */
-export interface BroadcastMachine extends Machine {
+export interface BroadcastMachine extends Machine<Message> {
   /**
    * Publishes a payload. Do not change the bytes afterwards. If rumors are published too fast, the payload is queued.
    *
@@ -113,4 +114,4 @@ export interface Options extends Settings {
  * @category constructors
  * @since 0.1.0
  */
-export const makeProtocol: (options: Options) => Protocol<BroadcastMachine> = machine.makeProtocol
+export const makeProtocol: (options: Options) => Protocol<Message, BroadcastMachine> = machine.makeProtocol

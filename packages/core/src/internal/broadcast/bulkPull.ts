@@ -1,8 +1,7 @@
 import type { Address } from "../../Address.ts"
-import type { Message } from "../base/message.ts"
 import type { Environment } from "./environment.ts"
 import type * as Wire from "./messages.ts"
-import { maxPulledRumors, packIds } from "./messages.ts"
+import { maxPulledRumors, type Message, packIds } from "./messages.ts"
 import type { PendingRumor } from "./pendingRequests.ts"
 import type { Counts } from "./spreadCounts.ts"
 

@@ -1,12 +1,13 @@
 import type { ProtocolContext } from "../base/protocol.ts"
 import type { Options } from "./broadcastMachine.ts"
+import type { Message } from "./messages.ts"
 import type { RumorSender } from "./rumorSender.ts"
 import type { RumorStore } from "./rumorStore.ts"
 import type { SpreadCounts } from "./spreadCounts.ts"
 
 /** The objects that all parts of the broadcast protocol share. */
 export interface Environment {
-  readonly context: ProtocolContext
+  readonly context: ProtocolContext<Message>
   readonly options: Options
   readonly clock: RumorClock
   readonly counts: SpreadCounts
@@ -22,13 +23,13 @@ export interface Environment {
  * the wall clock.
  */
 export class RumorClock {
-  readonly #context: ProtocolContext
+  readonly #context: ProtocolContext<Message>
   /** The time by which this clock is ahead of the monotonic clock, in milliseconds. */
   slept: number
   /** Unix time at which the monotonic clock showed 0. */
   #wallClockAt0: number
 
-  constructor(context: ProtocolContext, slept: number) {
+  constructor(context: ProtocolContext<Message>, slept: number) {
     this.#context = context
     this.slept = slept
     this.#wallClockAt0 = context.wallClock - context.now

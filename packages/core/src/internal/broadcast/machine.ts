@@ -1,8 +1,7 @@
 import type { Address } from "../../Address.ts"
 import type { Rumor } from "../../Strategy.ts"
 import { fnv1a, mix } from "../base/hash.ts"
-import type { Message, Tag } from "../base/message.ts"
-import type { MemberChange, Protocol, ProtocolContext } from "../base/protocol.ts"
+import type { MemberChange, Protocol, ProtocolContext, Sender } from "../base/protocol.ts"
 import { ActiveStrategies } from "./activeStrategies.ts"
 import type { ActiveStrategy } from "./activeStrategy.ts"
 import { AntiEntropy } from "./antiEntropy.ts"
@@ -12,7 +11,7 @@ import { type Content, contentId, hashId, maxWholeSize } from "./contentId.ts"
 import { type Environment, RumorClock } from "./environment.ts"
 import { LazyPush } from "./lazyPush.ts"
 import type * as Wire from "./messages.ts"
-import { maxPulledRumors, unpackIds } from "./messages.ts"
+import { maxPulledRumors, Message, unpackIds } from "./messages.ts"
 import { maxRumorSize, pulledRumorOverhead, pullResponseSize, sizeOf } from "./messageSizes.ts"
 import { PendingRequests } from "./pendingRequests.ts"
 import { PublishRate } from "./publishRate.ts"
@@ -22,25 +21,7 @@ import { batchInterval, type Refusal, signatureOverhead, SignedRumors } from "./
 import { countControl, countPayload, type Counts, SpreadCounts } from "./spreadCounts.ts"
 import type { SpreadReport } from "./spreadReport.ts"
 
-type Of<Kind extends Tag> = Extract<Message, { readonly _tag: Kind }>
-
-const handles: ReadonlyArray<Tag> = [
-  "Rumor",
-  "IHave",
-  "IWant",
-  "Feedback",
-  "Offer",
-  "Pull",
-  "RumorDigest",
-  "PullRequest",
-  "PullResponse"
-]
-
-/**
- * Messages that this node accepts only from members. These messages trigger large responses, and the sender address of
- * a datagram can be forged. `IWant` is not in this list, because non-members get only announcements in response to it.
- */
-const onlyFromMembers: ReadonlySet<Tag> = new Set<Tag>(["IHave", "Offer", "Pull", "RumorDigest"])
+type Of<Kind extends Message["_tag"]> = Extract<Message, { readonly _tag: Kind }>
 
 const nothing = new Uint8Array(0)
 const none: ReadonlyArray<never> = []
@@ -97,7 +78,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
   /** Whether a timer for the next signature is set. New rumors wait for this timer. */
   #isBatching = false
 
-  constructor(context: ProtocolContext, options: Public.Options, previous: Snapshot | undefined) {
+  constructor(context: ProtocolContext<Message>, options: Public.Options, previous: Snapshot | undefined) {
     const clock = new RumorClock(context, previous?.slept ?? 0)
     const counts = previous?.counts ?? new SpreadCounts(options.onStrategy ?? (() => {}))
     const environment = {
@@ -201,9 +182,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
   // messages
   // ---------------------------------------------------------------------------
 
-  receive(from: Address, message: Message): void {
-    const { context } = this.#environment
-    if (onlyFromMembers.has(message._tag) && !context.members.hasAddress(from)) return this.#drop("Stranger")
+  receive({ address: from }: Sender, message: Message): void {
     switch (message._tag) {
       case "Rumor":
         return this.#receiveRumor(message, from)
@@ -450,7 +429,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
   // streams
   // ---------------------------------------------------------------------------
 
-  respond(_from: Address, request: Message, limit: number): Message | undefined {
+  respond(_sender: Sender, request: Message, limit: number): Message | undefined {
     if (request._tag !== "PullRequest") return undefined
     const { context, counts, options } = this.#environment
     const found = this.#findPulled(request.ids)
@@ -546,16 +525,20 @@ const countFitting = (room: number, rumors: ReadonlyArray<HeldRumor>): number =>
 }
 
 /** Returns the maximum size of a payload that fits into one response, in bytes. */
-const maxPayloadSize = ({ id, maxExchangeSize }: ProtocolContext, topic: string): number => {
+const maxPayloadSize = ({ id, maxExchangeSize }: ProtocolContext<Message>, topic: string): number => {
   const head = { id: Number.MAX_SAFE_INTEGER, topic, origin: id, publishedAt: 2 ** 48, hops: 0, strategy: 255 }
   // the payload's length prefix takes up to four more bytes
   const overhead = maxRumorSize({ ...head, payload: nothing }) + 8
   return Math.max(0, maxExchangeSize - pullResponseSize - pulledRumorOverhead - overhead)
 }
 
-export const makeProtocol = (options: Public.Options): Protocol<Public.BroadcastMachine> => ({
+export const makeProtocol = (options: Public.Options): Protocol<Message, Public.BroadcastMachine> => ({
   name: "broadcast",
-  handles,
+  messages: Message,
+  accepts: "Members",
+  // A new member spreads rumors before all nodes know it. None of these messages causes large datagrams in response:
+  // a stranger gets only announcements for an `IWant`.
+  fromAnyone: ["Rumor", "IWant", "Feedback", "PullRequest"],
   probes: ["IWant"],
   make: (context, previous) =>
     new BroadcastMachine(context, options, previous instanceof BroadcastMachine ? previous.snapshot() : undefined)

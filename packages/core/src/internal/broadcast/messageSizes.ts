@@ -5,9 +5,8 @@
  * thousand nodes would be too slow if they had to encode each message.
  */
 import type { Rumor } from "../../Strategy.ts"
-import type { Message } from "../base/message.ts"
 import type * as Wire from "./messages.ts"
-import { rumorIdSize } from "./messages.ts"
+import { type Message, rumorIdSize } from "./messages.ts"
 
 /** Returns the size of an encoded number. Each byte contains 7 bits of it. */
 const varint = (value: number): number => {
@@ -91,7 +90,5 @@ export const sizeOf = (message: Message): number => {
       return framed(bytes(message.ids.length) + integer(message.offset) + bytes(message.later?.length))
     case "PullResponse":
       return framed(bytes(1) + flag(message.more) + integer(message.size) + integer(message.offset))
-    default:
-      return 0
   }
 }

@@ -199,3 +199,18 @@ export const PullResponse = Schema.TaggedStruct("PullResponse", {
   /** The position in the payload at which this part begins. Omitted if 0. */
   offset: Schema.optionalKey(Uint32).pipe(fieldId(4))
 })
+
+/** The messages of the broadcast protocol. */
+export const Message = Schema.Union([
+  Rumor,
+  IHave,
+  IWant,
+  Feedback,
+  Offer,
+  Pull,
+  RumorDigest,
+  PullRequest,
+  PullResponse
+])
+
+export type Message = typeof Message.Type

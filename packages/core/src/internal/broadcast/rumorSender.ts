@@ -1,10 +1,9 @@
 import type { Address } from "../../Address.ts"
 import type { Rumor } from "../../Strategy.ts"
-import type { Message } from "../base/message.ts"
 import type { ProtocolContext } from "../base/protocol.ts"
 import type { RumorClock } from "./environment.ts"
 import type * as Wire from "./messages.ts"
-import { packIds } from "./messages.ts"
+import { type Message, packIds } from "./messages.ts"
 import { idsThatFit, maxRumorSize, sizeOf } from "./messageSizes.ts"
 import { countControl, countPayload, type Counts } from "./spreadCounts.ts"
 
@@ -26,7 +25,7 @@ export interface PushOptions {
 
 /** Sends rumors, announcements and requests, and counts them. */
 export class RumorSender {
-  readonly #context: ProtocolContext
+  readonly #context: ProtocolContext<Message>
   readonly #clock: RumorClock
   /** The number of payload bytes that each peer got since `#burstsSince`. */
   #bursts = new Map<Address, number>()
@@ -43,7 +42,7 @@ export class RumorSender {
     readonly size: number
   } | undefined
 
-  constructor(context: ProtocolContext, clock: RumorClock) {
+  constructor(context: ProtocolContext<Message>, clock: RumorClock) {
     this.#context = context
     this.#clock = clock
   }

@@ -1,4 +1,4 @@
-import type { Message } from "../base/message.ts"
+import type { Message } from "./messages.ts"
 import { sizeOf } from "./messageSizes.ts"
 import { empty, type SpreadReport } from "./spreadReport.ts"
 

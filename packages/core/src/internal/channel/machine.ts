@@ -10,8 +10,7 @@
  * prevent a delayed duplicate of a message from opening the channel again.
  */
 import type { Address } from "../../Address.ts"
-import type { Message } from "../base/message.ts"
-import type { Machine, MemberChange, Protocol, ProtocolContext } from "../base/protocol.ts"
+import type { Machine, MemberChange, Protocol, ProtocolContext, Sender } from "../base/protocol.ts"
 import { Channel, type EndReason, type Handlers, maxPieces, type Piece } from "./channel.ts"
 import {
   type ChannelAccept,
@@ -19,7 +18,8 @@ import {
   type ChannelData,
   type ChannelOpen,
   type ChannelReset,
-  maxPieceSize
+  maxPieceSize,
+  Message
 } from "./messages.ts"
 
 // All times are in milliseconds, all sizes in bytes.
@@ -83,8 +83,8 @@ export interface Options {
 
 const noHandlers: Handlers = { onBytes: () => {}, onEnd: () => {} }
 
-export class ChannelMachine implements Machine {
-  readonly #context: ProtocolContext
+export class ChannelMachine implements Machine<Message> {
+  readonly #context: ProtocolContext<Message>
   readonly #options: Options
   readonly #channels = new Map<number, Channel>()
   /**
@@ -95,7 +95,7 @@ export class ChannelMachine implements Machine {
   /** The last known incarnation of each live member. */
   readonly #incarnations = new Map<string, number>()
 
-  constructor(context: ProtocolContext, options: Options) {
+  constructor(context: ProtocolContext<Message>, options: Options) {
     this.#context = context
     this.#options = options
   }
@@ -169,7 +169,7 @@ export class ChannelMachine implements Machine {
     this.endAll()
   }
 
-  receive(from: Address, message: Message): void {
+  receive({ address: from }: Sender, message: Message): void {
     switch (message._tag) {
       case "ChannelOpen":
         return this.#onOpen(from, message)
@@ -184,7 +184,7 @@ export class ChannelMachine implements Machine {
     }
   }
 
-  respond(_from: Address, message: Message): Message | undefined {
+  respond(_sender: Sender, message: Message): Message | undefined {
     return message._tag === "ChannelData" ? this.#onData(message, true) : undefined
   }
 
@@ -353,8 +353,9 @@ export class ChannelMachine implements Machine {
 
   /** Sends a message in a datagram. If the receiver is this node itself, the message is handled directly. */
   #sendTo(to: Address, message: Message): void {
-    if (to === this.#context.address) this.#context.defer(() => this.receive(to, message))
-    else this.#context.send(to, message)
+    if (to === this.#context.address) {
+      this.#context.defer(() => this.receive({ address: to, member: undefined }, message))
+    } else this.#context.send(to, message)
   }
 
   #timeout({ repeats, roundTrip }: Channel): number {
@@ -531,9 +532,10 @@ const next = (number: number): number => (number + 1) >>> 0
 const distance = (from: number, to: number): number => (to - from) | 0
 
 /** Makes the channel protocol that a node runs. */
-export const makeProtocol = (options: Options): Protocol<ChannelMachine> => ({
+export const makeProtocol = (options: Options): Protocol<Message, ChannelMachine> => ({
   name: "channels",
-  handles: ["ChannelOpen", "ChannelAccept", "ChannelData", "ChannelAck", "ChannelReset"],
+  messages: Message,
+  accepts: "Anyone",
   probes: ["ChannelOpen", "ChannelData"],
   make: (context) => new ChannelMachine(context, options)
 })

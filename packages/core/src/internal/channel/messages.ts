@@ -86,4 +86,6 @@ export const ChannelReset = Schema.TaggedStruct("ChannelReset", {
 })
 
 /** The union of all messages in this module. */
-export const members = [ChannelOpen, ChannelAccept, ChannelData, ChannelAck, ChannelReset] as const
+export const Message = Schema.Union([ChannelOpen, ChannelAccept, ChannelData, ChannelAck, ChannelReset])
+
+export type Message = typeof Message.Type

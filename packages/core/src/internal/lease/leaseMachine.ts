@@ -9,15 +9,14 @@
  * - A node can only extend a lease that has not ended. Once a lease has ended, the node must acquire it again, with a
  *   new fencing token.
  */
-import type { Address } from "../../Address.ts"
 import { fnv1a } from "../base/hash.ts"
-import type { Message } from "../base/message.ts"
-import type { Machine, Protocol, ProtocolContext } from "../base/protocol.ts"
+import type { Machine, Protocol, ProtocolContext, Sender } from "../base/protocol.ts"
 import {
   leaseActions,
   type LeaseRequest,
   type LeaseResponse,
   maxLeaseNamesSize,
+  Message,
   packLeaseNames,
   unpackLeaseNames
 } from "./messages.ts"
@@ -106,8 +105,8 @@ interface State {
   token: number
 }
 
-export class LeaseMachine implements Machine {
-  readonly #context: ProtocolContext
+export class LeaseMachine implements Machine<Message> {
+  readonly #context: ProtocolContext<Message>
   readonly #options: Options
   readonly #isVoter: boolean
   /** Hash of the options that all nodes must share. */
@@ -128,7 +127,7 @@ export class LeaseMachine implements Machine {
   /** The last time that a majority of the voters answered. */
   #lastMajorityAt: number
 
-  constructor(context: ProtocolContext, options: Options, previous: LeaseMachine | undefined) {
+  constructor(context: ProtocolContext<Message>, options: Options, previous: LeaseMachine | undefined) {
     this.#context = context
     this.#options = options
     this.#isVoter = options.voters.includes(context.id)
@@ -411,7 +410,7 @@ export class LeaseMachine implements Machine {
   // messages
   // ---------------------------------------------------------------------------
 
-  receive(_from: Address, message: Message): void {
+  receive(_sender: Sender, message: Message): void {
     this.#expire()
     switch (message._tag) {
       case "LeaseRequest":
@@ -489,8 +488,9 @@ const split = (
   return [...split(names.slice(0, half), room), ...split(names.slice(half), room)]
 }
 
-export const makeProtocol = (options: Options): Protocol<LeaseMachine> => ({
+export const makeProtocol = (options: Options): Protocol<Message, LeaseMachine> => ({
   name: "lease",
-  handles: ["LeaseRequest", "LeaseResponse", "LeaseMismatch"],
+  messages: Message,
+  accepts: "Proven",
   make: (context, previous) => new LeaseMachine(context, options, previous)
 })

@@ -162,3 +162,8 @@ export const LeaseMismatch = Schema.TaggedStruct("LeaseMismatch", {
   /** The lease duration that the sender is configured with, in milliseconds. */
   duration: Uint32.pipe(fieldId(3))
 })
+
+/** The messages of the lease protocol. */
+export const Message = Schema.Union([LeaseRequest, LeaseResponse, LeaseMismatch])
+
+export type Message = typeof Message.Type

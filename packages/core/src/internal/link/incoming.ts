@@ -4,6 +4,7 @@
  */
 import { type Address, parts } from "../../Address.ts"
 import * as GossipMetrics from "../../GossipMetrics.ts"
+import { type AnyMessage, codecOf, kindAt } from "../base/codec.ts"
 import type { Counters } from "../base/counters.ts"
 import { DuplicateFilter } from "../base/duplicateFilter.ts"
 import {
@@ -13,31 +14,37 @@ import {
   decode,
   type Decoded,
   decodeMessages,
-  decodeRequest,
-  type Deduplication,
+  type Decoder,
+  decodeSingle,
   describeForeignVersion,
-  encode,
+  endOfMessage,
+  headerSize,
   recipientHash,
   refusalOf,
   versionOf
 } from "../base/frame.ts"
 import { Fingerprint } from "../base/hash.ts"
-import type { Message, Tag } from "../base/message.ts"
 import type { RandomSource } from "../base/protocol.ts"
-import { tagAt } from "../membership/swim/probeCodec.ts"
+import { type AnswerLimit, encodeMessage, Message } from "./messages.ts"
+import { decodeFor, type Route, type Routes } from "./routes.ts"
 
 /** Minimum number of recent messages that the duplicate filter remembers. */
 const seenCapacity = 1024
 
+/** A decoded message. */
+interface Routed {
+  readonly route: Route
+  readonly message: AnyMessage
+  /** A hash of the encoded message, if it is idempotent. Copies of a message have the same hash. */
+  readonly fingerprint: number
+}
+
 /** A message that a peer has sent in a datagram, or in a tunnel. */
-export interface Incoming {
+export interface Incoming extends Routed {
   readonly from: Address
-  readonly message: Message
   readonly encoded: Uint8Array
   /** Whether the message proves that its sender can be reached at the address `from`. */
   readonly isProof: boolean
-  /** A hash of the encoded message. Copies of a message have the same hash. */
-  readonly fingerprint: number
 }
 
 export interface Options {
@@ -48,24 +55,38 @@ export interface Options {
   readonly cluster: number
   readonly random: RandomSource
   readonly counters: Counters
-  /** Returns whether a second copy of a message of this kind has no effect. */
-  readonly isIdempotent: (tag: Tag) => boolean
+  readonly routes: Routes
   /** Logs a warning, at most one per minute for each subject. */
   readonly warn: (subject: string, text: string) => void
 }
 
-/**
- * A request from a peer. If `message` is undefined, the node answers with `refusal`. If `refusal` is undefined as well,
- * the node closes the stream.
- */
-export interface IncomingRequest {
-  readonly message: Message | undefined
-  /** Maximum size of the response, in bytes. */
-  readonly limit: number
+export interface IncomingRequest extends Routed {
+  readonly prefix: typeof AnswerLimit.Type | undefined
+}
+
+/** The response to a request that no protocol gets. `undefined` closes the stream. */
+interface Refused {
   readonly refusal: Uint8Array | undefined
 }
 
-const closed: IncomingRequest = { message: undefined, limit: 0, refusal: undefined }
+const closed: Refused = { refusal: undefined }
+
+/** Maximum size of an `AnswerLimit`, in bytes. */
+const maxLimitSize = 512
+
+/** Decodes a request: a frame with one message, and optionally an `AnswerLimit` before it. */
+export const readRequest = <A>(
+  cluster: number,
+  frame: Uint8Array,
+  decoder: Decoder<A>
+): Decoded<A> & { readonly prefix?: typeof AnswerLimit.Type } => {
+  const end = refusalOf(cluster, frame) === undefined ? endOfMessage(frame, headerSize) : Infinity
+  const hasPrefix = end <= headerSize + maxLimitSize && endOfMessage(frame, end) === frame.length
+  const prefix = hasPrefix ? codecOf(Message).decode(frame.subarray(headerSize, end)) : undefined
+  return prefix?._tag === "AnswerLimit"
+    ? { ...decodeMessages(frame, end, decoder), prefix }
+    : decodeSingle(cluster, frame, decoder)
+}
 
 export class Receiver {
   readonly #options: Options
@@ -74,19 +95,28 @@ export class Receiver {
   readonly #ownSeed: number
   readonly #seen = new DuplicateFilter(seenCapacity)
   readonly #hash: Fingerprint
+  /** The route and the fingerprint of the message that is being decoded. */
+  #route: Route | undefined
   #fingerprint = 0
-  #fingerprints: Array<number> = []
-  readonly #deduplication: Deduplication = {
-    isKnown: (bytes, start, end) => {
-      // do not look for copies of probes, because each probe has a different nonce
-      const probe = tagAt(bytes, start)
-      if (probe !== undefined && !this.#options.isIdempotent(probe)) return false
-      this.#fingerprint = this.#hash.of(bytes, start, end)
+  readonly #decoder: Decoder<Routed> = {
+    skips: (frame, start, end) => {
+      this.#route = this.#options.routes.at(frame, start)
+      if (this.#route === undefined && kindAt(frame, start) !== undefined) {
+        this.#drop("Unexpected")
+        return true
+      }
+      if (this.#route?.isIdempotent !== true) return false
+      this.#fingerprint = this.#hash.of(frame, start, end)
       const isKnown = this.#seen.has(this.#fingerprint)
       if (isKnown) this.#options.counters.duplicates.count++
       return isKnown
     },
-    onDecoded: () => this.#fingerprints.push(this.#fingerprint)
+    decode: (bytes) => {
+      const route = this.#route
+      if (route === undefined) return undefined
+      const message = decodeFor(route.endpoint.protocol, bytes)
+      return message && { route, message, fingerprint: this.#fingerprint }
+    }
   }
 
   constructor(options: Options) {
@@ -108,7 +138,7 @@ export class Receiver {
       this.#drop(refusal)
       return []
     }
-    return this.#messages(from, true, () => decode(cluster, payload, this.#deduplication))
+    return this.#messages(from, true, decode(cluster, payload, this.#decoder))
   }
 
   /**
@@ -117,25 +147,24 @@ export class Receiver {
    * @param isResponse whether this node has opened the stream
    */
   tunnel(from: Address, messages: Uint8Array, isResponse: boolean): ReadonlyArray<Incoming> {
-    return this.#messages(from, isResponse, () => decodeMessages(messages, 0, this.#deduplication))
+    return this.#messages(from, isResponse, decodeMessages(messages, 0, this.#decoder))
   }
 
-  #messages(from: Address, isProof: boolean, read: () => Decoded): ReadonlyArray<Incoming> {
-    this.#fingerprints = []
-    const { dropped, encoded, messages } = read()
+  #messages(from: Address, isProof: boolean, { dropped, encoded, messages }: Decoded<Routed>): ReadonlyArray<Incoming> {
     for (const reason of dropped) this.#drop(reason)
-    return messages.map((message, index) => ({
+    return messages.map(({ fingerprint, message, route }, index) => ({
       from,
       message,
       encoded: encoded[index]!,
       isProof,
-      fingerprint: this.#fingerprints[index]!
+      route,
+      fingerprint
     }))
   }
 
   /** Records that a message was handled. From now on, the node drops copies of this message. */
-  handled({ fingerprint, message }: Incoming): void {
-    if (this.#options.isIdempotent(message._tag)) this.#seen.add(fingerprint)
+  handled({ fingerprint, route }: Incoming): void {
+    if (route.isIdempotent) this.#seen.add(fingerprint)
   }
 
   /**
@@ -143,7 +172,7 @@ export class Receiver {
    *
    * @param isSeed whether this node answers requests that are addressed to the seed at its address
    */
-  request(from: Address, bytes: Uint8Array, isSeed: boolean): IncomingRequest {
+  request(from: Address, bytes: Uint8Array, isSeed: boolean): IncomingRequest | Refused {
     const { cluster, clusterName, counters, warn } = this.#options
     counters.add(GossipMetrics.exchangeBytes, { direction: "in" }, bytes.length)
     const refusal = refusalOf(cluster, bytes, this.#own) && refusalOf(cluster, bytes, this.#ownAddress) &&
@@ -156,7 +185,7 @@ export class Receiver {
       this.#drop(refusal)
       this.#warnOfVersion(from, bytes)
       // answer with an empty frame, because its header tells the peer which protocol version this node uses
-      return { ...closed, refusal: assemble(cluster, []) }
+      return { refusal: assemble(cluster, []) }
     }
     if (refusal === "ForeignCluster") {
       this.#drop(refusal)
@@ -167,11 +196,11 @@ export class Receiver {
         `refused a node at ${host}: it belongs to another cluster (hash ${theirs}) than this node ("${clusterName}"). ` +
           "Give both the same `cluster`, or remove the address of this node from its seeds"
       )
-      return { ...closed, refusal: encode(cluster, { _tag: "OtherCluster", cluster: clusterName }) }
+      return { refusal: assemble(cluster, [encodeMessage({ _tag: "OtherCluster", cluster: clusterName })]) }
     }
-    const { dropped, limit, messages: [message] } = decodeRequest(cluster, bytes)
+    const { dropped, messages: [request], prefix } = readRequest(cluster, bytes, this.#decoder)
     for (const reason of dropped) this.#drop(reason)
-    return { message, limit, refusal: undefined }
+    return request === undefined ? closed : { ...request, prefix }
   }
 
   /**

@@ -6,7 +6,8 @@
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
 import { Address } from "../../Address.ts"
-import { Uint32 } from "../base/fields.ts"
+import { codecOf } from "../base/codec.ts"
+import { ClusterName, NodeId, Uint32 } from "../base/fields.ts"
 
 /** Maximum size of the messages in one {@link Tunnel}, in bytes. */
 export const maxTunnelSize = 65_536
@@ -36,3 +37,31 @@ export const Tunnel = Schema.TaggedStruct("Tunnel", {
   /** Encoded messages in the same format as in a frame, but without the header. */
   messages: bytes.pipe(fieldId(2))
 })
+
+/** Refuses a request from a node that belongs to another cluster. */
+export const OtherCluster = Schema.TaggedStruct("OtherCluster", {
+  /** The cluster name of the refusing node. */
+  cluster: ClusterName.pipe(fieldId(1))
+})
+
+/** Refuses a request over a stream until the requester has sent an `Introduction`. */
+export const Cookie = Schema.TaggedStruct("Cookie", { cookie: Uint32.pipe(fieldId(1)) })
+
+/**
+ * Comes before a request, and limits the size of the answer in bytes. The requester derives the limit from the speed of
+ * the link. Only an answer that cannot be divided may be larger.
+ */
+export const AnswerLimit = Schema.TaggedStruct("AnswerLimit", {
+  bytes: Uint32.pipe(fieldId(1)),
+  /** The name and the advertised address of the requester. Absent if the protocol accepts anyone. */
+  id: Schema.optionalKey(NodeId).pipe(fieldId(2)),
+  address: Schema.optionalKey(Address).pipe(fieldId(3))
+})
+
+/** The messages of the link layer. */
+export const Message = Schema.Union([PathProbe, PathAck, Tunnel, OtherCluster, Cookie, AnswerLimit])
+
+export type Message = typeof Message.Type
+
+/** Encodes a message of the link layer. */
+export const encodeMessage = (message: Message): Uint8Array => codecOf(Message).encode(message)

@@ -8,10 +8,9 @@
  * reason. As long as a path works, this module causes no further traffic.
  */
 import { type Address, parts } from "../../Address.ts"
-import { encodeMessage, headerSize } from "../base/frame.ts"
-import type { Message } from "../base/message.ts"
-import type { Machine, ProtocolContext } from "../base/protocol.ts"
-import type { PathAck, PathProbe } from "./messages.ts"
+import { headerSize } from "../base/frame.ts"
+import type { ProtocolContext } from "../base/protocol.ts"
+import { encodeMessage, type Message, type PathAck, type PathProbe } from "./messages.ts"
 import { Senders } from "./senders.ts"
 import { type Fill, Tunnels } from "./tunnels.ts"
 
@@ -115,9 +114,14 @@ class Path {
   }
 }
 
-export class Paths implements Machine {
+type Context = Pick<
+  ProtocolContext<Message>,
+  "address" | "now" | "random" | "send" | "request" | "setTimer" | "count" | "log" | "warn"
+>
+
+export class Paths {
   readonly senders = new Senders()
-  readonly #context: ProtocolContext
+  readonly #context: Context
   readonly #tunnels: Tunnels
   /** The maximum datagram size that the transport allows. */
   readonly #maxSize: number
@@ -136,7 +140,7 @@ export class Paths implements Machine {
   #tunnelAt = Infinity
 
   /** @param options.nameOf returns the name of the live member at an address */
-  constructor(context: ProtocolContext, options: {
+  constructor(context: Context, options: {
     readonly address: Address
     readonly maxDatagramSize: number
     readonly maxExchangeSize: number
@@ -147,8 +151,6 @@ export class Paths implements Machine {
     this.#nameOf = options.nameOf
     this.#tunnels = new Tunnels(options)
   }
-
-  start(): void {}
 
   /** Returns the size of the largest datagram that the node sends to an address. */
   limit(to: Address): number {
@@ -424,6 +426,17 @@ export class Paths implements Machine {
     })
   }
 
+  /**
+   * Finds out whether a member sends its datagrams from this source. The source names its advertised address, and a
+   * probe to that address verifies the answer.
+   *
+   * @param maySend returns whether the source may get a datagram of this size
+   */
+  identify(source: Address, maySend: (size: number) => boolean): void {
+    if (!this.senders.mayAsk(source, this.#context.now, answerTimeout)) return
+    if (maySend(headerSize + encodeMessage(this.#probe(0xffff_ffff)).length)) this.#inquire(source)
+  }
+
   /** Asks the sender of a datagram which address it advertises. */
   #inquire(source: Address): void {
     const nonce = this.#nonce()
@@ -452,7 +465,9 @@ export class Paths implements Machine {
     this.senders.claims(source, sender)
     const path = this.#checks.get(nonce)
     if (path === undefined) {
-      if (this.senders.introduced(source, nonce, sender)) this.#startDetour(source, sender)
+      if (!this.senders.isAnswer(source, nonce)) return
+      if (this.senders.introduced(source, sender)) this.#startDetour(source, sender)
+      else if (source !== sender && this.#nameOf(sender) !== undefined) this.#doubt(this.#path(sender), 0)
       return
     }
     // ignore the answer if a different node now has this address

@@ -3,21 +3,16 @@ import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Semaphore from "effect/Semaphore"
+import type { Address } from "../../Address.ts"
 import * as GossipMetrics from "../../GossipMetrics.ts"
 import type { Transport, TransportError } from "../../Transport.ts"
+import { type AnyMessage, codecOf } from "../base/codec.ts"
 import type { Counters } from "../base/counters.ts"
-import {
-  assemble,
-  clusterHash,
-  clusterOf,
-  decodeSingle,
-  describeForeignVersion,
-  encodeMessage,
-  versionOf
-} from "../base/frame.ts"
-import type { Message } from "../base/message.ts"
-import type { Actor, Lookup, MachineContext, Request } from "../node/actor.ts"
+import { assemble, clusterHash, clusterOf, decodeSingle, describeForeignVersion, versionOf } from "../base/frame.ts"
 import type { ExchangeSizes } from "./exchangeSizes.ts"
+import type { Link, Request } from "./link.ts"
+import { encodeMessage, Message } from "./messages.ts"
+import { decodeFor, encodeFor } from "./routes.ts"
 
 /** Up to `waitingRequests * maxExchanges` requests can wait in the queue for a free slot. */
 const waitingRequests = 8
@@ -25,23 +20,34 @@ const waitingRequests = 8
 /** The maximum duration of a lookup. The membership protocol looks up the name again later. */
 const lookupTimeout = "10 seconds"
 
+/** A lookup of a host name for a state machine. */
+export interface Lookup {
+  readonly name: Address
+  readonly onResolved: (addresses: ReadonlyArray<Address>, problem: string) => void
+}
+
+const cookieOf = (bytes: Uint8Array): Message | undefined => {
+  const message = codecOf(Message).decode(bytes)
+  return message?._tag === "Cookie" ? message : undefined
+}
+
 interface Options {
   readonly id: string
   /** The name of the cluster. */
   readonly cluster: string
   readonly maxExchanges: number
   readonly transport: Transport["Service"]
-  readonly actor: Actor
+  readonly link: Link
   readonly counters: Counters
   readonly exchangeSizes: ExchangeSizes
   /** Runs a state machine's callback in a later step. */
-  readonly callback: (context: MachineContext, callback: () => void) => Effect.Effect<void>
+  readonly callback: (callback: () => void) => Effect.Effect<void>
   /** Logs a warning, at most one per minute for each subject. */
   readonly warn: (subject: string, text: string) => void
 }
 
 interface Outcome {
-  readonly response: Message | undefined
+  readonly response: AnyMessage | undefined
   readonly problem: string
 }
 
@@ -53,7 +59,7 @@ const failed = (problem: string): Outcome => ({ response: undefined, problem })
  */
 const refusingCluster = (response: Uint8Array): string | undefined => {
   const cluster = clusterOf(response)
-  const { messages: [message] } = decodeSingle(cluster, response)
+  const { messages: [message] } = decodeSingle(cluster, response, codecOf(Message))
   return message?._tag === "OtherCluster" && clusterHash(message.cluster) === cluster ? message.cluster : undefined
 }
 
@@ -69,22 +75,25 @@ const guarded = <A>(effect: Effect.Effect<A, TransportError>, what: string, onFa
   )
 
 export const make = Effect.fnUntraced(function*(options: Options) {
-  const { actor, callback, counters, exchangeSizes, transport, warn } = options
+  const { callback, counters, exchangeSizes, link, transport, warn } = options
   const clock = yield* Clock.Clock
   const now = (): number => Number(clock.monotonicTimeNanosUnsafe()) / 1_000_000
   const permits = yield* Semaphore.make(options.maxExchanges)
   const cluster = clusterHash(options.cluster)
   let open = 0
 
-  const exchange = Effect.fn("gossip.exchange")(function*({ message, recipient, to }: Request) {
+  const exchange = Effect.fn("gossip.exchange")(function*({ message, protocol, recipient, to }: Request) {
     yield* Effect.annotateCurrentSpan({ node: options.id, to, kind: message._tag })
     // copy the message, because the encoder reuses its buffer
-    const encoded = encodeMessage(message).slice()
+    const encoded = encodeFor(protocol, message).slice()
     const bytes = exchangeSizes.answer(to)
-    const limit = bytes < transport.maxExchangeSize ? [encodeMessage({ _tag: "AnswerLimit", bytes })] : []
+    const self = protocol.accepts === "Anyone" ? undefined : { id: options.id, address: transport.address }
+    const limit = self !== undefined || bytes < transport.maxExchangeSize
+      ? [encodeMessage({ _tag: "AnswerLimit", bytes, ...self })]
+      : []
     const frame = assemble(cluster, [...limit, encoded], recipient)
     counters.add(GossipMetrics.exchangeBytes, { direction: "out" }, frame.length)
-    const route = actor.paths.senders.route(to)
+    const route = link.paths.senders.route(to)
     const startedAt = now()
     const response = yield* Effect.tapError(
       transport.exchange(route, frame),
@@ -92,10 +101,12 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     )
     exchangeSizes.succeeded(to, frame.length, response.length, now() - startedAt)
     counters.add(GossipMetrics.exchangeBytes, { direction: "in" }, response.length)
-    const { dropped, messages } = decodeSingle(cluster, response)
-    for (const reason of dropped) actor.drop(reason)
+    const { dropped, messages } = decodeSingle(cluster, response, {
+      decode: (bytes) => decodeFor(protocol, bytes) ?? cookieOf(bytes)
+    })
+    for (const reason of dropped) counters.count(GossipMetrics.drops, "reason", reason)
     if (messages.length === 1) {
-      actor.paths.connected(route)
+      link.paths.connected(route)
       return { response: messages[0], problem: "" }
     }
     if (dropped.includes("ForeignVersion")) {
@@ -120,7 +131,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
      */
     send: (request: Request): Effect.Effect<void> => {
       if (open >= options.maxExchanges * (1 + waitingRequests)) {
-        return callback(request.context, () => request.onResponse(undefined, "too many requests are open"))
+        return callback(() => request.onResponse(undefined, "too many requests are open"))
       }
       open++
       return guarded<Outcome>(permits.withPermit(exchange(request)), "a request", failed).pipe(
@@ -129,17 +140,14 @@ export const make = Effect.fnUntraced(function*(options: Options) {
             direction: "out",
             result: response === undefined ? "failed" : "answered"
           })
-          return callback(request.context, () => {
-            if (response?._tag === "Tunnel") actor.receiveTunnel(request.to, response.messages, true)
-            request.onResponse(response, problem)
-          })
+          return callback(() => request.onResponse(response, problem))
         }),
         Effect.onExit(() => Effect.sync(() => open--))
       )
     },
 
     /** Looks up a name, and runs its callback in a later step. */
-    resolve: ({ context, name, onResolved }: Lookup): Effect.Effect<void> =>
+    resolve: ({ name, onResolved }: Lookup): Effect.Effect<void> =>
       guarded(
         Effect.timeoutOrElse(Effect.map(transport.resolve(name), (addresses) => ({ addresses, problem: "" })), {
           duration: lookupTimeout,
@@ -148,7 +156,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
         `the lookup of ${name}`,
         (problem) => ({ addresses: [], problem })
       ).pipe(
-        Effect.flatMap(({ addresses, problem }) => callback(context, () => onResolved(addresses, problem)))
+        Effect.flatMap(({ addresses, problem }) => callback(() => onResolved(addresses, problem)))
       )
   }
 })

@@ -79,12 +79,17 @@ export class Senders {
    * missing peer.
    */
   isUnknown(source: Address, now: number): boolean {
-    if (this.#missing.size === 0 || this.#advertised.has(source) || this.#missing.has(source)) return false
+    return this.#missing.size > 0 && this.mayAsk(source, now, inquiryInterval)
+  }
+
+  /** Returns whether the node may ask a source now. Questions to one source are `interval` milliseconds apart. */
+  mayAsk(source: Address, now: number, interval: number): boolean {
+    if (this.#advertised.has(source) || this.#missing.has(source)) return false
     const asked = this.#inquiries.get(source)
-    if (asked !== undefined) return now - asked.at >= inquiryInterval
+    if (asked !== undefined) return now - asked.at >= interval
     if (this.#inquiries.size < maxInquiries) return true
     for (const [oldest, { at }] of this.#inquiries) {
-      if (now - at < inquiryInterval) return false
+      if (now - at < interval) return false
       this.#inquiries.delete(oldest)
       break
     }
@@ -106,9 +111,14 @@ export class Senders {
     if (source === advertised && known !== undefined) this.#forgetSource(known)
   }
 
+  /** Returns whether a nonce answers the last question to a source. */
+  isAnswer(source: Address, nonce: number): boolean {
+    return this.#inquiries.get(source)?.nonce === nonce
+  }
+
   /** Called when a sender has answered with its advertised address. Returns whether the sender is a missing peer. */
-  introduced(source: Address, nonce: number, advertised: Address): boolean {
-    if (this.#inquiries.get(source)?.nonce !== nonce || !this.#missing.has(advertised)) return false
+  introduced(source: Address, advertised: Address): boolean {
+    if (!this.#missing.has(advertised)) return false
     this.#missing.delete(advertised)
     this.learn(advertised, source)
     this.#detours.add(advertised)

@@ -6,8 +6,7 @@
  */
 import type { Address } from "../../Address.ts"
 import { headerSize } from "../base/frame.ts"
-import type { Message } from "../base/message.ts"
-import { maxTunnelSize } from "./messages.ts"
+import { maxTunnelSize, type Message } from "./messages.ts"
 
 /**
  * Minimum time between the starts of two exchanges on the same {@link Lane}, in milliseconds. Messages that arrive in

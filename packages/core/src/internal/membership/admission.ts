@@ -5,18 +5,16 @@
  * the reporting member confirms it. Responses to this node's own requests need no confirmation.
  */
 import { type Address, parts } from "../../Address.ts"
-import type { MemberUpdate, Message, Tag } from "../base/message.ts"
-import type { Gate, Verdict } from "../base/protocol.ts"
+import type { Verdict } from "../base/protocol.ts"
 import { RateLimit } from "../base/rateLimit.ts"
 import { RecentMap } from "../base/recentMap.ts"
 import type { Introduction } from "./admissionMessages.ts"
 import type { Member } from "./member.ts"
 import type { MembershipState, Source } from "./membershipState.ts"
 import { keyOf } from "./memberTable.ts"
+import type { MemberUpdate } from "./messages.ts"
+import type { Message } from "./protocol.ts"
 import type { UpdateRules } from "./updateRules.ts"
-
-/** The messages that each membership protocol passes to its verifier. */
-export const verifierTags: ReadonlyArray<Tag> = ["Verify", "Verified"]
 
 /**
  * Time that a joining node has to answer the probe, in milliseconds. A node that misses this deadline is sent a cookie,
@@ -35,7 +33,7 @@ const maxUnreachable = 8
 
 type Subject = Pick<Member, "id" | "address">
 
-export class Admission implements Gate {
+export class Admission {
   readonly #state: MembershipState
   readonly #rules: UpdateRules
   /** Maps each host from which a member has opened a stream, for example a NAT gateway, to that member's table key. */
@@ -101,16 +99,15 @@ export class Admission implements Gate {
   check(host: string, isTrusted: boolean, request: Message, decide: (verdict: Verdict) => void): void {
     // always answer a ping, because the ack is no larger than the ping
     if (request._tag === "Ping") return decide("Serve")
-    this.#state.beginStep()
     if (request._tag === "Introduction") return decide(this.#onIntroduction(host, request))
     const isMember = isTrusted || this.#state.table.get(this.#hosts.get(host) ?? "") !== undefined
     const joiner = joinerOf(request)
     if (joiner === undefined) {
       // a member can share its host with other processes, so also check the name in a sync
-      const isNamed = request._tag !== "SyncRequest" || !this.#state.defences.responses || this.#isAdmitted(request)
+      const isNamed = request._tag !== "SyncRequest" || this.#isAdmitted(request)
       return decide(isMember && isNamed ? "Serve" : this.#challenge())
     }
-    if (!this.#state.defences.admission || isMember && this.#isAdmitted(joiner)) return decide("Serve")
+    if (isMember && this.#isAdmitted(joiner)) return decide("Serve")
     this.#probeJoiner(host, joiner, decide)
   }
 
@@ -140,11 +137,11 @@ export class Admission implements Gate {
     return this.#state.verifier.token(`cookie ${Math.floor(this.#state.now / cookieTime) - age}`)
   }
 
-  #challenge(): Message {
+  #challenge() {
     return { _tag: "Cookie", cookie: this.#cookie(0) }
   }
 
-  #onIntroduction(host: string, { cookie, self }: typeof Introduction.Type): Verdict {
+  #onIntroduction(host: string, { cookie, self }: typeof Introduction.Type): "Refuse" | Message {
     const { context, now } = this.#state
     const isValid = cookie === this.#cookie(0) || cookie === this.#cookie(1)
     if (!isValid || !this.#isAdmitted(self) && !this.#unreachable.take(host, 1, now)) {

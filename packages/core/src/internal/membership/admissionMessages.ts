@@ -31,14 +31,13 @@ export const Verified = Schema.TaggedStruct("Verified", {
   known: Uint32.pipe(fieldId(2))
 })
 
-/** Refuses a request over a stream until the requester has sent an {@link Introduction}. */
-export const Cookie = Schema.TaggedStruct("Cookie", { cookie: Uint32.pipe(fieldId(1)) })
-
 /**
- * Answers a {@link Cookie} over a new stream. This lets a node answer even if it cannot receive datagrams or incoming
+ * Answers a `Cookie` over a new stream. This lets a node answer even if it cannot receive datagrams or incoming
  * connections.
  */
 export const Introduction = Schema.TaggedStruct("Introduction", {
   cookie: Uint32.pipe(fieldId(1)),
   self: Alive.pipe(fieldId(2))
 })
+
+export const admissionMessages = [Verify, Verified, Introduction] as const

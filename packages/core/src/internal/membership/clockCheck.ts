@@ -5,15 +5,16 @@
  * with a huge incarnation could make a name unusable forever. Cassandra refuses generations in the same way
  * (`MAX_GENERATION_DIFFERENCE`).
  */
-import type { MemberUpdate } from "../base/message.ts"
 import type { ProtocolContext } from "../base/protocol.ts"
 import { utc } from "../base/utc.ts"
+import type { MemberUpdate } from "./messages.ts"
+import type { Message } from "./protocol.ts"
 
 /** Largest accepted difference between an incarnation and the clock, in milliseconds. */
 export const maxAhead = 365 * 24 * 60 * 60 * 1000
 
 export class ClockCheck {
-  readonly #context: ProtocolContext
+  readonly #context: ProtocolContext<Message>
   /**
    * Difference between Unix time and the monotonic clock of the node. This difference never decreases, even if the wall
    * clock is set back.
@@ -23,7 +24,7 @@ export class ClockCheck {
   #presentOffset: number
   #hasWarned = false
 
-  constructor(context: ProtocolContext) {
+  constructor(context: ProtocolContext<Message>) {
     this.#context = context
     this.#offset = this.#presentOffset = context.wallClock - context.now
   }

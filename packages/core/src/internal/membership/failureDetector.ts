@@ -1,7 +1,7 @@
 /** The interface between a failure detector and the membership protocol that uses it. */
 import type { Address } from "../../Address.ts"
-import type { Message } from "../base/message.ts"
 import type { Entry } from "./memberTable.ts"
+import type { Message } from "./protocol.ts"
 
 /**
  * Finds members that have failed. The membership protocol does everything else: joining, spreading updates, comparing

@@ -5,11 +5,11 @@
  * The node keeps the addresses of the last dead members that it removed. One of these addresses is enough to find the
  * other part of a cluster after a partition that was longer than `deadRetention`.
  */
-import type { MemberUpdate } from "../base/message.ts"
 import type { Member } from "./member.ts"
 import type { Handlers, MembershipState } from "./membershipState.ts"
 import { type Entry, keyOf } from "./memberTable.ts"
 import { updatesOf } from "./memberUpdate.ts"
+import type { MemberUpdate } from "./messages.ts"
 import { isMissing, type UpdateRules } from "./updateRules.ts"
 
 /** Maximum number of members that this node notifies directly when an operator removes a member. */

@@ -3,14 +3,14 @@
  * only in their failure detector.
  */
 import type { Address } from "../../Address.ts"
-import type { MemberUpdate, Message, Tag } from "../base/message.ts"
-import type { Protocol, ProtocolContext } from "../base/protocol.ts"
-import { verifierTags } from "./admission.ts"
+import type { ProtocolContext, Sender } from "../base/protocol.ts"
 import type { FailureDetector, Verdicts } from "./failureDetector.ts"
 import type { SeedQuery } from "./joining.ts"
 import { BaseMachine, type MembershipMachine, type NodeOptions } from "./machine.ts"
 import type { MembershipState, Source } from "./membershipState.ts"
 import { type Entry, keyOf } from "./memberTable.ts"
+import type { MemberUpdate } from "./messages.ts"
+import type { Message } from "./protocol.ts"
 import type { Settings } from "./settings.ts"
 import { Suspicions, type SuspicionSettings } from "./suspicion.ts"
 import { type SyncSettings, TableSync } from "./tableSync.ts"
@@ -36,7 +36,7 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
   #isAwake = true
 
   constructor(
-    context: ProtocolContext,
+    context: ProtocolContext<Message>,
     settings: GossipMachineSettings & { readonly pauseTolerance: number },
     options: NodeOptions,
     makeDetector: MakeDetector<D>,
@@ -50,7 +50,7 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
       rules,
       joining,
       gossip: this.#gossip,
-      admission: this.gate,
+      admission: this.admission,
       updates: (room, isIncluded) => this.updates(room, isIncluded),
       nameAt: (address, isLive) => this.nameAt(address, isLive)
     }, settings)
@@ -68,16 +68,16 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
   // messages
   // ---------------------------------------------------------------------------
 
-  receive(from: Address, message: Message, encoded: Uint8Array): void {
+  receive({ address: from }: Sender, message: Message, encoded: Uint8Array): void {
     this.state.beginStep()
     switch (message._tag) {
       case "Alive":
       case "Suspect":
       case "Left":
-        return this.gate.receive(from, message, "gossip", encoded)
+        return this.admission.receive(from, message, "gossip", encoded)
       case "Dead": {
         if (!this.rules.isAuthentic(message)) return
-        this.gate.receive(from, message, "gossip", encoded)
+        this.admission.receive(from, message, "gossip", encoded)
         const entry = this.state.table.get(keyOf(message))
         const isSuspect = entry?.state.status === "Suspect" && entry.state.incarnation === message.incarnation
         // another node has declared the suspect dead, but this node accepts the death only if it gets no response from
@@ -97,7 +97,7 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
     }
   }
 
-  respond(from: Address, message: Message, limit: number): Message | undefined {
+  respond({ address: from }: Sender, message: Message, limit: number): Message | undefined {
     this.state.beginStep()
     return message._tag === "SyncRequest"
       ? this.#sync.respond(message, limit)
@@ -251,18 +251,3 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
     this.#sync.compare(from, hash, peer)
   }
 }
-
-/** Messages that both Swim and Heartbeat handle. */
-const updateTags: ReadonlyArray<Tag> = ["Alive", "Suspect", "Dead", "Left"]
-
-/** Makes a membership protocol from a failure detector. */
-export const gossipProtocol = (
-  options: Pick<Protocol<MembershipMachine>, "name" | "make" | "probes"> & {
-    /** Messages of the failure detector. */
-    readonly handles: ReadonlyArray<Tag>
-  }
-): Protocol<MembershipMachine> => ({
-  ...options,
-  handles: [...options.handles, ...updateTags, ...verifierTags, "SyncRequest", "SyncResponse"],
-  idempotent: updateTags
-})

@@ -1,9 +1,9 @@
 /** Starts the membership of a node, leaves the cluster, and joins again. */
 import type { Address } from "../../Address.ts"
-import type { MemberUpdate } from "../base/message.ts"
 import type { Forgetting } from "./forgetting.ts"
 import type { Joining, OnJoined } from "./joining.ts"
 import type { MembershipState } from "./membershipState.ts"
+import type { MemberUpdate } from "./messages.ts"
 import type { UpdateRules } from "./updateRules.ts"
 
 /** The functions that each protocol implements to take part in the cluster, and to leave it. */

@@ -4,8 +4,8 @@
  * `gossipMachine.ts` extends it for Swim and Heartbeat, and `majority/busMachine.ts` for ClusterBus.
  */
 import type { Address } from "../../Address.ts"
-import { maxMemberUpdates, type MemberUpdate, type Message } from "../base/message.ts"
-import type { Machine, ProtocolContext } from "../base/protocol.ts"
+import type { AnyMessage } from "../base/codec.ts"
+import type { Directory, Machine, ProtocolContext, Sender, Verdict } from "../base/protocol.ts"
 import { Admission } from "./admission.ts"
 import { type ForgetResult, Forgetting } from "./forgetting.ts"
 import type { NodeIdentity } from "./identity/signedContent.ts"
@@ -16,7 +16,9 @@ import type { MembershipEvent } from "./membershipEvent.ts"
 import { type Defences, type Handlers, MembershipState, type Source } from "./membershipState.ts"
 import type { Entry } from "./memberTable.ts"
 import { sizeOf, updatesOf } from "./memberUpdate.ts"
+import { maxMemberUpdates, type MemberUpdate } from "./messages.ts"
 import { type OnProbed, ProbeResults } from "./probeResults.ts"
+import type { Message } from "./protocol.ts"
 import type { Settings } from "./settings.ts"
 import { UpdateRules } from "./updateRules.ts"
 
@@ -31,7 +33,7 @@ export interface NodeOptions {
 }
 
 /** A running membership protocol, as `Membership` uses it. */
-export interface MembershipMachine extends Machine {
+export interface MembershipMachine extends Machine<Message> {
   readonly self: Member
   /** Returns all members, this node included. Each name occurs only once. */
   readonly members: () => Array<Member>
@@ -63,9 +65,10 @@ export interface MembershipMachine extends Machine {
 }
 
 /** The base class of all membership protocols. */
-export abstract class BaseMachine implements MembershipMachine, Handlers, Participation {
-  readonly gate: Admission
-  protected readonly context: ProtocolContext
+export abstract class BaseMachine implements MembershipMachine, Directory, Handlers, Participation {
+  readonly directory: Directory = this
+  protected readonly admission: Admission
+  protected readonly context: ProtocolContext<Message>
   protected readonly state: MembershipState
   protected readonly rules: UpdateRules
   protected readonly joining: Joining
@@ -75,7 +78,7 @@ export abstract class BaseMachine implements MembershipMachine, Handlers, Partic
   readonly #known: ReadonlyArray<MemberUpdate> | undefined
 
   constructor(
-    context: ProtocolContext,
+    context: ProtocolContext<Message>,
     settings: Settings,
     options: NodeOptions & { readonly votes?: boolean; readonly pauseTolerance: number },
     previous: MembershipMachine | undefined
@@ -89,7 +92,7 @@ export abstract class BaseMachine implements MembershipMachine, Handlers, Partic
       (entry) => this.#forgetting.remove(entry)
     )
     this.rules = new UpdateRules(this.state, this, () => this.#forgetting.startRepeating())
-    this.gate = new Admission(this.state, this.rules)
+    this.admission = new Admission(this.state, this.rules)
     this.#forgetting = new Forgetting(this.state, this.rules, this)
     this.joining = new Joining(this.state, this.#forgetting, {
       seeds: options.seeds,
@@ -105,7 +108,7 @@ export abstract class BaseMachine implements MembershipMachine, Handlers, Partic
   // functions that each protocol implements
   // ---------------------------------------------------------------------------
 
-  abstract receive(from: Address, message: Message, encoded: Uint8Array): void
+  abstract receive(sender: Sender, message: Message, encoded: Uint8Array): void
   abstract participate(isRejoining: boolean): void
   abstract sendLeave(): void
   abstract hasSentLeave(): boolean
@@ -156,6 +159,23 @@ export abstract class BaseMachine implements MembershipMachine, Handlers, Partic
     // on some systems the monotonic clock stops while the computer sleeps, so only the wall clock shows how long it
     // slept
     this.state.detectSleep(this.rules.clock.onClockSet())
+  }
+
+  // ---------------------------------------------------------------------------
+  // the link layer
+  // ---------------------------------------------------------------------------
+
+  isStranger(address: Address): boolean {
+    return this.admission.isStranger(address)
+  }
+
+  check(host: string, isTrusted: boolean, request: AnyMessage, decide: (verdict: Verdict) => void): void {
+    // admission treats the requests of all other protocols alike
+    this.admission.check(host, isTrusted, request as Message, decide)
+  }
+
+  introduction(cookie: number): Message | undefined {
+    return this.admission.introduction(cookie)
   }
 
   get isSeed(): boolean {

@@ -5,7 +5,7 @@
  */
 import * as Schema from "effect/Schema"
 import { Address } from "../../Address.ts"
-import { Incarnation, Metadata, NodeId } from "../base/message.ts"
+import { Incarnation, Metadata, NodeId } from "../base/fields.ts"
 
 /**
  * The status of a member:

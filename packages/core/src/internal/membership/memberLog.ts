@@ -4,10 +4,11 @@
  * Many members can change at once, for example when this node joins a large cluster. In this case, only the first
  * changes get a line each. A summary line counts the remaining changes.
  */
-import type { MemberUpdate } from "../base/message.ts"
 import type { ProtocolContext } from "../base/protocol.ts"
 import type { Member } from "./member.ts"
 import type { MembershipEvent } from "./membershipEvent.ts"
+import type { MemberUpdate } from "./messages.ts"
+import type { Message } from "./protocol.ts"
 
 /** Maximum number of lines in one period. */
 const maxLines = 20
@@ -28,13 +29,13 @@ type Tag = keyof typeof verbs
 const isLogged = (tag: string): tag is Tag => tag in verbs
 
 export class MemberLog {
-  readonly #context: ProtocolContext
+  readonly #context: ProtocolContext<Message>
   #lines = 0
   #since = -Infinity
   /** Number of changes that did not get a line of their own, for each kind of change. */
   #rest = new Map<Tag, number>()
 
-  constructor(context: ProtocolContext) {
+  constructor(context: ProtocolContext<Message>) {
     this.#context = context
   }
 

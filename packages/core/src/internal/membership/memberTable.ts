@@ -3,9 +3,9 @@ import * as Base64 from "effect/encoding/Base64"
 import type { Address } from "../../Address.ts"
 import { toText } from "../base/bytes.ts"
 import { fnv1a, fnv1aBytes, mix } from "../base/hash.ts"
-import { bucketsSize, type MemberUpdate } from "../base/message.ts"
 import type { Member } from "./member.ts"
 import { fromUpdate, isGone, type MemberState, merge, type Profile } from "./memberUpdate.ts"
+import { bucketsSize, type MemberUpdate } from "./messages.ts"
 
 const statusCode = { Alive: 1, Suspect: 2, Dead: 3, Left: 4 } as const
 

@@ -10,9 +10,9 @@
  * - The profile with the highest incarnation wins. Only the member itself announces its profile.
  */
 import type { Address } from "../../Address.ts"
-import type { Alive, MemberUpdate } from "../base/message.ts"
 import type { Status } from "./member.ts"
 import type { Entry } from "./memberTable.ts"
+import type { Alive, MemberUpdate } from "./messages.ts"
 
 /** With identities: the fields that prove who created an `Alive`. */
 export interface Proof {

@@ -5,7 +5,7 @@
  */
 import * as Schema from "effect/Schema"
 import { Address } from "../../Address.ts"
-import { NodeId } from "../base/message.ts"
+import { NodeId } from "../base/fields.ts"
 import { Member } from "./member.ts"
 
 const event = <const Tag extends string>(tag: Tag) => Schema.TaggedStruct(tag, { member: Member })

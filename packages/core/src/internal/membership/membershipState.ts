@@ -1,14 +1,15 @@
 /** State and operations that the parts of a membership protocol share. */
 import type { Address } from "../../Address.ts"
 import { wireVersion } from "../base/formatVersion.ts"
-import type { Alive, MemberUpdate, Message } from "../base/message.ts"
 import type { ProtocolContext, Recipient, Timer } from "../base/protocol.ts"
 import { type NodeIdentity, signUpdate } from "./identity/signedContent.ts"
 import type { Member } from "./member.ts"
 import type { MembershipEvent } from "./membershipEvent.ts"
 import { type Entry, MemberTable } from "./memberTable.ts"
 import { aliveOf } from "./memberUpdate.ts"
+import type { Alive, MemberUpdate } from "./messages.ts"
 import { PauseDetector } from "./pauseDetector.ts"
+import type { Message } from "./protocol.ts"
 import type { Settings } from "./settings.ts"
 import { Verifier } from "./verifier.ts"
 
@@ -78,7 +79,7 @@ export interface StateOptions {
 }
 
 export class MembershipState {
-  readonly context: ProtocolContext
+  readonly context: ProtocolContext<Message>
   readonly settings: Settings
   readonly table: MemberTable
   readonly self: Entry
@@ -109,7 +110,7 @@ export class MembershipState {
   readonly #unconfirmed = new Set<Entry>()
 
   constructor(
-    context: ProtocolContext,
+    context: ProtocolContext<Message>,
     settings: Settings,
     { defences, identity, metadata, onEvent, pauseTolerance, previous, votes }: StateOptions,
     handlers: Handlers,

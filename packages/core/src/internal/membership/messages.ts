@@ -1,8 +1,8 @@
-/** Updates about members. An update can be a separate message, or a part of another message. */
+/** Updates about members, and the push-pull sync. An update can be a separate message, or a part of another one. */
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
 import { Address } from "../../Address.ts"
-import { Incarnation, Metadata, NodeId, PublicKey, Signature, Uint32 } from "../base/fields.ts"
+import { Incarnation, Metadata, NodeId, PublicKey, refusingClock, Signature, Uint32 } from "../base/fields.ts"
 
 /** Maximum number of updates in one message. Larger tables need several syncs. */
 export const maxMemberUpdates = 65_536
@@ -72,3 +72,37 @@ export const MemberUpdate = Schema.Union([Alive, Suspect, Dead, Left])
 
 /** @since 0.1.0 */
 export type MemberUpdate = typeof MemberUpdate.Type
+
+/** Hash of the sender's member table. If the hashes of two nodes stay different for some time, the nodes sync. */
+export const TableHash = Uint32
+
+/** Size of the `buckets` field in {@link SyncRequest}, in bytes. The field holds 64 hashes of 32 bits each. */
+export const bucketsSize = 256
+
+const Buckets = Schema.Uint8Array.check(
+  Schema.makeFilter((bytes: Uint8Array) => bytes.length === bucketsSize || `${bucketsSize} bytes`)
+)
+
+const syncFields = {
+  id: NodeId.pipe(fieldId(1)),
+  address: Address.pipe(fieldId(2)),
+  table: TableHash.pipe(fieldId(3)),
+  /** Updates that the receiver may lack. Absent if the sender only compares tables. */
+  updates: Schema.optionalKey(Schema.Array(MemberUpdate).check(Schema.isMaxLength(maxMemberUpdates))).pipe(
+    fieldId(4)
+  ),
+  /** The hashes of the 64 buckets of the sender's table. The receiver answers only with the buckets that differ. */
+  buckets: Schema.optionalKey(Buckets).pipe(fieldId(5))
+}
+
+/** Starts a push-pull sync. Contains either the sender's updates, or only the hashes of its table. */
+export const SyncRequest = Schema.TaggedStruct("SyncRequest", syncFields)
+
+/** Answers a {@link SyncRequest} with the updates for the members on which the two tables disagree. */
+export const SyncResponse = Schema.TaggedStruct("SyncResponse", {
+  ...syncFields,
+  clock: refusingClock.pipe(fieldId(6))
+})
+
+/** The messages that both Swim and Heartbeat handle. */
+export const gossipMessages = [...MemberUpdate.members, SyncRequest, SyncResponse] as const

@@ -3,9 +3,9 @@
  *
  * A node that is suspected or declared dead announces itself with a higher incarnation (SWIM §4.2).
  */
-import type { MemberUpdate } from "../base/message.ts"
 import type { Handlers, MembershipState } from "./membershipState.ts"
 import { fromUpdate, isSameProfile } from "./memberUpdate.ts"
+import type { MemberUpdate } from "./messages.ts"
 import type { NameConflicts } from "./nameConflicts.ts"
 
 /**

@@ -6,7 +6,6 @@
  */
 import type { Address } from "../../Address.ts"
 import { ceilLog } from "../base/math.ts"
-import { bucketsSize, type MemberUpdate, type Message, type SyncRequest, type SyncResponse } from "../base/message.ts"
 import { ownAddress } from "../base/protocol.ts"
 import type { Admission } from "./admission.ts"
 import type { Joining, SeedQuery } from "./joining.ts"
@@ -14,6 +13,8 @@ import type { BaseMachine } from "./machine.ts"
 import type { MembershipState } from "./membershipState.ts"
 import type { Entry } from "./memberTable.ts"
 import { updateOverhead } from "./memberUpdate.ts"
+import { bucketsSize, type MemberUpdate, type SyncRequest, type SyncResponse } from "./messages.ts"
+import type { Message } from "./protocol.ts"
 import { type GossipSettings, spreadTime, type UpdateGossip } from "./updateGossip.ts"
 import type { UpdateRules } from "./updateRules.ts"
 

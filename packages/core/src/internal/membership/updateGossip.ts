@@ -3,12 +3,12 @@
  * that it sends for other reasons.
  */
 import type { Address } from "../../Address.ts"
-import { encodeMessage } from "../base/frame.ts"
+import { codecOf } from "../base/codec.ts"
 import { ceilLog } from "../base/math.ts"
-import type { MemberUpdate } from "../base/message.ts"
 import type { MembershipState } from "./membershipState.ts"
 import type { Entry } from "./memberTable.ts"
 import { withAge } from "./memberUpdate.ts"
+import { MemberUpdate } from "./messages.ts"
 import { TransmitQueue } from "./transmitQueue.ts"
 
 export interface GossipSettings {
@@ -76,7 +76,7 @@ export class UpdateGossip {
     if (this.#state.isUnconfirmed(entry)) return
     const bytes = encoded !== undefined && encoded.length <= maxForwarded
       ? encoded
-      : encodeMessage(withAge(update, now - entry.changedAt))
+      : codecOf(MemberUpdate).encode(withAge(update, now - entry.changedAt))
     // an update that is too large for a datagram spreads only by syncs
     if (bytes.length > context.maxDatagramSize) return context.count("drops", "TooLarge")
     // copy the update, because a reference would keep the whole datagram in memory
@@ -140,7 +140,7 @@ export class UpdateGossip {
       const { address, id, incarnation, status } = entry.state
       if (address !== to || status !== "Dead") continue
       const update = { _tag: "Dead", id, address, incarnation, from: context.id } as const
-      const bytes = encodeMessage(withAge(update, now - entry.changedAt))
+      const bytes = codecOf(MemberUpdate).encode(withAge(update, now - entry.changedAt))
       return bytes.length <= room ? [bytes] : []
     }
     return []

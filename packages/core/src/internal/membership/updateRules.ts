@@ -3,7 +3,6 @@
  *
  * `refutation.ts` handles updates about this node. Updates that change the table are sent to other members.
  */
-import type { MemberUpdate } from "../base/message.ts"
 import { ClockCheck } from "./clockCheck.ts"
 import { Authentication } from "./identity/authentication.ts"
 import type { Member } from "./member.ts"
@@ -12,6 +11,7 @@ import { MemberLog } from "./memberLog.ts"
 import type { Handlers, MembershipState, Source } from "./membershipState.ts"
 import { type Change, type Entry, keyOf } from "./memberTable.ts"
 import { ageOf, isGone } from "./memberUpdate.ts"
+import type { MemberUpdate } from "./messages.ts"
 import { NameConflicts } from "./nameConflicts.ts"
 import { Refutation } from "./refutation.ts"
 

@@ -28,15 +28,16 @@ import type { Address } from "../../Address.ts"
 import { GaveUp, GossipError, Stopped } from "../../GossipError.ts"
 import * as GossipMetrics from "../../GossipMetrics.ts"
 import { Transport, type TransportError } from "../../Transport.ts"
+import type { AnyMessage } from "../base/codec.ts"
 import { Counters } from "../base/counters.ts"
 import { clusterHash } from "../base/frame.ts"
 import type { LiveMembers, Machine, MemberChange, Protocol } from "../base/protocol.ts"
 import { makeWarn } from "../base/warnings.ts"
-import { DisabledDefences } from "../link/defences.ts"
 import { ExchangeSizes } from "../link/exchangeSizes.ts"
+import type { Request } from "../link/link.ts"
 import * as Requests from "../link/requests.ts"
 import { SendQueue } from "../link/sendQueue.ts"
-import { Actor, type Command, type LogLine, type Lookup, type Request } from "./actor.ts"
+import { Actor, type Command, type LogLine } from "./actor.ts"
 import { Mailbox } from "./mailbox.ts"
 
 // -----------------------------------------------------------------------------
@@ -116,12 +117,12 @@ export class Node extends Context.Service<Node, {
   readonly maxMessageSize: number
 
   /**
-   * Runs a protocol in the node until the scope closes.
+   * Runs a protocol in the node until the scope closes. Dies if another protocol handles one of its messages.
    *
    * @param options.onRestart called after a restart, with the failed state machine and its replacement
    */
-  readonly attach: <M extends Machine>(
-    protocol: Protocol<M>,
+  readonly attach: <In extends AnyMessage, M extends Machine<In>>(
+    protocol: Protocol<In, M>,
     options?: { readonly onRestart: (before: M, now: M) => void }
   ) => Effect.Effect<Attached<M>, never, Scope.Scope>
 
@@ -188,7 +189,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   const failed = yield* Deferred.make<never, GossipError>()
   const warn = yield* makeWarn({ node: options.id })
   let requests: Array<Request> = []
-  let lookups: Array<Lookup> = []
+  let lookups: Array<Requests.Lookup> = []
   let ended: GossipError | undefined
 
   const now = (): number => Number(clock.monotonicTimeNanosUnsafe()) / 1_000_000
@@ -218,7 +219,6 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     cluster: clusterHash(options.cluster),
     maxDatagramSize: transport.maxDatagramSize,
     maxExchangeSize: transport.maxExchangeSize,
-    limitsResponses: !(yield* DisabledDefences).includes("responses"),
     requestLimit: (to) => exchangeSizes.request(to),
     now: now(),
     wallClock: clock.currentTimeMillisUnsafe(),
@@ -232,20 +232,21 @@ export const make = Effect.fnUntraced(function*(options: Options) {
       warn
     }
   })
+  const { link } = actor
   counters.gauge(GossipMetrics.mailboxSize, {}, () => mailbox.size)
   counters.gauge(GossipMetrics.sendQueueSize, {}, () => outgoing.size)
-  counters.gauge(GossipMetrics.streamPeers, {}, () => actor.paths.streamed)
+  counters.gauge(GossipMetrics.streamPeers, {}, () => link.paths.streamed)
   counters.gauge(GossipMetrics.mailboxPeak, {}, () => mailbox.peak)
   counters.gauge(GossipMetrics.sendQueuePeak, {}, () => outgoing.peak)
 
   const network = yield* Requests.make({
     ...options,
     transport,
-    actor,
+    link,
     counters,
     exchangeSizes,
     warn,
-    callback: (context, callback) => Effect.sync(() => mailbox.add({ _tag: "Callback", context, callback }))
+    callback: (callback) => Effect.sync(() => mailbox.add({ _tag: "Callback", callback }))
   })
 
   const writeLogs = Effect.gen(function*() {
@@ -282,7 +283,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     while (true) {
       actor.observeClock(now(), clock.currentTimeMillisUnsafe())
       outgoing.nextTurn()
-      for (const { problem, to } of unreachable.splice(0)) if (!actor.isStranger(to)) actor.paths.refused(to, problem)
+      for (const { problem, to } of unreachable.splice(0)) if (!link.isStranger(to)) link.paths.refused(to, problem)
       for (let count = 0; count < mailPerTurn; count++) {
         const command = mailbox.takeCommand()
         if (command === undefined) break
@@ -394,37 +395,37 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     id: options.id,
     cluster: options.cluster,
     address: transport.address,
-    maxMessageSize: actor.room,
-    members: actor.members,
+    maxMessageSize: link.room,
+    members: link.members,
     updateMember: (change) => actor.updateMember(change),
     failure: Deferred.await(failed),
     gauge: (metric, attributes, read) => counters.gauge(metric, attributes, read),
     counter: (metric, attributes, read) => counters.counter(metric, attributes, read),
     drop: (reason) => actor.drop(reason),
     sent: Effect.repeat(Effect.yieldNow, {
-      until: () => ended !== undefined || !actor.hasOutbox && outgoing.size === 0,
+      until: () => ended !== undefined || !link.hasOutbox && outgoing.size === 0,
       times: 1000
     }),
-    attach: <M extends Machine>(
-      protocol: Protocol<M>,
+    attach: <In extends AnyMessage, M extends Machine<In>>(
+      protocol: Protocol<In, M>,
       { onRestart }: { readonly onRestart: (before: M, now: M) => void } = { onRestart: constVoid }
     ) =>
       Effect.gen(function*() {
         const slot = actor.makeSlot(protocol, onRestart, now())
-        yield* mailbox.command({ _tag: "Attach", slot })
         yield* Effect.addFinalizer(() =>
           Effect.sync(() => {
             if (ended === undefined) actor.stop(slot, now())
             actor.detach(slot)
           })
         )
+        yield* mailbox.command({ _tag: "Attach", slot })
         // the cast is safe, because a restart replaces the state machine with a new one for the same protocol
-        const machine = () => slot.machine as M
+        const machine = () => slot.machine as unknown as M
         return {
           machine,
           tell: (action) =>
             actor.defer(() => {
-              if (!slot.isDetached) action(machine())
+              if (!slot.isDetached) action(slot.enter() as unknown as M)
             }),
           run: <A>(action: (machine: M, complete: (result: A) => void) => void) =>
             Effect.gen(function*() {

@@ -8,13 +8,12 @@
  */
 import type { Address } from "../../Address.ts"
 import { Reader, Writer } from "../base/bytes.ts"
+import { codecOf } from "../base/codec.ts"
 import { maxNodeIdSize } from "../base/fields.ts"
-import { encodeMessage } from "../base/frame.ts"
-import type { Message } from "../base/message.ts"
 import type { ReplicatedCollection } from "./collection.ts"
 import type { ReplicaContext } from "./context.ts"
 import type { Member } from "./members.ts"
-import { summarySize } from "./messages.ts"
+import { Message, summarySize } from "./messages.ts"
 import { type Outcome, Session } from "./session.ts"
 import { atMillis } from "./timestamp.ts"
 
@@ -100,7 +99,7 @@ export class AntiEntropy {
     const { node, selector } = this.#context
     if (selector.acceptsAnyPeer !== true || !node.members.hasAddress(to)) return undefined
     const summary = this.#nextSummary(room)
-    return summary && encodeMessage(summary)
+    return summary && codecOf(Message).encode(summary)
   }
 
   /**

@@ -1,8 +1,8 @@
 /** State and operations that the parts of the replication protocol share. */
-import type { Message } from "../base/message.ts"
 import type { Peer, ProtocolContext, RandomSource, Timer } from "../base/protocol.ts"
 import type { Proofs } from "../security/proofs.ts"
 import { Members } from "./members.ts"
+import type { Message } from "./messages.ts"
 import type { Refusal, ReplicaEvent, Settings } from "./model.ts"
 import { ReplicaClock } from "./replicaClock.ts"
 import { signRequest, verifyResponse } from "./signedRequests.ts"
@@ -15,7 +15,7 @@ export interface Selector {
 }
 
 export interface Options extends Settings {
-  readonly selector: (node: ProtocolContext) => Selector
+  readonly selector: (node: ProtocolContext<Message>) => Selector
   /** Returns this node's incarnation in the membership protocol. */
   readonly incarnation: () => number
   /** Signs and verifies writes and requests. Absent if the node has no identity. */
@@ -31,7 +31,7 @@ const maxTombstoneAge = 60_000
 const maxRefusals = 64
 
 export class ReplicaContext {
-  readonly node: ProtocolContext
+  readonly node: ProtocolContext<Message>
   readonly settings: Settings & { readonly maxTombstoneAge: number }
   readonly members: Members
   readonly clock: ReplicaClock
@@ -46,7 +46,7 @@ export class ReplicaContext {
 
   /** @param onStepEnd called once after each step */
   constructor(
-    node: ProtocolContext,
+    node: ProtocolContext<Message>,
     options: Options,
     onStepEnd: () => void,
     previous?: { readonly members: Members; readonly clock: Time }

@@ -1,13 +1,13 @@
 /** The replication protocol of a node: one state machine for all of its replicated collections. */
 import type { Address } from "../../Address.ts"
 import { fnv1a } from "../base/hash.ts"
-import type { Message } from "../base/message.ts"
-import type { Machine, MemberChange, Protocol, ProtocolContext, Timer } from "../base/protocol.ts"
+import type { Machine, MemberChange, Protocol, ProtocolContext, Sender, Timer } from "../base/protocol.ts"
 import { AntiEntropy } from "./antiEntropy.ts"
 import type { ReplicatedCollection } from "./collection.ts"
 import { type Options, ReplicaContext } from "./context.ts"
 import { entryOf } from "./entries.ts"
 import type { Members } from "./members.ts"
+import { Message } from "./messages.ts"
 import type {
   CollectionSize,
   DroppedEntry,
@@ -58,7 +58,7 @@ export interface Snapshot {
   readonly incarnations: ReadonlyMap<string, number>
 }
 
-export class ReplicaMachine implements Machine {
+export class ReplicaMachine implements Machine<Message> {
   readonly #context: ReplicaContext
   readonly #open = new Map<string, OpenCollection>()
   readonly #collections = new Map<string, ReplicatedCollection>()
@@ -84,7 +84,7 @@ export class ReplicaMachine implements Machine {
   #reportedAhead = 0
   readonly #startedAt: number
 
-  constructor(node: ProtocolContext, options: Options, previous: ReplicaMachine | undefined) {
+  constructor(node: ProtocolContext<Message>, options: Options, previous: ReplicaMachine | undefined) {
     const snapshot = previous?.snapshot
     this.#context = new ReplicaContext(node, options, () => this.#endStep(), snapshot)
     this.#startedAt = node.now
@@ -341,7 +341,7 @@ export class ReplicaMachine implements Machine {
     return undefined
   }
 
-  receive(_from: Address, message: Message): void {
+  receive(_sender: Sender, message: Message): void {
     this.#context.step()
     const { node } = this.#context
     switch (message._tag) {
@@ -376,7 +376,7 @@ export class ReplicaMachine implements Machine {
     }
   }
 
-  respond(_from: Address, message: Message, limit: number): Message | undefined {
+  respond(_sender: Sender, message: Message, limit: number): Message | undefined {
     this.#context.step()
     const { node, proofs } = this.#context
     if (proofs === undefined) return this.#respond(message, limit)
@@ -464,21 +464,9 @@ export class ReplicaMachine implements Machine {
 }
 
 /** Makes the replication protocol that a node runs. */
-export const makeProtocol = (options: Options): Protocol<ReplicaMachine> => ({
+export const makeProtocol = (options: Options): Protocol<Message, ReplicaMachine> => ({
   name: "replication",
-  handles: [
-    "ReplicaSummary",
-    "SessionOpen",
-    "SessionOpened",
-    "ReconcileRequest",
-    "ReconcileResponse",
-    "SessionClose",
-    "SessionClosed",
-    "CollectionNotReady",
-    "StabilityReport",
-    "StabilityAnswer",
-    "StabilityRequest",
-    "ReplicaSigned"
-  ],
+  messages: Message,
+  accepts: "Proven",
   make: (context, previous) => new ReplicaMachine(context, options, previous)
 })

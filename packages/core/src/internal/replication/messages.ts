@@ -204,7 +204,7 @@ export const ReplicaSigned = Schema.TaggedStruct("ReplicaSigned", {
 })
 
 /** The union of all messages in this module. */
-export const members = [
+export const Message = Schema.Union([
   ReplicaSummary,
   SessionOpen,
   SessionOpened,
@@ -217,4 +217,6 @@ export const members = [
   StabilityAnswer,
   StabilityRequest,
   ReplicaSigned
-] as const
+])
+
+export type Message = typeof Message.Type

@@ -6,16 +6,17 @@ import type { ProtocolContext } from "../base/protocol.ts"
 import { ahead, maxCounter, next } from "./hybridLogicalClock.ts"
 import { MemberClocks } from "./memberClocks.ts"
 import type { Members } from "./members.ts"
+import type { Message } from "./messages.ts"
 import { atMillis, isAfter, type Time, timeOf } from "./timestamp.ts"
 
 export class ReplicaClock {
   readonly members: MemberClocks
   /** The latest time that this node has given to a write, or has received. */
   last: Time
-  readonly #node: ProtocolContext
+  readonly #node: ProtocolContext<Message>
   readonly #maxSkew: number
 
-  constructor(node: ProtocolContext, members: Members, maxSkew: number, last: Time) {
+  constructor(node: ProtocolContext<Message>, members: Members, maxSkew: number, last: Time) {
     this.#node = node
     this.#maxSkew = maxSkew
     this.members = new MemberClocks(members, node.wallClock - node.now, node.now, maxSkew)

@@ -2,13 +2,13 @@
  * Answers requests in sessions that peers have opened. A responder stores nothing between two requests, so that peers
  * cannot fill its memory.
  */
-import type { Message } from "../base/message.ts"
 import { EntryPacker } from "../reconciliation/entryPacker.ts"
 import type { SessionRequest, SessionResponse } from "../reconciliation/messages.ts"
 import { respond } from "../reconciliation/responder.ts"
 import type { ReplicatedCollection } from "./collection.ts"
 import type { ReplicaContext } from "./context.ts"
 import type { Member } from "./members.ts"
+import type { Message } from "./messages.ts"
 import { maxBytesOf, timeOfField, watermarkField } from "./session.ts"
 import { VersionVector } from "./versionVector.ts"
 

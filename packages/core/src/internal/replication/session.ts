@@ -10,7 +10,6 @@
  *    only if it has accepted all entries, and if the other node has not removed any tombstones during the session.
  *    Without these conditions, a node could take over the vector although it still lacks some writes.
  */
-import type { Message } from "../base/message.ts"
 import { EntryPacker } from "../reconciliation/entryPacker.ts"
 import type { SessionRequest } from "../reconciliation/messages.ts"
 import { defaults, type Report, Session as Reconciliation } from "../reconciliation/session.ts"
@@ -19,6 +18,7 @@ import type { ReplicaContext } from "./context.ts"
 import { packTime, unpackTime } from "./encoding.ts"
 import type { StoredEntry } from "./entries.ts"
 import type { Member } from "./members.ts"
+import type { Message } from "./messages.ts"
 import { isZero, type Time, zero } from "./timestamp.ts"
 import { VersionVector } from "./versionVector.ts"
 

@@ -6,9 +6,9 @@
  * signature of a response covers the request.
  */
 import { attempt, toUtf8, Writer } from "../base/bytes.ts"
-import { decodeMessage, encodeMessage } from "../base/frame.ts"
-import type { Message } from "../base/message.ts"
+import { codecOf } from "../base/codec.ts"
 import { makeLeaf, type Proofs, readProof, writeProof } from "../security/proofs.ts"
+import { Message } from "./messages.ts"
 
 type Signed = Extract<Message, { readonly _tag: "ReplicaSigned" }>
 
@@ -19,7 +19,7 @@ const leafOf = (subject: Uint8Array, { message, nonce }: Pick<Signed, "message" 
   makeLeaf((writer) => writer.bytes(subject).uint32(nonce).raw(message))
 
 const sign = (proofs: Proofs, purpose: Purpose, subject: Uint8Array, message: Message, nonce: number): Signed => {
-  const content = { message: encodeMessage(message).slice(), nonce }
+  const content = { message: codecOf(Message).encode(message).slice(), nonce }
   const [proof] = proofs.sign(purpose, [leafOf(subject, content)])
   return { _tag: "ReplicaSigned", ...content, proof: writeProof(new Writer(), proof!).done() }
 }
@@ -38,7 +38,7 @@ export const signResponse = (proofs: Proofs, request: Signed, response: Message)
 
 /** Returns the content of a request, or `undefined` unless its `sender` has signed it for the recipient. */
 export const verifyRequest = (proofs: Proofs, recipient: string, signed: Signed): Message | undefined => {
-  const request = decodeMessage(signed.message)
+  const request = codecOf(Message).decode(signed.message)
   if (request === undefined || !("sender" in request) || typeof request.sender !== "string") return undefined
   return isFrom(proofs, "replica-request", toUtf8(recipient), signed, request.sender) ? request : undefined
 }
@@ -46,5 +46,5 @@ export const verifyRequest = (proofs: Proofs, recipient: string, signed: Signed)
 /** Returns the content of a response, or `undefined` unless the peer has signed it for the request. */
 export const verifyResponse = (proofs: Proofs, peer: string, request: Signed, response: Message): Message | undefined =>
   response._tag === "ReplicaSigned" && isFrom(proofs, "replica-response", request.proof, response, peer)
-    ? decodeMessage(response.message)
+    ? codecOf(Message).decode(response.message)
     : undefined

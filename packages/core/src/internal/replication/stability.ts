@@ -12,11 +12,11 @@
  */
 import type { Address } from "../../Address.ts"
 import { attempt, fromUtf8, sizeOf, toUtf8, Writer } from "../base/bytes.ts"
-import type { Message } from "../base/message.ts"
 import type { ReplicatedCollection } from "./collection.ts"
 import type { ReplicaContext } from "./context.ts"
 import { packTime, unpackTime } from "./encoding.ts"
 import type { Member } from "./members.ts"
+import type { Message } from "./messages.ts"
 import type { Lag, LaggingMember, Progress, Version } from "./model.ts"
 import { maxDead, maxNamed, StabilityTracker } from "./stabilityTracker.ts"
 import { isAfter, isZero, type Time, timeOf, zero } from "./timestamp.ts"

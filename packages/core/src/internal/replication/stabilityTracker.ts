@@ -21,11 +21,11 @@
  * the time of its report. These two conditions guarantee that all members have the tombstone and all earlier writes.
  */
 import { attempt, fromUtf8 } from "../base/bytes.ts"
-import type { Message } from "../base/message.ts"
 import type { ReplicatedCollection } from "./collection.ts"
 import type { ReplicaContext } from "./context.ts"
 import { unpackTime } from "./encoding.ts"
 import type { Member } from "./members.ts"
+import type { Message } from "./messages.ts"
 import type { Lag, LaggingMember } from "./model.ts"
 import { earlier, isAfter, never, type Time, timeOf, zero } from "./timestamp.ts"
 import { VersionVector } from "./versionVector.ts"

@@ -9,8 +9,8 @@ import { Address } from "../../Address.ts"
 import type { GossipError } from "../../GossipError.ts"
 import type { Membership } from "../../Membership.ts"
 import type { Store } from "../../ReplicaStore.ts"
+import { NodeId } from "../base/fields.ts"
 import { fnv1a, mix } from "../base/hash.ts"
-import { NodeId } from "../base/message.ts"
 
 /** Maximum number of stored members. */
 const maxMembers = 32

@@ -4,6 +4,7 @@ import * as Effect from "effect/Effect"
 import type { GossipError } from "../../GossipError.ts"
 import type { Protocol } from "../base/protocol.ts"
 import type { MembershipMachine } from "../membership/machine.ts"
+import type { Message } from "../membership/protocol.ts"
 
 export class RunningMachine<M> {
   /** The current state machine. Undefined until the node starts. A restart replaces the state machine. */
@@ -22,9 +23,9 @@ export class RunningMachine<M> {
    * @param failure fails when the node gives up, and when it is closed
    */
   observe(
-    protocol: Protocol<MembershipMachine>,
+    protocol: Protocol<Message, MembershipMachine>,
     failure: Effect.Effect<never, GossipError>
-  ): Protocol<MembershipMachine> {
+  ): Protocol<Message, MembershipMachine> {
     Deferred.doneUnsafe(this.#failure, Effect.succeed(failure))
     return {
       ...protocol,

@@ -1,9 +1,9 @@
 import { assert, describe, it } from "@effect/vitest"
-import type { Message } from "../../../src/internal/base/message.ts"
 import { packIds } from "../../../src/internal/broadcast/messages.ts"
 import { idOf } from "../../../src/internal/broadcast/rumorStore.ts"
 import { unpackRanges } from "../../../src/internal/reconciliation/messages.ts"
 import { generator } from "../../support/generator.ts"
+import type { Message } from "../../support/wire.ts"
 import {
   addressOf,
   Cluster,

@@ -1,7 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
 import type { Address } from "../../../src/Address.ts"
-import type { Message } from "../../../src/internal/base/message.ts"
 import { packIds } from "../../../src/internal/broadcast/messages.ts"
+import type { Message } from "../../support/wire.ts"
 import {
   addressOf,
   Cluster,

@@ -3,8 +3,6 @@ import * as Effect from "effect/Effect"
 import type { Address } from "../../../src/Address.ts"
 import * as Addresses from "../../../src/Address.ts"
 import { BroadcastOptions } from "../../../src/BroadcastOptions.ts"
-import { decode, encode, encodeMessage } from "../../../src/internal/base/frame.ts"
-import type { Message } from "../../../src/internal/base/message.ts"
 import type { Peer, RandomSource } from "../../../src/internal/base/protocol.ts"
 import { Timers } from "../../../src/internal/base/timers.ts"
 import {
@@ -22,6 +20,7 @@ import * as PushThenPull from "../../../src/PushThenPull.ts"
 import type { Host, Rumor, Strategy, StrategyInstance } from "../../../src/Strategy.ts"
 import { generator } from "../../support/generator.ts"
 import * as Support from "../../support/harness.ts"
+import { decode, encode, encodeMessage, type Message } from "../../support/wire.ts"
 
 export type { Requested } from "../../support/harness.ts"
 

@@ -2,13 +2,13 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Arbitrary from "effect/Arbitrary"
 import * as Effect from "effect/Effect"
-import type { Message } from "../../../src/internal/base/message.ts"
 import { packIds } from "../../../src/internal/broadcast/messages.ts"
 import { root } from "../../../src/internal/reconciliation/index.ts"
 import { packRanges } from "../../../src/internal/reconciliation/messages.ts"
 import * as RumorMongering from "../../../src/RumorMongering.ts"
 import { between, broadcastMessage, of } from "../../support/arbitraries.ts"
 import { generator } from "../../support/generator.ts"
+import type { Message } from "../../support/wire.ts"
 import {
   addressOf,
   Cluster,

@@ -1,7 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
-import type { Message } from "../../../src/internal/base/message.ts"
 import { packIds } from "../../../src/internal/broadcast/messages.ts"
 import { generator } from "../../support/generator.ts"
+import type { Message } from "../../support/wire.ts"
 import { addressOf, idsOf, Lab, type LabOptions, Recorder, rumor, wallClock } from "./harness.ts"
 
 const a = addressOf(1)

@@ -1,6 +1,4 @@
 import { assert, describe, it } from "@effect/vitest"
-import { encodeMessage } from "../../../src/internal/base/frame.ts"
-import type { Message } from "../../../src/internal/base/message.ts"
 import type { Rumor } from "../../../src/internal/broadcast/messages.ts"
 import {
   maxRumorSize,
@@ -10,6 +8,7 @@ import {
   utf8Size
 } from "../../../src/internal/broadcast/messageSizes.ts"
 import * as Arbitraries from "../../support/arbitraries.ts"
+import { encodeMessage, type Message } from "../../support/wire.ts"
 
 const size = (message: Message) => encodeMessage(message).length
 

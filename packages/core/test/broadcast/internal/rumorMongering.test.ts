@@ -1,8 +1,8 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
-import type { Message } from "../../../src/internal/base/message.ts"
 import { packIds } from "../../../src/internal/broadcast/messages.ts"
 import * as RumorMongering from "../../../src/RumorMongering.ts"
+import type { Message } from "../../support/wire.ts"
 import { addressOf, Cluster, idsOf, Lab, type LabOptions, rumor } from "./harness.ts"
 
 const kind = 2

@@ -1,12 +1,12 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Arbitrary from "effect/Arbitrary"
 import * as Address from "../../../src/Address.ts"
-import type { Message } from "../../../src/internal/base/message.ts"
 import { Channel, type EndReason } from "../../../src/internal/channel/channel.ts"
 import { type ChannelMachine, makeProtocol } from "../../../src/internal/channel/machine.ts"
 import * as Arbitraries from "../../support/arbitraries.ts"
 import { generator } from "../../support/generator.ts"
 import { Harness } from "../../support/harness.ts"
+import type { Message } from "../../support/wire.ts"
 
 const addresses = {
   a: Address.fromStringUnsafe("10.0.0.1:7946"),

@@ -1,12 +1,11 @@
 /** A cluster of lease machines. Each message arrives after 1 ms. */
 import * as Address from "../../../src/Address.ts"
-import { decode, encode } from "../../../src/internal/base/frame.ts"
-import type { Message } from "../../../src/internal/base/message.ts"
 import type { Acquired, Change, LeaseMachine, Refreshed } from "../../../src/internal/lease/leaseMachine.ts"
 import { makeProtocol } from "../../../src/internal/lease/leaseMachine.ts"
 import { MemberList } from "../../../src/internal/link/memberList.ts"
 import { generator } from "../../support/generator.ts"
 import { Harness } from "../../support/harness.ts"
+import { decode, encode, type Message } from "../../support/wire.ts"
 
 export const duration = 3000
 

@@ -1,8 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
-import { decode, encode } from "../../../src/internal/base/frame.ts"
-import type { Message } from "../../../src/internal/base/message.ts"
 import { clockFactor } from "../../../src/internal/lease/voter.ts"
 import { generator } from "../../support/generator.ts"
+import { decode, encode, type Message } from "../../support/wire.ts"
 import { Cluster, duration, type Node } from "./cluster.ts"
 
 const voters = ["v0", "v1", "v2"]

@@ -1,11 +1,11 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Arbitrary from "effect/Arbitrary"
 import * as Address from "../../../src/Address.ts"
-import type { MemberUpdate } from "../../../src/internal/base/message.ts"
 import { bucketCount, keyOf, MemberTable } from "../../../src/internal/membership/memberTable.ts"
 import * as Updates from "../../../src/internal/membership/memberUpdate.ts"
 import { between, closeUpdate, of } from "../../support/arbitraries.ts"
 import { generator } from "../../support/generator.ts"
+import type { MemberUpdate } from "../../support/wire.ts"
 
 const address = (index: number) => Address.makeUnsafe({ host: `10.0.${index >> 8}.${index & 255}`, port: 7946 })
 

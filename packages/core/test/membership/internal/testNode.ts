@@ -1,13 +1,12 @@
 /** Runs a membership machine without a node. The harness of each protocol extends this class. */
 import type { Address } from "../../../src/Address.ts"
 import * as Addresses from "../../../src/Address.ts"
-import { encodeMessage } from "../../../src/internal/base/frame.ts"
-import type { MemberUpdate, Message } from "../../../src/internal/base/message.ts"
 import type { Protocol } from "../../../src/internal/base/protocol.ts"
 import type { SeedFailure } from "../../../src/internal/membership/joining.ts"
 import type { MembershipMachine, NodeOptions } from "../../../src/internal/membership/machine.ts"
 import type { MembershipEvent } from "../../../src/internal/membership/membershipEvent.ts"
 import * as Support from "../../support/harness.ts"
+import { encodeMessage, type MemberUpdate, type Message } from "../../support/wire.ts"
 
 /** Unix time at which all nodes start. `startedAt` is the same moment on the monotonic clock. */
 export const wallClock = 1_700_000_000_000

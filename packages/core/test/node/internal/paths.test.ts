@@ -1,8 +1,8 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Address from "../../../src/Address.ts"
-import { assemble, encodeMessage } from "../../../src/internal/base/frame.ts"
 import { Paths } from "../../../src/internal/link/paths.ts"
 import { Harness } from "../../support/harness.ts"
+import { assemble, encodeMessage } from "../../support/wire.ts"
 
 const here = Address.fromStringUnsafe("10.0.0.1:7946")
 const peer = Address.fromStringUnsafe("10.0.0.2:7946")

@@ -4,8 +4,6 @@
  */
 import type { Address } from "../../../src/Address.ts"
 import * as Addresses from "../../../src/Address.ts"
-import { decode, encode } from "../../../src/internal/base/frame.ts"
-import type { Message } from "../../../src/internal/base/message.ts"
 import type { MemberChange, Timer } from "../../../src/internal/base/protocol.ts"
 import { Timers } from "../../../src/internal/base/timers.ts"
 import { makeProtocol, type ReplicaMachine } from "../../../src/internal/replication/machine.ts"
@@ -26,6 +24,7 @@ import {
 } from "../../../src/internal/replication/model.ts"
 import { type Generator, generator } from "../../support/generator.ts"
 import { Harness } from "../../support/harness.ts"
+import { decode, encode, type Message } from "../../support/wire.ts"
 
 export const wallClock = 1_700_000_000_000
 export const collection = "flags"

@@ -1,9 +1,9 @@
 import { assert, describe, it } from "@effect/vitest"
-import type { Message } from "../../../src/internal/base/message.ts"
 import { packEntries } from "../../../src/internal/reconciliation/messages.ts"
 import { packBatch, packEntry, packRecord } from "../../../src/internal/replication/encoding.ts"
 import { maxReplicas, packDots, replicaId, VersionVector } from "../../../src/internal/replication/versionVector.ts"
 import { generator } from "../../support/generator.ts"
+import type { Message } from "../../support/wire.ts"
 import { bytesOf, Cluster, collection, wallClock } from "./cluster.ts"
 
 const zeros = (size: number) => new Uint8Array(size)

@@ -1,7 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
-import type { Message } from "../../../src/internal/base/message.ts"
 import { packMetadata, packTime, unpackTime } from "../../../src/internal/replication/encoding.ts"
 import { maxReplicas, packDots, replicaId, VersionVector } from "../../../src/internal/replication/versionVector.ts"
+import type { Message } from "../../support/wire.ts"
 import { addressOf, bytesOf, Cluster, collection, nameOf, wallClock } from "./cluster.ts"
 
 const watch = (cluster: Cluster, index: number, value = "1") => {

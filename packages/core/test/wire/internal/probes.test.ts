@@ -3,10 +3,10 @@ import * as Arbitrary from "effect/Arbitrary"
 import * as Effect from "effect/Effect"
 import { toCodec } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
-import { type Ack, Message, type Ping } from "../../../src/internal/base/message.ts"
 import * as probes from "../../../src/internal/membership/swim/probeCodec.ts"
 import * as Arbitraries from "../../support/arbitraries.ts"
 import { generator } from "../../support/generator.ts"
+import { type Ack, Message, type Ping } from "../../support/wire.ts"
 
 const codec = toCodec(Message)
 const encode = Schema.encodeSync(codec)

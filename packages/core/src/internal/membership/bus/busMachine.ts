@@ -5,17 +5,17 @@
  * messages.
  */
 import type { Address } from "../../../Address.ts"
-import { type Alive, maxMemberUpdates, type MemberUpdate, type Message } from "../../base/message.ts"
-import { ownAddress, type Protocol, type ProtocolContext } from "../../base/protocol.ts"
-import { verifierTags } from "../admission.ts"
+import { ownAddress, type Protocol, type ProtocolContext, type Sender } from "../../base/protocol.ts"
 import type { SeedQuery } from "../joining.ts"
 import { BaseMachine, type MembershipMachine, type NodeOptions } from "../machine.ts"
 import { type Entry, keyOf } from "../memberTable.ts"
 import { fromUpdate, isSameProfile, sizeOf, updateOverhead } from "../memberUpdate.ts"
+import { type Alive, maxMemberUpdates, type MemberUpdate } from "../messages.ts"
+import { membershipTraffic, type Message } from "../protocol.ts"
 import { Bus } from "./bus.ts"
 import { FailureReports } from "./failureReports.ts"
 import { Handshakes } from "./handshake.ts"
-import type { BusPing, BusPong, Fail, Meet, Met } from "./messages.ts"
+import { type BusPing, type BusPong, type Fail, type Meet, Message as BusMessage, type Met } from "./messages.ts"
 import { Pinging } from "./pinging.ts"
 import { quorumOf, type State } from "./quorum.ts"
 import { Sections } from "./sections.ts"
@@ -44,7 +44,7 @@ export class BusMachine extends BaseMachine {
 
   /** @param onQuorum called after a step that may have changed the quorum */
   constructor(
-    context: ProtocolContext,
+    context: ProtocolContext<Message>,
     settings: BusSettings,
     options: NodeOptions,
     onQuorum: () => void,
@@ -66,7 +66,7 @@ export class BusMachine extends BaseMachine {
     )
     this.#reports = new FailureReports(this.#bus, (entry) => this.#pinging.pfails.has(entry), () => this.majority)
     this.#handshakes = new Handshakes(this.#bus, (to, nonce) => this.#ping(to, nonce, undefined))
-    this.#sections = new Sections(this.#bus, this.#pinging, this.#reports, this.#handshakes, this.gate)
+    this.#sections = new Sections(this.#bus, this.#pinging, this.#reports, this.#handshakes, this.admission)
   }
 
   // ---------------------------------------------------------------------------
@@ -190,19 +190,19 @@ export class BusMachine extends BaseMachine {
     this.context.send(address, ping, id)
   }
 
-  receive(from: Address, message: Message): void {
+  receive({ address: from }: Sender, message: Message): void {
     this.state.beginStep()
     switch (message._tag) {
       case "BusPing":
-        return this.gate.verify(from, message.self, () => this.#onPing(from, message))
+        return this.admission.verify(from, message.self, () => this.#onPing(from, message))
       case "BusPong":
-        return this.gate.verify(from, message.self, () => this.#onPong(from, message))
+        return this.admission.verify(from, message.self, () => this.#onPong(from, message))
       case "Fail":
         return this.#onFail(from, message)
       case "Alive":
-        return this.gate.verify(from, message, () => this.#identify(message, from))
+        return this.admission.verify(from, message, () => this.#identify(message, from))
       case "Left":
-        return this.gate.receive(from, message, "gossip")
+        return this.admission.receive(from, message, "gossip")
       case "Verify":
       case "Verified":
         return this.state.verifier.receive(from, message)
@@ -309,7 +309,7 @@ export class BusMachine extends BaseMachine {
     this.contact(peer.state.address, undefined)
   }
 
-  respond(_from: Address, message: Message): Message | undefined {
+  respond(_sender: Sender, message: Message): Message | undefined {
     this.state.beginStep()
     if (message._tag !== "Meet") return undefined
     const { self }: typeof Meet.Type = message
@@ -406,12 +406,10 @@ export const makeProtocol = (
   settings: BusSettings,
   options: NodeOptions,
   onQuorum: () => void
-): Protocol<MembershipMachine> => ({
+): Protocol<Message, MembershipMachine> => ({
+  ...membershipTraffic,
   name: "clusterBus",
-  handles: ["Meet", "Met", "BusPing", "BusPong", "Fail", "Alive", "Left", ...verifierTags],
-  // `Fail` is not in this list: a node ignores a `Fail` from an unknown sender, so a later copy can still have an
-  // effect
-  idempotent: ["Alive", "Left"],
+  messages: BusMessage,
   probes: ["BusPing"],
   make: (context, previous) => new BusMachine(context, settings, options, onQuorum, previous)
 })

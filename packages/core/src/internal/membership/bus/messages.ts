@@ -7,7 +7,8 @@ import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
 import { Address } from "../../../Address.ts"
 import { Incarnation, NodeId, refusingClock, Uint32 } from "../../base/fields.ts"
-import { Alive, Dead, maxMemberUpdates, MemberUpdate } from "../messages.ts"
+import { admissionMessages } from "../admissionMessages.ts"
+import { Alive, Dead, Left, maxMemberUpdates, MemberUpdate } from "../messages.ts"
 
 /** Maximum number of sections in a ping or pong. A datagram has no space for more. */
 export const maxSections = 4096
@@ -69,3 +70,8 @@ export const BusPong = Schema.TaggedStruct("BusPong", {
 export const Fail = Schema.TaggedStruct("Fail", {
   update: Dead.pipe(fieldId(1))
 })
+
+/** The messages of ClusterBus. */
+export const Message = Schema.Union([Meet, Met, BusPing, BusPong, Fail, Alive, Left, ...admissionMessages])
+
+export type Message = typeof Message.Type

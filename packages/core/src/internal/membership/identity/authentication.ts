@@ -7,11 +7,11 @@
  *   counts dead voters, but a signed `Alive` replaces it.
  */
 import { toText } from "../../base/bytes.ts"
-import type { Alive, Dead, Left, MemberUpdate, Suspect } from "../../base/message.ts"
 import { maxAhead } from "../clockCheck.ts"
 import type { MembershipState } from "../membershipState.ts"
 import { type Entry, keyOf } from "../memberTable.ts"
 import { compareBytes, fromUpdate, isSameProfile } from "../memberUpdate.ts"
+import type { Alive, Dead, Left, MemberUpdate, Suspect } from "../messages.ts"
 import { Accusers } from "./accusers.ts"
 import { type NodeIdentity, purpose, updateContent } from "./signedContent.ts"
 

@@ -17,3 +17,8 @@ export const RevocationDigest = Schema.TaggedStruct("RevocationDigest", { hash: 
 export const Revocations = Schema.TaggedStruct("Revocations", {
   revocations: Schema.Array(bytesOfSize(revocationSize)).check(Schema.isMaxLength(maxRevocations)).pipe(fieldId(1))
 })
+
+/** The messages of the revocation protocol. */
+export const Message = Schema.Union([RevocationDigest, Revocations])
+
+export type Message = typeof Message.Type

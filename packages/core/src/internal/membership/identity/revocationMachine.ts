@@ -7,9 +7,9 @@
 import * as Base64 from "effect/encoding/Base64"
 import type { Address } from "../../../Address.ts"
 import { fnv1aBytes } from "../../base/hash.ts"
-import type { Message } from "../../base/message.ts"
-import type { Machine, MemberChange, Protocol, ProtocolContext, Timer } from "../../base/protocol.ts"
+import type { Machine, MemberChange, Protocol, ProtocolContext, Sender, Timer } from "../../base/protocol.ts"
 import { keySize, revocationSize, type Signer } from "../../security/signer.ts"
+import { Message } from "./messages.ts"
 
 /** Time between two digests in milliseconds. The time is shortest after a change, and doubles with each digest. */
 const minInterval = 100
@@ -25,8 +25,8 @@ const maxExchanges = 4
 const messageOverhead = 32
 const encodedSize = revocationSize + 4
 
-export class RevocationMachine implements Machine {
-  readonly #context: ProtocolContext
+export class RevocationMachine implements Machine<Message> {
+  readonly #context: ProtocolContext<Message>
   readonly #signer: Signer
   readonly #onRevoked: () => void
   readonly #exchanges = new Set<Address>()
@@ -36,7 +36,7 @@ export class RevocationMachine implements Machine {
   #hash: number | undefined
   #timer: Timer | undefined
 
-  constructor(context: ProtocolContext, signer: Signer, onRevoked: () => void) {
+  constructor(context: ProtocolContext<Message>, signer: Signer, onRevoked: () => void) {
     this.#context = context
     this.#signer = signer
     this.#onRevoked = onRevoked
@@ -65,9 +65,9 @@ export class RevocationMachine implements Machine {
     if (this.#newMembers.size < maxTold) this.#newMembers.add(address)
   }
 
-  receive(from: Address, message: Message): void {
+  receive({ address: from }: Sender, message: Message): void {
     if (message._tag !== "RevocationDigest") return this.#merge(message)
-    if (message.hash === this.#hash || !this.#context.members.hasAddress(from)) return
+    if (message.hash === this.#hash) return
     if (this.#exchanges.has(from) || this.#exchanges.size === maxExchanges) return
     this.#exchanges.add(from)
     this.#context.request(from, this.#list(this.#context.requestLimit(from)), (response) => {
@@ -76,7 +76,7 @@ export class RevocationMachine implements Machine {
     })
   }
 
-  respond(_from: Address, message: Message, limit: number): Message | undefined {
+  respond(_sender: Sender, message: Message, limit: number): Message | undefined {
     if (message._tag !== "Revocations") return undefined
     this.#merge(message)
     return this.#list(limit)
@@ -148,8 +148,11 @@ export class RevocationMachine implements Machine {
 }
 
 /** @param onRevoked called within a step, after the node has learned of new revocations */
-export const revocationProtocol = (signer: Signer, onRevoked: () => void): Protocol<RevocationMachine> => ({
+export const revocationProtocol = (signer: Signer, onRevoked: () => void): Protocol<Message, RevocationMachine> => ({
   name: "revocations",
-  handles: ["RevocationDigest", "Revocations"],
+  messages: Message,
+  accepts: "Members",
+  // an authority has signed each revocation
+  fromAnyone: ["Revocations"],
   make: (context) => new RevocationMachine(context, signer, onRevoked)
 })

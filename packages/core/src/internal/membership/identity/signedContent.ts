@@ -3,8 +3,8 @@
  * clusters.
  */
 import { toUtf8, Writer } from "../../base/bytes.ts"
-import type { MemberUpdate } from "../../base/message.ts"
 import type { Signer } from "../../security/signer.ts"
+import type { MemberUpdate } from "../messages.ts"
 
 /** The identity of a node in a cluster. */
 export interface NodeIdentity {

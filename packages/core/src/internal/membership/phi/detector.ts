@@ -6,13 +6,14 @@
  */
 import type { Address } from "../../../Address.ts"
 import { fnv1a, mix } from "../../base/hash.ts"
-import type { Message } from "../../base/message.ts"
+import type { Protocol } from "../../base/protocol.ts"
 import { maxAhead } from "../clockCheck.ts"
 import type { FailureDetector, Verdicts } from "../failureDetector.ts"
-import { GossipMachine, gossipProtocol } from "../gossipMachine.ts"
-import type { NodeOptions } from "../machine.ts"
+import { GossipMachine } from "../gossipMachine.ts"
+import type { MembershipMachine, NodeOptions } from "../machine.ts"
 import type { MembershipState } from "../membershipState.ts"
 import type { Entry } from "../memberTable.ts"
+import { membershipTraffic, type Message } from "../protocol.ts"
 import { ArrivalWindow, type Expected } from "./arrivalWindow.ts"
 import {
   type Digest,
@@ -20,6 +21,7 @@ import {
   type HeartbeatRequest,
   type HeartbeatResponse,
   maxDigests,
+  Message as HeartbeatMessage,
   packDigests,
   unpackDigests
 } from "./messages.ts"
@@ -379,17 +381,20 @@ export class AccrualDetector implements FailureDetector {
 }
 
 /** Makes the protocol that a node runs for `Heartbeat`. */
-export const makeProtocol = (settings: HeartbeatSettings, options: NodeOptions) =>
-  gossipProtocol({
-    name: "heartbeat",
-    handles: ["HeartbeatRequest", "HeartbeatResponse"],
-    probes: ["HeartbeatRequest"],
-    make: (context, previous) =>
-      new GossipMachine(
-        context,
-        gossipSettings(settings),
-        options,
-        (state, verdicts) => new AccrualDetector(state, settings, verdicts),
-        previous
-      )
-  })
+export const makeProtocol = (
+  settings: HeartbeatSettings,
+  options: NodeOptions
+): Protocol<Message, MembershipMachine> => ({
+  ...membershipTraffic,
+  name: "heartbeat",
+  messages: HeartbeatMessage,
+  probes: ["HeartbeatRequest"],
+  make: (context, previous) =>
+    new GossipMachine(
+      context,
+      gossipSettings(settings),
+      options,
+      (state, verdicts) => new AccrualDetector(state, settings, verdicts),
+      previous
+    )
+})

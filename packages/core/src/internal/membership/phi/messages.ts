@@ -14,6 +14,8 @@
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
 import { Uint32 } from "../../base/fields.ts"
+import { admissionMessages } from "../admissionMessages.ts"
+import { gossipMessages } from "../messages.ts"
 
 // -----------------------------------------------------------------------------
 // digests
@@ -117,3 +119,8 @@ export const HeartbeatRequest = Schema.TaggedStruct("HeartbeatRequest", fields)
 
 /** Answers a {@link HeartbeatRequest}: Cassandra's ACK. */
 export const HeartbeatResponse = Schema.TaggedStruct("HeartbeatResponse", fields)
+
+/** The messages of Heartbeat. */
+export const Message = Schema.Union([HeartbeatRequest, HeartbeatResponse, ...gossipMessages, ...admissionMessages])
+
+export type Message = typeof Message.Type

@@ -1,13 +1,16 @@
 /** SWIM's failure detector, which combines probing, indirect probes and local health. */
 import type { Address } from "../../../Address.ts"
-import type { Message } from "../../base/message.ts"
+import type { Protocol } from "../../base/protocol.ts"
 import type { FailureDetector, Verdicts } from "../failureDetector.ts"
-import { GossipMachine, gossipProtocol } from "../gossipMachine.ts"
-import type { NodeOptions } from "../machine.ts"
+import { GossipMachine } from "../gossipMachine.ts"
+import type { MembershipMachine, NodeOptions } from "../machine.ts"
 import type { MembershipState } from "../membershipState.ts"
 import type { Entry } from "../memberTable.ts"
+import { membershipTraffic, type Message } from "../protocol.ts"
 import { IndirectProbes } from "./indirectProbes.ts"
 import { LocalHealth } from "./localHealth.ts"
+import { Message as SwimMessage } from "./messages.ts"
+import * as probeCodec from "./probeCodec.ts"
 import { Probing } from "./probing.ts"
 import type { SwimSettings } from "./settings.ts"
 
@@ -94,12 +97,14 @@ export class SwimDetector implements FailureDetector {
 }
 
 /** Makes the protocol that a node runs for `Swim`. */
-export const makeProtocol = (settings: SwimSettings, options: NodeOptions) => {
+export const makeProtocol = (settings: SwimSettings, options: NodeOptions): Protocol<Message, MembershipMachine> => {
   // garbage collection can delay timers by up to this time, so a shorter delay does not count as a pause
   const pauseTolerance = Math.max(20, settings.probeInterval / 10)
-  return gossipProtocol({
+  return {
+    ...membershipTraffic,
     name: "swim",
-    handles: ["Ping", "PingRequest", "Ack", "Nack"],
+    messages: SwimMessage,
+    fastCodec: probeCodec,
     probes: ["Ping"],
     make: (context, previous) =>
       new GossipMachine(
@@ -109,5 +114,5 @@ export const makeProtocol = (settings: SwimSettings, options: NodeOptions) => {
         (state, verdicts) => new SwimDetector(state, settings, verdicts),
         previous
       )
-  })
+  }
 }

@@ -14,12 +14,12 @@
  * A varint has 7 bits per byte, the lowest bits first. The least significant bit is the sign, so the encoded value is
  * twice the number.
  */
-import type { Ack, Message, Ping } from "../../base/message.ts"
+import { envelope, kindAt, kindOf, variant } from "../../base/codec.ts"
+import type { Message } from "../protocol.ts"
+import type { Ack, Ping } from "./messages.ts"
 
-const envelope = 0x20
-const variant = 0x0a
-const pingKind = 0x4b2fc37a
-const ackKind = 0x24cf17f2
+const pingKind = kindOf("Ping")
+const ackKind = kindOf("Ack")
 const nonceField = 0x09
 const targetField = 0x10
 const pingTableField = 0x19
@@ -118,12 +118,6 @@ const written = (size: number): Uint8Array => {
 /** The position after the last value that was read. */
 let position = 0
 
-/** Returns the kind of the message that begins at `start`, if it is a ping or an ack. */
-export const tagAt = (bytes: Uint8Array, start: number): "Ping" | "Ack" | undefined => {
-  const kind = kindAt(bytes, start)
-  return kind === pingKind ? "Ping" : kind === ackKind ? "Ack" : undefined
-}
-
 /** Decodes the message from `start` to `end`. Returns `undefined` if it needs the codec of `Message`. */
 export const decode = (bytes: Uint8Array, start: number, end: number): Message | undefined => {
   if (bytes[start] !== end - start - 1 || bytes[start + 7] !== nonceField) return undefined
@@ -154,12 +148,6 @@ const decodeAck = (bytes: Uint8Array, start: number, end: number): typeof Ack.Ty
   const table = readUint32(bytes, position + 1, end)
   return table < 0 || position !== end ? undefined : { _tag: "Ack", nonce, table }
 }
-
-// returns the number of the message's kind, or -1 if these bytes are not the start of a message
-const kindAt = (bytes: Uint8Array, start: number): number =>
-  bytes[start + 1] === envelope && bytes[start + 2] === variant
-    ? bytes[start + 3]! | (bytes[start + 4]! << 8) | (bytes[start + 5]! << 16) | (bytes[start + 6]! << 24)
-    : -1
 
 // returns -1 if the bytes at `start` are not a 32-bit number in its shortest form
 const readUint32 = (bytes: Uint8Array, start: number, end: number): number => {

@@ -6,13 +6,13 @@
  * has a problem itself gives members more time to answer (Lifeguard §IV-A).
  */
 import type { Address } from "../../../Address.ts"
-import type { Ack, Nack } from "../../base/message.ts"
 import type { Timer } from "../../base/protocol.ts"
 import type { Verdicts } from "../failureDetector.ts"
 import type { MembershipState } from "../membershipState.ts"
 import type { Entry } from "../memberTable.ts"
 import { sendPing } from "./indirectProbes.ts"
 import type { LocalHealth } from "./localHealth.ts"
+import type { Ack, Nack } from "./messages.ts"
 import type { SwimSettings } from "./settings.ts"
 
 /** Maximum number of open probes over streams. A stream to a dead member stays open until it times out. */

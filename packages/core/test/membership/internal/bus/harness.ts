@@ -1,10 +1,10 @@
 /** Runs the membership machine of ClusterBus without a node. */
 import type { Address } from "../../../../src/Address.ts"
 import * as ClusterBus from "../../../../src/ClusterBus.ts"
-import type { Alive } from "../../../../src/internal/base/message.ts"
 import { type BusMachine, makeProtocol } from "../../../../src/internal/membership/bus/busMachine.ts"
 import type { Section } from "../../../../src/internal/membership/bus/messages.ts"
 import type { BusSettings } from "../../../../src/internal/membership/bus/settings.ts"
+import type { Alive } from "../../../support/wire.ts"
 import { addressOf, type Of, type Options, peer, TestNode } from "../testNode.ts"
 
 export { addressOf, peer, startedAt, wallClock } from "../testNode.ts"

@@ -1,7 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
-import type { MemberUpdate } from "../../../../src/internal/base/message.ts"
 import { quorumOf } from "../../../../src/internal/membership/bus/quorum.ts"
 import { keyOf, MemberTable } from "../../../../src/internal/membership/memberTable.ts"
+import type { MemberUpdate } from "../../../support/wire.ts"
 import { addressOf, peer } from "./harness.ts"
 
 const tableOf = (...updates: ReadonlyArray<MemberUpdate>) => {

@@ -1,7 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Arbitrary from "effect/Arbitrary"
-import { encodeMessage } from "../../../../src/internal/base/frame.ts"
 import * as Arbitraries from "../../../support/arbitraries.ts"
+import { encodeMessage } from "../../../support/wire.ts"
 import { addressOf, BusNode, nodeTimeout, peer, section, startedAt, wallClock } from "./harness.ts"
 
 const all = (count: number) => Array.from({ length: count }, (_, index) => index + 1)

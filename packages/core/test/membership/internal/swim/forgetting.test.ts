@@ -1,7 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
-import type { MemberUpdate } from "../../../../src/internal/base/message.ts"
 import { keyOf } from "../../../../src/internal/membership/memberTable.ts"
 import { generator } from "../../../support/generator.ts"
+import type { MemberUpdate } from "../../../support/wire.ts"
 import { addressOf, decodeMessage, peer, SwimNode, wallClock } from "./harness.ts"
 
 const hour = 60 * 60 * 1000

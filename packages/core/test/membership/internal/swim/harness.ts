@@ -1,12 +1,11 @@
 /** Runs the membership machine of Swim without a node. */
 import type { Address } from "../../../../src/Address.ts"
-import { assemble, decode } from "../../../../src/internal/base/frame.ts"
-import type { MemberUpdate, Message } from "../../../../src/internal/base/message.ts"
 import type { GossipMachine } from "../../../../src/internal/membership/gossipMachine.ts"
 import { makeProtocol, type SwimDetector } from "../../../../src/internal/membership/swim/detector.ts"
 import type { SwimSettings } from "../../../../src/internal/membership/swim/settings.ts"
 import * as Swim from "../../../../src/Swim.ts"
 import type { Requested, Sent } from "../../../support/harness.ts"
+import { assemble, decode, type MemberUpdate, type Message } from "../../../support/wire.ts"
 import { addressOf, type Of, type Options, peer, TestNode } from "../testNode.ts"
 
 export { addressOf, peer, startedAt, wallClock } from "../testNode.ts"

@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { decode, encode, headerSize } from "../../../../src/internal/base/frame.ts"
+import { decode, encode, headerSize } from "../../../support/wire.ts"
 import { addressOf, peer, run, settle, SwimNode, wallClock } from "./harness.ts"
 
 const tagsOf = (datagram: ReadonlyArray<Uint8Array>) =>

@@ -1,9 +1,9 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Arbitrary from "effect/Arbitrary"
 import type { Address } from "../../../../src/Address.ts"
-import type { MemberUpdate } from "../../../../src/internal/base/message.ts"
 import type { Member } from "../../../../src/internal/membership/member.ts"
 import { between, of } from "../../../support/arbitraries.ts"
+import type { MemberUpdate } from "../../../support/wire.ts"
 import { addressOf, peer, SwimNode, wallClock } from "./harness.ts"
 
 const second = { ...peer(1, wallClock + 60_000).alive, address: addressOf(200) }

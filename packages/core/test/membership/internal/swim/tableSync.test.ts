@@ -1,6 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { encodeMessage } from "../../../../src/internal/base/frame.ts"
-import type { MemberUpdate } from "../../../../src/internal/base/message.ts"
+import { encodeMessage, type MemberUpdate } from "../../../support/wire.ts"
 import { addressOf, peer, run, SwimNode, wallClock } from "./harness.ts"
 
 const comparison = (node: SwimNode) =>

@@ -1,0 +1,85 @@
+/**
+ * Encodes the messages of a protocol.
+ *
+ * Each message is a `Schema.TaggedStruct` that `SchemaBinary` encodes in its evolvable mode: each field has a number,
+ * and the number of a removed field is never used again. A new version can add optional fields, which older nodes skip.
+ *
+ * ```text
+ *  length  envelope  variant  kind     fields
+ *  varint  0x20      0x0a     4 bytes  ...
+ * ```
+ *
+ * The kind is a hash of the tag. The bytes of a message therefore do not depend on the other messages of its protocol.
+ */
+import { toCodec } from "effect/encoding/SchemaBinary"
+import * as Schema from "effect/Schema"
+import { toUtf8 } from "./bytes.ts"
+import { fnv1aBytes } from "./hash.ts"
+
+/** A message of any protocol. */
+export interface AnyMessage {
+  readonly _tag: string
+}
+
+/** The schema of a protocol's messages: a union of tagged structs. */
+export interface Messages<In extends AnyMessage> extends Schema.Codec<In, unknown> {
+  readonly members: ReadonlyArray<{ readonly fields: { readonly _tag: Schema.tag<string> } }>
+}
+
+export interface Codec<In extends AnyMessage> {
+  /** The tag of each kind of message. */
+  readonly tags: ReadonlyMap<number, In["_tag"]>
+  /**
+   * Encodes a message with a length prefix. The result is a view of a larger buffer, so copy it if you keep it. Throws
+   * a `SchemaError` if the message does not match its schema, which is a bug in the sender.
+   */
+  readonly encode: (message: In) => Uint8Array
+  /** Decodes the result of `encode`. Returns `undefined` for other bytes. */
+  readonly decode: (bytes: Uint8Array) => In | undefined
+}
+
+/** A hand-written codec for frequent messages. Its functions return `undefined` to leave a message to the schema. */
+export interface FastCodec<In> {
+  readonly encode: (message: In) => Uint8Array | undefined
+  readonly decode: (bytes: Uint8Array, start: number, end: number) => In | undefined
+}
+
+export const envelope = 0x20
+export const variant = 0x0a
+
+const codecs = new WeakMap<object, unknown>()
+
+/** Returns the codec for a schema. All nodes of a process share it. */
+export const codecOf = <In extends AnyMessage>(messages: Messages<In>): Codec<In> => {
+  let codec = codecs.get(messages) as Codec<In> | undefined
+  if (codec === undefined) codecs.set(messages, codec = compile(messages))
+  return codec
+}
+
+const compile = <In extends AnyMessage>(messages: Messages<In>): Codec<In> => {
+  const binary = toCodec(messages)
+  const decode = Schema.decodeUnknownExit(binary)
+  const tags = messages.members.map(({ fields }) => String(fields._tag.ast.literal))
+  return {
+    tags: new Map(tags.map((tag) => [kindOf(tag), tag])),
+    encode: Schema.encodeSync(binary),
+    decode: (bytes) => {
+      const exit = decode(bytes)
+      return exit._tag === "Success" ? exit.value : undefined
+    }
+  }
+}
+
+/** Returns the kind that `SchemaBinary` writes for a tag, as a signed 32-bit number. */
+export const kindOf = (tag: string): number => fnv1aBytes(Uint8Array.of(...hashed("_tag"), ...hashed(tag))) | 0
+
+// the type of a string, its length in 4 bytes, and its ASCII characters
+const hashed = (text: string): ReadonlyArray<number> => [1, text.length, 0, 0, 0, ...toUtf8(text)]
+
+/** Returns the kind of the message that begins at `start`. Returns `undefined` if no message begins there. */
+export const kindAt = (bytes: Uint8Array, start: number): number | undefined => {
+  let at = start
+  while (bytes[at]! >= 0x80) at++
+  if (bytes[at + 1] !== envelope || bytes[at + 2] !== variant) return undefined
+  return bytes[at + 3]! | (bytes[at + 4]! << 8) | (bytes[at + 5]! << 16) | (bytes[at + 6]! << 24)
+}

@@ -1,0 +1,54 @@
+/** A codec for the messages of all protocols. Tests and tools use it to read and forge traffic. A node does not. */
+import * as Schema from "effect/Schema"
+import { codecOf } from "../base/codec.ts"
+import * as Frame from "../base/frame.ts"
+import * as Broadcast from "../broadcast/messages.ts"
+import * as Channel from "../channel/messages.ts"
+import * as Lease from "../lease/messages.ts"
+import { readRequest } from "../link/incoming.ts"
+import * as Link from "../link/messages.ts"
+import * as Bus from "../membership/bus/messages.ts"
+import * as Identity from "../membership/identity/messages.ts"
+import * as Phi from "../membership/phi/messages.ts"
+import * as Swim from "../membership/swim/messages.ts"
+import * as probeCodec from "../membership/swim/probeCodec.ts"
+import * as Replication from "../replication/messages.ts"
+
+const modules = [Swim, Phi, Bus, Broadcast, Link, Lease, Identity, Replication, Channel]
+
+type Member = typeof modules[number]["Message"]["members"][number]
+
+/** The union of all messages that a datagram, a request or a response can contain. */
+export const Message = Schema.Union([...new Set(modules.flatMap<Member>(({ Message }) => Message.members))])
+
+export type Message = typeof Message.Type
+
+export type Tag = Message["_tag"]
+
+/** The kinds of messages, in a fixed order. */
+export const tags: ReadonlyArray<Tag> = Message.members.map((member) => member.fields._tag.ast.literal as Tag)
+
+/** Encodes a message with a length prefix. */
+export const encodeMessage = (message: Message): Uint8Array => codecOf(Message).encode(message)
+
+/** Decodes the result of {@link encodeMessage}. Returns `undefined` for other bytes. */
+export const decodeMessage = (bytes: Uint8Array): Message | undefined =>
+  probeCodec.decode(bytes, 0, bytes.length) ?? codecOf(Message).decode(bytes)
+
+const decoder: Frame.Decoder<Message> = { decode: decodeMessage }
+
+/** Encodes a frame with a single message. */
+export const encode = (cluster: number, message: Message): Uint8Array =>
+  Frame.assemble(cluster, [encodeMessage(message)])
+
+/** Decodes a frame. */
+export const decode = (cluster: number, frame: Uint8Array) => Frame.decode(cluster, frame, decoder)
+
+/** Decodes the messages from `start` to the end of the bytes. */
+export const decodeMessages = (bytes: Uint8Array, start: number) => Frame.decodeMessages(bytes, start, decoder)
+
+/** Decodes a frame with exactly one message. */
+export const decodeSingle = (cluster: number, frame: Uint8Array) => Frame.decodeSingle(cluster, frame, decoder)
+
+/** Decodes a request. */
+export const decodeRequest = (cluster: number, frame: Uint8Array) => readRequest(cluster, frame, decoder)
