@@ -15,7 +15,7 @@ const nameOf = ({ high, low }: Item) => `${high}/${low}`
 
 /** Runs the same random operations on an index and on an array, to compare them. */
 const run = (random: Generator, steps: number, removing: number, positionOf: (item: Item) => number) => {
-  const index = new ItemIndex<string>(7)
+  const index = new ItemIndex<string>(7, 1)
   const held: Array<Held> = []
   for (let i = 0; i < steps; i++) {
     if (random.int(100) < removing && held.length > 0) {
@@ -134,7 +134,7 @@ describe("changes", () => {
 
   it("changes that cancel each other are left out", () => {
     const random = generator("changes")
-    const index = new ItemIndex<string>(1)
+    const index = new ItemIndex<string>(1, 1)
     const [a, b, c] = [anItem(random), anItem(random), anItem(random)]
     index.add(a, 0, "a")
     const { sequence } = index
@@ -150,7 +150,7 @@ describe("changes", () => {
 
   it("only a limited number of changes is kept", () => {
     const random = generator("room")
-    const index = new ItemIndex<string>(1, 10)
+    const index = new ItemIndex<string>(1, 1, 10)
     const items = Array.from({ length: 15 }, () => anItem(random))
     for (const item of items) index.add(item, 0, "")
     assert.isFalse(index.remembers(4))

@@ -7,7 +7,7 @@ import { anItem } from "./support.ts"
 /** Runs the same random operations on a table and on an array, to compare them. */
 const run = (random: Generator, steps: number, draw: (random: Generator) => Item, most: number) => {
   const slots = { highs: new Uint32Array(steps), lows: new Uint32Array(steps) }
-  const table = new ItemTable(() => slots)
+  const table = new ItemTable(() => slots, 1)
   const model: Array<Item & { readonly slot: number }> = []
   for (let slot = 0; slot < steps; slot++) {
     const item = draw(random)
@@ -38,7 +38,7 @@ describe("a table of items", () => {
     const [name, draw] of [
       ["random items", anItem],
       ["few different items", (random: Generator) => ({ high: random.int(30) * 0x0800_0000, low: random.int(30) })],
-      ["items with the last place", (random: Generator) => ({
+      ["items with similar first bits", (random: Generator) => ({
         high: 0xffff_ffff - random.int(3),
         low: random.int(200)
       })]

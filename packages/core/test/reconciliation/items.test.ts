@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { check, hash, ItemQueue, keyOf } from "../../src/internal/reconciliation/items.ts"
+import { check, hash, ItemQueue } from "../../src/internal/reconciliation/items.ts"
 import { generator } from "../support/generator.ts"
 
 const hex = (words: ReadonlyArray<number>) =>
@@ -58,13 +58,6 @@ describe("check", () => {
       }
       assert.approximately(changed / 200, 16, 1.5, `bit ${bit}`)
     }
-  })
-})
-
-describe("keyOf", () => {
-  it("returns a safe integer for every item", () => {
-    assert.strictEqual(keyOf(0xffff_ffff, 0xffff_ffff), Number.MAX_SAFE_INTEGER)
-    assert.notStrictEqual(keyOf(1, 0), keyOf(0, 1))
   })
 })
 

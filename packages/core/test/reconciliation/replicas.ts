@@ -33,7 +33,7 @@ export class TestReplica implements Reconcilable<string> {
       readonly positionOf?: (key: string) => number
     } = {}
   ) {
-    this.index = new ItemIndex(instance, logSize)
+    this.index = new ItemIndex(instance, 1, logSize)
     this.#positionOf = positionOf
   }
 

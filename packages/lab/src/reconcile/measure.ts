@@ -61,7 +61,7 @@ class Replica implements Reconciliation.Reconcilable<string> {
   readonly #entries = new Map<string, Entry>()
 
   constructor(instance: number, hashKey: Reconciliation.HashKey, value: number) {
-    this.index = new Reconciliation.ItemIndex(instance)
+    this.index = new Reconciliation.ItemIndex(instance, 0)
     this.#hashKey = hashKey
     this.#value = value
   }

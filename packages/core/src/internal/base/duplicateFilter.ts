@@ -1,11 +1,13 @@
+import { IdSet } from "./idMap.ts"
+
 /**
  * Remembers the most recently added ids. The ids are divided into two generations. When the newer generation is full,
  * the filter forgets the older one.
  */
 export class DuplicateFilter {
   readonly #capacity: number
-  #newer = new Set<number>()
-  #older = new Set<number>()
+  #newer = new IdSet()
+  #older = new IdSet()
 
   /**
    * @param capacity maximum number of ids in a generation. The filter remembers at least the last
@@ -37,7 +39,7 @@ export class DuplicateFilter {
   startGeneration(): boolean {
     const hasForgotten = this.#older.size > 0
     this.#older = this.#newer
-    this.#newer = new Set()
+    this.#newer = new IdSet()
     return hasForgotten
   }
 }

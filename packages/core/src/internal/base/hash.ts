@@ -36,6 +36,10 @@ export const mixWords = (hash: number, first: number, second: number): number =>
 export const mix = (hash: number, value: number): number =>
   mixWords(hash, value >>> 0, Math.floor(value / 0x1_0000_0000))
 
+/** Draws a number of 32 bits, for example a salt. */
+export const randomUint32 = (random: { readonly nextDoubleUnsafe: () => number }): number =>
+  Math.floor(random.nextDoubleUnsafe() * 0x1_0000_0000)
+
 /**
  * Calculates 52-bit fingerprints with a random key. A fingerprint is not a cryptographic hash. However, a peer that
  * does not know the key cannot find two messages with the same fingerprint.
@@ -45,8 +49,8 @@ export class Fingerprint {
   readonly #high: number
 
   constructor(random: { readonly nextDoubleUnsafe: () => number }) {
-    this.#low = Math.floor(random.nextDoubleUnsafe() * 0x1_0000_0000)
-    this.#high = Math.floor(random.nextDoubleUnsafe() * 0x1_0000_0000)
+    this.#low = randomUint32(random)
+    this.#high = randomUint32(random)
   }
 
   /** Returns the fingerprint of the bytes from `start` to `end`. */

@@ -1,15 +1,28 @@
 /** A map with a maximum size. When it is full, it drops the least recently set key. */
 export class RecentMap<K, V> extends Map<K, V> {
   readonly #capacity: number
+  readonly #onDrop: ((value: V) => void) | undefined
+  /** Yields the oldest key. A new iterator for each key would be slow, because it must skip all deleted entries. */
+  #oldest: Iterator<K> | undefined
+  #writes = 0
 
-  constructor(capacity: number) {
+  /** @param onDrop called with each value that the map drops because it is full */
+  constructor(capacity: number, onDrop?: (value: V) => void) {
     super()
     this.#capacity = capacity
+    this.#onDrop = onDrop
   }
 
   override set(key: K, value: V): this {
+    // an unused iterator would keep every former table of the map in memory
+    if (++this.#writes % this.#capacity === 0) this.#oldest = undefined
     this.delete(key)
-    if (this.size >= this.#capacity) this.delete(this.keys().next().value as K)
+    if (this.size >= this.#capacity) {
+      this.#oldest ??= this.keys()
+      const oldest: K = this.#oldest.next().value
+      this.#onDrop?.(this.get(oldest)!)
+      this.delete(oldest)
+    }
     return super.set(key, value)
   }
 }

@@ -1,6 +1,7 @@
 /** Logs warnings with a rate limit. */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
+import { RecentMap } from "./recentMap.ts"
 
 /** Milliseconds between two warnings about the same subject. */
 const interval = 60_000
@@ -12,11 +13,10 @@ const maxSubjects = 256
 export const makeWarn = Effect.fnUntraced(function*(annotations: Record<string, unknown>) {
   const clock = yield* Clock.Clock
   const fork = Effect.runForkWith(yield* Effect.context<never>())
-  const warnedAt = new Map<string, number>()
+  const warnedAt = new RecentMap<string, number>(maxSubjects)
   return (subject: string, text: string): void => {
     const now = Number(clock.monotonicTimeNanosUnsafe()) / 1_000_000
     if (now < (warnedAt.get(subject) ?? -Infinity) + interval) return
-    if (warnedAt.size >= maxSubjects) warnedAt.clear()
     warnedAt.set(subject, now)
     fork(Effect.annotateLogs(Effect.logWarning(text), annotations))
   }

@@ -1,6 +1,7 @@
 import type { Address } from "../../Address.ts"
 import type { Selector } from "../../PeerSelection.ts"
-import { compare, describe, type ItemIndex, keyOf, root } from "../reconciliation/index.ts"
+import { keyOf } from "../base/idMap.ts"
+import { compare, describe, type ItemIndex, root } from "../reconciliation/index.ts"
 import { packRanges, type Path, type Range, rangeSize, unpackRanges } from "../reconciliation/messages.ts"
 import type { Environment } from "./environment.ts"
 import type * as Wire from "./messages.ts"
@@ -164,7 +165,9 @@ export class AntiEntropy {
     const surplus: Array<number> = []
     const lacking: Array<number> = []
     const unknown: Array<Path> = []
+    const isOverBudget = settled.budget()
     for (const range of unpackRanges(ranges) ?? []) {
+      if (isOverBudget()) break
       if (range._tag !== "Hashes" && range._tag !== "Items") continue
       compare(settled, range, {
         lacking: (high, low) => lacking.push(idOf(high, low)),

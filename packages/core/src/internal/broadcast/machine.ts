@@ -1,6 +1,7 @@
 import type { Address } from "../../Address.ts"
 import type { Rumor } from "../../Strategy.ts"
-import { fnv1a, mix } from "../base/hash.ts"
+import { fnv1a, mix, randomUint32 } from "../base/hash.ts"
+import { IdSet } from "../base/idMap.ts"
 import type { MemberChange, Protocol, ProtocolContext, Sender } from "../base/protocol.ts"
 import { ActiveStrategies } from "./activeStrategies.ts"
 import type { ActiveStrategy } from "./activeStrategy.ts"
@@ -83,7 +84,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
     const counts = previous?.counts ?? new SpreadCounts(options.onStrategy ?? (() => {}))
     const environment = {
       ...{ context, options, clock, counts },
-      store: new RumorStore(options, clock.now),
+      store: new RumorStore(options, clock.now, randomUint32(context.random)),
       sender: new RumorSender(context, clock)
     }
     this.#environment = environment
@@ -230,7 +231,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
   #sendRequested(to: Address, { ids }: Of<"IWant">): void {
     const { sender, store } = this.#environment
     const found = []
-    for (const id of new Set(unpack(ids))) {
+    for (const id of new IdSet(unpack(ids))) {
       const held = store.get(id)
       if (held !== undefined) found.push({ rumor: held.rumor, counts: this.#countsOf(held.strategy) })
     }
@@ -447,7 +448,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
   #findPulled(ids: Uint8Array | undefined): Array<HeldRumor> {
     const { clock, store } = this.#environment
     const found: Array<HeldRumor> = []
-    for (const id of new Set(unpack(ids))) {
+    for (const id of new IdSet(unpack(ids))) {
       const held = store.get(id)
       if (held === undefined) continue
       held.pulledAt = clock.now

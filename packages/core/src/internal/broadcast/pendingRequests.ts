@@ -1,4 +1,5 @@
 import type { Address } from "../../Address.ts"
+import { IdMap } from "../base/idMap.ts"
 import { BulkPull, type Transfer } from "./bulkPull.ts"
 import type { Environment } from "./environment.ts"
 import type * as Wire from "./messages.ts"
@@ -51,7 +52,7 @@ const shareOfAnnouncer = 1 / 4
 export class PendingRequests {
   readonly #environment: Environment
   readonly #counts: Counts
-  readonly #pending = new Map<number, PendingRumor>()
+  readonly #pending = new IdMap<PendingRumor>()
   /** Number of requests that each announcer has caused. */
   readonly #load = new Map<Address, number>()
   readonly #responseTimes: ResponseTimes

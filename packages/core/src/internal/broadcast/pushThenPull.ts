@@ -1,6 +1,7 @@
 import type { Address } from "../../Address.ts"
 import type { Options } from "../../PushThenPull.ts"
 import type { Host, PushOptions, Rumor, Strategy, StrategyInstance, StrategyMessage } from "../../Strategy.ts"
+import { IdMap, IdSet } from "../base/idMap.ts"
 import { ln } from "../base/math.ts"
 import * as kinds from "./kinds.ts"
 import { packIds, unpackIds } from "./messages.ts"
@@ -81,7 +82,7 @@ class PushThenPull implements StrategyInstance {
   readonly #settings: Settings
   readonly #host: Host
   /** The rumors that this node is spreading, in order of arrival. */
-  readonly #active = new Map<number, ActiveRumor>()
+  readonly #active = new IdMap<ActiveRumor>()
   readonly #pulls = pullQuota()
   #pullsIn = NaN
   /** Cached results of the formulas above for the current cluster size (`#nodes`). */
@@ -218,7 +219,7 @@ class PushThenPull implements StrategyInstance {
       this.#pulls.reset()
     }
     if (!this.#pulls.take(from)) return this.#host.drop("TooManyPulls")
-    const have = new Set(message.have === undefined ? [] : unpackIds(message.have))
+    const have = new IdSet(message.have === undefined ? [] : unpackIds(message.have))
     const since = have.size < maxHave ? -Infinity : this.#earliest(have)
     let room = maxPulled
     for (const { arrivedIn, rounds, rumor } of this.#active.values()) {
@@ -236,7 +237,7 @@ class PushThenPull implements StrategyInstance {
    * Returns the publication time of the oldest rumor in a list of ids that has reached its size limit. The peer may
    * also have older rumors, which did not fit into the list.
    */
-  #earliest(have: ReadonlySet<number>): number {
+  #earliest(have: IdSet): number {
     let earliest = Infinity
     for (const id of have) earliest = Math.min(earliest, this.#host.rumor(id)?.bornAt ?? Infinity)
     return earliest

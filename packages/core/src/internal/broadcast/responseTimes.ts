@@ -1,4 +1,5 @@
 import type { Address } from "../../Address.ts"
+import { RecentMap } from "../base/recentMap.ts"
 
 /** Maximum number of peers whose response times are kept. */
 const maxPeers = 1024
@@ -18,8 +19,8 @@ const gain = 1 / 8
 export class ResponseTimes {
   readonly #minimum: number
   readonly #maximum: number
-  readonly #measured = new Map<Address, { readonly id: number; readonly sentAt: number }>()
-  readonly #times = new Map<Address, number>()
+  readonly #measured = new RecentMap<Address, { readonly id: number; readonly sentAt: number }>(maxPeers)
+  readonly #times = new RecentMap<Address, number>(maxPeers)
   /** The average response time of all peers. Used for a peer that has not responded yet. */
   #average = 0
 
@@ -38,7 +39,7 @@ export class ResponseTimes {
   sent(peer: Address, id: number, now: number): void {
     const measured = this.#measured.get(peer)
     if (measured === undefined || now - measured.sentAt > 2 * this.#maximum) {
-      setLimited(this.#measured, peer, { id, sentAt: now })
+      this.#measured.set(peer, { id, sentAt: now })
     }
   }
 
@@ -48,15 +49,7 @@ export class ResponseTimes {
     if (measured?.id !== id) return
     this.#measured.delete(peer)
     const time = now - measured.sentAt
-    setLimited(this.#times, peer, time)
+    this.#times.set(peer, time)
     this.#average += gain * (time - this.#average)
   }
-}
-
-const setLimited = <A>(map: Map<Address, A>, peer: Address, value: A): void => {
-  map.delete(peer)
-  map.set(peer, value)
-  if (map.size <= maxPeers) return
-  const [oldest] = map.keys()
-  map.delete(oldest!)
 }

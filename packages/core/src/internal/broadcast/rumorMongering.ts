@@ -1,6 +1,8 @@
 import type { Address } from "../../Address.ts"
 import type { Options } from "../../RumorMongering.ts"
 import type { Host, Rumor, Strategy, StrategyInstance, StrategyMessage } from "../../Strategy.ts"
+import { IdMap, IdSet } from "../base/idMap.ts"
+import { RecentMap } from "../base/recentMap.ts"
 import * as kinds from "./kinds.ts"
 import { packIds, unpackIds } from "./messages.ts"
 import { pullQuota } from "./quota.ts"
@@ -53,11 +55,11 @@ class RumorMongering implements StrategyInstance {
    * The rumors that this node is spreading, in order of arrival. If they do not all fit into one contact, the rumors
    * that were sent move to the end.
    */
-  readonly #hot = new Map<number, HotRumor>()
+  readonly #hot = new IdMap<HotRumor>(new RecentMap(maxHot))
 
   // the state of one round
   #round = NaN
-  readonly #arrived = new Set<number>()
+  readonly #arrived = new IdSet()
   readonly #accepted = pullQuota()
   /** Peers to which this node has offered a contact in this round, and that have not responded yet. */
   readonly #offered = new Set<Address>()
@@ -81,10 +83,6 @@ class RumorMongering implements StrategyInstance {
     this.#arrived.add(rumor.id)
     const hot = { rumor, arrivedIn: this.#round, counter: 0, isSent: false, wasNew: false, wasKnown: false }
     this.#hot.set(rumor.id, hot)
-    if (this.#hot.size > maxHot) {
-      const [oldest] = this.#hot.keys()
-      this.#hot.delete(oldest!)
-    }
     if (from !== undefined) this.#sendFeedback(from, rumor.id, true)
     this.#host.requestRounds()
     if (this.#settings.eager && this.#pushes && this.#settings.connectionLimit === Infinity) {
@@ -150,7 +148,7 @@ class RumorMongering implements StrategyInstance {
       }
       return
     }
-    const known = new Set(unpack(have))
+    const known = new IdSet(unpack(have))
     for (const hot of this.#nextRumors()) if (!known.has(hot.rumor.id)) this.#push(from, hot)
   }
 
@@ -158,7 +156,7 @@ class RumorMongering implements StrategyInstance {
     const strategy = kinds.rumorMongering
     if (!this.#accepts(from)) return this.#host.send(from, { _tag: "Feedback", strategy, refused: ids })
     if (this.#pulls) {
-      const offered = new Set(unpack(ids))
+      const offered = new IdSet(unpack(ids))
       for (const hot of this.#nextRumors()) if (!offered.has(hot.rumor.id)) this.#push(from, hot)
     }
     this.#host.send(from, { _tag: "Pull", strategy })
@@ -243,7 +241,6 @@ class RumorMongering implements StrategyInstance {
     }
     if (rumors.length < this.#hot.size) {
       for (const hot of rumors) {
-        this.#hot.delete(hot.rumor.id)
         this.#hot.set(hot.rumor.id, hot)
       }
     }

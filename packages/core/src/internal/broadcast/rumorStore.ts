@@ -1,5 +1,7 @@
 import type { Settings } from "../../BroadcastOptions.ts"
 import type { Rumor } from "../../Strategy.ts"
+import { IdMap } from "../base/idMap.ts"
+import { RecentMap } from "../base/recentMap.ts"
 import { type Item, ItemIndex } from "../reconciliation/index.ts"
 import type { ActiveStrategy } from "./activeStrategy.ts"
 import { SeenRumors } from "./seenRumors.ts"
@@ -51,11 +53,12 @@ const pullTime = 15_000
  */
 export class RumorStore {
   readonly #settings: Settings
+  readonly #salt: number
   readonly #keep: number
   readonly #seen: SeenRumors
   // both maps are ordered by arrival time
-  readonly #held = new Map<number, HeldRumor>()
-  readonly #recent = new Map<number, RecentRumor>()
+  readonly #held = new IdMap<HeldRumor>()
+  readonly #recent: IdMap<RecentRumor>
   #bytes = 0
   /**
    * The result of the last call of {@link settled}. The index is created when it is needed, because most simulations do
@@ -64,9 +67,12 @@ export class RumorStore {
   #settled: ItemIndex<number> | undefined
   #settledAt = -Infinity
 
-  constructor(settings: Settings, now: number) {
+  /** @param salt a random number of 32 bits for the index */
+  constructor(settings: Settings, now: number, salt: number) {
+    this.#salt = salt
     this.#settings = settings
     this.#keep = settings.retention + slack
+    this.#recent = new IdMap<RecentRumor>(new RecentMap(idsPerRumor * settings.maxRumors, ({ id }) => this.#forget(id)))
     this.#seen = new SeenRumors(settings.dedupWindow, settings.maxSeen, now)
   }
 
@@ -111,7 +117,7 @@ export class RumorStore {
     // reuse the last result for a short time, because a busy node would otherwise spend most of its CPU time here
     if (this.#settled !== undefined && now - this.#settledAt < settling / 4) return this.#settled
     this.#settledAt = now
-    this.#settled ??= new ItemIndex(0, 0)
+    this.#settled ??= new ItemIndex(0, this.#salt, 0)
     for (const rumor of this.#recent.values()) {
       const age = now - rumor.bornAt
       const isSettled = age >= settling && age < this.#settings.retention
@@ -145,7 +151,7 @@ export class RumorStore {
     const room = this.#settings.maxBytes - reserved - payload.length
     let displaced: Array<HeldRumor> | undefined
     while (this.#held.size > 0 && (this.#held.size >= this.#settings.maxRumors || this.#bytes > room)) {
-      const oldest = this.#held.get(firstKey(this.#held)!)!
+      const oldest: HeldRumor = this.#held.values().next().value
       this.#drop(oldest)
       if (displaced === undefined) displaced = [oldest]
       else displaced.push(oldest)
@@ -172,7 +178,6 @@ export class RumorStore {
     if (bornAt < this.#settledAt) this.#settledAt = -Infinity
     if (topic.startsWith(replicaTopicPrefix)) return
     this.#recent.set(id, { id, bornAt })
-    if (this.#recent.size > idsPerRumor * this.#settings.maxRumors) this.#forget(firstKey(this.#recent)!)
   }
 
   #forget(id: number): void {
@@ -221,13 +226,8 @@ const none: ReadonlyArray<never> = []
 
 const twoTo32 = 0x1_0000_0000
 
-/** Returns the item that represents a rumor in a comparison. Ids are random, so they need no hash. */
+/** Returns the item that represents a rumor in a comparison. */
 const itemOf = (id: number): Item => ({ high: Math.floor(id / twoTo32), low: id >>> 0 })
 
 /** Returns the id of the rumor that an item represents. */
 export const idOf = (high: number, low: number): number => high * twoTo32 + low
-
-const firstKey = <A>(map: Map<A, unknown>): A | undefined => {
-  for (const key of map.keys()) return key
-  return undefined
-}

@@ -10,6 +10,7 @@
  * changes it. Instead, a signed sequence number shows whether a rumor is older than the ids that this node remembers.
  */
 import { attempt, fromText, Reader, toUtf8, Writer } from "../base/bytes.ts"
+import { RecentMap } from "../base/recentMap.ts"
 import { makeLeaf, maxProofSize, type Proofs, readProof, writeProof } from "../security/proofs.ts"
 import type { Content } from "./contentId.ts"
 
@@ -48,7 +49,7 @@ export class SignedRumors {
   #sequence = 0
   #batch: Array<{ readonly content: Content; readonly sequence: number; readonly leaf: string }> = []
   #bytes = 0
-  readonly #origins = new Map<string, Map<number, Sequences>>()
+  readonly #origins = new RecentMap<string, Map<number, Sequences>>(maxOrigins)
 
   /** @param process a 32-bit number that is different for each process */
   constructor(proofs: Proofs, process: number) {
@@ -110,13 +111,9 @@ export class SignedRumors {
   }
 
   #sequencesOf(origin: string, process: number, generation: number): Sequences {
-    const processes = getOrAdd(this.#origins, origin, maxOrigins, () => new Map<number, Sequences>())
-    const sequences = getOrAdd(processes, process, maxProcesses, () => ({
-      generation,
-      newer: 0,
-      older: 0,
-      forgotten: 0
-    }))
+    const processes = this.#origins.get(origin) ?? new RecentMap<number, Sequences>(maxProcesses)
+    const sequences = processes.get(process) ?? { generation, newer: 0, older: 0, forgotten: 0 }
+    this.#origins.set(origin, processes.set(process, sequences))
     if (generation > sequences.generation) {
       sequences.forgotten = generation === sequences.generation + 1 ? sequences.older : sequences.newer
       sequences.older = sequences.newer
@@ -124,15 +121,6 @@ export class SignedRumors {
     }
     return sequences
   }
-}
-
-/** Returns the value of a key, or adds a new value. A full map forgets its oldest key. */
-const getOrAdd = <K, V>(map: Map<K, V>, key: K, capacity: number, make: () => V): V => {
-  if (!map.has(key)) {
-    if (map.size >= capacity) map.delete(map.keys().next().value!)
-    map.set(key, make())
-  }
-  return map.get(key)!
 }
 
 const read = (reader: Reader) => ({

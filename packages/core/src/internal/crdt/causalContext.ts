@@ -1,3 +1,5 @@
+import { IdMap } from "../base/idMap.ts"
+
 /**
  * A causal context is the set of all writes that a replica has seen (Almeida, Shoker, Baquero 2018, §7.1).
  *
@@ -28,7 +30,7 @@ export interface Lives {
   /** Every dot from an incarnation below this number is implicitly in the set. */
   readonly floor: number
   /** The dots of each incarnation at or above `floor`. Incarnations without dots are left out. */
-  readonly runs: ReadonlyMap<number, Runs>
+  readonly runs: IdMap<Runs>
 }
 
 /** A set of dots. The key is the name of a node. Nodes without dots are left out. */
@@ -39,7 +41,7 @@ export const maxCounter = Number.MAX_SAFE_INTEGER
 
 export const empty: Context = new Map()
 
-const noLives: Lives = { floor: 0, runs: new Map() }
+const noLives: Lives = { floor: 0, runs: new IdMap<Runs>() }
 
 // -----------------------------------------------------------------------------
 // runs
@@ -145,20 +147,21 @@ const toRuns = (numbers: Array<number>): Runs => {
 }
 
 export const of = (dots: Iterable<Dot>): Context => {
-  const nodes = new Map<string, Map<number, Array<number>>>()
+  const nodes = new Map<string, IdMap<Array<number>>>()
   for (const { counter, incarnation, node } of dots) {
     let lives = nodes.get(node)
-    if (lives === undefined) nodes.set(node, lives = new Map())
+    if (lives === undefined) nodes.set(node, lives = new IdMap())
     const numbers = lives.get(incarnation)
     if (numbers === undefined) lives.set(incarnation, [counter])
     else numbers.push(counter)
   }
-  return new Map(
-    [...nodes].map(([node, lives]) => [
-      node,
-      { floor: 0, runs: new Map([...lives].map(([incarnation, numbers]) => [incarnation, toRuns(numbers)])) }
-    ])
-  )
+  const context = new Map<string, Lives>()
+  for (const [node, lives] of nodes) {
+    const runs = new IdMap<Runs>()
+    for (const [incarnation, numbers] of lives) runs.set(incarnation, toRuns(numbers))
+    context.set(node, { floor: 0, runs })
+  }
+  return context
 }
 
 /** Returns a node's incarnations below `incarnation` that the set still tracks individually, oldest first. */
@@ -176,19 +179,19 @@ export const isRetired = (context: Context, node: string, incarnation: number): 
 
 /** Returns the set of every possible dot from a node's incarnations below `incarnation`. */
 export const below = (node: string, incarnation: number): Context =>
-  new Map([[node, { floor: incarnation, runs: new Map() }]])
+  new Map([[node, { floor: incarnation, runs: new IdMap<Runs>() }]])
 
 const uniteLives = (a: Lives, b: Lives): Lives => {
   const floor = Math.max(a.floor, b.floor)
-  let runs: Map<number, Runs> | undefined
+  let runs: IdMap<Runs> | undefined
   for (const incarnation of floor > a.floor ? a.runs.keys() : []) {
-    if (incarnation < floor) (runs ??= new Map(a.runs)).delete(incarnation)
+    if (incarnation < floor) (runs ??= a.runs.copy()).delete(incarnation)
   }
   for (const [incarnation, more] of b.runs) {
     if (incarnation < floor) continue
     const held = a.runs.get(incarnation)
     const united = held === undefined ? more : uniteRuns(held, more)
-    if (united !== held) (runs ??= new Map(a.runs)).set(incarnation, united)
+    if (united !== held) (runs ??= a.runs.copy()).set(incarnation, united)
   }
   return floor === a.floor && runs === undefined ? a : { floor, runs: runs ?? a.runs }
 }
@@ -209,7 +212,7 @@ export const subtract = (a: Context, b: Context): Context => {
   const rest = new Map<string, Lives>()
   for (const [node, { runs }] of a) {
     const { floor, runs: others } = b.get(node) ?? noLives
-    const kept = new Map<number, Runs>()
+    const kept = new IdMap<Runs>()
     for (const [incarnation, numbers] of runs) {
       const more = incarnation < floor ? [] : subtractRuns(numbers, others.get(incarnation) ?? [])
       if (more.length > 0) kept.set(incarnation, more)

@@ -14,6 +14,7 @@
 import * as Schema from "effect/Schema"
 import { Malformed } from "../base/bytes.ts"
 import { NodeId } from "../base/fields.ts"
+import { IdMap, IdSet } from "../base/idMap.ts"
 import {
   contains,
   type Context,
@@ -100,10 +101,10 @@ const incarnationsOf = <S>(
   kind: DotStore<S>,
   { context, store }: State<S>
 ): ReadonlyMap<string, ReadonlyArray<number>> => {
-  const named = new Map<string, Set<number>>()
+  const named = new Map<string, IdSet>()
   let hasFloors = false
   for (const [node, lives] of context) {
-    named.set(node, new Set(lives.runs.keys()))
+    named.set(node, new IdSet(lives.runs.keys()))
     hasFloors ||= lives.floor > 0
   }
   if (hasFloors) kind.forEachDot(store, ({ incarnation, node }) => named.get(node)!.add(incarnation))
@@ -126,14 +127,14 @@ const none: Runs = []
 export const encode = <S>(kind: DotStore<S>, kinds: ReadonlyArray<number>, state: State<S>): Uint8Array => {
   const writer = new StateWriter()
   kinds.forEach((number) => writer.number(number))
-  const table = new Map<string, Map<number, number>>()
+  const table = new Map<string, IdMap<number>>()
   let index = 0
   const named = incarnationsOf(kind, state)
   writer.number(named.size)
   let before = ""
   for (const [node, incarnations] of named) {
     const { floor, runs } = state.context.get(node)!
-    const indexes = new Map<number, number>()
+    const indexes = new IdMap<number>()
     table.set(node, indexes)
     writer.name(node, before)
     before = node
@@ -164,7 +165,7 @@ const readRuns = (reader: StateReader): Runs => {
 
 const readLives = (reader: StateReader, node: string, table: Array<Replica>): Lives => {
   const floor = reader.number()
-  const runs = new Map<number, Runs>()
+  const runs = new IdMap<Runs>()
   let count = reader.number()
   if (count === 0 && floor === 0) throw new Malformed("no nodes without writes")
   for (let last = -1; count > 0; count--) {

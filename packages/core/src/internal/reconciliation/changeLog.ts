@@ -2,7 +2,7 @@
  * A numbered list of the latest changes to a set of items. The `rateless` strategy uses this list to correct coded
  * symbols that were received before a change.
  */
-import { keyOf } from "./items.ts"
+import { keyOf } from "../base/idMap.ts"
 
 export class ChangeLog {
   /** The number of changes so far. */
@@ -36,7 +36,7 @@ export class ChangeLog {
    * and removed again. The log must still contain all these changes.
    */
   forEachSince(sequence: number, f: (high: number, low: number, sign: number) => void): void {
-    const net = new Map<number, { readonly high: number; readonly low: number; sign: number }>()
+    const net = new Map<string, { readonly high: number; readonly low: number; sign: number }>()
     for (let i = sequence; i < this.sequence; i++) {
       const at = i % this.#capacity
       const [high, low] = [this.#items[2 * at]!, this.#items[2 * at + 1]!]

@@ -23,6 +23,8 @@ export interface Slots {
   readonly lows: Uint32Array
   /** For each slot, the next slot in the same leaf, or -1 if there is none. */
   readonly nexts: Int32Array
+  /** For each slot, the previous slot in the same leaf, or -1. With it, removal is fast even in a crowded leaf. */
+  readonly previous: Int32Array
 }
 
 interface Level {
@@ -42,6 +44,8 @@ const level = (depth: number): Level => ({
 const nodeAt = (position: number, depth: number): number => depth === 0 ? 0 : position >>> (32 - 4 * depth)
 
 export class HashTree {
+  /** Number of items that queries have visited so far. */
+  visits = 0
   readonly #slots: () => Slots
   #levels: ReadonlyArray<Level> = [level(0)]
   /** The first slot of each leaf, or -1. */
@@ -78,14 +82,13 @@ export class HashTree {
 
   remove(slot: number): void {
     this.#toggle(slot, -1)
-    const { nexts, positions } = this.#slots()
+    const { nexts, positions, previous } = this.#slots()
     const leaf = nodeAt(positions[slot]!, this.#depth)
-    if (this.#heads[leaf] === slot) this.#heads[leaf] = nexts[slot]!
-    else {
-      let before = this.#heads[leaf]!
-      while (nexts[before] !== slot) before = nexts[before]!
-      nexts[before] = nexts[slot]!
-    }
+    const before = previous[slot]!
+    const after = nexts[slot]!
+    if (before === none) this.#heads[leaf] = after
+    else nexts[before] = after
+    if (after !== none) previous[after] = before
     if (4 * this.size < width(this.#depth)) this.#rebuild(this.#depth - 1)
   }
 
@@ -123,6 +126,7 @@ export class HashTree {
   forEachIn(path: Path, f: (slot: number) => void): void {
     if (path.depth >= this.#depth) return this.#forEachOfLeaf(path, f)
     const { nexts } = this.#slots()
+    this.visits += this.count(path)
     const leaves = width(this.#depth - path.depth)
     const first = nodeAt(path.position, path.depth) * leaves
     for (let leaf = first; leaf < first + leaves; leaf++) {
@@ -134,6 +138,7 @@ export class HashTree {
     const { highs, lows, nexts, positions } = this.#slots()
     const [forPosition, forHigh, forLow] = [mask(path.depth), mask(path.depth - 8), mask(path.depth - 16)]
     for (let slot = this.#heads[nodeAt(path.position, this.#depth)]!; slot !== none; slot = nexts[slot]!) {
+      this.visits++
       if (
         ((positions[slot]! ^ path.position) & forPosition) === 0 &&
         ((highs[slot]! ^ path.high) & forHigh) === 0 &&
@@ -155,9 +160,12 @@ export class HashTree {
   }
 
   #link(slot: number): void {
-    const { nexts, positions } = this.#slots()
+    const { nexts, positions, previous } = this.#slots()
     const leaf = nodeAt(positions[slot]!, this.#depth)
-    nexts[slot] = this.#heads[leaf]!
+    const head = this.#heads[leaf]!
+    nexts[slot] = head
+    previous[slot] = none
+    if (head !== none) previous[head] = slot
     this.#heads[leaf] = slot
   }
 

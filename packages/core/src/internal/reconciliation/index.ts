@@ -8,7 +8,7 @@
  */
 export { maxEntrySize } from "./entryPacker.ts"
 export { ItemIndex } from "./itemIndex.ts"
-export { hash, type HashKey, type Item, keyOf } from "./items.ts"
+export { hash, type HashKey, type Item } from "./items.ts"
 export { compare, describe, type Differences, root } from "./ranges.ts"
 export { Mode, type Reconcilable, Strategy } from "./reconcilable.ts"
 export { respond } from "./responder.ts"

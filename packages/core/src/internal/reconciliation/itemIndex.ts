@@ -17,6 +17,10 @@ export const logCapacity = 4096
  */
 const firstPrefix = 256
 
+/** For one message, range queries may visit each item `maxPasses` times, plus `spareVisits` items. */
+const maxPasses = 4
+const spareVisits = 2 ** 18
+
 /** The checksum of a set. The probability that two different sets have the same checksum is 2^-96. */
 export interface Checksum {
   readonly count: number
@@ -25,13 +29,13 @@ export interface Checksum {
   readonly checked: number
 }
 
-/** The index of a set. A write takes constant time on average. The index needs about 50 bytes for each item. */
+/** The index of a set. A write takes constant time on average. The index needs about 55 bytes for each item. */
 export class ItemIndex<Key> {
   /** Distinguishes this index from earlier indexes on the same node. */
   readonly instance: number
   readonly #log: ChangeLog | undefined
   readonly #prefix: Prefix | undefined
-  readonly #table = new ItemTable(() => this.#slots)
+  readonly #table: ItemTable
   readonly #tree = new HashTree(() => this.#slots)
   #checked = 0
   #slots = columns(16)
@@ -41,11 +45,13 @@ export class ItemIndex<Key> {
 
   /**
    * @param instance a random number of 32 bits
+   * @param salt another random number of 32 bits, which no peer may learn
    * @param logSize number of changes that the index remembers. With 0 the index has no coded symbols, and needs less
    *   memory
    */
-  constructor(instance: number, logSize = logCapacity) {
+  constructor(instance: number, salt: number, logSize = logCapacity) {
     this.instance = instance
+    this.#table = new ItemTable(() => this.#slots, salt)
     if (logSize === 0) return
     this.#log = new ChangeLog(logSize)
     this.#prefix = new Prefix()
@@ -139,6 +145,15 @@ export class ItemIndex<Key> {
   // ranges
   // ---------------------------------------------------------------------------
 
+  /**
+   * Starts a budget for the range queries of one message. Returns a function that reports whether the budget is spent.
+   * Without a budget, a peer could cause quadratic work: it could repeat a range, or choose keys that share a leaf.
+   */
+  budget(): () => boolean {
+    const limit = this.#tree.visits + maxPasses * this.size + spareVisits
+    return () => this.#tree.visits > limit
+  }
+
   /** Returns the number of items in a range. */
   count(path: Path): number {
     return this.#tree.count(path)
@@ -202,13 +217,15 @@ const columns = (capacity: number, former?: Slots): Slots => {
     positions: new Uint32Array(capacity),
     highs: new Uint32Array(capacity),
     lows: new Uint32Array(capacity),
-    nexts: new Int32Array(capacity)
+    nexts: new Int32Array(capacity),
+    previous: new Int32Array(capacity)
   }
   if (former !== undefined) {
     made.positions.set(former.positions)
     made.highs.set(former.highs)
     made.lows.set(former.lows)
     made.nexts.set(former.nexts)
+    made.previous.set(former.previous)
   }
   return made
 }

@@ -1,4 +1,5 @@
 /** A hash table that finds the slot of an item. */
+import { mixWords } from "../base/hash.ts"
 
 const none = -1
 
@@ -11,17 +12,19 @@ export interface Slots {
 const minBits = 4
 
 /**
- * The table uses open addressing with linear probing: the first bits of an item select its bucket. If that bucket is
- * taken, the item goes into the next free one.
+ * The table uses open addressing with linear probing: a salted hash of an item selects its bucket. If that bucket is
+ * taken, the item goes into the next free one. Peers can choose items, but they do not know the salt.
  */
 export class ItemTable {
   readonly #slots: () => Slots
+  readonly #salt: number
   #bits = minBits
   #table = new Int32Array(1 << minBits).fill(none)
   #size = 0
 
   /** @param slots returns the current columns */
-  constructor(slots: () => Slots) {
+  constructor(slots: () => Slots, salt: number) {
+    this.#salt = salt
     this.#slots = slots
   }
 
@@ -29,7 +32,7 @@ export class ItemTable {
   find(high: number, low: number): number {
     const { highs, lows } = this.#slots()
     const table = this.#table
-    for (let place = this.#home(high);; place = this.#after(place)) {
+    for (let place = this.#home(high, low);; place = this.#after(place)) {
       const slot = table[place]!
       if (slot === none || highs[slot] === high && lows[slot] === low) return slot
     }
@@ -43,13 +46,12 @@ export class ItemTable {
 
   /** Removes a slot. The slot must be in the table. */
   remove(slot: number): void {
-    const { highs } = this.#slots()
     const table = this.#table
     const distance = (from: number, to: number) => (to - from) & (table.length - 1)
-    let gap = this.#home(highs[slot]!)
+    let gap = this.#homeOf(slot)
     while (table[gap] !== slot) gap = this.#after(gap)
     for (let place = this.#after(gap); table[place] !== none; place = this.#after(place)) {
-      const home = this.#home(highs[table[place]!]!)
+      const home = this.#homeOf(table[place]!)
       if (distance(home, place) < distance(gap, place)) continue
       table[gap] = table[place]!
       gap = place
@@ -64,8 +66,13 @@ export class ItemTable {
     for (const slot of this.#table) if (slot !== none) f(slot)
   }
 
-  #home(high: number): number {
-    return high >>> (32 - this.#bits)
+  #home(high: number, low: number): number {
+    return mixWords(this.#salt, high, low) >>> (32 - this.#bits)
+  }
+
+  #homeOf(slot: number): number {
+    const { highs, lows } = this.#slots()
+    return this.#home(highs[slot]!, lows[slot]!)
   }
 
   #after(place: number): number {
@@ -74,7 +81,7 @@ export class ItemTable {
 
   #insert(slot: number): void {
     const table = this.#table
-    let place = this.#home(this.#slots().highs[slot]!)
+    let place = this.#homeOf(slot)
     while (table[place] !== none) place = this.#after(place)
     table[place] = slot
   }

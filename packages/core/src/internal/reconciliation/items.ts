@@ -66,12 +66,6 @@ export const hash = (key: HashKey, bytes: Uint8Array): Item => {
  */
 export const check = (high: number, low: number): number => mixWords(0x9e3779b9, high, low)
 
-/**
- * Returns a number that identifies an item in a `Map` or `Set`. The probability that two items have the same number is
- * 2^-53.
- */
-export const keyOf = (high: number, low: number): number => (high & 0x1fffff) * 0x1_0000_0000 + low
-
 /** Calls `f` for each item in a list. */
 export const forEachItem = (items: Uint32Array, f: (high: number, low: number) => void): void => {
   for (let i = 0; i < items.length; i += 2) f(items[i]!, items[i + 1]!)

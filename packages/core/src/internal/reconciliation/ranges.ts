@@ -5,8 +5,9 @@
  *
  * Both nodes use the function {@link compare}, which stores no state.
  */
+import { keyOf } from "../base/idMap.ts"
 import type { ItemIndex } from "./itemIndex.ts"
-import { forEachItem, keyOf } from "./items.ts"
+import { forEachItem } from "./items.ts"
 import {
   children,
   empty,
@@ -66,7 +67,7 @@ export interface Differences {
    * Called for a range in which the peer lacks items. `theirs` identifies the items that the peer does have (see
    * `keyOf`).
    */
-  readonly surplus: (path: Path, theirs: ReadonlySet<number>) => void
+  readonly surplus: (path: Path, theirs: ReadonlySet<string>) => void
   /**
    * Called when the sets differ in a part of the range where the peer has several items. The nodes must compare this
    * part next.
@@ -90,7 +91,7 @@ export const compare = <Key>(index: ItemIndex<Key>, theirs: Hashes | ItemList, f
 }
 
 const compareItems = <Key>(index: ItemIndex<Key>, path: Path, items: Uint32Array, found: Differences): void => {
-  const theirs = new Set<number>()
+  const theirs = new Set<string>()
   let common = 0
   forEachItem(items, (high, low) => {
     if (theirs.has(keyOf(high, low))) return
@@ -201,9 +202,10 @@ export class RangeComparison<Key> implements Comparison {
       ranges.every(({ _tag }) => _tag === "Postponed" || _tag === "Unsent")
     this.#window = isStuck ? Math.max(1, this.#asked >>> 1) : Math.min(maxAsked, 2 * this.#window)
     const waiting = this.#isPulling ? this.#unsent : this.#unknown
+    const isOverBudget = this.#index.budget()
     for (const range of ranges) {
       if (range._tag === "Unsent") this.#unsent.push(range.path)
-      else if (range._tag === "Postponed") waiting.push(range.path)
+      else if (range._tag === "Postponed" || isOverBudget()) waiting.push(range.path)
       else {
         compare(this.#index, range, {
           lacking: this.#found.lacking,

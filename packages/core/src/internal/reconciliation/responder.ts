@@ -2,8 +2,9 @@
  * The responding side of a session. A responder stores nothing between two requests, so that peers cannot fill its
  * memory. `maxBytes` and the size of the request limit the size of a response.
  */
+import { keyOf } from "../base/idMap.ts"
 import { EntryPacker } from "./entryPacker.ts"
-import { ItemQueue, keyOf } from "./items.ts"
+import { ItemQueue } from "./items.ts"
 import {
   children,
   type CodedSymbols,
@@ -107,6 +108,7 @@ class RangeResponse<Key> {
   readonly #wants = new ItemQueue()
   readonly #ranges: Array<Range> = []
   readonly #entries: EntryPacker
+  readonly #isOverBudget: () => boolean
   #isFull = false
 
   constructor(
@@ -117,13 +119,14 @@ class RangeResponse<Key> {
   ) {
     this.#set = set
     this.#mode = mode
+    this.#isOverBudget = set.index.budget()
     const room = maxBytes - headSize - unsentSize - (ranges?.length ?? 0)
     this.#entries = new EntryPacker(room, maxBytes, limit)
   }
 
   respond(ranges: ReadonlyArray<Range>): SessionResponse {
     for (const range of ranges) {
-      const isFull = this.#entries.room < children * maxHashesSize
+      const isFull = this.#entries.room < children * maxHashesSize || this.#isOverBudget()
       if (isFull || range._tag === "Postponed" || range._tag === "Unsent") {
         this.#ranges.push({ _tag: "Postponed", path: range.path })
       } else {
@@ -155,10 +158,10 @@ class RangeResponse<Key> {
   }
 
   /** Sends the entries of a range, part by part. */
-  #send(path: Path, theirs: ReadonlySet<number>): void {
+  #send(path: Path, theirs: ReadonlySet<string>): void {
     if (this.#mode === 1) return
     const { index, read } = this.#set
-    if (this.#isFull) return void this.#ranges.push({ _tag: "Unsent", path })
+    if (this.#isFull || this.#isOverBudget()) return void this.#ranges.push({ _tag: "Unsent", path })
     if (index.count(path) > few && path.depth < maxDepth) {
       for (let child = 0; child < children; child++) {
         const part = childOf(path, child)

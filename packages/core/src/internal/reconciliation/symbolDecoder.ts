@@ -6,7 +6,8 @@
  * An attacker cannot make the decoder run for a long time, because each symbol and each change can yield at most one
  * item.
  */
-import { check, keyOf } from "./items.ts"
+import { keyOf } from "../base/idMap.ts"
+import { check } from "./items.ts"
 import type { Symbols } from "./messages.ts"
 import { Mapping } from "./symbols.ts"
 
@@ -28,7 +29,7 @@ const walk = new Mapping()
 
 export class SymbolDecoder {
   /** The items found so far. */
-  readonly found = new Map<number, Found>()
+  readonly found = new Map<string, Found>()
   /** Number of received symbols. */
   size = 0
   /** Whether the symbols contradict each other. */

@@ -10,6 +10,7 @@ import type { Address } from "../../Address.ts"
 import { Reader, Writer } from "../base/bytes.ts"
 import { codecOf } from "../base/codec.ts"
 import { maxNodeIdSize } from "../base/fields.ts"
+import { RecentMap } from "../base/recentMap.ts"
 import type { ReplicatedCollection } from "./collection.ts"
 import type { ReplicaContext } from "./context.ts"
 import type { Member } from "./members.ts"
@@ -58,14 +59,14 @@ export class AntiEntropy {
    * The pauses caused by refused entries, by collection and peer. `#collectionPauses` holds the end times of the pauses
    * that apply to all peers.
    */
-  readonly #pauses = new Map<string, Pause>()
+  readonly #pauses = new RecentMap<string, Pause>(maxPairs)
   readonly #collectionPauses = new Map<string, number>()
   /**
    * The hashes of both nodes' version vectors, for each collection and peer whose entries were found to be equal. The
    * vectors can stay different although the entries are equal. Another session is then useless until one of the vectors
    * changes.
    */
-  readonly #equalPairs = new Map<string, { readonly own: number; readonly theirs: number }>()
+  readonly #equalPairs = new RecentMap<string, { readonly own: number; readonly theirs: number }>(maxPairs)
   #rotation = 0
   /** The peers that this node is asking for their clocks. */
   readonly #clockRequests = new Set<string>()
@@ -222,7 +223,6 @@ export class AntiEntropy {
     const pair = pairOf(collection, peer)
     this.#equalPairs.delete(pair)
     if (equalTo !== undefined) {
-      makeRoom(this.#equalPairs)
       this.#equalPairs.set(pair, { own: collection.writes.committed.hash, theirs: equalTo })
     }
     const former = this.#pauses.get(pair)
@@ -233,7 +233,6 @@ export class AntiEntropy {
       return
     }
     const length = former === undefined ? minPause : Math.min(maxPause, 2 * former.length)
-    makeRoom(this.#pauses)
     this.#pauses.set(pair, { until: now + length * antiEntropyInterval, length })
     const pause = Math.min(maxPause * antiEntropyInterval, (received + sent) * pauseOfEntry)
     this.#collectionPauses.set(collection.name, now + pause)
@@ -245,10 +244,6 @@ export class AntiEntropy {
     return now < (this.#collectionPauses.get(collection.name) ?? 0) ||
       now < (this.#pauses.get(pairOf(collection, peer))?.until ?? 0)
   }
-}
-
-const makeRoom = (pairs: Map<string, unknown>): void => {
-  if (pairs.size >= maxPairs) pairs.delete(pairs.keys().next().value!)
 }
 
 const pairOf = (collection: ReplicatedCollection, peer: string): string => `${collection.name} ${peer}`

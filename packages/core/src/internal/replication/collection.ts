@@ -6,6 +6,7 @@
  */
 import { toUtf8 } from "../base/bytes.ts"
 import { fnv1a } from "../base/hash.ts"
+import { RecentMap } from "../base/recentMap.ts"
 import { maxProofSize } from "../security/proofs.ts"
 import type { ReplicaContext } from "./context.ts"
 import {
@@ -87,7 +88,7 @@ export class ReplicatedCollection {
    * {@link restamp} rewrites entries under a new replica id. This map links each former id to the last of the new
    * writes. Once that write is stable, the former replica's writes that are later than `after` also count as stable.
    */
-  readonly #successors = new Map<string, Dot & { readonly after: Time }>()
+  readonly #successors = new RecentMap<string, Dot & { readonly after: Time }>(maxSuccessors)
   #changes: Array<Change> = []
 
   constructor(context: ReplicaContext, options: CollectionOptions) {
@@ -102,9 +103,8 @@ export class ReplicatedCollection {
     this.nameHash = fnv1a(name)
     this.kind = kind
     this.limits = limits
-    const instance = Math.floor(context.random.nextDoubleUnsafe() * 0x1_0000_0000)
     const signer = proofs && { node, sign: (entries: ReadonlyArray<StoredEntry>) => signEntries(proofs, name, entries) }
-    this.entries = new Entries(name, kind, limits, instance, context.clock, signer)
+    this.entries = new Entries(name, kind, limits, context.random, context.clock, signer)
     this.writes = new ObservedWrites(isDurable)
     this.persistence = isDurable ? new Persistence((versions) => (this.writes.committed = versions)) : undefined
     this.tombstones = new TombstoneCollector(context, {
@@ -220,8 +220,6 @@ export class ReplicatedCollection {
     time = next(time, now.millis)
     this.recordWrite(time)
     this.batch.restart(time)
-    const [eldest] = this.#successors.keys()
-    if (eldest !== undefined && this.#successors.size >= maxSuccessors) this.#successors.delete(eldest)
     this.#successors.set(key, { after: ahead < 0 ? zero : now, replica: this.replica, ...time })
     return time
   }

@@ -1,8 +1,11 @@
 /** Stores the entries of a collection, and an index of their items for reconciliation. A write takes constant time. */
 import { fromText, toText, Writer } from "../base/bytes.ts"
-import { fnv1a, fnv1aBytes, mix } from "../base/hash.ts"
+import { fnv1a, fnv1aBytes, mix, randomUint32 } from "../base/hash.ts"
+import { keyOf } from "../base/idMap.ts"
+import type { RandomSource } from "../base/protocol.ts"
+import { RecentMap } from "../base/recentMap.ts"
 import { ItemIndex } from "../reconciliation/itemIndex.ts"
-import { hash, type HashKey, keyOf } from "../reconciliation/items.ts"
+import { hash, type HashKey } from "../reconciliation/items.ts"
 import { publicKeyOf } from "../security/proofs.ts"
 import { type EntryProof, packEntry, packRecord, type VersionedValue } from "./encoding.ts"
 import { Expiry, type Lifetime } from "./expiry.ts"
@@ -98,15 +101,12 @@ const maxReplaced = 8192
  * the peer would get neither version.
  */
 class EntryIndex extends ItemIndex<StoredEntry> {
-  // use two generations, because a `Map` gets slower after many of its oldest keys are deleted
-  #replaced = new Map<number, StoredEntry>()
-  #replacedBefore = new Map<number, StoredEntry>()
+  readonly #replaced = new RecentMap<string, StoredEntry>(maxReplaced)
   /** Number of requested items that this node no longer had. */
   missed = 0
 
   override get(high: number, low: number): StoredEntry | undefined {
-    const key = keyOf(high, low)
-    const entry = super.get(high, low) ?? this.#replaced.get(key) ?? this.#replacedBefore.get(key)
+    const entry = super.get(high, low) ?? this.#replaced.get(keyOf(high, low))
     if (entry !== undefined && !entry.isGone) return entry
     this.missed = (this.missed + 1) >>> 0
     return undefined
@@ -115,10 +115,6 @@ class EntryIndex extends ItemIndex<StoredEntry> {
   replace(entry: StoredEntry): void {
     const { high, low } = this.itemAt(entry.slot)
     this.removeAt(entry.slot)
-    if (this.#replaced.size >= maxReplaced / 2) {
-      this.#replacedBefore = this.#replaced
-      this.#replaced = new Map()
-    }
     this.#replaced.set(keyOf(high, low), entry)
   }
 }
@@ -151,12 +147,11 @@ export class Entries {
   /** Entries of this node without a proof. They get a proof when a peer or the store needs them. */
   readonly #unsigned = new Set<StoredEntry>()
 
-  /** @param instance a random number that identifies the index */
   constructor(
     name: string,
     kind: CollectionKind,
     limits: CollectionLimits,
-    instance: number,
+    random: RandomSource,
     clock: ReplicaClock,
     signer?: EntrySigner
   ) {
@@ -165,7 +160,7 @@ export class Entries {
     this.#clock = clock
     this.#limits = limits
     this.#hashKey = [fnv1a(name), mix(fnv1a(name), 1)]
-    this.index = new EntryIndex(instance)
+    this.index = new EntryIndex(randomUint32(random), randomUint32(random))
   }
 
   get isMap(): boolean {

@@ -14,6 +14,7 @@
  *
  * This module stores each clock as an offset from this node's monotonic clock, in milliseconds.
  */
+import { RecentMap } from "../base/recentMap.ts"
 import type { Members } from "./members.ts"
 
 /** Maximum number of members whose clocks are kept. */
@@ -49,7 +50,7 @@ export class MemberClocks {
   /** Number of milliseconds by which the node's own clock was last set back. */
   setBack: number | undefined
   readonly #members: Members
-  readonly #heard = new Map<string, Heard>()
+  readonly #heard = new RecentMap<string, Heard>(maxHeard)
   #own: number
   /**
    * The last time at which this node knew the times of enough members. The initial value is the start time of the node.
@@ -84,8 +85,6 @@ export class MemberClocks {
 
   /** Records the clock of a member. */
   receive(member: string, clock: number, isTentative: boolean): void {
-    this.#heard.delete(member)
-    if (this.#heard.size >= maxHeard) this.#heard.delete(this.#heard.keys().next().value!)
     this.#heard.set(member, { clock, isTentative })
   }
 

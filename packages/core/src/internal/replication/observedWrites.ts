@@ -15,6 +15,7 @@
  * The node sends the vector `committed` to other nodes. With a durable store, this vector includes only writes that are
  * stored, so that it is still true after a crash.
  */
+import { RecentMap } from "../base/recentMap.ts"
 import { earlier, isAfter, later, type Time, timeOf, zero } from "./timestamp.ts"
 import { type Dot, maxReplicas, type ReplicaId, VersionVector } from "./versionVector.ts"
 
@@ -49,7 +50,7 @@ export class ObservedWrites {
   /** Whether there were more than `maxReplicas` replicas with out-of-order writes. */
   #hasGaps = false
   /** The version vectors that peers have reported most recently. */
-  readonly #reported = new Map<string, VersionVector>()
+  readonly #reported = new RecentMap<string, VersionVector>(maxReported)
 
   constructor(isDurable: boolean) {
     if (isDurable) this.committed = new VersionVector()
@@ -127,8 +128,6 @@ export class ObservedWrites {
   confirm(peer: string, reported: VersionVector, now: Time, isOnlyPeer: boolean): VersionVector {
     this.#reported.delete(peer)
     const others = [...this.#reported.values()]
-    const [oldest] = this.#reported.keys()
-    if (oldest !== undefined && this.#reported.size >= maxReported) this.#reported.delete(oldest)
     this.#reported.set(peer, reported)
     const confirmed = new VersionVector()
     confirmed.raiseFloor(earlier(reported.floor, others.reduce((most, { floor }) => later(most, floor), zero)))

@@ -9,6 +9,7 @@
  * can pass on a single entry, even after its writer has stopped.
  */
 import { attempt, toText, Writer } from "../base/bytes.ts"
+import { RecentMap } from "../base/recentMap.ts"
 import { hashOf, makeLeaf, type Proof, type Proofs, publicKeyOf, readProof, writeProof } from "../security/proofs.ts"
 import type { ReplicaContext } from "./context.ts"
 import { type Batch, type BatchedWrite, type EntryProof, unpackBatch, type VersionedValue } from "./encoding.ts"
@@ -85,7 +86,7 @@ export class WriteVerifier {
    * Maps a live member's former public key to the first peer that sent a write signed with it, or to `true` once the
    * key is confirmed.
    */
-  readonly #witnesses = new Map<string, string | true>()
+  readonly #witnesses = new RecentMap<string, string | true>(maxWitnessed)
 
   constructor(
     context: ReplicaContext,
@@ -162,7 +163,6 @@ export class WriteVerifier {
     if (millis > startedAt + settings.maxClockSkew) return "Forged"
     const id = `${replica.node} ${publicKeyOf(proof)}`
     const isConfirmed = (this.#witnesses.get(id) ?? peer) !== peer || peer === replica.node || members.isOnlyPeer(peer)
-    if (this.#witnesses.size >= maxWitnessed) this.#witnesses.clear()
     this.#witnesses.set(id, isConfirmed || peer)
     return isConfirmed ? undefined : "Postponed"
   }

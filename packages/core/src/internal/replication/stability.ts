@@ -12,6 +12,7 @@
  */
 import type { Address } from "../../Address.ts"
 import { attempt, fromUtf8, sizeOf, toUtf8, Writer } from "../base/bytes.ts"
+import { RecentMap } from "../base/recentMap.ts"
 import type { ReplicatedCollection } from "./collection.ts"
 import type { ReplicaContext } from "./context.ts"
 import { packTime, unpackTime } from "./encoding.ts"
@@ -89,9 +90,9 @@ export class Stability {
   readonly #collection: ReplicatedCollection
   readonly #tracker: StabilityTracker
   #watches: Array<Watch> = []
-  readonly #trackers = new Map<string, Tracker>()
+  readonly #trackers = new RecentMap<string, Tracker>(maxTrackers)
   /** Members that have not opened the collection. The value is the time at which they reported this. */
-  readonly #absent = new Map<string, number>()
+  readonly #absent = new RecentMap<string, number>(maxAbsent)
   #number = 0
   /** The index of the first write in the next report. */
   #nextAsked = 0
@@ -235,7 +236,6 @@ export class Stability {
     const received = this.#tracker.receive(member, report)
     if (report.incarnation === undefined) {
       if (this.#trackers.delete(member.id)) this.#trackerIsAbsent(member.id)
-      if (this.#absent.size >= maxAbsent) this.#absent.clear()
       this.#absent.set(member.id, now)
       return undefined
     }
@@ -282,8 +282,6 @@ export class Stability {
   #trackerOf(id: string): Tracker {
     const known = this.#trackers.get(id)
     if (known !== undefined) return known
-    const [oldest] = this.#trackers.keys()
-    if (oldest !== undefined && this.#trackers.size >= maxTrackers) this.#trackers.delete(oldest)
     const tracker: Tracker = {
       incarnation: undefined,
       confirmed: new VersionVector(),

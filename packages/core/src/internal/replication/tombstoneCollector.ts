@@ -35,6 +35,7 @@
  * **A map with writers keeps its tombstones**, and uses none of these rules. An old write has a valid signature
  * forever. Without the signed tombstone, members that are not writers would decide whether the write was deleted.
  */
+import { RecentMap } from "../base/recentMap.ts"
 import type { ReplicaContext } from "./context.ts"
 import { DroppedEntries } from "./droppedEntries.ts"
 import { packEntry, packRecord, unpackEntry, unpackRecord, type VersionedValue } from "./encoding.ts"
@@ -104,11 +105,11 @@ export class TombstoneCollector {
   readonly #context: ReplicaContext
   readonly #parts: Parts
   /** Peers that still send entries which were deleted at this node. */
-  readonly #offering = new Map<string, Disagreement>()
+  readonly #offering = new RecentMap<string, Disagreement>(maxDisagreeing)
   /** Peers that send entries which were probably deleted. */
-  readonly #doubted = new Map<string, Disagreement>()
+  readonly #doubted = new RecentMap<string, Disagreement>(maxDisagreeing)
   /** The times of the tombstones that this node has removed most recently, indexed by entry key. */
-  readonly #tombstones = new Map<string, Time>()
+  readonly #tombstones = new RecentMap<string, Time>(maxCollected)
   #foundNothingAt = -Infinity
   #sweptAt = -Infinity
   /** Number of entries dropped in this step, grouped by the member whose report caused the drop. */
@@ -165,7 +166,6 @@ export class TombstoneCollector {
     const former = disagreeing.get(peer)
     // allow long pauses, because in a large cluster the same two nodes compare their data only rarely
     const since = former !== undefined && now - former.last < 100 * antiEntropyInterval ? former.since : now
-    if (disagreeing.size >= maxDisagreeing) disagreeing.clear()
     disagreeing.set(peer, { since, last: now })
     return now - since
   }
@@ -269,7 +269,9 @@ export class TombstoneCollector {
       this.watermark = timeOf(later(this.watermark, tombstone))
       this.#remove(tombstone)
       // remember the delete, unless the entry has expired and so has every entry that it replaced
-      if (tombstone.lifetime === undefined || tombstone.lifetime.hidesLasting) this.#remember(tombstone)
+      if (tombstone.lifetime === undefined || tombstone.lifetime.hidesLasting) {
+        this.#tombstones.set(tombstone.id, timeOf(tombstone))
+      }
       count++
     }
     if (count > 0) {
@@ -282,7 +284,7 @@ export class TombstoneCollector {
   /** Removes the tombstone of an expired entry, because a peer has already removed it. */
   collectExpired(tombstone: StoredEntry): void {
     if (!this.isSettled(tombstone)) return
-    if (tombstone.lifetime?.hidesLasting === true) this.#remember(tombstone)
+    if (tombstone.lifetime?.hidesLasting === true) this.#tombstones.set(tombstone.id, timeOf(tombstone))
     this.#remove(tombstone)
     this.raiseWatermark(tombstone)
   }
@@ -298,13 +300,6 @@ export class TombstoneCollector {
   #remove(entry: StoredEntry): void {
     this.#parts.entries.remove(entry)
     this.#parts.persistence?.note(entry.id, entry.key)
-  }
-
-  #remember(tombstone: StoredEntry): void {
-    const { id } = tombstone
-    this.#tombstones.delete(id)
-    if (this.#tombstones.size >= maxCollected) this.#tombstones.delete(this.#tombstones.keys().next().value!)
-    this.#tombstones.set(id, timeOf(tombstone))
   }
 
   /** Records that a tombstone with this time was removed. */

@@ -8,6 +8,7 @@
  * Proofs are strings with one character for each byte, because a map keeps a proof for each entry.
  */
 import { fromText, Malformed, type Reader, toText, toUtf8, Writer } from "../base/bytes.ts"
+import { RecentMap } from "../base/recentMap.ts"
 import { sha256 } from "../base/sha256.ts"
 import { keySize, signatureSize, type Signer } from "./signer.ts"
 
@@ -33,8 +34,8 @@ export const hashSize = 32
 /** Maximum depth of a tree. */
 const maxDepth = 16
 
-/** Maximum number of successful verifications in each of the two generations of the cache. */
-const maxCached = 8192
+/** Maximum number of successful verifications in the cache. */
+const maxCached = 16_384
 
 /** Returns the maximum size of an encoded proof in a batch of `count` items, in bytes. */
 export const maxProofSize = (count = 1 << maxDepth): number =>
@@ -97,8 +98,7 @@ export class Proofs {
   readonly #cluster: string
   readonly #self: string
   /** Successful verifications of batches and certificates. */
-  #newer = new Map<string, string>()
-  #older = new Map<string, string>()
+  readonly #verified = new RecentMap<string, string>(maxCached)
 
   /** @param self the name of this node */
   constructor(signer: Signer, cluster: string, self: string) {
@@ -170,14 +170,10 @@ export class Proofs {
 
   /** Returns the cached copy of the signature of a statement, or `undefined` if the signature is not valid. */
   #cached(statement: string, signature: string, isValid: () => boolean): string | undefined {
-    const known = this.#newer.get(statement) ?? this.#older.get(statement)
+    const known = this.#verified.get(statement)
     if (known === signature) return known
     if (!isValid()) return undefined
-    if (this.#newer.size >= maxCached) {
-      this.#older = this.#newer
-      this.#newer = new Map()
-    }
-    this.#newer.set(statement, signature)
+    this.#verified.set(statement, signature)
     return signature
   }
 }

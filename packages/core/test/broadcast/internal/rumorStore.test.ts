@@ -4,7 +4,7 @@ import { BroadcastOptions, type Settings } from "../../../src/BroadcastOptions.t
 import { RumorStore } from "../../../src/internal/broadcast/rumorStore.ts"
 
 const make = (settings: Partial<Settings> = {}) =>
-  new RumorStore({ ...Effect.runSync(BroadcastOptions), ...settings }, 0)
+  new RumorStore({ ...Effect.runSync(BroadcastOptions), ...settings }, 0, 1)
 
 const held = (id: number, { bornAt = 0, size = 10 } = {}) => ({
   rumor: {

@@ -7,6 +7,7 @@
  *   counts dead voters, but a signed `Alive` replaces it.
  */
 import { toText } from "../../base/bytes.ts"
+import { RecentMap } from "../../base/recentMap.ts"
 import { maxAhead } from "../clockCheck.ts"
 import type { MembershipState } from "../membershipState.ts"
 import { type Entry, keyOf } from "../memberTable.ts"
@@ -35,7 +36,7 @@ export class Authentication {
   readonly #state: MembershipState
   readonly #identity: NodeIdentity
   readonly #remove: (entry: Entry) => void
-  readonly #verified = new Set<string>()
+  readonly #verified = new RecentMap<string, true>(maxVerified)
 
   /** @param remove removes a member from the table, even if it is live */
   constructor(state: MembershipState, identity: NodeIdentity, remove: (entry: Entry) => void) {
@@ -152,8 +153,7 @@ export class Authentication {
     const key = toText(publicKey) + toText(signature) + toText(content)
     if (this.#verified.has(key)) return true
     if (!this.#identity.signer.verify(publicKey, purpose, content, signature)) return false
-    if (this.#verified.size === maxVerified) this.#verified.clear()
-    this.#verified.add(key)
+    this.#verified.set(key, true)
     return true
   }
 
