@@ -1,7 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
-import type { Message } from "../../../src/internal/base/message.ts"
 import { packMetadata, packTime, unpackTime } from "../../../src/internal/replication/encoding.ts"
 import { maxReplicas, packDots, replicaId, VersionVector } from "../../../src/internal/replication/versionVector.ts"
+import type { Message } from "../../support/wire.ts"
 import { addressOf, bytesOf, Cluster, collection, nameOf, wallClock } from "./cluster.ts"
 
 const watch = (cluster: Cluster, index: number, value = "1") => {
@@ -171,7 +171,7 @@ describe("stability", () => {
     }
   })
 
-  it("the number of stability messages is proportional to the number of nodes", () => {
+  it("the number of stability messages is proportional to the number of nodes [slow]", () => {
     const count = 200
     const cluster = new Cluster(count, {
       antiEntropyInterval: 3_600_000
