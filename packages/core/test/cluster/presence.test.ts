@@ -82,7 +82,7 @@ const statusOf = (sim: Sim, observer: string, id: string) =>
   Effect.map(sim.members(observer), (members) => members.find((member) => member.id === id)?.status)
 
 describe("presence", () => {
-  it("all 10 nodes list 10,000 entries within a second, and an update does not resend unchanged entries", () => {
+  it("all 10 nodes list 10,000 entries within a second, and an update does not resend unchanged entries [slow]", () => {
     Simulation.runUnsafe({ nodes: 10, seed: 1, layer: Players.layer }, (sim: Sim) =>
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
@@ -98,7 +98,7 @@ describe("presence", () => {
         )
         yield* sim.until(isComplete, { atMost: "1 second", every: "50 millis" })
         yield* sim.advance("5 seconds")
-        const bytes = () => sim.network.totals().datagramBytesSent + sim.network.totals().exchangeBytesSent
+        const bytes = () => sim.network.totals().datagramBytesSent + sim.network.totals().streamBytesSent
         const before = bytes()
         const all = Array.from({ length: 1000 }, (_, i) => [`player-n3-${i}`, i === 7 ? -1 : i] as const)
         yield* players(sim, "n3", (players) => players.setAll(all))

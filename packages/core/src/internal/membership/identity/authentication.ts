@@ -7,11 +7,12 @@
  *   counts dead voters, but a signed `Alive` replaces it.
  */
 import { toText } from "../../base/bytes.ts"
-import type { Alive, Dead, Left, MemberUpdate, Suspect } from "../../base/message.ts"
+import { RecentMap } from "../../base/recentMap.ts"
 import { maxAhead } from "../clockCheck.ts"
 import type { MembershipState } from "../membershipState.ts"
 import { type Entry, keyOf } from "../memberTable.ts"
 import { compareBytes, fromUpdate, isSameProfile } from "../memberUpdate.ts"
+import type { Alive, Dead, Left, MemberUpdate, Suspect } from "../messages.ts"
 import { Accusers } from "./accusers.ts"
 import { type NodeIdentity, purpose, updateContent } from "./signedContent.ts"
 
@@ -35,7 +36,7 @@ export class Authentication {
   readonly #state: MembershipState
   readonly #identity: NodeIdentity
   readonly #remove: (entry: Entry) => void
-  readonly #verified = new Set<string>()
+  readonly #verified = new RecentMap<string, true>(maxVerified)
 
   /** @param remove removes a member from the table, even if it is live */
   constructor(state: MembershipState, identity: NodeIdentity, remove: (entry: Entry) => void) {
@@ -152,8 +153,7 @@ export class Authentication {
     const key = toText(publicKey) + toText(signature) + toText(content)
     if (this.#verified.has(key)) return true
     if (!this.#identity.signer.verify(publicKey, purpose, content, signature)) return false
-    if (this.#verified.size === maxVerified) this.#verified.clear()
-    this.#verified.add(key)
+    this.#verified.set(key, true)
     return true
   }
 

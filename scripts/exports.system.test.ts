@@ -1,0 +1,64 @@
+/**
+ * Checks the `exports` of each package. Modules with a capitalized name, the modules `index` and the module `testing`
+ * are public. All other modules are internal, as is everything in the folders `internal` and `node`.
+ */
+import { execFileSync } from "node:child_process"
+import * as fs from "node:fs"
+import * as path from "node:path"
+import { pathToFileURL } from "node:url"
+import { assert, describe, it } from "vitest"
+
+const root = path.dirname(import.meta.dirname)
+
+interface Manifest {
+  readonly name: string
+  readonly exports: Record<string, string | null>
+  readonly publishConfig: { readonly exports: Record<string, string | null> }
+}
+
+/** Returns the file to which Node.js resolves each import, or `undefined` if the package does not export the module. */
+const resolveAll = (specifiers: ReadonlyArray<string>): ReadonlyArray<string | undefined> => {
+  const program = `const resolve = (x) => { try { return import.meta.resolve(x) } catch { return null } }
+    console.log(JSON.stringify(${JSON.stringify(specifiers)}.map(resolve)))`
+  const output = execFileSync("node", ["--input-type=module", "--eval", program], { cwd: root, encoding: "utf8" })
+  return (JSON.parse(output) as ReadonlyArray<string | null>).map((url) => url ?? undefined)
+}
+
+for (const directory of ["core", "testkit", "transport-udp", "cluster", "services"]) {
+  const base = path.join(root, "packages", directory)
+  const manifest: Manifest = JSON.parse(fs.readFileSync(path.join(base, "package.json"), "utf8"))
+
+  describe(manifest.name, () => {
+    const modules = fs.globSync("**/*.ts", { cwd: path.join(base, "src") }).map((file) => file.replace(/\.ts$/, ""))
+    const isInternal = (module: string) =>
+      /(^|\/)(internal|node|reconciliation|channel)\//.test(module) || !/(^|\/)([A-Z]\w*|index|testing)$/.test(module)
+
+    it("exports public modules", () => {
+      const names = modules.filter((module) => !isInternal(module)).toSorted()
+      const specifiers = names.map((name) => path.posix.join(manifest.name, name.replace(/(^|\/)index$/, "")))
+      assert.deepStrictEqual(
+        resolveAll(specifiers),
+        names.map((name) => pathToFileURL(path.join(base, "src", `${name}.ts`)).href)
+      )
+    })
+
+    it("does not export internal modules", () => {
+      const names = modules.filter(isInternal)
+      const rooms = new Set([...names, "internal/x"].map((name) => name.replace(/(^|\/)internal\/.*$/, "$1internal/x")))
+      assert.deepStrictEqual(
+        resolveAll([...names, ...rooms].map((name) => `${manifest.name}/${name}`)).filter((url) => url !== undefined),
+        []
+      )
+    })
+
+    it("the published package has the same modules as the package in the workspace", () => {
+      assert.deepStrictEqual(
+        Object.entries(manifest.publishConfig.exports),
+        Object.entries(manifest.exports).map(([name, target]) => [
+          name,
+          target?.replace("./src/", "./dist/").replace(/\.ts$/, ".js") ?? null
+        ])
+      )
+    })
+  })
+}
