@@ -27,7 +27,7 @@ import * as Redacted from "effect/Redacted"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import { fail, type GossipError, InvalidOption } from "./GossipError.ts"
-import { boolean, decode, text, withDefault } from "./internal/base/optionSchema.ts"
+import { boolean, decodeSecret, text, withDefault } from "./internal/base/optionSchema.ts"
 import { secretBytes } from "./internal/security/secretBytes.ts"
 import {
   keySize,
@@ -109,7 +109,10 @@ export class Identity extends Context.Service<Identity, {
 }>()("@effect-gossip/core/Identity") {}
 
 const make = Effect.fnUntraced(function*(options: Options) {
-  const { authorities, certificate, privateKey, requireCertificates, revocations } = yield* decode(Options, options)
+  const { authorities, certificate, privateKey, requireCertificates, revocations } = yield* decodeSecret(
+    Options,
+    options
+  )
   const signer = new Signer(yield* Signatures, {
     privateKey: bytesOf(Redacted.value(privateKey ?? (yield* generateKey))),
     certificate: certificate === undefined ? undefined : bytesOf(certificate),
@@ -175,7 +178,7 @@ const keyPairOf = (privateKey: Redacted.Redacted<string>) =>
 export const publicKeyOf: (
   privateKey: Redacted.Redacted<string>
 ) => Effect.Effect<string, GossipError, Signatures> = Effect.fnUntraced(function*(privateKey) {
-  yield* decode(Options, { privateKey })
+  yield* decodeSecret(Options, { privateKey })
   return Base64.encode((yield* keyPairOf(privateKey)).publicKey)
 })
 
@@ -191,7 +194,7 @@ const Statement = Schema.Struct({ authority: PrivateKey, publicKey: PublicKey })
 export const certify: (
   options: { readonly authority: Redacted.Redacted<string>; readonly name: string; readonly publicKey: string }
 ) => Effect.Effect<string, GossipError, Signatures> = Effect.fnUntraced(function*(options) {
-  const { authority, publicKey } = yield* decode(Statement, options)
+  const { authority, publicKey } = yield* decodeSecret(Statement, options)
   return Base64.encode(makeCertificate(yield* keyPairOf(authority), options.name, bytesOf(publicKey)))
 })
 
@@ -205,6 +208,6 @@ export const certify: (
 export const revocation: (
   options: { readonly authority: Redacted.Redacted<string>; readonly publicKey: string }
 ) => Effect.Effect<string, GossipError, Signatures> = Effect.fnUntraced(function*(options) {
-  const { authority, publicKey } = yield* decode(Statement, options)
+  const { authority, publicKey } = yield* decodeSecret(Statement, options)
   return Base64.encode(makeRevocation(yield* keyPairOf(authority), bytesOf(publicKey)))
 })

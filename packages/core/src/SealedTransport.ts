@@ -46,6 +46,7 @@ import * as Redacted from "effect/Redacted"
 import * as Schema from "effect/Schema"
 import { Cipher, portable } from "./Cipher.ts"
 import { decodeForTransport, duration, literals, toConfig } from "./internal/base/optionSchema.ts"
+import { hideKeys } from "./internal/base/secrets.ts"
 import { makeWarn } from "./internal/base/warnings.ts"
 import { ClusterKeys, keySize, KeyTexts, parseKeys } from "./internal/security/clusterKeys.ts"
 import { Migration, modes } from "./internal/security/migration.ts"
@@ -213,7 +214,8 @@ export const layerFile = (
   Layer.effectContext(Effect.gen(function*() {
     const read = Effect.mapBoth((yield* FileSystem).readFileString(path), {
       onSuccess: (text) => Redacted.make(text),
-      onFailure: ({ message }) => new InvalidOption({ option: "path", problem: `cannot read the keys: ${message}` })
+      onFailure: ({ message }) =>
+        new InvalidOption({ option: "path", problem: `cannot read the keys: ${hideKeys(message)}` })
     })
     const warn = yield* makeWarn({ path })
     let applied = yield* Effect.mapError(read, toError)

@@ -22,7 +22,6 @@
 import * as Config from "effect/Config"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
-import { format } from "effect/Formatter"
 import { identity } from "effect/Function"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
@@ -31,6 +30,7 @@ import * as SchemaIssue from "effect/SchemaIssue"
 import { GossipError, InvalidOption } from "../../GossipError.ts"
 import { TransportError } from "../../Transport.ts"
 import { shorten } from "./binary.ts"
+import { describeValue, hideKeys } from "./secrets.ts"
 
 // -----------------------------------------------------------------------------
 // fields
@@ -188,17 +188,18 @@ const valueAt = (input: unknown, path: ReadonlyArray<PropertyKey>): unknown =>
 
 const parse = <S extends Schema.ConstraintDecoder<unknown>>(
   schema: S,
-  input: S["Encoded"]
+  input: S["Encoded"],
+  isSecret = false
 ): Effect.Effect<S["Type"], InvalidOption> =>
   Effect.mapError(Schema.decodeUnknownEffect(schema)(input), ({ issue }) => {
     const { message, path = [] } = issuesOf(issue).issues[0]!
     const keys = path as ReadonlyArray<PropertyKey>
     const value = valueAt(input, keys)
-    const expected = `expected ${message.replace(/^Expected /, "")}`
+    const expected = `expected ${hideKeys(message).replace(/^Expected /, "")}`
     return new InvalidOption({
-      option: String(keys[0]),
+      option: String(keys[0] ?? "options"),
       // `undefined` means that the option was left at its default, and that this default conflicts with another option
-      problem: value === undefined ? expected : `got ${shorten(format(value))}, ${expected}`
+      problem: isSecret || value === undefined ? expected : `got ${shorten(describeValue(value))}, ${expected}`
     })
   })
 
@@ -213,6 +214,10 @@ export const decode = <S extends Schema.ConstraintDecoder<unknown>>(
   input: S["Encoded"]
 ): Effect.Effect<S["Type"], GossipError> =>
   Effect.mapError(parse(schema, input), (reason) => new GossipError({ reason }))
+
+/** Like {@link decode}, for options that contain private keys. The error does not show the invalid value. */
+export const decodeSecret: typeof decode = (schema, input) =>
+  Effect.mapError(parse(schema, input, true), (reason) => new GossipError({ reason }))
 
 /**
  * Like {@link decode}, for the options of a transport.

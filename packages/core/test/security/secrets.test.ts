@@ -1,0 +1,69 @@
+import { Address, Gossip, Identity, MemoryTransport, SealedTransport, Swim } from "@effect-gossip/core"
+import { NodeSignatures } from "@effect-gossip/transport-udp"
+import * as NodeFileSystem from "@effect/platform-node/NodeFileSystem"
+import { assert, describe, it } from "@effect/vitest"
+import { Cause, ConfigProvider, Effect, Exit, Layer, Redacted, type Scope } from "effect"
+import { inspect } from "node:util"
+
+const bytes = Buffer.from("the secret key of this test file")
+const key = bytes.toString("base64")
+const publicKey = btoa("".padEnd(32))
+
+/** A part of the key in each encoding. */
+const traces = [key.slice(8, 20), bytes.toString("hex", 4, 10), bytes.subarray(4, 10).join(","), "secretkey"]
+
+const services = Layer.mergeAll(
+  NodeSignatures.layer,
+  NodeFileSystem.layer,
+  Swim.layer(),
+  Layer.provide(
+    MemoryTransport.layer({ address: Address.fromStringUnsafe("10.0.0.1:1") }),
+    MemoryTransport.layerNetwork
+  )
+)
+
+type Attempt = Effect.Effect<unknown, unknown, Layer.Success<typeof services> | Scope.Scope>
+
+const failsWithoutKey = (attempt: Attempt) =>
+  Effect.map(Effect.exit(Effect.provide(attempt, services)), (exit) => {
+    assert(Exit.isFailure(exit))
+    const printed = Cause.pretty(exit.cause) + inspect(exit.cause, { depth: 20, customInspect: false })
+    for (const trace of traces) assert.notInclude(printed.replaceAll(/\s/g, ""), trace)
+  })
+
+const forms = [key, key.slice(4), key.slice(0, -1), bytes.toString("hex"), bytes, [...bytes], [key], { key }]
+
+const places: Record<string, (value: never) => Attempt> = {
+  "the authority of a certificate": (authority) => Identity.certify({ authority, name: "a", publicKey }),
+  "the authority of a revocation": (authority) => Identity.revocation({ authority, publicKey }),
+  "the argument of publicKeyOf": Identity.publicKeyOf,
+  privateKey: (privateKey) => Layer.build(Identity.layer({ privateKey })),
+  certificate: (certificate) => Layer.build(Identity.layer({ certificate })),
+  keys: (keys) => Layer.build(Gossip.layer({ name: "a", keys })),
+  sealing: (sealing) => Layer.build(Gossip.layer({ name: "a", sealing })),
+  "a seed": (seed) => Layer.build(Gossip.layer({ name: "a", seeds: [seed] })),
+  "all options": (options) => Layer.build(SealedTransport.layer(options))
+}
+
+describe("an error does not reveal a key", () => {
+  for (const [place, attempt] of Object.entries(places)) {
+    it.effect(`that is passed without Redacted as ${place}`, () =>
+      Effect.forEach(forms, (form) => failsWithoutKey(attempt(form as never))))
+  }
+
+  for (const place of ["privateKey", "keys"]) {
+    it.effect(`that is a passphrase in ${place}`, () =>
+      Effect.forEach(
+        ["secret key", Redacted.make("secret key")],
+        (form) => failsWithoutKey(places[place]!(form as never))
+      ))
+  }
+
+  it.effect("that is passed as the path of the key file", () =>
+    failsWithoutKey(Layer.build(SealedTransport.layerFile({ path: key }))))
+
+  for (const option of ["sealing", "seeds", "leaveTimeout"]) {
+    it.effect(`that the configuration has in ${option}`, () =>
+      failsWithoutKey(Gossip.config.parse(ConfigProvider.fromUnknown({ name: "a", [option]: key }))))
+  }
+})
