@@ -1,7 +1,4 @@
-/**
- * Checks the `exports` of each package. Modules with a capitalized name, the modules `index` and the module `testing`
- * are public. All other modules are internal, as is everything in the folders `internal` and `node`.
- */
+/** Checks the `exports` of each package. The modules directly in `src` are public, and all others are internal. */
 import { execFileSync } from "node:child_process"
 import * as fs from "node:fs"
 import * as path from "node:path"
@@ -30,8 +27,14 @@ for (const directory of ["core", "testkit", "transport-udp", "cluster", "service
 
   describe(manifest.name, () => {
     const modules = fs.globSync("**/*.ts", { cwd: path.join(base, "src") }).map((file) => file.replace(/\.ts$/, ""))
-    const isInternal = (module: string) =>
-      /(^|\/)(internal|node|reconciliation|channel)\//.test(module) || !/(^|\/)([A-Z]\w*|index|testing)$/.test(module)
+    const isInternal = (module: string) => module.startsWith("internal/")
+
+    it("has its public modules directly in src, so that each has one path", () => {
+      assert.deepStrictEqual(
+        modules.filter((module) => !isInternal(module) && !/^([A-Z]\w*|index|testing)$/.test(module)),
+        []
+      )
+    })
 
     it("exports public modules", () => {
       const names = modules.filter((module) => !isInternal(module)).toSorted()
@@ -44,9 +47,8 @@ for (const directory of ["core", "testkit", "transport-udp", "cluster", "service
 
     it("does not export internal modules", () => {
       const names = modules.filter(isInternal)
-      const rooms = new Set([...names, "internal/x"].map((name) => name.replace(/(^|\/)internal\/.*$/, "$1internal/x")))
       assert.deepStrictEqual(
-        resolveAll([...names, ...rooms].map((name) => `${manifest.name}/${name}`)).filter((url) => url !== undefined),
+        resolveAll([...names, "index"].map((name) => `${manifest.name}/${name}`)).filter((url) => url !== undefined),
         []
       )
     })

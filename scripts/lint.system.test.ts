@@ -32,7 +32,7 @@ const forbidden = (rule: string, files: ReadonlyArray<string>, codes: ReadonlyAr
 
 const deterministic = [
   "packages/core/src/Gossip.ts",
-  "packages/core/src/membership/internal/swim.ts",
+  "packages/core/src/internal/membership/swim.ts",
   "packages/core/test/Gossip.test.ts",
   "packages/testkit/src/VirtualTime.ts",
   "packages/testkit/test/VirtualTime.test.ts"
@@ -44,16 +44,18 @@ const imports = (file: string, ...specifiers: ReadonlyArray<string>): ReadonlyAr
   specifiers.map((specifier) => ({
     file,
     code: `import * as X$ from "${specifier}"\nX$.f()`,
-    rule: "rooms(direction)"
+    rule: "imports(direction)"
   }))
 
 const mayImport = (file: string, ...specifiers: ReadonlyArray<string>): ReadonlyArray<Fixture> =>
   specifiers.map((specifier) => ({ file, code: `import * as X$ from "${specifier}"\nX$.f()`, rule: undefined }))
 
 const impure = (file: string, ...specifiers: ReadonlyArray<string>): ReadonlyArray<Fixture> =>
-  imports(file, ...specifiers).map((fixture) => ({ ...fixture, rule: "rooms(pure-state-machines)" }))
+  imports(file, ...specifiers).map((fixture) => ({ ...fixture, rule: "imports(pure-state-machines)" }))
 
-const stateMachine = "packages/core/src/membership/internal/swim.ts"
+const internal = (module: string) => `packages/core/src/internal/${module}.ts`
+
+const stateMachine = "packages/core/src/internal/membership/swim.ts"
 
 const fixtures: ReadonlyArray<Fixture> = [
   // time, randomness and I/O
@@ -123,83 +125,84 @@ const fixtures: ReadonlyArray<Fixture> = [
   ...imports("packages/testkit/src/TransportSuite.ts", "@effect-gossip/transport-udp", "node:net"),
   ...imports("packages/transport-udp/src/UdpTransport.ts", "@effect-gossip/testkit", "../../core/src/Transport.ts"),
 
-  // import direction: higher layers import lower ones, and protocols do not import each other
-  ...["wire/message", "Transport"].flatMap((file) =>
-    imports(
-      `packages/core/src/${file}.ts`,
-      ...["node/index", "membership/Swim", "broadcast/x", "replication/internal/x", "Gossip", "index"].map((to) =>
-        file === "Transport" ? `./${to}.ts` : `../${to}.ts`
-      )
-    )
+  ...imports("packages/testkit/src/VirtualTime.ts", "./Vitest.ts", "./TransportSuite.ts", "../test/x.ts"),
+  ...imports("packages/services/src/X.ts", "@effect-gossip/cluster", "node:fs"),
+
+  // higher folders import lower ones, and protocols import neither each other nor the node
+  ...Object.entries({
+    membership: ["services", "broadcast", "replication", "lease", "node", "link"],
+    broadcast: ["membership", "node"],
+    replication: ["membership", "node", "base/../broadcast"],
+    lease: ["membership", "link"],
+    node: ["services", "membership"],
+    link: ["lease", "node"],
+    store: ["replication", "link", "crdt"],
+    base: ["services", "membership", "broadcast", "node", "link", "security", "unknown"],
+    unknown: ["base"]
+  }).flatMap(([from, folders]) => imports(internal(`${from}/a`), ...folders.map((to) => `../${to}/b.ts`))),
+
+  // a public module counts as the folders that it imports
+  ...mayImport("packages/core/src/High.ts", "./internal/services/b.ts"),
+  ...mayImport("packages/core/src/Higher.ts", "./High.ts"),
+  ...mayImport("packages/core/src/Transport.ts", "./internal/base/b.ts", "effect/Effect"),
+  ...["membership", "node", "base"].flatMap((from) =>
+    imports(internal(`${from}/a`), "../../High.ts", "../../Higher.ts")
   ),
-  ...imports("packages/core/src/membership/Other.ts", "../node/index.ts", "../broadcast/index.ts"),
-  ...imports(
-    "packages/core/src/membership/Other.ts",
-    "../replication/Store.ts",
-    "../Gossip.ts",
-    "../index.ts"
-  ),
-  ...imports("packages/core/src/DirectMail.ts", "../node/index.ts", "../membership/internal/x.ts"),
-  ...imports("packages/core/src/replication/Store.ts", "../node/index.ts", "../membership/index.ts"),
-  ...imports("packages/core/src/replication/Store.ts", "./../wire/../broadcast/index.ts"),
-  ...imports(
-    "packages/core/src/membership/Other.ts",
-    "../node/Node.ts",
-    "./Membership.ts",
-    "./internal/service/x.ts"
-  ),
-  ...imports("packages/core/src/internal/node/node.ts", "../Gossip.ts", "../index.ts", "../membership/Swim.ts"),
-  ...imports("packages/core/src/internal/base/protocol.ts", "./internal/none.ts", "../membership/None.ts"),
-  ...imports("packages/core/src/Address.ts", "./Gossip.ts", "./node/index.ts"),
+
+  // cycles
+  ...forbidden("import(no-cycle)", [internal("base/first")], ["export * from \"./second.ts\""]),
+  ...forbidden("import(no-cycle)", [internal("base/second")], ["export * from \"./first.ts\""]),
+
+  // all forms of an import count
   {
     file: "packages/core/src/internal/base/message.ts",
     code: "export type { X as X$ } from \"../node/index.ts\"",
-    rule: "rooms(direction)"
+    rule: "imports(direction)"
   },
   {
     file: "packages/core/src/internal/base/message.ts",
     code: "export * from \"../node/index.ts\"",
-    rule: "rooms(direction)"
+    rule: "imports(direction)"
   },
   {
     file: "packages/core/src/internal/base/message.ts",
     code: "export const x$ = () => import(\"../node/index.ts\")",
-    rule: "rooms(direction)"
+    rule: "imports(direction)"
   },
   {
     file: "packages/core/src/internal/base/message.ts",
     code: "import type { X as X$ } from \"../node/index.ts\"\nexport type Y$ = X$",
-    rule: "rooms(direction)"
+    rule: "imports(direction)"
   },
   {
     file: "packages/core/src/internal/base/message.ts",
     code: "export type Y$ = import(\"../node/index.ts\").X",
-    rule: "rooms(direction)"
+    rule: "imports(direction)"
   },
 
   // state machines and all their imports are pure
   ...impure(stateMachine, ...["Effect", "Clock", "Random", "Queue", "Ref", "Fiber", "Layer"].map((x) => `effect/${x}`)),
   ...impure(stateMachine, "effect", "../../Transport.ts"),
-  ...impure("packages/core/src/broadcast/internal/rumor.ts", "effect/Effect"),
-  ...impure("packages/core/src/replication/internal/clock/hlc.ts", "effect/Clock", "../../../internal/x.ts"),
-  { file: "packages/core/src/internal/x.ts", code: "import { y$ } from \"./y.ts\"\nexport { y$ }", rule: undefined },
+  ...impure(internal("broadcast/rumor"), "effect/Effect"),
+  ...impure(internal("replication/clock/hlc"), "effect/Clock", "../../base/x.ts"),
+  { file: internal("base/x"), code: "import { y$ } from \"./y.ts\"\nexport { y$ }", rule: undefined },
   {
-    file: "packages/core/src/internal/y.ts",
+    file: internal("base/y"),
     code: "import {\n  void as y$\n} from \"effect/Effect\"\nexport { y$ }",
     rule: undefined
   },
   {
     file: stateMachine,
     code: "export const x$ = () => import(\"effect/Effect\")",
-    rule: "rooms(pure-state-machines)"
+    rule: "imports(pure-state-machines)"
   },
-  { file: stateMachine, code: "export * from \"effect/Effect\"", rule: "rooms(pure-state-machines)" },
+  { file: stateMachine, code: "export * from \"effect/Effect\"", rule: "imports(pure-state-machines)" },
   {
     file: stateMachine,
     code: "import type * as Effect$ from \"effect/Effect\"\nexport type X$ = Effect$.Effect<void>",
     rule: undefined
   },
-  ...imports(stateMachine, "../../node/x.ts"),
+  ...imports(stateMachine, "../node/x.ts"),
 
   // style rules
   ...imports("packages/core/src/Gossip.ts", "effect"),
@@ -233,31 +236,19 @@ const fixtures: ReadonlyArray<Fixture> = [
   ),
   { file: "packages/core/test/x.test.ts", code: "export const x$ = async () => Math.log(2)", rule: undefined },
   { file: "packages/testkit/src/Vitest.ts", code: "export const x$ = async () => {}", rule: undefined },
-  ...mayImport(stateMachine, "effect/Option", "effect/Schema", "effect/Duration", "./x.ts", "../../wire/index.ts"),
+  ...mayImport(stateMachine, "effect/Option", "effect/Schema", "effect/Duration", "./x.ts", "../base/b.ts"),
   ...mayImport(
     stateMachine,
-    "../../internal/z.ts",
-    "./member.ts",
-    "../../node/Protocol.ts",
-    "effect/encoding/SchemaBinary"
+    "../security/b.ts",
+    "../../Address.ts",
+    "effect/encoding/SchemaBinary",
+    "@noble/hashes/sha2.js"
   ),
-  ...mayImport(
-    "packages/core/src/membership/Other.ts",
-    "./internal/swim.ts",
-    "../wire/index.ts",
-    "../Transport.ts"
-  ),
-  ...mayImport(
-    "packages/core/src/internal/node/node.ts",
-    "./Protocol.ts",
-    "../wire/index.ts",
-    "../Transport.ts",
-    "effect/Queue"
-  ),
-  ...mayImport("packages/core/src/Membership.ts", "../node/Node.ts", "./internal/service/x.ts", "./Swim.ts"),
-  ...mayImport("packages/core/src/membership/internal/service/x.ts", "effect/Stream", "../../Swim.ts"),
-  ...mayImport("packages/core/src/Gossip.ts", "./node/index.ts", "./membership/Swim.ts", "effect/encoding"),
-  ...mayImport("packages/core/test/membership/Swim.test.ts", "../../src/membership/internal/x.ts", "effect", "vitest"),
+  ...mayImport(internal("node/node"), "../link/b.ts", "../base/b.ts", "../../Transport.ts", "effect/Queue"),
+  ...mayImport(internal("services/a"), "effect/Stream", "../../Higher.ts", "../node/b.ts", "../lease/b.ts"),
+  ...mayImport("packages/core/src/Gossip.ts", "./internal/node/b.ts", "./Swim.ts", "effect/encoding"),
+  ...mayImport("packages/core/test/files.system.test.ts", "node:fs"),
+  ...mayImport("packages/core/test/membership/Swim.test.ts", "../../src/internal/membership/x.ts", "effect", "vitest"),
   ...mayImport(
     "packages/core/test/membership/Swim.test.ts",
     "@effect/vitest",
@@ -292,7 +283,7 @@ const lint = (): ReadonlyArray<ReadonlyArray<string>> => {
   }
   const directory = fs.mkdtempSync(path.join(os.tmpdir(), "effect-gossip-lint-"))
   try {
-    for (const file of [".oxlintrc.json", "scripts/lint/rooms.ts", "scripts/lint/determinism.ts"]) {
+    for (const file of [".oxlintrc.json", "scripts/lint/imports.ts", "scripts/lint/determinism.ts"]) {
       fs.cpSync(path.join(root, file), path.join(directory, file))
     }
     for (const [name, file] of files) {
@@ -306,7 +297,8 @@ const lint = (): ReadonlyArray<ReadonlyArray<string>> => {
     const { diagnostics }: { diagnostics: ReadonlyArray<Diagnostic> } = JSON.parse(oxlint.stdout)
     const reported: Array<Array<string>> = fixtures.map(() => [])
     for (const { code, filename, labels } of diagnostics) {
-      if (code.startsWith("import(")) continue // unrelated reports about the files that fixtures import
+      // ignore unrelated reports about the files that fixtures import
+      if (code.startsWith("import(") && code !== "import(no-cycle)") continue
       const owner = files.get(filename)?.owners[(labels[0]?.span.line ?? 0) - 1]
       if (owner === undefined) throw new Error(`${code} in ${filename} belongs to no fixture`)
       reported[owner]?.push(code)
