@@ -1,15 +1,14 @@
 /**
  * `pnpm test:consumer`: installs the packages as a user does, and runs the programs in the READMEs.
  *
- * The script publishes the packages to a registry on this machine, and installs them with npm in a folder outside this
- * repository.
+ * The script takes the commands from the READMEs. It packs the packages, and runs the printed install line in a folder
+ * outside this repository.
  */
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Clock, Console, Effect, Fiber, FileSystem } from "effect"
 import * as Path from "node:path"
 import { release } from "../release/packages.ts"
-import * as Registry from "../release/registry.ts"
 import { run } from "../release/run.ts"
 import * as Cluster from "./cluster.ts"
 import { readmes } from "./readmes.ts"
@@ -50,14 +49,17 @@ const program = Effect.gen(function*() {
     yield* run("npm", ["install"], { cwd: toolbox })
   }).pipe((install) => step("installed Node, Bun, Deno and TypeScript", install), Effect.forkScoped)
 
-  const registry = yield* Registry.start
-  yield* step(
-    "published the packages to a registry on this machine",
-    Effect.flatMap(release({ to: Path.join(temporary, "tarballs") }), registry.publish)
-  )
+  yield* step("checked the packages for a release", release({ to: Path.join(temporary, "tarballs") }))
 
-  yield* write(project, ".npmrc", registry.npmrc)
-  for (const { install, path, programs } of readmes) {
+  const installLines = new Map<string, string>()
+  for (const pack of new Set(readmes.map(({ pack }) => pack))) {
+    const output = yield* step(`ran ${pack.trim()}`, run("sh", ["-ec", pack]))
+    installLines.set(pack, output.trim().split("\n").at(-1)!)
+  }
+
+  yield* fs.makeDirectory(project)
+  for (const { pack, path, prepare, programs } of readmes) {
+    const install = prepare + installLines.get(pack)
     yield* step(`installed the packages as ${path} says`, run("sh", ["-ec", install], { cwd: project }))
     for (const [name, code] of programs) yield* write(project, name, code)
   }

@@ -7,8 +7,10 @@ import { root } from "../release/run.ts"
 export interface Readme {
   /** The path in the repository. */
   readonly path: string
-  /** The shell commands that install the packages. */
-  readonly install: string
+  /** The shell command that runs in the clone, and prints the install line. */
+  readonly pack: string
+  /** The shell commands that run in the project, before the install line. */
+  readonly prepare: string
   /** The programs of the README, by file name. */
   readonly programs: ReadonlyMap<string, string>
 }
@@ -18,8 +20,8 @@ const block = (text: string, opening: string): string | undefined =>
 
 const read = (path: string): Readme => {
   const text = NodeFS.readFileSync(Path.join(root, path), "utf8")
-  const install = block(text, "sh install")
-  if (install === undefined) throw new Error(`${path} contains no block that opens with "sh install"`)
+  const pack = block(text, "sh pack")
+  if (pack === undefined) throw new Error(`${path} contains no block that opens with "sh pack"`)
   const programs = new Map<string, string>()
   const quickstart = block(text, "ts quickstart")
   if (quickstart !== undefined) programs.set("main.ts", quickstart)
@@ -27,7 +29,7 @@ const read = (path: string): Readme => {
   for (const { code, line, use } of extract(path, text)) {
     programs.set(`${prefix}-${line}${use === "tests" ? ".test" : ""}.ts`, code)
   }
-  return { path, install, programs }
+  return { path, pack, prepare: block(text, "sh project") ?? "", programs }
 }
 
 /** The repository's README, followed by the README of each package. */
