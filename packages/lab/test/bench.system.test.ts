@@ -5,6 +5,8 @@ import * as path from "node:path"
 const bench = (...args: ReadonlyArray<string>) =>
   spawnSync(process.execPath, [path.join(import.meta.dirname, "../src/bench/main.ts"), ...args], { encoding: "utf8" })
 
+const isClone = spawnSync("git", ["rev-parse", "HEAD"]).status === 0
+
 describe("pnpm bench", () => {
   it("broadcast prints one JSON object on the last line, and every message reaches all nodes", () => {
     const { status, stderr, stdout } = bench("broadcast", "--nodes", "8", "--publishes", "20", "--json")
@@ -16,7 +18,9 @@ describe("pnpm bench", () => {
     // each node except the publisher needs one copy, and hardly any node gets a second one
     assert.isAtLeast(payloadPerNode!, 7 / 8)
     assert.isBelow(payloadPerNode!, 1.1)
-    assert.isAtLeast(controlBytesPerNode!, 0)
+    // announcements cost bytes, but fewer than a second copy of the payload
+    assert.isAbove(controlBytesPerNode!, 0)
+    assert.isBelow(controlBytesPerNode!, 100)
   })
 
   it("replication prints one JSON object on the last line, and loses no write", () => {
@@ -29,11 +33,13 @@ describe("pnpm bench", () => {
     assert.isAbove(joinMs!, 0)
   })
 
-  it("costs can measure a single figure, and prints it on the last line", () => {
-    const { status, stderr, stdout } = bench("costs", "--only", "echo", "--json")
-    assert.strictEqual(status, 0, stderr)
-    const { echo } = JSON.parse(stdout.trim().split("\n").at(-1)!) as { readonly echo: number }
-    assert.isAbove(echo, 1)
+  it.runIf(isClone)("costs compares a single row with a commit, and prints it on the last line", () => {
+    const args = ["--against", "HEAD", "--only", "cpuPerJoiningNode", "--rounds", "2", "--json"]
+    const { status, stderr, stdout } = bench("costs", ...args)
+    assert.strictEqual(status, 0, stdout + stderr)
+    const { cpuPerJoiningNode: row, ...rest } = JSON.parse(stdout.trim().split("\n").at(-1)!)
+    assert.deepStrictEqual(rest, { against: "HEAD", rounds: 2, holds: row.now <= row.before })
+    assert.isAbove(Math.min(row.before, row.now), 0)
   })
 
   it("explains what is wrong with invalid arguments", () => {

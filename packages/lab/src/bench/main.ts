@@ -14,7 +14,9 @@ import * as replication from "./replication.ts"
 import * as sealing from "./sealing.ts"
 import * as services from "./services/measure.ts"
 import * as sim from "./sim.ts"
+import * as sizing from "./sizing.ts"
 import * as spread from "./spread.ts"
+import * as workloads from "./workloads.ts"
 
 const seed = Flag.String("seed").pipe(
   Flag.withDescription("All randomness comes from it"),
@@ -102,19 +104,19 @@ const replicating = Command.make(
 ).pipe(Command.withDescription("What a replicated map carries: many keys, a node that joins, and writes for a while"))
 
 /** Measures a figure in a separate process. */
-const measureAlone = (name: costs.Name, env: Record<string, string> = {}) =>
+const measureAlone = (name: sizing.Name) =>
   Effect.promise(async () => {
-    const args = ["--expose-gc", import.meta.filename, "costs", "--only", name, "--json"]
-    const { stdout } = await promisify(execFile)(process.execPath, args, { env: { ...process.env, ...env } })
+    const args = ["--expose-gc", import.meta.filename, "sizing", "--only", name, "--json"]
+    const { stdout } = await promisify(execFile)(process.execPath, args)
     return (JSON.parse(stdout.trim().split("\n").at(-1)!) as { readonly [name: string]: number })[name]!
   })
 
 const round = (value: number): number => Number(value.toPrecision(3))
 
-const costing = Command.make(
-  "costs",
+const sizes = Command.make(
+  "sizing",
   {
-    only: Flag.Literals("only", costs.names).pipe(
+    only: Flag.Literals("only", sizing.names).pipe(
       Flag.withDescription("Measure this figure alone, in this process"),
       Flag.optional
     ),
@@ -122,34 +124,61 @@ const costing = Command.make(
   },
   Effect.fn(function*({ json, only }) {
     if (Option.isSome(only)) {
-      const figure = { [only.value]: round(yield* costs.measure(only.value)) }
+      const figure = { [only.value]: round(yield* sizing.measure(only.value)) }
       return yield* Console.log(json ? JSON.stringify(figure) : `${only.value} ${figure[only.value]}`)
     }
     const measured: { [name: string]: number } = {}
     const targets: { [name: string]: number } = {}
     let holds = true
-    for (const name of costs.names) {
+    for (const name of sizing.names) {
       const value = measured[name] = yield* measureAlone(name)
-      const target = round(costs.targetOf(name, measured["echo"]!))
-      const { title, unit } = costs.figures[name]
-      const isMet = value <= target
+      const { target, title, unit }: sizing.Figure = sizing.figures[name]
+      const isMet = target === undefined || value <= target
+      const mark = target === undefined ? " " : isMet ? "✓" : "✗"
       holds &&= isMet
-      if (name !== "echo") targets[name] = target
-      const limit = name === "echo" ? "" : `  (at most ${target})`
-      yield* Console.log(`${isMet ? "✓" : "✗"} ${title.padEnd(40)} ${String(value).padStart(7)} ${unit}${limit}`)
+      if (target !== undefined) targets[name] = target
+      const limit = target === undefined ? "" : `  (at most ${target})`
+      yield* Console.log(`${mark} ${title.padEnd(40)} ${String(value).padStart(7)} ${unit}${limit}`)
     }
     if (json) yield* Console.log(JSON.stringify({ ...measured, targets, holds }))
   })
-).pipe(Command.withDescription("What a node costs, against targets: about 5 minutes. Run `pnpm build` before"))
+).pipe(Command.withDescription("Memory, bytes and start-up time: about 3 minutes. Run `pnpm build` before"))
+
+const costing = Command.make(
+  "costs",
+  {
+    against: Flag.String("against").pipe(
+      Flag.withDescription("The commit to compare with, b6bf930 by default"),
+      Flag.withDefault("b6bf930")
+    ),
+    only: Flag.Literals("only", workloads.names).pipe(Flag.withDescription("Measure this row alone"), Flag.optional),
+    rounds: int("rounds", "How often each tree is measured", 2, 100, 4),
+    json
+  },
+  Effect.fn(function*({ against, json, only, rounds }) {
+    const figures = yield* costs.measure(against, Option.isSome(only) ? [only.value] : workloads.names, rounds)
+    if (json) yield* Console.log(JSON.stringify(figures))
+  })
+).pipe(
+  Command.withDescription(`Compares the CPU time of the working tree with that of another commit.
+
+  Each round runs the same workload once in each tree, in new processes. A row holds
+  if the geometric mean of the ratios is at most 1. No round is dropped, and there is
+  no allowance for noise, so equally fast code holds in about half of the runs.
+
+  If each tree wins a round, the row says "within noise" and "roundsAgree" is false.
+  Repeat such a row with more rounds. Four rounds agree by chance in one run of eight.`),
+  Command.withShortDescription("CPU time compared with another commit: about 4 minutes")
+)
 
 const sealed = Command.make(
   "sealing",
   { json },
   Effect.fn(function*({ json }) {
-    const figures = yield* sealing.measure(measureAlone)
+    const figures = yield* sealing.measure
     if (json) yield* Console.log(JSON.stringify(figures))
   })
-).pipe(Command.withDescription("The costs of sealed and plain nodes side by side: about 2 minutes"))
+).pipe(Command.withDescription("The costs of sealed and plain nodes side by side: about a minute"))
 
 const clustering = Command.make(
   "cluster",
@@ -179,7 +208,17 @@ const serving = Command.make(
 
 const bench = Command.make("bench").pipe(
   Command.withDescription("Measures what effect-gossip costs on this machine"),
-  Command.withSubcommands([costing, sealed, simulation, spreading, broadcasting, replicating, clustering, serving])
+  Command.withSubcommands([
+    costing,
+    sizes,
+    sealed,
+    simulation,
+    spreading,
+    broadcasting,
+    replicating,
+    clustering,
+    serving
+  ])
 )
 
 Command.run(bench, { version: "0.1.0" }).pipe(Effect.provide(NodeServices.layer), NodeRuntime.runMain)

@@ -2,7 +2,8 @@
 import { SealedTransport, Transport } from "@effect-gossip/core"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import { Console, Effect, Redacted } from "effect"
-import * as costs from "./costs.ts"
+import { measureAlone } from "./costs.ts"
+import * as workloads from "./workloads.ts"
 
 /** Seals and opens datagrams of 100 bytes, without a network. Returns the overhead per datagram in µs and bytes. */
 const perDatagram = Effect.gen(function*() {
@@ -30,19 +31,14 @@ const perDatagram = Effect.gen(function*() {
     for (let count = 0; count < 30_000; count++) transport.send(udp.address, datagram)
   })
   yield* send
-  const millis = yield* costs.cpuOf(send)
+  const millis = yield* workloads.cpuOf(send)
   return { micros: 1000 * millis / opened, bytes: size - datagram.length }
 }).pipe(Effect.scoped, Effect.provide(UdpTransport.layer({ host: "127.0.0.1", port: 0 })))
 
-/** @param measureAlone measures a figure in a new process with these environment variables */
-export const measure = Effect.fnUntraced(function*(
-  measureAlone: (name: costs.Name, env?: Record<string, string>) => Effect.Effect<number>
-) {
+/** Prints one line for each figure. The limits for CPU time are relative to plain nodes in the same run. */
+export const measure = Effect.gen(function*() {
   const GOSSIP_KEYS = Redacted.value(yield* SealedTransport.generateKey)
-  const echo = yield* measureAlone("echo")
-  const scale = Math.max(1, echo / costs.referenceEcho)
   const columns = (...values: ReadonlyArray<number | string>) => values.map((each) => String(each).padStart(9)).join("")
-  yield* Console.log(`A UDP echo takes ${echo} µs, so CPU limits are multiplied by ${scale.toFixed(1)}.\n`)
   yield* Console.log(" ".repeat(46) + columns("plain", "sealed", "at most"))
 
   const row = Effect.fnUntraced(function*(title: string, plain: number, sealed: number, limit: number) {
@@ -51,8 +47,8 @@ export const measure = Effect.fnUntraced(function*(
     yield* Console.log(`${holds ? "✓" : "✗"} ${title.padEnd(44)}${columns(...rounded)}`)
     return { plain, sealed: rounded[1], limit: rounded[2], holds }
   })
-  const compare = Effect.fnUntraced(function*(name: costs.Name, limitOf: (plain: number) => number) {
-    const { title, unit } = costs.figures[name]
+  const compare = Effect.fnUntraced(function*(name: workloads.Name, limitOf: (plain: number) => number) {
+    const { title, unit } = workloads.figures[name]
     const plain = yield* measureAlone(name)
     return yield* row(`${title}, ${unit}`, plain, yield* measureAlone(name, { GOSSIP_KEYS }), limitOf(plain))
   })
@@ -60,9 +56,9 @@ export const measure = Effect.fnUntraced(function*(
   const { bytes, micros } = yield* perDatagram
   const rows = {
     bytesPerDatagram: yield* row("added to a datagram, B", 0, bytes, 30),
-    cpuPerDatagram: yield* row("sealing and opening a datagram, µs", 0, micros, 25 * scale),
-    cpuPerDeliveredMessage: yield* compare("cpuPerDeliveredMessage", (plain) => plain + 30 * scale),
+    cpuPerDeliveredMessage: yield* compare("cpuPerDeliveredMessage", (plain) => 1.17 * plain),
     idleCpuPerNode: yield* compare("idleCpuPerNode", (plain) => 1.3 * plain)
   }
-  return { echo, ...rows, holds: Object.values(rows).every(({ holds }) => holds) }
+  yield* Console.log(`\nSealing and opening a datagram takes ${micros.toFixed(1)} µs.`)
+  return { cpuPerDatagram: micros, ...rows, holds: Object.values(rows).every(({ holds }) => holds) }
 })
