@@ -9,7 +9,7 @@ const perDatagram = Effect.gen(function*() {
   const udp = yield* Transport.Transport
   let receive: Transport.DatagramReceiver | undefined
   let size = 0
-  const { transport } = yield* Effect.provideService(
+  const transport = yield* Effect.provideService(
     SealedTransport.make({ keys: yield* SealedTransport.generateKey }),
     Transport.Transport,
     {
@@ -59,7 +59,7 @@ export const measure = Effect.fnUntraced(function*(
 
   const { bytes, micros } = yield* perDatagram
   const rows = {
-    bytesPerDatagram: yield* row("added to a datagram, B", 0, bytes, 30),
+    bytesPerDatagram: yield* row("added to a datagram, B", 0, bytes, 32),
     cpuPerDatagram: yield* row("sealing and opening a datagram, µs", 0, micros, 25 * scale),
     cpuPerDeliveredMessage: yield* compare("cpuPerDeliveredMessage", (plain) => plain + 30 * scale),
     idleCpuPerNode: yield* compare("idleCpuPerNode", (plain) => 1.3 * plain)

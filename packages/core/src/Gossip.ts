@@ -29,12 +29,11 @@ import * as Schema from "effect/Schema"
 import * as String from "effect/String"
 import { AddressFromString } from "./Address.ts"
 import type { GossipError } from "./GossipError.ts"
-import { Identity } from "./Identity.ts"
 import { ClusterName, NodeId } from "./internal/base/message.ts"
 import { decode, duration, integer, Texts, toConfig, withDefault } from "./internal/base/optionSchema.ts"
 import * as Node from "./internal/node/node.ts"
 import { KeyTexts } from "./internal/security/clusterKeys.ts"
-import { modes } from "./internal/security/migration.ts"
+import { modes } from "./internal/security/sealing.ts"
 import * as Broadcast from "./internal/services/broadcast.ts"
 import * as Channels from "./internal/services/channels.ts"
 import * as Replica from "./internal/services/replica.ts"
@@ -181,12 +180,7 @@ export const layer = (
 
 /** Seals the transport if the node has keys. */
 const layerSealing = ({ keys, sealing }: Pick<Options, "keys" | "sealing">) =>
-  keys === undefined && sealing === undefined ? Layer.empty : Layer.unwrap(Effect.map(
-    Effect.serviceOption(Identity),
-    // a node with an identity does not trust every holder of the cluster key, so it takes no keys from peers
-    ({ _tag }) =>
-      SealedTransport.layer({ keys: keys ?? [], mode: sealing, keyRetention: _tag === "Some" ? 0 : undefined })
-  ))
+  keys === undefined && sealing === undefined ? Layer.empty : SealedTransport.layer({ keys: keys ?? [], mode: sealing })
 
 /**
  * Leaves the cluster before the other parts of the node close, so that the node can still send its last messages.

@@ -570,21 +570,6 @@ export class NoMajority extends Schema.TaggedError<NoMajority>()("NoMajority", {
 // cluster keys
 // -----------------------------------------------------------------------------
 
-/**
- * A `Keyring` operation failed because some members were not ready for it.
- *
- * @category errors
- * @since 0.1.0
- */
-export class MembersNotReady extends Schema.TaggedError<MembersNotReady>()("MembersNotReady", {
-  members: Schema.Array(Schema.String),
-  problem: Schema.String
-}) {
-  override get message() {
-    return `some members (${this.members.join(", ")}) ${this.problem}`
-  }
-}
-
 // -----------------------------------------------------------------------------
 // stores
 // -----------------------------------------------------------------------------
@@ -740,7 +725,6 @@ export const GossipErrorReason = Schema.Union([
   CounterOverflow,
   LeaseLost,
   NoMajority,
-  MembersNotReady,
   StoreFailed,
   StoreFull,
   StoreInUse,

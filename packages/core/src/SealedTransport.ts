@@ -4,19 +4,19 @@
  *
  * **When to use**
  *
- * The option `keys` of `Gossip.layer` is enough for fixed keys. Use this module to read the keys from a file, or to
- * change them with `Keyring`.
+ * The option `keys` of `Gossip.layer` is enough for fixed keys. Use this module to read the keys from a file, so that
+ * they can change without a restart.
  *
  * **Details**
  *
- * The cipher is ChaCha20-Poly1305 (RFC 8439), with a per-process key derived by HKDF (RFC 5869). A datagram grows by 30
- * bytes, and a request by 78 bytes. Random bytes come from the `SecureRandom` service in the context, or from
- * WebCrypto.
+ * The cipher is AES-256-GCM. A datagram grows by 32 bytes. A connection begins with the Noise handshake `NNpsk0`, which
+ * takes one round trip and gives forward secrecy. `connect` fails with `NotAuthenticated` if the peer lacks the key.
+ * Random bytes come from the `SecureRandom` service in the context, or from WebCrypto.
  *
  * **Gotchas**
  *
  * Anyone who has the key can act as any member, unless the cluster uses `Identity`. A leaked key also decrypts recorded
- * traffic. The guide "Security" lists all limits.
+ * datagrams. The guide "Security" lists all limits.
  *
  * **Example** (Keys from a file)
  *
@@ -36,7 +36,6 @@
  */
 import * as Clock from "effect/Clock"
 import * as Config from "effect/Config"
-import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Base64 from "effect/encoding/Base64"
 import { FileSystem } from "effect/FileSystem"
@@ -44,13 +43,13 @@ import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import * as Redacted from "effect/Redacted"
 import * as Schema from "effect/Schema"
-import { Cipher, portable } from "./Cipher.ts"
-import { decodeForTransport, duration, literals, toConfig } from "./internal/base/optionSchema.ts"
+import { Cipher } from "./Cipher.ts"
+import { decodeForTransport, literals, toConfig } from "./internal/base/optionSchema.ts"
 import { makeWarn } from "./internal/base/warnings.ts"
-import { ClusterKeys, keySize, KeyTexts, parseKeys } from "./internal/security/clusterKeys.ts"
-import { Migration, modes } from "./internal/security/migration.ts"
+import { ClusterKeys, describeKey, keySize, KeyTexts, parseKeys } from "./internal/security/clusterKeys.ts"
+import { modes } from "./internal/security/sealing.ts"
 import * as SealedDatagrams from "./internal/security/sealedDatagrams.ts"
-import * as SealedStreams from "./internal/security/sealedStreams.ts"
+import * as SealedConnections from "./internal/security/sealedConnections.ts"
 import { secretBytes } from "./internal/security/secretBytes.ts"
 import { Sessions } from "./internal/security/sessions.ts"
 import { InvalidOption, Transport, TransportError } from "./Transport.ts"
@@ -61,21 +60,14 @@ import { InvalidOption, Transport, TransportError } from "./Transport.ts"
 
 const settings = {
   /**
-   * The current step in a migration from plain to sealed messages. Only `require` protects the cluster. Default:
-   * `require`.
+   * The current step in a migration from plain to sealed messages. Only `require` protects the cluster, so the other
+   * modes log a warning at each start. A node works with peers in the previous and the next step. Default: `require`.
    *
-   * - `accept`: the node accepts plain and sealed messages, and sends sealed messages only to peers that have sent it
-   *   sealed messages;
-   * - `send`: the node accepts both, and seals all its messages;
-   * - `require`: the node refuses plain messages.
+   * - `accept`: the node accepts plain and sealed traffic. It sends plain datagrams, and opens plain connections;
+   * - `send`: the node accepts both. It seals its datagrams, and the connections that it opens;
+   * - `require`: the node also refuses plain traffic.
    */
-  mode: literals(modes, "require"),
-  /**
-   * Grace period after a key is removed, 0 to 30 days. During this period, the node sends the current key to peers that
-   * still use the removed key. With a period of 0, the transport neither gives keys to peers nor takes keys from them.
-   * Default: 1 hour.
-   */
-  keyRetention: duration("1 hour", { minimum: 0, maximum: "30 days" })
+  mode: literals(modes, "require")
 }
 
 /**
@@ -87,8 +79,7 @@ const settings = {
 export const Options = Schema.Struct({
   /**
    * 1 to 8 cluster keys, each 32 random bytes in base64. One string can contain several keys, separated by commas or
-   * white space. The node seals with the first key, and accepts all of them. Write `leaked:` before a key that an
-   * attacker may know: the node then never sends keys to peers.
+   * white space. The node seals with the first key, and accepts all of them.
    */
   keys: KeyTexts,
   ...settings
@@ -99,24 +90,6 @@ export const Options = Schema.Struct({
  * @since 0.1.0
  */
 export type Options = typeof Options.Encoded
-
-// -----------------------------------------------------------------------------
-// service
-// -----------------------------------------------------------------------------
-
-/**
- * A sealed transport with its state. `Keyring.layer` needs this service.
- *
- * @category services
- * @since 0.1.0
- */
-export class SealedTransport extends Context.Service<SealedTransport, {
-  readonly transport: Transport["Service"]
-  /** The keys of this node. Change them through `Keyring`. */
-  readonly keys: ClusterKeys
-  /** The mode of this node. Change it through `Keyring`. */
-  readonly migration: Migration
-}>()("@effect-gossip/core/SealedTransport") {}
 
 // -----------------------------------------------------------------------------
 // constructors
@@ -135,34 +108,49 @@ export const generateKey: Effect.Effect<Redacted.Redacted<string>> = Effect.map(
 
 const toError = (reason: InvalidOption) => new TransportError({ reason })
 
+/** Imports the portable primitives only on demand, because they would slow the start of every node. */
+const loadCipher = Effect.flatMap(
+  Effect.serviceOption(Cipher),
+  Option.match({
+    onSome: Effect.succeed,
+    onNone: () => Effect.map(Effect.promise(() => import("./PortableCipher.ts")), ({ cipher }) => cipher)
+  })
+)
+
+const makeWithKeys = Effect.fnUntraced(function*(options: Options) {
+  const { mode } = yield* decodeForTransport(Options, options)
+  const keys = new ClusterKeys(yield* Effect.mapError(parseKeys(options.keys), toError))
+  if (mode !== "require") {
+    yield* Effect.logWarning(
+      `the sealing mode "${mode}" does not protect this node, because it accepts plain messages from anyone. `
+        + `Finish the migration with the mode "require"`
+    )
+  }
+  const inner = yield* Transport
+  const cipher = yield* loadCipher
+  const newSecret = Effect.provideContext(secretBytes(keySize), yield* Effect.context<never>())
+  const sealing = { inner, cipher, keys, mode, newSecret, onRefusal: undefined }
+  const transport = Transport.of({
+    address: inner.address,
+    resolve: inner.resolve,
+    ...SealedDatagrams.make(sealing, new Sessions(cipher, yield* Clock.Clock, yield* newSecret)),
+    ...SealedConnections.make(sealing)
+  })
+  return { transport, keys }
+})
+
 /**
  * Seals the `Transport` from the context. Fails with `InvalidOption`.
  *
  * @category constructors
  * @since 0.1.0
  */
-export const make: (options: Options) => Effect.Effect<SealedTransport["Service"], TransportError, Transport> = Effect
-  .fnUntraced(function*(options) {
-    const { keyRetention, mode } = yield* decodeForTransport(Options, options)
-    const inner = yield* Transport
-    const clock = yield* Clock.Clock
-    const now = (): number => Number(clock.monotonicTimeNanosUnsafe()) / 1_000_000
-    const cipher = Option.getOrElse(yield* Effect.serviceOption(Cipher), () => portable)
-    const keys = new ClusterKeys(yield* Effect.mapError(parseKeys(options.keys), toError), keyRetention, now)
-    const sessions = new Sessions(keys, cipher, clock, yield* secretBytes(keySize))
-    const migration = new Migration(mode, now)
-    const sealing = { inner, keys, sessions, migration, now, onRefusal: undefined }
-    const { address, resolve } = inner
-    const transport = { address, resolve, ...SealedDatagrams.make(sealing), ...SealedStreams.make(sealing) }
-    return { transport, keys, migration }
-  })
+export const make = (options: Options): Effect.Effect<Transport["Service"], TransportError, Transport> =>
+  Effect.map(makeWithKeys(options), ({ transport }) => transport)
 
 // -----------------------------------------------------------------------------
 // layers
 // -----------------------------------------------------------------------------
-
-const toContext = (sealed: SealedTransport["Service"]) =>
-  Context.add(Context.make(SealedTransport, sealed), Transport, sealed.transport)
 
 /**
  * Replaces a transport with a sealed one. Put this layer between `Gossip.layer` and the layer of the transport.
@@ -170,8 +158,8 @@ const toContext = (sealed: SealedTransport["Service"]) =>
  * @category layers
  * @since 0.1.0
  */
-export const layer = (options: Options): Layer.Layer<Transport | SealedTransport, TransportError, Transport> =>
-  Layer.effectContext(Effect.map(make(options), toContext))
+export const layer = (options: Options): Layer.Layer<Transport, TransportError, Transport> =>
+  Layer.effect(Transport, make(options))
 
 /**
  * Reads the options from `Config`, using the option names as keys.
@@ -192,7 +180,7 @@ export const config: Config.Config<Options> = Config.map(
  */
 export const layerConfig = (
   options: Config.Wrap<Options> = config
-): Layer.Layer<Transport | SealedTransport, TransportError | Config.ConfigError, Transport> =>
+): Layer.Layer<Transport, TransportError | Config.ConfigError, Transport> =>
   Layer.unwrap(Effect.map(Config.unwrap(options), layer))
 
 /**
@@ -204,32 +192,34 @@ export const layerConfig = (
  * file becomes unreadable or invalid, the node keeps its keys and logs a warning. Replace the file atomically with a
  * rename, so that the node never reads only a part of it.
  *
+ * A change resets each connection whose peer has proven none of the new keys. All other connections stay open.
+ *
  * @category layers
  * @since 0.1.0
  */
 export const layerFile = (
   { path, ...options }: Omit<Options, "keys"> & { readonly path: string }
-): Layer.Layer<Transport | SealedTransport, TransportError, Transport | FileSystem> =>
-  Layer.effectContext(Effect.gen(function*() {
+): Layer.Layer<Transport, TransportError, Transport | FileSystem> =>
+  Layer.effect(Transport, Effect.gen(function*() {
     const read = Effect.mapBoth((yield* FileSystem).readFileString(path), {
       onSuccess: (text) => Redacted.make(text),
       onFailure: ({ message }) => new InvalidOption({ option: "path", problem: `cannot read the keys: ${message}` })
     })
     const warn = yield* makeWarn({ path })
     let applied = yield* Effect.mapError(read, toError)
-    const sealed = yield* make({ ...options, keys: applied })
+    const { keys, transport } = yield* makeWithKeys({ ...options, keys: applied })
     // poll, because Kubernetes updates a secret by swapping symbolic links, which a file watcher misses
     yield* Effect.gen(function*() {
       yield* Effect.sleep("1 second")
       const text = yield* read
       if (Redacted.value(text) === Redacted.value(applied)) return
-      sealed.keys.replace(yield* parseKeys(text))
+      yield* keys.replace(yield* parseKeys(text))
       applied = text
-      yield* Effect.logInfo(`read the keys ${sealed.keys.installed.map(({ id }) => id).join(", ")} from ${path}`)
+      yield* Effect.logInfo(`read ${keys.all.map(({ id }) => describeKey(id)).join(", ")} from ${path}`)
     }).pipe(
       Effect.catch(({ problem }) => Effect.sync(() => warn("file", `this node keeps its former keys: ${problem}`))),
       Effect.forever,
       Effect.forkScoped
     )
-    return toContext(sealed)
+    return transport
   }))

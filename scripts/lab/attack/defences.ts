@@ -35,6 +35,6 @@ export const defences = (setting: Setting, name: string) =>
 export const attackerTransports = Effect.fnUntraced(function*(setting: Setting, plain: Transport["Service"]) {
   if (!hasKeys(setting)) return [plain]
   const keys = keyOf(isMember(setting) ? "cluster" : "guess")
-  const { transport } = yield* Effect.provideService(SealedTransport.make({ keys }), Transport, plain)
+  const transport = yield* Effect.provideService(SealedTransport.make({ keys }), Transport, plain)
   return isMember(setting) ? [transport] : [plain, transport]
 })

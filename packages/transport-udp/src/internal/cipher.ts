@@ -1,30 +1,36 @@
-/** ChaCha20-Poly1305 of `node:crypto`. */
-import { type Cipher, type Keyed, portable } from "@effect-gossip/core/Cipher"
+/** The primitives of `node:crypto`. */
+import { type Cipher, type Keyed, type KeyPair, tagSize } from "@effect-gossip/core/Cipher"
 import { Buffer } from "node:buffer"
-import { createCipheriv, createDecipheriv, createSecretKey, getCiphers } from "node:crypto"
+import * as Crypto from "node:crypto"
 
-const algorithm = "chacha20-poly1305"
-const options = { authTagLength: 16 }
+const algorithm = "aes-256-gcm"
 
+/** The DER encodings of X25519 keys, without the 32 bytes of the key (RFC 8410). */
+const privatePrefix = Buffer.from("302e020100300506032b656e04220420", "hex")
+const publicPrefix = Buffer.from("302a300506032b656e032100", "hex")
+
+/** Returns a plain view, because `slice` of a `Buffer` does not copy. */
+const toBytes = (buffer: Buffer): Uint8Array => new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.length)
+
+// GCM is a stream mode, so `final` returns no bytes
 const withKey = (bytes: Uint8Array): Keyed => {
-  const key = createSecretKey(bytes)
+  const key = Crypto.createSecretKey(bytes)
   return {
     seal: (nonce, plaintext, aad) => {
-      const cipher = createCipheriv(algorithm, key, nonce, options)
-      if (aad.length > 0) cipher.setAAD(aad, { plaintextLength: plaintext.length })
-      return Buffer.concat([cipher.update(plaintext), cipher.final(), cipher.getAuthTag()])
+      const cipher = Crypto.createCipheriv(algorithm, key, nonce)
+      if (aad !== undefined) cipher.setAAD(aad)
+      const ciphertext = cipher.update(plaintext)
+      cipher.final()
+      return [ciphertext, cipher.getAuthTag()]
     },
     open: (nonce, sealed, aad) => {
-      const plaintextLength = sealed.length - options.authTagLength
-      const decipher = createDecipheriv(algorithm, key, nonce, options)
-      if (aad.length > 0) decipher.setAAD(aad, { plaintextLength })
-      decipher.setAuthTag(sealed.subarray(plaintextLength))
-      const start = decipher.update(sealed.subarray(0, plaintextLength))
+      const decipher = Crypto.createDecipheriv(algorithm, key, nonce, { authTagLength: tagSize })
+      if (aad !== undefined) decipher.setAAD(aad)
       try {
-        const rest = decipher.final()
-        const plaintext = rest.length === 0 ? start : Buffer.concat([start, rest])
-        // return no Buffer, because its `slice` does not copy
-        return new Uint8Array(plaintext.buffer, plaintext.byteOffset, plaintext.length)
+        decipher.setAuthTag(sealed.subarray(-tagSize))
+        const plaintext = decipher.update(sealed.subarray(0, -tagSize))
+        decipher.final()
+        return toBytes(plaintext)
       } catch {
         return undefined
       }
@@ -32,5 +38,26 @@ const withKey = (bytes: Uint8Array): Keyed => {
   }
 }
 
-/** The cipher of the runtime. Some versions of Bun and Deno lack the algorithm, and get the portable cipher. */
-export const nativeCipher: Cipher["Service"] = getCiphers().includes(algorithm) ? { withKey } : portable
+const keyPair = (bytes: Uint8Array): KeyPair => {
+  const privateKey = Crypto.createPrivateKey({ key: Buffer.concat([privatePrefix, bytes]), format: "der", type: "pkcs8" })
+  const encoded = Crypto.createPublicKey(privateKey).export({ format: "der", type: "spki" })
+  return {
+    publicKey: toBytes(encoded).subarray(publicPrefix.length),
+    sharedSecret: (peer) => {
+      const publicKey = Crypto.createPublicKey({ key: Buffer.concat([publicPrefix, peer]), format: "der", type: "spki" })
+      try {
+        const secret = toBytes(Crypto.diffieHellman({ privateKey, publicKey }))
+        // for a key of low order, a runtime either throws or returns zeros
+        return Crypto.timingSafeEqual(secret, new Uint8Array(secret.length)) ? undefined : secret
+      } catch {
+        return undefined
+      }
+    }
+  }
+}
+
+export const nativeCipher: Cipher["Service"] = {
+  withKey,
+  keyPair,
+  sha256: (bytes) => toBytes(Crypto.createHash("sha256").update(bytes).digest())
+}

@@ -141,7 +141,7 @@ export class Refused extends Schema.TaggedError<Refused>()("Refused", {
 }
 
 /**
- * A sealed request has failed, because the two nodes have no common key, or the response is not authentic.
+ * A sealed handshake has failed, because the peer lacks the key of this node, or its answer is not authentic.
  *
  * @category errors
  * @since 0.1.0
@@ -151,7 +151,7 @@ export class NotAuthenticated extends Schema.TaggedError<NotAuthenticated>()("No
   problem: Schema.String
 }) {
   override get message() {
-    return `the sealed request to ${this.address} has failed: ${this.problem}`
+    return `the sealed handshake with ${this.address} has failed: ${this.problem}`
   }
 }
 

@@ -8,7 +8,7 @@
 import type { Address } from "../../Address.ts"
 import type { Timer } from "../base/protocol.ts"
 import { RecentMap } from "../base/recentMap.ts"
-import { sha256 } from "../base/sha256.ts"
+import { sha256 } from "@noble/hashes/sha2.js"
 import { maxVerified, type Verified, type Verify } from "./admissionMessages.ts"
 import type { Member } from "./member.ts"
 import type { MembershipState } from "./membershipState.ts"
@@ -55,7 +55,8 @@ export class Verifier {
 
   /** Derives a 32-bit number from a string. Other nodes cannot predict the number. */
   token(text: string): number {
-    return sha256(encoder.encode(`${this.#state.defences.secret} ${text}`))[0]!
+    const hash = sha256(encoder.encode(`${this.#state.defences.secret} ${text}`))
+    return new DataView(hash.buffer).getUint32(0)
   }
 
   /**

@@ -1,30 +1,43 @@
-/** The cluster keys of a node, and the rules for giving a key to a peer that has only an older one. */
+/** The cluster keys of a node. Only the configuration of the node changes them. */
+import { hkdf } from "@noble/hashes/hkdf.js"
+import { sha256 } from "@noble/hashes/sha2.js"
 import * as Arr from "effect/Array"
 import * as Effect from "effect/Effect"
 import * as Hex from "effect/encoding/Hex"
 import * as Option from "effect/Option"
 import * as Redacted from "effect/Redacted"
 import * as Schema from "effect/Schema"
+import type * as Scope from "effect/Scope"
+import { toUtf8 } from "../base/bytes.ts"
 import { InvalidOption } from "../base/transportError.ts"
-import { hkdf } from "./hkdf.ts"
 
 export const keySize = 32
 
-/** Maximum number of installed keys, and of removed keys that a node remembers. */
+export const keyIdSize = 2
+
+/** Maximum number of keys of a node. */
 export const maxKeys = 8
 
 export interface Key {
-  /** 8 hexadecimal digits, which reveal nothing about the key. */
-  readonly id: string
+  /** Names the key on the wire and in the log. Two keys can have the same id. */
+  readonly id: Uint8Array
+  /** Identifies the key within this process. */
+  readonly fingerprint: string
   readonly secret: Redacted.Redacted<Uint8Array>
-  readonly isLeaked: boolean
 }
 
-export const makeKey = (secret: Uint8Array, isLeaked = false): Key => ({
-  id: Hex.encode(hkdf(secret, "effect-gossip key id").subarray(0, 4)),
-  secret: Redacted.make(secret),
-  isLeaked
-})
+/** Derives 32 bytes for one purpose from a secret, with HKDF (RFC 5869). */
+export const derive = (secret: Key["secret"], purpose: string, salt?: Uint8Array): Uint8Array =>
+  hkdf(sha256, Redacted.value(secret), salt, toUtf8(`effect-gossip 1 ${purpose}`), keySize)
+
+export const makeKey = (bytes: Uint8Array): Key => {
+  const secret = Redacted.make(bytes)
+  const hash = derive(secret, "key id")
+  // clear the first bit, so that a sealed datagram never begins with the magic byte of a plain frame
+  return { id: Uint8Array.of(hash[0]! & 0x7f, hash[1]!), fingerprint: Hex.encode(hash.subarray(0, 16)), secret }
+}
+
+export const describeKey = (id: Uint8Array): string => `key ${Hex.encode(id)}`
 
 export type KeyTexts = Redacted.Redacted<string> | ReadonlyArray<Redacted.Redacted<string>>
 
@@ -33,8 +46,6 @@ export type KeyTexts = Redacted.Redacted<string> | ReadonlyArray<Redacted.Redact
  * keys.
  */
 export const KeyTexts = Schema.declare((_input: unknown): _input is KeyTexts => true)
-
-const leaked = "leaked:"
 
 /**
  * Reads keys in base64. Commas or white space separate them, and `#` begins a comment. Error messages never contain a
@@ -48,96 +59,52 @@ export const parseKeys = Effect.fnUntraced(function*(input: KeyTexts) {
   }
   const keys: Array<Key> = []
   for (const word of texts.flatMap((text) => Redacted.value(text).replace(/#.*/g, "").match(/[^\s,]+/g) ?? [])) {
-    const secret = Option.getOrUndefined(Schema.decodeOption(Schema.Uint8ArrayFromBase64)(word.replace(leaked, "")))
+    const secret = Option.getOrUndefined(Schema.decodeOption(Schema.Uint8ArrayFromBase64)(word))
     if (secret?.length !== keySize) {
       return yield* invalid(
         `key ${keys.length + 1} is not 32 bytes in base64. Make a key with: openssl rand -base64 32`
       )
     }
-    keys.push(makeKey(secret, word.includes(leaked)))
+    keys.push(makeKey(secret))
   }
   if (Arr.isArrayNonEmpty(keys) && keys.length <= maxKeys) return keys
   return yield* invalid(`got ${keys.length} keys, expected 1 to ${maxKeys}`)
 })
 
 export class ClusterKeys {
-  /** The node accepts messages sealed with any of these keys, and seals with the first one. */
-  installed: Arr.NonEmptyReadonlyArray<Key>
-  /** Removed keys. A peer that still uses one of them is sent the primary key, up to the time in `until`. */
-  #removed: ReadonlyArray<{ readonly key: Key; readonly until: number }> = []
-  readonly #retention: number
-  readonly #now: () => number
+  #all: Arr.NonEmptyReadonlyArray<Key>
+  readonly #watchers = new Set<Effect.Effect<void>>()
 
-  constructor(installed: Arr.NonEmptyReadonlyArray<Key>, retention: number, now: () => number) {
-    this.installed = installed
-    this.#retention = retention
-    this.#now = now
+  constructor(keys: Arr.NonEmptyReadonlyArray<Key>) {
+    this.#all = keys
   }
 
+  /** The keys that the node accepts. */
+  get all(): ReadonlyArray<Key> {
+    return this.#all
+  }
+
+  /** The key with which the node seals datagrams and opens connections. */
   get primary(): Key {
-    return this.installed[0]
+    return this.#all[0]
   }
 
-  get hasLeak(): boolean {
-    return this.installed.some(({ isLeaked }) => isLeaked)
+  withId(id: Uint8Array): ReadonlyArray<Key> {
+    return this.#all.filter((key) => key.id[0] === id[0] && key.id[1] === id[1])
   }
 
-  /** Whether this node gives keys to peers, and takes keys from them. */
-  get sharesKeys(): boolean {
-    return this.#retention > 0 && !this.hasLeak
+  replace(keys: Arr.NonEmptyReadonlyArray<Key>): Effect.Effect<void> {
+    return Effect.suspend(() => {
+      this.#all = keys
+      return Effect.all([...this.#watchers], { discard: true })
+    })
   }
 
-  has(id: string): boolean {
-    return this.installed.some((key) => key.id === id)
-  }
-
-  /** Returns the remaining retention of a removed key in milliseconds, and 0 for all other keys. */
-  retentionOf(id: string): number {
-    return Math.max(0, (this.#removed.find(({ key }) => key.id === id)?.until ?? -Infinity) - this.#now())
-  }
-
-  /** The installed keys, and the removed keys whose retention period has not ended. */
-  get readable(): ReadonlyArray<Key> {
-    if (this.#removed.length === 0) return this.installed
-    return [...this.installed, ...this.#removed.map(({ key }) => key).filter(({ id }) => this.retentionOf(id) > 0)]
-  }
-
-  replace(keys: Arr.NonEmptyReadonlyArray<Key>, retention = this.#retention): void {
-    const hadLeak = this.hasLeak
-    const former = this.installed.map((key) => ({ key, until: this.#now() + retention }))
-    this.installed = keys
-    this.#removed = [...former, ...this.#removed].filter(({ key }) => !this.has(key.id)).slice(0, maxKeys)
-    // an attacker with a leaked key may also know the other keys that were in use at the same time
-    if (hadLeak || this.hasLeak) this.#removed = this.#removed.map(({ key }) => ({ key, until: -Infinity }))
-  }
-
-  /** Installs a key, unless the node already has {@link maxKeys} keys. */
-  install(key: Key): void {
-    if (!this.has(key.id) && this.installed.length < maxKeys) this.replace(Arr.append(this.installed, key))
-  }
-
-  /** Makes a key the primary key, if it is installed. */
-  use(id: string): void {
-    const key = this.installed.find((key) => key.id === id)
-    if (key !== undefined) this.replace([key, ...this.installed.filter((other) => other !== key)])
-  }
-
-  /** Removes a key, unless it is the primary key. */
-  remove(id: string, retention = this.#retention): void {
-    this.replace([this.primary, ...this.installed.slice(1).filter((key) => key.id !== id)], retention)
-  }
-
-  /**
-   * Installs the primary key that a peer has sent.
-   *
-   * @param previous the key with which the peer has sealed its message
-   * @param retention the remaining retention of `previous` at the peer, or 0 if the peer has not removed that key
-   */
-  accept(key: Key, previous: Key, retention: number): void {
-    if (!this.sharesKeys || !this.has(previous.id) || this.#removed.some((each) => each.key.id === key.id)) return
-    this.install(key)
-    if (retention === 0) return
-    if (this.primary.id === previous.id) this.use(key.id)
-    this.remove(previous.id, Math.min(retention, this.#retention))
+  /** Runs an effect now, and after each change of the keys until the scope closes. The effect must not wait. */
+  watch(watcher: Effect.Effect<void>): Effect.Effect<void, never, Scope.Scope> {
+    return Effect.acquireRelease(
+      Effect.sync(() => this.#watchers.add(watcher)),
+      () => Effect.sync(() => this.#watchers.delete(watcher))
+    ).pipe(Effect.andThen(watcher))
   }
 }

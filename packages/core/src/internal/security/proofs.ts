@@ -8,7 +8,7 @@
  * Proofs are strings with one character for each byte, because a map keeps a proof for each entry.
  */
 import { fromText, Malformed, type Reader, toText, toUtf8, Writer } from "../base/bytes.ts"
-import { sha256 } from "../base/sha256.ts"
+import { sha256 } from "@noble/hashes/sha2.js"
 import { keySize, signatureSize, type Signer } from "./signer.ts"
 
 export interface Proof {
@@ -58,11 +58,7 @@ export const readProof = (reader: Reader): Proof => {
 // trees
 // -----------------------------------------------------------------------------
 
-export const hashOf = (bytes: Uint8Array): string => {
-  const writer = new Writer(hashSize)
-  for (const word of sha256(bytes)) writer.uint32(word)
-  return toText(writer.done())
-}
+export const hashOf = (bytes: Uint8Array): string => toText(sha256(bytes))
 
 /**
  * Returns the leaf for the bytes that `write` writes. The first byte distinguishes leaves from inner nodes (RFC 6962).

@@ -1,38 +1,32 @@
 /**
- * Seals and opens envelopes, and decides whether an envelope is fresh.
- *
- * ```text
- *  0            8           14
- *  +------------+-----------+--------------+----------------+
- *  | session id | timestamp | ciphertext … | tag (16 bytes) |
- *  +------------+-----------+--------------+----------------+
- * ```
+ * Seals and opens the envelopes of datagrams, and decides whether an envelope is fresh. See "Datagrams" in the section
+ * "Sealing" of `docs/protocol.md`.
  *
  * A process has one session for each cluster key. HKDF derives the key of the session from the cluster key and the
  * random id. The timestamp is Unix time in microseconds, modulo 2^48. The timestamp grows with each envelope, so it
  * serves as the nonce. An odd timestamp marks a control message.
  */
+import * as Bytes from "effect/Bytes"
 import type { Clock } from "effect/Clock"
 import * as Redacted from "effect/Redacted"
-import type { Cipher, Keyed } from "../../Cipher.ts"
+import type { Address } from "../../Address.ts"
+import { type Cipher, type Keyed, tagSize } from "../../Cipher.ts"
 import { toText } from "../base/bytes.ts"
-import { magic } from "../base/frame.ts"
-import type { ClusterKeys, Key } from "./clusterKeys.ts"
-import { hkdf } from "./hkdf.ts"
+import { RecentMap } from "../base/recentMap.ts"
+import { derive, type Key, keyIdSize, maxKeys } from "./clusterKeys.ts"
 import { ReplayWindow } from "./replayWindow.ts"
 
 const idSize = 8
-const headerSize = 14
+const timestampAt = keyIdSize + idSize
+const headerSize = timestampAt + 6
 
 /** The number of bytes that an envelope adds. */
-export const overhead = headerSize + 16
+export const overhead = headerSize + tagSize
 
 export const cookieSize = 8
 
-/** The purpose is part of the nonce, so an envelope cannot be used for another purpose. */
-const purposes = { datagram: 0, preamble: 1, request: 2, response: 3 }
-
-export type Purpose = keyof typeof purposes
+/** The purpose is the last bit of the nonce, so an envelope cannot be used for the other purpose. */
+export type Purpose = "data" | "control"
 
 /** Largest accepted difference between a timestamp and the expected time, in microseconds. */
 const tolerance = 30_000_000
@@ -40,11 +34,12 @@ const tolerance = 30_000_000
 /** Time within which a peer must answer a challenge, in microseconds. */
 const challengeTimeout = 10_000_000
 
+/** Time after which a challenge is repeated, in microseconds. */
+const repeatAfter = 200_000
+
 const timestamps = 2 ** 48
 
 const maxSessions = 20_000
-
-const noBytes = new Uint8Array(0)
 
 interface OwnSession {
   readonly id: Uint8Array
@@ -58,19 +53,19 @@ interface OwnSession {
 export interface Session {
   readonly key: Key
   readonly cipher: Keyed
-  readonly windows: { [P in Purpose]?: ReplayWindow }
+  readonly window: ReplayWindow
   /** The timestamp of the session at time 0 of this node's monotonic clock. Undefined until the session is accepted. */
   offset: number | undefined
   /** Envelopes older than this timestamp are refused, because this node may have received them before it restarted. */
   notBefore: number
-  challenge: { readonly cookie: Uint8Array; readonly at: number } | undefined
+  challenge: { readonly cookie: Uint8Array; readonly at: number; sentTo?: Address; sentAt: number } | undefined
 }
 
 /** An authentic envelope, which can still be a replay. */
 export interface Opened {
   readonly session: Session
   readonly timestamp: number
-  readonly isControl: boolean
+  readonly purpose: Purpose
   readonly plaintext: Uint8Array
 }
 
@@ -78,23 +73,22 @@ export interface Opened {
 export type Freshness = "Fresh" | "Replay" | "Unproven" | "StaleClock"
 
 export class Sessions {
-  readonly #keys: ClusterKeys
   readonly #cipher: Cipher["Service"]
   readonly #clock: Clock
-  readonly #seed: Uint8Array
+  readonly #seed: Redacted.Redacted<Uint8Array>
   #draws = 0
-  readonly #own = new WeakMap<Key, OwnSession>()
+  /** The sessions of this process, by the fingerprint of their key. */
+  readonly #own = new RecentMap<string, OwnSession>(maxKeys)
   readonly #peers = new Map<string, Session>()
   readonly #nonce = new Uint8Array(12)
   /** The replay windows cover all envelopes that have arrived since this time. */
   #completeSince: number
 
   /** @param seed secret random bytes, from which session ids and cookies are derived */
-  constructor(keys: ClusterKeys, cipher: Cipher["Service"], clock: Clock, seed: Uint8Array) {
-    this.#keys = keys
+  constructor(cipher: Cipher["Service"], clock: Clock, seed: Uint8Array) {
     this.#cipher = cipher
     this.#clock = clock
-    this.#seed = seed
+    this.#seed = Redacted.make(seed)
     this.#completeSince = this.#now()
   }
 
@@ -107,15 +101,14 @@ export class Sessions {
   }
 
   #random(size: number): Uint8Array {
-    return hkdf(this.#seed, `draw ${this.#draws++}`).subarray(0, size)
+    return derive(this.#seed, `draw ${this.#draws++}`).subarray(0, size)
   }
 
   #cipherOf({ secret }: Key, id: Uint8Array): Keyed {
-    return this.#cipher.withKey(hkdf(Redacted.value(secret), "effect-gossip session 1", id))
+    return this.#cipher.withKey(derive(secret, "datagram", id))
   }
 
-  #nonceOf(purpose: Purpose, timestamp: number): Uint8Array {
-    this.#nonce[0] = purposes[purpose]
+  #nonceOf(timestamp: number): Uint8Array {
     writeTimestamp(this.#nonce, 6, timestamp)
     return this.#nonce
   }
@@ -124,13 +117,16 @@ export class Sessions {
   // sealing
   // ---------------------------------------------------------------------------
 
-  seal(key: Key, purpose: Purpose, plaintext: Uint8Array, aad: Uint8Array = noBytes, isControl = false): Uint8Array {
+  seal(key: Key, purpose: Purpose, plaintext: Uint8Array): Uint8Array {
     const session = this.#advance(key)
-    const timestamp = session.timestamp + (isControl ? 1 : 0)
+    const timestamp = session.timestamp + (purpose === "control" ? 1 : 0)
+    const [ciphertext, tag] = session.cipher.seal(this.#nonceOf(timestamp), plaintext)
     const envelope = new Uint8Array(overhead + plaintext.length)
-    envelope.set(session.id)
-    writeTimestamp(envelope, idSize, timestamp)
-    envelope.set(session.cipher.seal(this.#nonceOf(purpose, timestamp), plaintext, aad), headerSize)
+    envelope.set(key.id)
+    envelope.set(session.id, keyIdSize)
+    writeTimestamp(envelope, timestampAt, timestamp)
+    envelope.set(ciphertext, headerSize)
+    envelope.set(tag, headerSize + ciphertext.length)
     return envelope
   }
 
@@ -138,16 +134,14 @@ export class Sessions {
   #advance(key: Key): OwnSession {
     const now = this.#now()
     const wallClock = this.#wallClock()
-    const session = this.#own.get(key)
+    const session = this.#own.get(key.fingerprint)
     if (session !== undefined) {
       session.timestamp = Math.max(session.timestamp + 2, even(session.offset + now))
       if (session.timestamp < timestamps && Math.abs(session.timestamp - wallClock) < tolerance / 2) return session
     }
-    let id = this.#random(idSize)
-    // the id must not begin with the magic byte, which marks a datagram as unsealed
-    while (id[0] === magic) id = this.#random(idSize)
+    const id = this.#random(idSize)
     const started = { id, cipher: this.#cipherOf(key, id), offset: wallClock - now, timestamp: even(wallClock) }
-    this.#own.set(key, started)
+    this.#own.set(key.fingerprint, started)
     return started
   }
 
@@ -155,29 +149,19 @@ export class Sessions {
   // opening
   // ---------------------------------------------------------------------------
 
-  /**
-   * Returns `undefined` unless the envelope is authentic. A forged envelope changes no state.
-   *
-   * @param key the cluster key of the envelope. Default: the function tries all readable keys
-   */
-  open(purpose: Purpose, envelope: Uint8Array, aad: Uint8Array = noBytes, key?: Key): Opened | undefined {
-    if (envelope.length < overhead) return undefined
-    const id = envelope.subarray(0, idSize)
-    const timestamp = readTimestamp(envelope, idSize)
-    const nonce = this.#nonceOf(purpose, timestamp)
-    // the name contains the key, so that the owner of a removed key cannot occupy the id of another session
-    const nameFor = (key: Key) => key.id + toText(id)
-    const keys = key === undefined ? this.#keys.readable : [key]
-    // try a known session first, because each other attempt derives a key
-    const rank = (key: Key) => this.#peers.has(nameFor(key)) ? 0 : 1
-    for (const candidate of keys.length === 1 ? keys : keys.toSorted((a, b) => rank(a) - rank(b))) {
-      const name = nameFor(candidate)
+  /** Returns `undefined` unless one of the keys opens the envelope. A forged envelope changes no state. */
+  open(keys: ReadonlyArray<Key>, envelope: Uint8Array): Opened | undefined {
+    const id = envelope.subarray(keyIdSize, timestampAt)
+    const timestamp = readTimestamp(envelope, timestampAt)
+    for (const key of keys) {
+      // the name contains the key, so that the holder of a removed key cannot continue its session
+      const name = key.fingerprint + toText(id)
       const known = this.#peers.get(name)
-      const cipher = known?.cipher ?? this.#cipherOf(candidate, id)
-      const plaintext = cipher.open(nonce, envelope.subarray(headerSize), aad)
+      const cipher = known?.cipher ?? this.#cipherOf(key, id)
+      const plaintext = cipher.open(this.#nonceOf(timestamp), envelope.subarray(headerSize))
       if (plaintext === undefined) continue
-      const session = known ?? this.#add(name, candidate, cipher)
-      return { session, timestamp, isControl: timestamp % 2 === 1, plaintext }
+      const session = known ?? this.#add(name, key, cipher)
+      return { session, timestamp, purpose: timestamp % 2 === 1 ? "control" : "data", plaintext }
     }
     return undefined
   }
@@ -188,7 +172,7 @@ export class Sessions {
       this.#peers.clear()
       this.#completeSince = this.#now()
     }
-    const session = { key, cipher, windows: {}, offset: undefined, notBefore: Infinity, challenge: undefined }
+    const session = { key, cipher, window: new ReplayWindow(), offset: undefined, notBefore: Infinity, challenge: undefined }
     this.#peers.set(name, session)
     return session
   }
@@ -198,7 +182,7 @@ export class Sessions {
   // ---------------------------------------------------------------------------
 
   /** Checks an envelope, and records it if it is fresh. */
-  admit(purpose: Purpose, { session, timestamp }: Opened): Freshness {
+  admit({ session, timestamp }: Opened): Freshness {
     const now = this.#now()
     const offset = session.offset ?? this.#wallClock() - now
     if (Math.abs(timestamp - offset - now) > tolerance) return "StaleClock"
@@ -210,30 +194,38 @@ export class Sessions {
       session.offset = offset
       session.notBefore = notBefore
     }
-    const window = session.windows[purpose] ??= new ReplayWindow()
-    return timestamp >= session.notBefore && window.accept(timestamp) ? "Fresh" : "Replay"
+    return timestamp >= session.notBefore && session.window.accept(timestamp) ? "Fresh" : "Replay"
   }
 
-  /** Returns the cookie that the peer must send back to prove that it is running now. */
-  challenge(session: Session): Uint8Array {
+  /**
+   * Returns the cookie that the peer must send back to prove that it is running now. Returns `undefined` if the address
+   * has just been challenged.
+   */
+  challenge(session: Session, to: Address): Uint8Array | undefined {
     const now = this.#now()
     if (session.challenge === undefined || now - session.challenge.at > challengeTimeout) {
-      session.challenge = { cookie: this.#random(cookieSize), at: now }
+      session.challenge = { cookie: this.#random(cookieSize), at: now, sentAt: now }
     }
-    return session.challenge.cookie
+    const { challenge } = session
+    // compare the address, so that replays from other addresses cannot suppress the challenge to the real peer
+    if (challenge.sentTo === to && now - challenge.sentAt < repeatAfter) return undefined
+    challenge.sentTo = to
+    challenge.sentAt = now
+    return challenge.cookie
   }
 
-  /** Checks the answer to a challenge. A correct answer tells this node the clock offset of the peer's session. */
-  prove({ session, timestamp }: Opened, cookie: Uint8Array): void {
+  /** Returns whether a cookie answers the challenge. A correct answer tells this node the clock of the peer's session. */
+  prove({ session, timestamp }: Opened, cookie: Uint8Array): boolean {
     const now = this.#now()
     const { challenge } = session
-    if (challenge === undefined || now - challenge.at > challengeTimeout) return
-    if (toText(challenge.cookie) !== toText(cookie)) return
+    if (challenge === undefined || now - challenge.at > challengeTimeout) return false
+    if (!Bytes.timingSafeEqual(challenge.cookie, cookie)) return false
     // the peer sealed its answer after `challenge.at`, so envelopes from `notBefore` onwards were sealed after
     // `completeSince`
     if (session.offset === undefined) session.notBefore = timestamp - (challenge.at - this.#completeSince)
     session.offset = timestamp - now
     session.challenge = undefined
+    return true
   }
 }
 

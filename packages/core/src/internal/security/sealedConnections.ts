@@ -1,0 +1,129 @@
+/** Opens and accepts sealed connections. See "Handshake" in the section "Sealing" of `docs/protocol.md`. */
+import * as Bytes from "effect/Bytes"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Option from "effect/Option"
+import * as Scope from "effect/Scope"
+import type { Address } from "../../Address.ts"
+import { tagSize } from "../../Cipher.ts"
+import type { Connection, Handler, Transport } from "../../Transport.ts"
+import { toUtf8 } from "../base/bytes.ts"
+import { magic } from "../base/frame.ts"
+import { HandshakeLimit } from "../base/handshakeLimit.ts"
+import { NotAuthenticated, Refused, TransportError } from "../base/transportError.ts"
+import { derive, describeKey, type Key, keyIdSize } from "./clusterKeys.ts"
+import { Handshake, keySize } from "./noise.ts"
+import { open, type OpenConnection, read, unread } from "./openConnection.ts"
+import * as SealedSocket from "./sealedSocket.ts"
+import { refuse, type Sealing } from "./sealing.ts"
+
+/** The first byte in each direction. */
+const marker = 0xe7
+
+const version = 1
+
+/** The size of a Noise message with an ephemeral key and no payload. */
+const messageSize = keySize + tagSize
+
+/** The second byte of an answer. A refusal is not authenticated, so it changes only the text of an error. */
+const status = { Accepted: 0, UnknownKey: 1, ForeignVersion: 2 }
+
+const headerOf = (key: Key): Uint8Array => Uint8Array.of(marker, version, ...key.id)
+
+const begin = ({ cipher }: Sealing, key: Key): Handshake =>
+  new Handshake(cipher, Bytes.concat([toUtf8("effect-gossip"), headerOf(key)]), derive(key.secret, "connection"))
+
+// -----------------------------------------------------------------------------
+// initiator
+// -----------------------------------------------------------------------------
+
+const initiate = Effect.fnUntraced(function*(sealing: Sealing, to: Address) {
+  const fail = (reason: "UnknownKey" | "ForeignVersion" | "BadSeal", problem: string) => {
+    const error = new TransportError({ reason: new NotAuthenticated({ address: to, problem }) })
+    sealing.onRefusal?.(reason, error.message)
+    return Effect.fail(error)
+  }
+  const inner = yield* open(yield* sealing.inner.connect(to))
+  const key = sealing.keys.primary
+  const handshake = begin(sealing, key)
+  yield* inner.writer.writeAll([headerOf(key), handshake.write(yield* sealing.newSecret)!])
+
+  const [first, second] = yield* read(inner, 2)
+  const answer = first === marker ? second : undefined
+  if (answer === status.UnknownKey) {
+    return yield* fail("UnknownKey", `the peer does not have the ${describeKey(key.id)}. Give all nodes the same keys`)
+  }
+  if (answer === status.ForeignVersion) {
+    return yield* fail("ForeignVersion", `the peer cannot read version ${version} of sealing. Upgrade the older node`)
+  }
+  if (answer !== status.Accepted || handshake.read(yield* read(inner, messageSize)) === undefined) {
+    return yield* fail("BadSeal", "the answer is not authentic. Check that the peer is a node with the cluster key")
+  }
+  const noise = handshake.split("initiator")
+  const [, confirmation] = noise.sending.encrypt(new Uint8Array(0))
+  yield* inner.writer.write(confirmation)
+  return yield* SealedSocket.make(sealing, to, inner, key, noise)
+})
+
+/** Closes the inner connection as soon as the handshake fails, because the scope of the caller may last. */
+const connect = (sealing: Sealing, to: Address) =>
+  Effect.acquireUseRelease(
+    Effect.flatMap(Effect.scope, (scope) => Scope.fork(scope)),
+    (scope) => Scope.provide(initiate(sealing, to), scope),
+    (scope, exit) => Exit.isSuccess(exit) ? Effect.void : Scope.close(scope, exit)
+  ).pipe(
+    Effect.catchTag("SocketError", (cause) => new TransportError({ reason: new Refused({ address: to, cause }) }))
+  )
+
+// -----------------------------------------------------------------------------
+// responder
+// -----------------------------------------------------------------------------
+
+/** Runs the handshake after its first byte. Returns `undefined` for a refused peer. */
+const respond = Effect.fnUntraced(function*(sealing: Sealing, from: Address, inner: OpenConnection) {
+  const sendRefusal = (reason: "UnknownKey" | "ForeignVersion", detail: string) => {
+    refuse(sealing, reason, from, detail)
+    return Effect.as(inner.writer.write(Uint8Array.of(marker, status[reason])), undefined)
+  }
+  const [peerVersion] = yield* read(inner, 1)
+  if (peerVersion !== version) return yield* sendRefusal("ForeignVersion", `version ${peerVersion}`)
+  const keyId = yield* read(inner, keyIdSize)
+  const message = yield* read(inner, messageSize)
+
+  for (const key of sealing.keys.withId(keyId)) {
+    const handshake = begin(sealing, key)
+    if (handshake.read(message) === undefined) continue
+    const answer = handshake.write(yield* sealing.newSecret)
+    if (answer === undefined) return refuse(sealing, "BadSeal", from)
+    yield* inner.writer.writeAll([Uint8Array.of(marker, status.Accepted), answer])
+    const noise = handshake.split("responder")
+    // the first message can be a replay, so only the confirmation proves that the peer has the key
+    if (noise.receiving.decrypt(yield* read(inner, tagSize)) === undefined) return refuse(sealing, "BadSeal", from)
+    return yield* SealedSocket.make(sealing, from, inner, key, noise)
+  }
+  return yield* sendRefusal("UnknownKey", describeKey(keyId))
+})
+
+/** Returns the connection for the handler, or `undefined` for a refused peer. */
+const admit = Effect.fnUntraced(function*(sealing: Sealing, from: Address, connection: Connection) {
+  const inner = yield* open(connection)
+  const first = yield* read(inner, 1)
+  if (first[0] === marker) return yield* respond(sealing, from, inner)
+  return first[0] === magic && sealing.mode !== "require" ? unread(inner, first) : refuse(sealing, "PlainPeer", from)
+})
+
+export const make = (sealing: Sealing): Pick<Transport["Service"], "connect" | "accept"> => {
+  const { inner, mode } = sealing
+  const handshakes = new HandshakeLimit()
+
+  const serve = Effect.fnUntraced(function*(handler: Handler, from: Address, connection: Connection) {
+    const admitted = yield* handshakes.run(from, Effect.orElseSucceed(admit(sealing, from, connection), () => undefined))
+    if (Option.isNone(admitted)) refuse(sealing, "SlowHandshake", from)
+    else if (admitted.value !== undefined) return yield* handler(from, admitted.value)
+  }, Effect.scoped)
+
+  return {
+    connect: mode === "accept" ? inner.connect : (to) => connect(sealing, to),
+    accept: (handler) => inner.accept((from, connection) => serve(handler, from, connection))
+  }
+}
