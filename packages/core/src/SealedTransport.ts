@@ -47,9 +47,9 @@ import { Cipher } from "./Cipher.ts"
 import { decodeForTransport, literals, toConfig } from "./internal/base/optionSchema.ts"
 import { makeWarn } from "./internal/base/warnings.ts"
 import { ClusterKeys, describeKey, keySize, KeyTexts, parseKeys } from "./internal/security/clusterKeys.ts"
-import { modes } from "./internal/security/sealing.ts"
-import * as SealedDatagrams from "./internal/security/sealedDatagrams.ts"
 import * as SealedConnections from "./internal/security/sealedConnections.ts"
+import * as SealedDatagrams from "./internal/security/sealedDatagrams.ts"
+import { modes } from "./internal/security/sealing.ts"
 import { secretBytes } from "./internal/security/secretBytes.ts"
 import { Sessions } from "./internal/security/sessions.ts"
 import { InvalidOption, Transport, TransportError } from "./Transport.ts"
@@ -200,26 +200,29 @@ export const layerConfig = (
 export const layerFile = (
   { path, ...options }: Omit<Options, "keys"> & { readonly path: string }
 ): Layer.Layer<Transport, TransportError, Transport | FileSystem> =>
-  Layer.effect(Transport, Effect.gen(function*() {
-    const read = Effect.mapBoth((yield* FileSystem).readFileString(path), {
-      onSuccess: (text) => Redacted.make(text),
-      onFailure: ({ message }) => new InvalidOption({ option: "path", problem: `cannot read the keys: ${message}` })
+  Layer.effect(
+    Transport,
+    Effect.gen(function*() {
+      const read = Effect.mapBoth((yield* FileSystem).readFileString(path), {
+        onSuccess: (text) => Redacted.make(text),
+        onFailure: ({ message }) => new InvalidOption({ option: "path", problem: `cannot read the keys: ${message}` })
+      })
+      const warn = yield* makeWarn({ path })
+      let applied = yield* Effect.mapError(read, toError)
+      const { keys, transport } = yield* makeWithKeys({ ...options, keys: applied })
+      // poll, because Kubernetes updates a secret by swapping symbolic links, which a file watcher misses
+      yield* Effect.gen(function*() {
+        yield* Effect.sleep("1 second")
+        const text = yield* read
+        if (Redacted.value(text) === Redacted.value(applied)) return
+        yield* keys.replace(yield* parseKeys(text))
+        applied = text
+        yield* Effect.logInfo(`read ${keys.all.map(({ id }) => describeKey(id)).join(", ")} from ${path}`)
+      }).pipe(
+        Effect.catch(({ problem }) => Effect.sync(() => warn("file", `this node keeps its former keys: ${problem}`))),
+        Effect.forever,
+        Effect.forkScoped
+      )
+      return transport
     })
-    const warn = yield* makeWarn({ path })
-    let applied = yield* Effect.mapError(read, toError)
-    const { keys, transport } = yield* makeWithKeys({ ...options, keys: applied })
-    // poll, because Kubernetes updates a secret by swapping symbolic links, which a file watcher misses
-    yield* Effect.gen(function*() {
-      yield* Effect.sleep("1 second")
-      const text = yield* read
-      if (Redacted.value(text) === Redacted.value(applied)) return
-      yield* keys.replace(yield* parseKeys(text))
-      applied = text
-      yield* Effect.logInfo(`read ${keys.all.map(({ id }) => describeKey(id)).join(", ")} from ${path}`)
-    }).pipe(
-      Effect.catch(({ problem }) => Effect.sync(() => warn("file", `this node keeps its former keys: ${problem}`))),
-      Effect.forever,
-      Effect.forkScoped
-    )
-    return transport
-  }))
+  )

@@ -36,7 +36,6 @@ import type * as KeyValues from "@effect-gossip/core/KeyValues"
 import { isLive, type Member, type MembershipEvent } from "@effect-gossip/core/Membership"
 import type * as PhiDetector from "@effect-gossip/core/PhiDetector"
 import type * as Quorum from "@effect-gossip/core/Quorum"
-import type { SealedTransport } from "@effect-gossip/core/SealedTransport"
 import type { Transport, TransportError } from "@effect-gossip/core/Transport"
 import * as Arbitrary from "effect/Arbitrary"
 import type * as Arr from "effect/Array"
@@ -238,7 +237,7 @@ export type SeenEvent = MembershipEvent & { readonly at: number }
 /**
  * Services of every node: those of `Gossip.layer`, and a `KeyValueStore` on the node's simulated disk.
  *
- * `PhiDetector`, `KeyValues`, `Quorum`, `SealedTransport` exist only if the option `protocol` provides them.
+ * `PhiDetector`, `KeyValues`, `Quorum` exist only if the option `protocol` provides them.
  *
  * @category models
  * @since 0.1.0
@@ -249,7 +248,6 @@ export type Services =
   | PhiDetector.PhiDetector
   | KeyValues.KeyValues
   | Quorum.Quorum
-  | SealedTransport
   | Nodes.SharedLayers
 
 /**

@@ -29,9 +29,11 @@
  *
  * @since 0.1.0
  */
+import { Cipher } from "@effect-gossip/core/Cipher"
 import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
+import { simulatedCipher } from "./internal/simulatedCipher.ts"
 // oxlint-disable-next-line determinism/same-every-run -- this module provides a seeded SecureRandom
 import * as SecureRandom from "effect/crypto/SecureRandom"
 import * as Duration from "effect/Duration"
@@ -238,7 +240,8 @@ export const layer = (options?: Options): Layer.Layer<VirtualTime> =>
  *
  * **Details**
  *
- * The program gets a `Clock`, a `Scheduler`, a seeded `Random` and `SecureRandom`, and a `Tracer` with seeded ids.
+ * The program gets a `Clock`, a `Scheduler`, a seeded `Random` and `SecureRandom`, and a `Tracer` with seeded ids. It
+ * also gets a `Cipher` whose key agreement is fast, but not secure.
  *
  * The run dies with a `VirtualTimeError` in the following cases. The program is then interrupted, and its finalizers
  * run.
@@ -279,6 +282,7 @@ const runGuarded = <A, E>(
   const context = contextOf(fromLoop(loop, options, undefined)).pipe(
     Context.add(Random.Random, SplitRandom.make(seed)),
     Context.add(SecureRandom.SecureRandom, SplitRandom.makeSecure(`${seed}/secrets`)),
+    Context.add(Cipher, simulatedCipher),
     Context.add(Tracer.Tracer, SeededTracer.make(seed))
   )
   let fiber: Fiber.Fiber<A, E> | undefined

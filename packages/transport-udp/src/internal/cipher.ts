@@ -39,12 +39,20 @@ const withKey = (bytes: Uint8Array): Keyed => {
 }
 
 const keyPair = (bytes: Uint8Array): KeyPair => {
-  const privateKey = Crypto.createPrivateKey({ key: Buffer.concat([privatePrefix, bytes]), format: "der", type: "pkcs8" })
+  const privateKey = Crypto.createPrivateKey({
+    key: Buffer.concat([privatePrefix, bytes]),
+    format: "der",
+    type: "pkcs8"
+  })
   const encoded = Crypto.createPublicKey(privateKey).export({ format: "der", type: "spki" })
   return {
     publicKey: toBytes(encoded).subarray(publicPrefix.length),
     sharedSecret: (peer) => {
-      const publicKey = Crypto.createPublicKey({ key: Buffer.concat([publicPrefix, peer]), format: "der", type: "spki" })
+      const publicKey = Crypto.createPublicKey({
+        key: Buffer.concat([publicPrefix, peer]),
+        format: "der",
+        type: "spki"
+      })
       try {
         const secret = toBytes(Crypto.diffieHellman({ privateKey, publicKey }))
         // for a key of low order, a runtime either throws or returns zeros

@@ -7,6 +7,7 @@
  * @since 0.1.0
  */
 import type { Settings } from "../../BroadcastOptions.ts"
+import type { Cipher } from "../../Cipher.ts"
 import type { PeerSelection } from "../../PeerSelection.ts"
 import type { Rumor, Strategy } from "../../Strategy.ts"
 import type { Machine, Protocol } from "../base/protocol.ts"
@@ -96,6 +97,8 @@ export interface Options extends Settings {
   readonly topics?: ReadonlyMap<string, Strategy> | undefined
   /** Signs and verifies rumors. Absent if the node has no identity. */
   readonly proofs?: Proofs | undefined
+  /** Hashes payloads. Default: the portable SHA-256. */
+  readonly cipher?: Cipher["Service"] | undefined
   readonly pacing?: Pacing | undefined
   /** Called once with each rumor, including this node's own. The function runs after the step of this state machine. */
   readonly onRumor: (rumor: Rumor) => void

@@ -4,8 +4,11 @@
  * The id of a large rumor is a hash of its content. A node receives a large payload in pieces, possibly from several
  * peers. The id shows whether one of the pieces was wrong.
  */
+import { sha256 } from "@noble/hashes/sha2.js"
+import * as Hex from "effect/encoding/Hex"
+import type { Cipher } from "../../Cipher.ts"
 import type { Rumor } from "../../Strategy.ts"
-import { sha256 } from "../base/sha256.ts"
+import { toUtf8 } from "../base/bytes.ts"
 
 /** A rumor has a random id if its payload has at most this many bytes. Payloads this small are never sent in pieces. */
 export const maxWholeSize = 8 * 1024
@@ -16,13 +19,16 @@ export type Content = Pick<Rumor, "origin" | "payload" | "publishedAt" | "strate
  * Returns the id of a rumor with a large payload. Returns `undefined` for a small payload, because such a rumor has a
  * random id.
  */
-export const contentId = (content: Content): number | undefined =>
-  content.payload.length <= maxWholeSize ? undefined : hashId(content)
+export const contentId = (content: Content, cipher?: Cipher["Service"]): number | undefined =>
+  content.payload.length <= maxWholeSize ? undefined : hashId(content, cipher)
 
 /** Returns a hash of the content as an id. */
-export const hashId = ({ origin, payload, publishedAt, strategy, topic }: Content): number => {
+export const hashId = (
+  { origin, payload, publishedAt, strategy, topic }: Content,
+  cipher?: Cipher["Service"]
+): number => {
   // spaces are unambiguous separators, because topic names and node names contain no white space
-  const text = `${topic} ${origin} ${publishedAt} ${strategy} ${sha256(payload).join(" ")}`
-  const [high, low] = sha256(new TextEncoder().encode(text))
-  return (high! >>> 11) * 0x1_0000_0000 + low!
+  const text = `${topic} ${origin} ${publishedAt} ${strategy} ${Hex.encode((cipher?.sha256 ?? sha256)(payload))}`
+  const hash = new DataView(sha256(toUtf8(text)).buffer)
+  return (hash.getUint32(0) >>> 11) * 0x1_0000_0000 + hash.getUint32(4)
 }

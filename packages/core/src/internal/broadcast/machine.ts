@@ -344,7 +344,8 @@ class BroadcastMachine implements Public.BroadcastMachine {
 
   // with identities no id is random, because a member could otherwise take the id of a signed rumor
   #contentId(content: Content): number | undefined {
-    return this.#signed === undefined ? contentId(content) : hashId(content)
+    const { cipher } = this.#environment.options
+    return this.#signed === undefined ? contentId(content, cipher) : hashId(content, cipher)
   }
 
   #withId(content: Omit<Rumor, "id" | "bornAt" | "hops" | "isLarge">): Omit<Rumor, "bornAt" | "hops" | "isLarge"> {

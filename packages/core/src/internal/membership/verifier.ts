@@ -5,10 +5,10 @@
  * attacker can forge source addresses. The node retries a question only if the recipient is a member. If no answer
  * arrives, a later sync repairs the table.
  */
+import { sha256 } from "@noble/hashes/sha2.js"
 import type { Address } from "../../Address.ts"
 import type { Timer } from "../base/protocol.ts"
 import { RecentMap } from "../base/recentMap.ts"
-import { sha256 } from "@noble/hashes/sha2.js"
 import { maxVerified, type Verified, type Verify } from "./admissionMessages.ts"
 import type { Member } from "./member.ts"
 import type { MembershipState } from "./membershipState.ts"

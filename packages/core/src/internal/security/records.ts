@@ -1,5 +1,5 @@
 /** The records of a sealed connection, without I/O. See "Records" and "Key proofs" in `docs/protocol.md`. */
-import * as Bytes from "effect/Bytes"
+import { timingSafeEqual } from "effect/crypto/Mac"
 import { tagSize } from "../../Cipher.ts"
 import { ByteQueue } from "../base/byteQueue.ts"
 import { derive, type Key, keySize, maxKeys } from "./clusterKeys.ts"
@@ -81,7 +81,7 @@ export class Records {
   peerHolds(key: Key): boolean {
     const expected = this.#proofOf(key, this.#peerRole)
     for (let at = 0; at < this.#peerProofs.length; at += keySize) {
-      if (Bytes.timingSafeEqual(expected, this.#peerProofs.subarray(at, at + keySize))) return true
+      if (timingSafeEqual(expected, this.#peerProofs.subarray(at, at + keySize))) return true
     }
     return false
   }

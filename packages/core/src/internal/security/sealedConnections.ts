@@ -1,4 +1,4 @@
-/** Opens and accepts sealed connections. See "Handshake" in the section "Sealing" of `docs/protocol.md`. */
+/** Opens and accepts sealed connections. See "Sealed handshake" in `docs/protocol.md`. */
 import * as Bytes from "effect/Bytes"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -8,7 +8,6 @@ import type { Address } from "../../Address.ts"
 import { tagSize } from "../../Cipher.ts"
 import type { Connection, Handler, Transport } from "../../Transport.ts"
 import { toUtf8 } from "../base/bytes.ts"
-import { magic } from "../base/frame.ts"
 import { HandshakeLimit } from "../base/handshakeLimit.ts"
 import { NotAuthenticated, Refused, TransportError } from "../base/transportError.ts"
 import { derive, describeKey, type Key, keyIdSize } from "./clusterKeys.ts"
@@ -109,7 +108,7 @@ const admit = Effect.fnUntraced(function*(sealing: Sealing, from: Address, conne
   const inner = yield* open(connection)
   const first = yield* read(inner, 1)
   if (first[0] === marker) return yield* respond(sealing, from, inner)
-  return first[0] === magic && sealing.mode !== "require" ? unread(inner, first) : refuse(sealing, "PlainPeer", from)
+  return sealing.mode === "require" ? refuse(sealing, "PlainPeer", from) : unread(inner, first)
 })
 
 export const make = (sealing: Sealing): Pick<Transport["Service"], "connect" | "accept"> => {
@@ -117,7 +116,10 @@ export const make = (sealing: Sealing): Pick<Transport["Service"], "connect" | "
   const handshakes = new HandshakeLimit()
 
   const serve = Effect.fnUntraced(function*(handler: Handler, from: Address, connection: Connection) {
-    const admitted = yield* handshakes.run(from, Effect.orElseSucceed(admit(sealing, from, connection), () => undefined))
+    const admitted = yield* handshakes.run(
+      from,
+      Effect.orElseSucceed(admit(sealing, from, connection), () => undefined)
+    )
     if (Option.isNone(admitted)) refuse(sealing, "SlowHandshake", from)
     else if (admitted.value !== undefined) return yield* handler(from, admitted.value)
   }, Effect.scoped)

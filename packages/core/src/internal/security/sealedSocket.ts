@@ -63,7 +63,9 @@ export const make = Effect.fnUntraced(function*(
   // fork, because a peer that does not read must not delay a change of the keys
   const sendProofs = Effect.asVoid(Effect.forkIn(Effect.ignore(writeAll([])), scope, { startImmediately: true }))
   yield* keys.watch(
-    Effect.suspend(() => keys.all.some((key) => records.peerHolds(key)) ? sendProofs : Effect.ignore(abort("RemovedKey")))
+    Effect.suspend(() =>
+      keys.all.some((key) => records.peerHolds(key)) ? sendProofs : Effect.ignore(abort("RemovedKey"))
+    )
   )
 
   const connection: Connection = { ...toSocket(pull, { write, writeAll }), handshakeHash: noise.hash }

@@ -1,13 +1,13 @@
 /**
- * Seals and opens the envelopes of datagrams, and decides whether an envelope is fresh. See "Datagrams" in the section
- * "Sealing" of `docs/protocol.md`.
+ * Seals and opens the envelopes of datagrams, and decides whether an envelope is fresh. See "Sealed datagrams" in
+ * `docs/protocol.md`.
  *
  * A process has one session for each cluster key. HKDF derives the key of the session from the cluster key and the
  * random id. The timestamp is Unix time in microseconds, modulo 2^48. The timestamp grows with each envelope, so it
  * serves as the nonce. An odd timestamp marks a control message.
  */
-import * as Bytes from "effect/Bytes"
 import type { Clock } from "effect/Clock"
+import { timingSafeEqual } from "effect/crypto/Mac"
 import * as Redacted from "effect/Redacted"
 import type { Address } from "../../Address.ts"
 import { type Cipher, type Keyed, tagSize } from "../../Cipher.ts"
@@ -172,7 +172,14 @@ export class Sessions {
       this.#peers.clear()
       this.#completeSince = this.#now()
     }
-    const session = { key, cipher, window: new ReplayWindow(), offset: undefined, notBefore: Infinity, challenge: undefined }
+    const session = {
+      key,
+      cipher,
+      window: new ReplayWindow(),
+      offset: undefined,
+      notBefore: Infinity,
+      challenge: undefined
+    }
     this.#peers.set(name, session)
     return session
   }
@@ -219,7 +226,7 @@ export class Sessions {
     const now = this.#now()
     const { challenge } = session
     if (challenge === undefined || now - challenge.at > challengeTimeout) return false
-    if (!Bytes.timingSafeEqual(challenge.cookie, cookie)) return false
+    if (!timingSafeEqual(challenge.cookie, cookie)) return false
     // the peer sealed its answer after `challenge.at`, so envelopes from `notBefore` onwards were sealed after
     // `completeSince`
     if (session.offset === undefined) session.notBefore = timestamp - (challenge.at - this.#completeSince)

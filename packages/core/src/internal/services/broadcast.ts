@@ -10,6 +10,7 @@ import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import type * as Scope from "effect/Scope"
 import { BroadcastOptions } from "../../BroadcastOptions.ts"
+import { Cipher } from "../../Cipher.ts"
 import { GossipError, PayloadTooLarge, TopicTaken } from "../../GossipError.ts"
 import * as GossipMetrics from "../../GossipMetrics.ts"
 import { Identity } from "../../Identity.ts"
@@ -114,6 +115,7 @@ export const make: Effect.Effect<Broadcast["Service"], never, Node | Scope.Scope
   const node = yield* Node
   const identity = Option.getOrUndefined(yield* Effect.serviceOption(Identity))
   const proofs = identity && new Proofs(identity.signer, node.cluster, node.id)
+  const cipher = Option.getOrUndefined(yield* Effect.serviceOption(Cipher))
   const options = yield* BroadcastOptions
   const selection = yield* PeerSelection
   const strategies = yield* builtIn
@@ -136,7 +138,7 @@ export const make: Effect.Effect<Broadcast["Service"], never, Node | Scope.Scope
   const attached: Attached<BroadcastMachine> = yield* node.attach(
     makeProtocol({
       ...options,
-      ...{ selection, strategy, strategies, topics, proofs, onRumor },
+      ...{ selection, strategy, strategies, topics, proofs, cipher, onRumor },
       onStrategy: strategyMetrics(node, () => attached.machine().reports())
     }),
     {

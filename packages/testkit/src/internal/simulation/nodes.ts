@@ -3,6 +3,7 @@
  * and end.
  */
 import * as Address from "@effect-gossip/core/Address"
+import { Cipher } from "@effect-gossip/core/Cipher"
 import * as Gossip from "@effect-gossip/core/Gossip"
 import type { GossipError } from "@effect-gossip/core/GossipError"
 import type { KeyValues } from "@effect-gossip/core/KeyValues"
@@ -10,12 +11,12 @@ import { Membership, type MembershipEvent } from "@effect-gossip/core/Membership
 import type { MembershipProtocol } from "@effect-gossip/core/MembershipProtocol"
 import type { PhiDetector } from "@effect-gossip/core/PhiDetector"
 import type { Quorum } from "@effect-gossip/core/Quorum"
-import type { SealedTransport } from "@effect-gossip/core/SealedTransport"
 import { Transport, type TransportError } from "@effect-gossip/core/Transport"
 import * as Arr from "effect/Array"
 import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
+import { simulatedCipher } from "../simulatedCipher.ts"
 // oxlint-disable-next-line determinism/same-every-run -- this module provides a seeded SecureRandom
 import * as SecureRandom from "effect/crypto/SecureRandom"
 import * as Effect from "effect/Effect"
@@ -321,7 +322,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
     const chosen = typeof options.protocol === "function" ? options.protocol(info, index) : options.protocol
     // The default protocol is Swim. Services such as `PhiDetector` exist only if `options.protocol` provides them.
     const protocol = (chosen ?? Layer.empty) as Layer.Layer<
-      MembershipProtocol | PhiDetector | KeyValues | Quorum | SealedTransport,
+      MembershipProtocol | PhiDetector | KeyValues | Quorum,
       GossipError | TransportError,
       Transport
     >
@@ -382,6 +383,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
       Context.add(Scheduler.Scheduler, node.time),
       Context.add(Random.Random, SplitRandom.make(`${seed}/${name}/${number}`)),
       Context.add(SecureRandom.SecureRandom, SplitRandom.makeSecure(`${seed}/${name}/${number}/secrets`)),
+      Context.add(Cipher, simulatedCipher),
       Context.add(Metric.MetricRegistry, registry),
       Context.add(Metric.FiberRuntimeMetrics, fiberMetrics),
       Context.add(References.MinimumLogLevel, options.minimumLogLevel ?? "None")
