@@ -39,7 +39,9 @@ describe("Fault", () => {
         Fault.link(["n1"], { mtu: 500 }, { oneWay: true, for: "2 seconds" }),
         "links from n1: no datagram above 500 bytes, for 2 s"
       ],
-      [Fault.resetConnections(["n1"], { from: ["n2"] }), "streams between n1 and n2 break"],
+      [Fault.resetConnections(["n1"], { from: ["n2"] }), "connections between n1 and n2 are reset"],
+      [Fault.blockUdp(["n1"], { for: "5 seconds" }), "links of n1 block UDP for 5 s"],
+      [Fault.blockTcp(["n1"], { to: ["n2"], oneWay: true }), "links from n1 to n2 block TCP until the end"],
       [Fault.nat("n1", { reachable: false }), "n1 is behind a NAT that accepts only replies until the end"],
       [
         Fault.lookups({ failures: 0.5, latency: "10 millis", order: "nearest" }, { for: "1 second" }),

@@ -1,6 +1,5 @@
 import { assert, describe } from "@effect/vitest"
 import * as Effect from "effect/Effect"
-import * as Fiber from "effect/Fiber"
 import * as TestClock from "effect/testing/TestClock"
 import * as SimulatedNetwork from "../../src/SimulatedNetwork.ts"
 import { addressOf, both, bytes, pair, peer } from "./fixture.ts"
@@ -85,17 +84,5 @@ describe("SimulatedNetwork corruption", () => {
       assert.strictEqual(network.totals().datagramsCorrupted, 0)
     }),
     { link: { corruption: 1, loss: 1 } }
-  )
-
-  both(
-    "streams are never corrupted",
-    Effect.gen(function*() {
-      const [a, b] = yield* pair
-      yield* b.serve((_, request) => Effect.succeed(request))
-      const fiber = yield* Effect.forkChild(a.exchange(b.address, bytes(1, 2, 3)))
-      yield* TestClock.adjust("2 millis")
-      assert.deepStrictEqual(yield* Fiber.join(fiber), bytes(1, 2, 3))
-    }),
-    { link: { corruption: 1 } }
   )
 })

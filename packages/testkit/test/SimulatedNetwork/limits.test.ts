@@ -1,8 +1,8 @@
 import { assert, describe } from "@effect/vitest"
 import * as Effect from "effect/Effect"
-import * as Fiber from "effect/Fiber"
 import * as TestClock from "effect/testing/TestClock"
 import * as SimulatedNetwork from "../../src/SimulatedNetwork.ts"
+import { echo, roundTrip } from "../../src/TransportSuite.ts"
 import { addressOf, both, cluster, pair } from "./fixture.ts"
 
 /** Returns `size` bytes that start with `first`. */
@@ -82,33 +82,16 @@ describe("SimulatedNetwork bandwidth", () => {
   )
 
   both(
-    "bandwidth delays requests and responses but never drops them",
+    "a connection delays a datagram by at most half the queue capacity",
     Effect.gen(function*() {
       const [a, b] = yield* pair
-      yield* b.serve(() => Effect.succeed(new Uint8Array(2000)))
-      const fiber = yield* Effect.forkChild(a.exchange(b.address, new Uint8Array(1000)), { startImmediately: true })
-      yield* TestClock.adjust("3001 millis")
-      assert.isUndefined(fiber.pollUnsafe())
-      yield* TestClock.adjust("1 millis")
-      assert.strictEqual((yield* Fiber.join(fiber)).length, 2000)
-    }),
-    { link: { bandwidth: 1000, queue: 10 } }
-  )
-
-  both(
-    "stream data waits behind earlier datagrams, but delays a datagram by at most half the queue capacity",
-    Effect.gen(function*() {
-      const [a, b] = yield* pair
-      yield* b.serve(() => Effect.succeed(new Uint8Array(0)))
+      yield* b.accept(echo)
       const at = yield* arrivals
+      yield* Effect.forkChild(roundTrip(a, b.address, new Uint8Array(5000)))
+      yield* TestClock.adjust("100 millis")
       yield* a.send(b.address, sized(100))
-      const fiber = yield* Effect.forkChild(a.exchange(b.address, new Uint8Array(5000)), { startImmediately: true })
-      yield* a.send(b.address, sized(100))
-      yield* TestClock.adjust("5101 millis")
-      assert.isUndefined(fiber.pollUnsafe())
-      yield* TestClock.adjust("1 millis")
-      yield* Fiber.join(fiber)
-      assert.deepStrictEqual(at, [101, 601])
+      yield* TestClock.adjust("1 second")
+      assert.deepStrictEqual(at, [701])
     }),
     { link: { bandwidth: 1000, queue: 1000 } }
   )
@@ -159,18 +142,6 @@ describe("SimulatedNetwork MTU", () => {
       assert.strictEqual(network.totals().datagramsDropped.TooBig, 2)
     }),
     { link: { mtu: 1280 } }
-  )
-
-  both(
-    "the MTU does not limit requests over streams",
-    Effect.gen(function*() {
-      const [a, b] = yield* pair
-      yield* b.serve((_, request) => Effect.succeed(request))
-      const fiber = yield* Effect.forkChild(a.exchange(b.address, new Uint8Array(5000)))
-      yield* TestClock.adjust("2 millis")
-      assert.strictEqual((yield* Fiber.join(fiber)).length, 5000)
-    }),
-    { link: { mtu: 100 } }
   )
 
   both(

@@ -122,7 +122,6 @@ describe("SimulatedNetwork links", () => {
       assert.include(yield* problemOf({ loss: -0.1 }), "loss")
       assert.include(yield* problemOf({ loss: NaN }), "NaN")
       assert.include(yield* problemOf({ duplication: 1.5 }), "duplication")
-      assert.include(yield* problemOf({ streamLoss: 2 }), "streamLoss")
       assert.include(yield* problemOf({ latency: -1 }), "latency")
       assert.include(yield* problemOf({ reordering: { probability: 2, delay: 1 } }), "reordering.probability")
       assert.include(yield* problemOf({ reordering: { probability: 0, delay: Infinity } }), "reordering.delay")

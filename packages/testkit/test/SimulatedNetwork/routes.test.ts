@@ -22,16 +22,11 @@ const open = Effect.fnUntraced(function*(options: SimulatedNetwork.OpenOptions) 
   yield* Effect.forkScoped(
     Effect.forever(Effect.map(receiver.pull, (packets) => packets.forEach(({ from }) => sources.push(from))))
   )
-  yield* transport.serve((from) =>
-    Effect.sync(() => {
-      callers.push(Address.parts(from).host)
-      return bytes(1)
-    })
-  )
+  yield* transport.accept((from) => Effect.sync(() => void callers.push(Address.parts(from).host)))
   const ask = (to: Address.Address) =>
     Effect.gen(function*() {
-      const fiber = yield* Effect.forkChild(Effect.result(transport.exchange(to, bytes(1))))
-      yield* TestClock.adjust("100 millis")
+      const fiber = yield* Effect.forkChild(Effect.result(transport.connect(to)))
+      yield* TestClock.adjust("3 minutes")
       const result = yield* Fiber.join(fiber)
       return result._tag === "Success" ? "Answered" : result.failure.reason._tag
     })

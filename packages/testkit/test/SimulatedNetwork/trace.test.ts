@@ -7,6 +7,7 @@ import * as Scope from "effect/Scope"
 import * as TestClock from "effect/testing/TestClock"
 import * as Latency from "../../src/Latency.ts"
 import * as SimulatedNetwork from "../../src/SimulatedNetwork.ts"
+import { echo, roundTrip } from "../../src/TransportSuite.ts"
 import * as VirtualTime from "../../src/VirtualTime.ts"
 import { addressOf, both, bytes, cluster, pair, peer } from "./fixture.ts"
 
@@ -23,12 +24,12 @@ const chatter = (seed: string | number, link: Partial<SimulatedNetwork.Link> = {
         if (event._tag === "DatagramDelivered" && !arrivals.has(event.id)) arrivals.set(event.id, event.at)
       })
       for (const [i, node] of nodes.entries()) {
-        yield* node.serve((_, request) => Effect.delay(Effect.succeed(request), 3))
+        yield* node.accept(echo)
         yield* Effect.forkScoped(Effect.forever(Effect.gen(function*() {
           yield* Effect.sleep(100 + i)
           const to = nodes[(i * 3 + 1) % 8]!.address
           yield* node.send(to, bytes(i, 1, 2, 3, 4))
-          yield* Effect.ignore(node.exchange(to, new Uint8Array(i * 10)))
+          yield* Effect.forkChild(roundTrip(node, to, new Uint8Array(i * 10)))
         })))
       }
       yield* TestClock.adjust("2 seconds")
@@ -47,7 +48,6 @@ const chatter = (seed: string | number, link: Partial<SimulatedNetwork.Link> = {
           loss: 0.2,
           duplication: 0.1,
           reordering: { probability: 0.1, delay: "30 millis" },
-          streamLoss: 0.05,
           ...link
         }
       }))
@@ -60,11 +60,11 @@ describe("SimulatedNetwork counters and trace", () => {
     Effect.gen(function*() {
       const network = yield* SimulatedNetwork.SimulatedNetwork
       const [a, b] = yield* pair
-      yield* b.serve(() => Effect.succeed(new Uint8Array(50)))
+      yield* b.accept(echo)
       yield* a.send(b.address, new Uint8Array(7))
       yield* a.send(b.address, new Uint8Array(8))
       yield* a.send(addressOf(9), new Uint8Array(100))
-      const exchange = yield* Effect.forkChild(a.exchange(b.address, new Uint8Array(20)))
+      const exchange = yield* Effect.forkChild(roundTrip(a, b.address, new Uint8Array(20)))
       yield* TestClock.adjust("1 second")
       yield* Fiber.join(exchange)
       assert.deepStrictEqual(network.countersOf(a.address), {
@@ -72,22 +72,25 @@ describe("SimulatedNetwork counters and trace", () => {
         datagramBytesSent: 115,
         datagramsReceived: 0,
         datagramBytesReceived: 0,
-        exchanges: 1,
+        connections: 1,
+        openConnections: 0,
         streamBytesSent: 20
       })
       assert.deepInclude(network.countersOf(b.address), {
         datagramsReceived: 2,
         datagramBytesReceived: 15,
-        exchanges: 0,
-        streamBytesSent: 50
+        connections: 0,
+        openConnections: 0,
+        streamBytesSent: 20
       })
       assert.deepInclude(network.totals(), {
         datagramsSent: 3,
         datagramBytesSent: 115,
         datagramsReceived: 2,
         datagramBytesReceived: 15,
-        exchanges: 1,
-        streamBytesSent: 70
+        connections: 1,
+        openConnections: 0,
+        streamBytesSent: 40
       })
       assert.deepInclude(network.countersOf(addressOf(77)), { datagramsSent: 0 })
     })
@@ -113,14 +116,14 @@ describe("SimulatedNetwork counters and trace", () => {
     Effect.gen(function*() {
       const network = yield* SimulatedNetwork.SimulatedNetwork
       const [a, b] = yield* pair
-      yield* b.serve((_, request) => Effect.succeed(request))
+      yield* b.accept(echo)
       const events: Array<string> = []
       const scope = yield* Scope.make()
       yield* Scope.provide(network.observe((event) => events.push(`${event.at} ${event._tag}`)), scope)
       yield* a.send(b.address, bytes(1))
       yield* TestClock.adjust("1 millis")
-      const exchange = yield* Effect.forkChild(a.exchange(b.address, bytes(1)))
-      yield* TestClock.adjust("2 millis")
+      const exchange = yield* Effect.forkChild(roundTrip(a, b.address, bytes(1)))
+      yield* TestClock.adjust("5 millis")
       yield* Fiber.join(exchange)
       yield* network.note("here")
       yield* network.partition(a.address)
@@ -131,13 +134,15 @@ describe("SimulatedNetwork counters and trace", () => {
         "0 DatagramSent",
         "1 DatagramDelivered",
         "1 StreamOpened",
-        "1 StreamLeg",
-        "2 StreamLeg",
-        "3 StreamClosed",
-        "3 Note",
-        "3 Note",
-        "3 DatagramSent",
-        "3 DatagramDropped"
+        "3 StreamSent",
+        "4 StreamDelivered",
+        "4 StreamSent",
+        "5 StreamDelivered",
+        "6 StreamClosed",
+        "6 Note",
+        "6 Note",
+        "6 DatagramSent",
+        "6 DatagramDropped"
       ])
     })
   )
@@ -152,7 +157,7 @@ describe("SimulatedNetwork counters and trace", () => {
 
   it("the same seed gives the same trace on every machine", () => {
     // if a change to the simulated network alters the order of events, update this hash
-    assert.strictEqual(chatter("pinned").hash, "e7c8de2ab9db708b")
+    assert.strictEqual(chatter("pinned").hash, "ce076bc873bb503d")
   })
 
   it("additional faults on a link do not change other random decisions", () => {

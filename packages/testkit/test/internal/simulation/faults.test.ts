@@ -1,3 +1,4 @@
+import * as Address from "@effect-gossip/core/Address"
 import { assert, describe, it } from "@effect/vitest"
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
@@ -120,6 +121,35 @@ describe("link faults", () => {
         assert.deepStrictEqual(yield* dropped(["n0", "n1"]), ["0,1", "0,2", "1,0", "1,2", "2,0", "2,1"])
         assert.deepStrictEqual(yield* dropped(["n2"]), ["0,2", "1,2", "2,0", "2,1"])
       }))
+  })
+})
+
+describe("faults and connections", () => {
+  /** Opens a connection to a node, injects a fault, and reports its effects on the traffic to the node. */
+  const effectsOf = (fault: Fault.Fault) =>
+    Simulation.runUnsafe({ nodes: 1 }, (sim) =>
+      Effect.gen(function*() {
+        const { address } = sim.nodes[0]!
+        const client = yield* sim.network.open({ address: Address.fromStringUnsafe("10.9.9.9:1") })
+        const { pull } = yield* (yield* client.connect(address)).reader
+        yield* sim.advance("10 millis")
+        yield* sim.inject(fault)
+        client.send(address, new Uint8Array(1))
+        return {
+          staysOpen: yield* Effect.isSuccess(Effect.timeoutOption(pull, "1 second")),
+          connects: yield* Effect.isSuccess(Effect.timeout(client.connect(address), "1 second")),
+          datagrams: sim.network.totals().datagramsReceived
+        }
+      }))
+
+  it.each([
+    ["blocked UDP stops only datagrams", Fault.blockUdp(["n0"]), true, true, 0],
+    ["blocked TCP stops only connections", Fault.blockTcp(["n0"]), true, false, 1],
+    ["a reset ends only the open connections", Fault.resetConnections(["n0"]), false, true, 1],
+    ["a crash does not notify the peer of a connection", Fault.crash("n0"), true, false, 0],
+    ["the kernel of a paused node accepts connections", Fault.pause("n0"), true, true, 1]
+  ])("%s", (_, fault, staysOpen, connects, datagrams) => {
+    assert.deepStrictEqual(effectsOf(fault), { staysOpen, connects, datagrams })
   })
 })
 

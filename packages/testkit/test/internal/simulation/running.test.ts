@@ -20,6 +20,18 @@ const failureOf = (exit: Exit.Exit<unknown, unknown>): string => {
 const failing = Invariant.always("bad", () => Effect.fail("it is bad"))
 
 describe("runs", () => {
+  it("a program that waits forever fails after 20 minutes, not counting the time that it advances", () => {
+    const exit = Simulation.run(
+      { nodes: 1 },
+      (sim) => Effect.andThen(sim.advance("30 minutes"), sim.on("n0", Effect.never))
+    )
+    assert.include(failureOf(exit), "has not finished after 3000 s")
+  })
+
+  it("`atMost` lets a program wait longer", () => {
+    assert.isTrue(Exit.isSuccess(Simulation.run({ nodes: 1, atMost: "1 hour" }, () => Effect.sleep("30 minutes"))))
+  })
+
   it("a run fails when an observer or an invariant about events throws", () => {
     for (const tag of ["DatagramSent", "FaultBegan", "MemberChanged", "NodeStarted"] as const) {
       const throwing = Invariant.ofEvents("judged", () => (event) => {

@@ -69,33 +69,34 @@ describe("timeline/model", () => {
     assert.deepStrictEqual(foreign.kinds.map(({ name }) => name), ["Undecodable"])
   })
 
-  it("draws request and response of a stream, and describes a failure", () => {
+  it("draws the writes to a connection, and describes a failure", () => {
     const ends = { id: 0, from: address(0), to: address(1) }
+    const back = { id: 0, from: address(1), to: address(0) }
     const opened: ReadonlyArray<SimulationEvent> = [
       { _tag: "StreamOpened", at: 1, ...ends },
-      { _tag: "StreamLeg", at: 1, leg: "Request", bytes: 10, ...ends }
+      { _tag: "StreamSent", at: 1, bytes: 10, ...ends }
     ]
     const answered = arrowsOf([
       ...opened,
-      { _tag: "StreamLeg", at: 4, leg: "Answer", bytes: 20, ...ends },
-      { _tag: "StreamClosed", at: 9, outcome: "Answered", ...ends }
+      { _tag: "StreamDelivered", at: 4, ...ends },
+      { _tag: "StreamSent", at: 4, bytes: 20, ...back },
+      { _tag: "StreamDelivered", at: 9, ...back },
+      { _tag: "StreamClosed", at: 9, outcome: "Closed", ...ends }
     ])
     assert.deepStrictEqual(answered.map(({ end, fate, from, sent, sort, to }) => [sort, from, to, sent, end, fate]), [
       ["Request", 0, 1, 1, 4, "Arrived"],
       ["Response", 1, 0, 4, 9, "Arrived"]
     ])
-    const broken = arrowsOf([...opened, { _tag: "StreamClosed", at: 3, outcome: "Broken", ...ends }])
+    const broken = arrowsOf([...opened, { _tag: "StreamClosed", at: 3, outcome: "Reset", ...ends }])
     assert.deepStrictEqual(broken.map(({ fate, remark, sort }) => [sort, fate, remark]), [
-      ["Request", "Lost", "Broken: the stream broke"]
+      ["Request", "Lost", "Reset: the connection was reset"]
     ])
     const refused = arrowsOf([
-      ...opened,
-      { _tag: "StreamLeg", at: 4, leg: "Answer", bytes: 0, ...ends },
+      opened[0]!,
       { _tag: "StreamClosed", at: 9, outcome: "Refused", ...ends }
     ])
     assert.deepStrictEqual(refused.map(({ fate, remark }) => [fate, remark]), [
-      ["Arrived", undefined],
-      ["Arrived", "Refused: refused by the peer"]
+      ["Lost", "Refused: refused by the peer"]
     ])
   })
 
