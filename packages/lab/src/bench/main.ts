@@ -8,6 +8,8 @@ import { execFile } from "node:child_process"
 import { promisify } from "node:util"
 import { int, json, plot, write } from "../commonFlags.ts"
 import * as broadcast from "./broadcast.ts"
+import { kinds, payloads } from "./calls/cases.ts"
+import * as calls from "./calls/measure.ts"
 import * as cluster from "./cluster/measure.ts"
 import * as costs from "./costs.ts"
 import * as replication from "./replication.ts"
@@ -151,6 +153,35 @@ const sealed = Command.make(
   })
 ).pipe(Command.withDescription("The costs of sealed and plain nodes side by side: about 2 minutes"))
 
+/** A flag that selects one of the values. Without the flag, all values apply. */
+const oneOrAll = <const A extends string>(name: string, about: string, values: ReadonlyArray<A>) =>
+  Flag.Literals(name, values).pipe(
+    Flag.withDescription(about),
+    Flag.map((value): ReadonlyArray<A> => [value]),
+    Flag.withDefault(values)
+  )
+
+const calling = Command.make(
+  "calls",
+  {
+    kinds: oneOrAll("kind", "Measure only this kind of call", kinds),
+    payloads: oneOrAll("payload", "Measure only this payload. A stream has 100 elements of 100 bytes", payloads),
+    callers: oneOrAll("callers", "Measure only this number of concurrent callers", ["1", "64"]),
+    turns: int("turns", "Turns of each set-up in each case", 1, 100, 7),
+    millis: int("millis", "Milliseconds of a turn", 1, 30_000, 350),
+    json
+  },
+  Effect.fn(function*({ callers, json, kinds, millis, payloads, turns }) {
+    const cases = kinds.flatMap((kind) =>
+      payloads.flatMap((payload) => callers.map((count) => ({ kind, payload, callers: Number(count) })))
+    )
+    const figures = yield* calls.measure({ cases, millis, turns })
+    if (json) yield* Console.log(JSON.stringify(figures))
+  })
+).pipe(
+  Command.withDescription("RPCs and entity calls between two processes, against Effect's sockets: about 3 minutes")
+)
+
 const clustering = Command.make(
   "cluster",
   { trials: int("trials", "How often each runner is killed and frozen", 1, 100, 1), json },
@@ -179,7 +210,17 @@ const serving = Command.make(
 
 const bench = Command.make("bench").pipe(
   Command.withDescription("Measures what effect-gossip costs on this machine"),
-  Command.withSubcommands([costing, sealed, simulation, spreading, broadcasting, replicating, clustering, serving])
+  Command.withSubcommands([
+    costing,
+    sealed,
+    simulation,
+    spreading,
+    broadcasting,
+    replicating,
+    calling,
+    clustering,
+    serving
+  ])
 )
 
 Command.run(bench, { version: "0.1.0" }).pipe(Effect.provide(NodeServices.layer), NodeRuntime.runMain)
