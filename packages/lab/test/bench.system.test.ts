@@ -1,6 +1,10 @@
 import { assert, describe, it } from "@effect/vitest"
+import type * as Effect from "effect/Effect"
 import { spawnSync } from "node:child_process"
 import * as path from "node:path"
+import type * as calls from "../src/bench/calls/measure.ts"
+
+type CallFigures = Effect.Success<ReturnType<typeof calls.measure>>
 
 const bench = (...args: ReadonlyArray<string>) =>
   spawnSync(process.execPath, [path.join(import.meta.dirname, "../src/bench/main.ts"), ...args], { encoding: "utf8" })
@@ -35,6 +39,17 @@ describe("pnpm bench", () => {
     const { echo } = JSON.parse(stdout.trim().split("\n").at(-1)!) as { readonly echo: number }
     assert.isAbove(echo, 1)
   })
+
+  it("calls prints the geometric means of its cases on the last line", () => {
+    const args = ["--payload", "stream", "--callers", "1", "--turns", "1", "--millis", "50", "--json"]
+    const { status, stderr, stdout } = bench("calls", ...args)
+    assert.strictEqual(status, 0, stderr)
+    const { cases, holds, plain, sealed } = JSON.parse(stdout.trim().split("\n").at(-1)!) as CallFigures
+    assert.deepStrictEqual(cases.map(({ kind }) => kind), ["rpc", "entity"])
+    const [rpc, entity] = cases.map((figures) => figures.plain.callsPerSecond / figures.sockets.callsPerSecond)
+    assert.closeTo(plain, Math.sqrt(rpc! * entity!), 0.01)
+    assert.strictEqual(holds, plain >= 0.8 && sealed >= 0.5)
+  }, 120_000)
 
   it("explains what is wrong with invalid arguments", () => {
     const { status, stderr, stdout } = bench("broadcast", "--strategy", "shouting")

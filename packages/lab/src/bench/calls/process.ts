@@ -61,9 +61,9 @@ const Mirrors = Mirror.toLayer(
   { maxIdleTime: "1 day" }
 )
 
-class Client
-  extends Context.Service<Client, RpcClient.FromGroup<typeof Group, RpcClientError.RpcClientError>>()("Client")
-{}
+class Client extends Context.Service<Client, RpcClient.FromGroup<typeof Group, RpcClientError.RpcClientError>>()(
+  "@effect-gossip/lab/bench/calls/process/Client"
+) {}
 
 // -----------------------------------------------------------------------------
 // Effect's sockets
