@@ -1,6 +1,9 @@
 /**
  * Gives a node an Ed25519 key, so that no other member can forge its records or take its name.
  *
+ * **Experimental.** Certificates never expire, so a stolen private key stays valid until you revoke it. The API and the
+ * format of certificates can change.
+ *
  * Either all nodes of a cluster have an identity, or none does. See `docs/identities.md` for the guarantees and limits.
  *
  * **Example** (A node with a new key for each start)

@@ -1,60 +1,81 @@
-import { GossipMetrics, SealedTransport, Topic } from "@effect-gossip/core"
-import { Keyring, layer as layerKeyring } from "@effect-gossip/core/Keyring"
+import { GossipMetrics, ReplicatedMap, Topic } from "@effect-gossip/core"
+import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import { Fault, Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
-import { Effect, FileSystem, Layer, Redacted, Schema, type Scope, Stream } from "effect"
-import { Base64 } from "effect/encoding"
-
-const [oldKey, newKey] = [1, 2].map((byte) => Base64.encode(new Uint8Array(32).fill(byte))) as [string, string]
+import { Effect, Layer, Option, Schema, type Scope, Stream } from "effect"
+import { Rpc, RpcGroup } from "effect/rpc"
+import { layerKeyFile, type Mode, newKey, oldKey } from "./sealing.ts"
 
 class Load extends Topic.Service<Load>()("test/Load", { payload: Schema.Uint8Array }) {}
+class Data extends ReplicatedMap.Service<Data>()("data", { key: Schema.String, value: Schema.String }) {}
+class Calls extends RpcGroup.make(Rpc.make("Slow"), Rpc.make("Ticks", { success: Schema.Int, stream: true })) {}
 
-type Cluster = Simulation.Simulation<Load | Keyring>
+const layerCalls = Layer.provide(
+  MemberRpc.layerServer(Calls),
+  Calls.toLayer({ Slow: () => Effect.sleep("700 millis"), Ticks: () => Stream.map(Stream.tick("500 millis"), () => 1) })
+)
 
-/** The configuration that a new process gets. All nodes but the one named `late` read their keys from `file`. */
+type Cluster = Simulation.Simulation<Load | Data>
+
 interface Setup {
-  mode: "plain" | "accept" | "send" | "require"
-  file: string
-  lateKey: string
+  /** The mode of each new process. */
+  mode: Mode | "plain"
+  /** The key file of each node. Default: the old key. */
+  readonly files: Record<string, string>
 }
 
-const run = <E>(mode: Setup["mode"], program: (sim: Cluster, setup: Setup) => Effect.Effect<void, E, Scope.Scope>) => {
-  const setup: Setup = { mode, file: oldKey, lateKey: oldKey }
-  Simulation.runUnsafe({
-    nodes: 4,
-    gossip: { seeds: ["n0", "n1"] },
-    protocol: ({ name }) =>
-      setup.mode === "plain" ? Layer.empty : Layer.provide(
-        SealedTransport.layerFile({ path: "keys", mode: setup.mode, keyRetention: "1 minute" }),
-        FileSystem.layerNoop({ readFileString: () => Effect.sync(() => name === "late" ? setup.lateKey : setup.file) })
-      ),
-    layer: () => Layer.merge(Load.layer, setup.mode === "plain" ? Layer.mock(Keyring, {}) : layerKeyring)
-  }, (sim) => Effect.andThen(agree(sim), program(sim, setup)))
-}
+const names = ["n0", "n1", "n2"]
+
+const test = <E>(
+  title: string,
+  program: (sim: Cluster, setup: Setup) => Generator<Effect.Effect<unknown, E, Scope.Scope>, void>,
+  mode: Setup["mode"] = "require"
+) =>
+  it(title, () => {
+    const setup: Setup = { mode, files: {} }
+    Simulation.runUnsafe({
+      nodes: names,
+      gossip: { seeds: names },
+      protocol: ({ name }) =>
+        setup.mode === "plain" ? Layer.empty : layerKeyFile(() => setup.files[name] ?? oldKey, setup.mode),
+      layer: Layer.mergeAll(Load.layer, Data.layer, layerCalls)
+    }, (sim) => Effect.andThen(agree(sim), Effect.gen(() => program(sim, setup))))
+  })
 
 const agree = (sim: Cluster) => sim.until(sim.isAgreed, { atMost: "5 seconds" })
 
-const keyring = <A, E>(sim: Cluster, use: (keyring: Keyring["Service"]) => Effect.Effect<A, E>, name = "n0") =>
-  Effect.tap(sim.on(name, Keyring.use(use)), () => sim.advance("1 second"))
+const restart = (sim: Cluster, name: string) => Effect.all([sim.stop(name), sim.start(name), agree(sim)])
 
-/** Runs steps while n0 publishes messages. Checks that the given nodes get all of them, and suspect no member. */
+/**
+ * Runs steps while one node publishes messages, calls another node and reads a stream from it. Checks that no message
+ * is lost, no call fails, and no member is suspected.
+ */
 const underLoad = Effect.fnUntraced(
-  function*<E>(sim: Cluster, steps: Effect.Effect<unknown, E>, names = sim.running()) {
-    const counts = names.map(() => 0)
-    for (const [index, name] of names.entries()) {
-      const count = Load.use(({ messages }) => Stream.runForEach(messages, () => Effect.sync(() => counts[index]!++)))
-      yield* sim.on(name, Effect.forkScoped(count))
-    }
-    let published = 0
+  function*<E>(sim: Cluster, [from, to]: ReadonlyArray<string>, steps: Effect.Effect<unknown, E>) {
+    const counts = { published: 0, received: 0, calls: 0, ticks: 0 }
+    const count = (name: keyof typeof counts) => Effect.sync(() => counts[name]++)
+    const fork = <E>(name: string, effect: Effect.Effect<unknown, E, Load>) => sim.on(name, Effect.forkScoped(effect))
     let isDone = false
     // some of these sizes fit into a plain datagram, but not into a sealed one
-    const publish = Load.use((load) => load.publish(new Uint8Array(1280 + 7 * published++ % 100)))
-    yield* sim.on("n0", Effect.forkScoped(Effect.repeat(Effect.delay(publish, "100 millis"), { until: () => isDone })))
-    yield* steps
+    const publish = Load.use((load) => load.publish(new Uint8Array(1280 + 7 * counts.published++ % 100)))
+    const peer = (yield* sim.on(from!, MemberRpc.client(Calls))).to(to!)
+    const endless = [
+      yield* fork(to!, Load.use(({ messages }) => Stream.runForEach(messages, () => count("received")))),
+      yield* fork(from!, Effect.forever(Effect.andThen(peer.Slow(), count("calls")))),
+      yield* fork(from!, Stream.runForEach(peer.Ticks(), () => count("ticks")))
+    ]
+    yield* fork(from!, Effect.repeat(Effect.delay(publish, "200 millis"), { until: () => isDone }))
+    yield* Effect.all([sim.advance("500 millis"), steps, sim.advance("1 second")])
     isDone = true
+    counts.calls = counts.ticks = 0
     yield* sim.advance("5 seconds")
-    assert.deepStrictEqual(counts, names.map(() => published))
-    for (const name of sim.running()) {
+    for (const fiber of endless) {
+      assert.isUndefined(fiber.pollUnsafe())
+      fiber.interruptUnsafe()
+    }
+    assert.strictEqual(counts.received, counts.published)
+    assert.isAbove(Math.min(counts.calls, counts.ticks), 5)
+    for (const name of names) {
       assert.deepStrictEqual(
         (yield* sim.events(name)).filter(({ _tag }) => _tag === "Suspected" || _tag === "Died"),
         []
@@ -63,166 +84,98 @@ const underLoad = Effect.fnUntraced(
   }
 )
 
-const rotate = Effect.fnUntraced(function*(sim: Cluster) {
-  const { primary } = yield* keyring(sim, ({ local }) => local)
-  const id = yield* keyring(sim, ({ install }) => install(Redacted.make(newKey)))
-  yield* keyring(sim, ({ use }) => use(id))
-  yield* keyring(sim, ({ remove }) => remove(primary))
+/** Writes a value at n0, and returns the nodes that get it. */
+const readersOf = Effect.fnUntraced(function*(sim: Cluster, key: string) {
+  yield* sim.on("n0", Data.use((map) => map.set(key, "secret")))
+  yield* sim.advance("20 seconds")
+  const canRead = (name: string) => Effect.map(sim.on(name, Data.use((map) => map.get(key))), Option.isSome)
+  return yield* Effect.filter(sim.running(), canRead)
 })
 
-const keysOf = (sim: Cluster, name: string) => Effect.map(keyring(sim, ({ local }) => local, name), (_) => _.installed)
+const drops = (sim: Cluster, name: string, reason: string) => sim.count(name, GossipMetrics.drops, { reason })
 
-const staysOut = Effect.fnUntraced(function*(sim: Cluster, reason: string) {
-  yield* sim.join("late")
-  yield* sim.advance("5 seconds")
-  assert.lengthOf(yield* sim.members("late"), 1)
-  assert.isAbove(sim.count("n0", GossipMetrics.drops, { reason }), 0)
-})
+const rotation = [`${oldKey},${newKey}`, `${newKey},${oldKey}`, `# rotated\n${newKey}\n`]
+const andBack = [...rotation, rotation[1]!, rotation[0]!, oldKey]
 
 describe("a sealed cluster", () => {
-  it("keeps out a node with another key", () =>
-    run("require", (sim, setup) => {
-      setup.lateKey = newKey
-      return staysOut(sim, "UnknownKey")
-    }))
+  test("keeps out a node with another key, and both sides report it", function*(sim, { files }) {
+    files["late"] = newKey
+    yield* sim.join("late")
+    assert.deepStrictEqual(yield* readersOf(sim, "a"), names)
+    assert.lengthOf(yield* sim.members("late"), 1)
+    for (const name of ["n0", "late"]) assert.isAbove(drops(sim, name, "UnknownKey"), 0)
+  })
 
-  it("keeps out a node without a key", () =>
-    run("require", (sim, setup) => {
-      setup.mode = "plain"
-      return staysOut(sim, "PlainPeer")
-    }))
+  test("keeps out a node without a key", function*(sim, setup) {
+    setup.mode = "plain"
+    yield* sim.join("late")
+    assert.deepStrictEqual(yield* readersOf(sim, "a"), names)
+    assert.lengthOf(yield* sim.members("late"), 1)
+    assert.isAbove(drops(sim, "n0", "PlainPeer"), 0)
+  })
 
-  it.each(["1 hour", "-180 days"] as const)(
-    "keeps a node if its clock jumps by %s",
-    (jump) =>
-      run(
-        "require",
-        Effect.fnUntraced(function*(sim) {
-          yield* sim.advance("40 seconds")
-          yield* underLoad(sim, Effect.andThen(sim.inject(Fault.clockJump("n3", jump)), sim.advance("3 seconds")))
-          yield* sim.stop("n3")
-          yield* sim.start("n3")
-          yield* agree(sim)
-        })
-      )
-  )
+  test("does not take over the wrong key of one node, and heals", function*(sim, { files }) {
+    files["n2"] = newKey
+    yield* sim.advance("2 seconds")
+    assert.deepStrictEqual(yield* readersOf(sim, "a"), ["n0", "n1"])
+    files["n2"] = oldKey
+    yield* sim.until(sim.isAgreed, { atMost: "1 minute" })
+    yield* sim.join("late")
+    assert.sameMembers(yield* readersOf(sim, "b"), [...names, "late"])
+  })
 
-  it("keeps its keys if the file becomes invalid", () =>
-    run("require", (sim, setup) => {
-      setup.file = "nonsense"
-      return underLoad(sim, sim.advance("3 seconds"))
-    }))
+  for (const jump of ["1 hour", "-180 days"] as const) {
+    test(`keeps a node if its clock jumps by ${jump}`, function*(sim) {
+      yield* sim.advance("40 seconds")
+      yield* underLoad(sim, names, Effect.andThen(sim.inject(Fault.clockJump("n1", jump)), sim.advance("3 seconds")))
+      yield* restart(sim, "n1")
+    })
+  }
 })
 
 describe("a rotation", () => {
-  it("loses no message, and gives the new key to a node that joins with the old one", () =>
-    run(
-      "require",
-      Effect.fnUntraced(function*(sim) {
-        const before = yield* keysOf(sim, "n0")
-        yield* underLoad(sim, Effect.all([rotate(sim), sim.join("late"), agree(sim)]))
-        const after = yield* keysOf(sim, "n3")
-        assert.notInclude(after, before[0])
-        assert.deepStrictEqual(yield* keysOf(sim, "late"), after)
-      })
-    ))
-
-  it("gives the new key to a member that was cut off", () =>
-    run(
-      "require",
-      Effect.fnUntraced(function*(sim) {
-        const { heal } = yield* sim.partition(["n3"])
-        yield* sim.advance("40 seconds")
-        yield* rotate(sim)
-        yield* heal
-        yield* sim.until(sim.isAgreed, { atMost: "45 seconds" })
-        assert.deepStrictEqual(yield* keysOf(sim, "n3"), yield* keysOf(sim, "n0"))
-      })
-    ))
-
-  it("keeps out the old key after keyRetention", () =>
-    run(
-      "require",
-      (sim) => Effect.all([rotate(sim), sim.advance("1 minute"), staysOut(sim, "UnknownKey")], { discard: true })
-    ))
-
-  it("lists the members that lack a key, and does not use the key", () =>
-    run(
-      "require",
-      Effect.fnUntraced(function*(sim) {
-        const id = yield* keyring(sim, ({ install }) => install(Redacted.make(newKey)))
-        yield* Effect.andThen(sim.join("late"), agree(sim))
-        const { reason } = yield* keyring(sim, ({ use }) => Effect.flip(use(id)))
-        assert.deepNestedInclude(reason, { _tag: "MembersNotReady", members: ["late"] })
-        assert.notStrictEqual((yield* keysOf(sim, "n0"))[0], id)
-      })
-    ))
-
-  it("never gives the new key to the owner of a leaked one", () =>
-    run(
-      "require",
-      Effect.fnUntraced(function*(sim, setup) {
-        yield* Effect.andThen(sim.join("late"), agree(sim))
-        const before = yield* keysOf(sim, "late")
-        for (const file of [`leaked:${oldKey}\n${newKey}`, `${newKey}\nleaked:${oldKey}`, `# rotated\n${newKey}\n`]) {
-          setup.file = file
-          yield* sim.advance("20 seconds")
-          assert.deepStrictEqual(yield* keysOf(sim, "late"), before)
+  test("through files fails no call and loses no message, forwards and backwards", function*(sim, { files }) {
+    const rotate = Effect.gen(function*() {
+      for (const file of andBack) {
+        for (const name of names) {
+          files[name] = file
+          yield* sim.advance("1100 millis")
         }
-        const alive = (yield* sim.members("n0")).filter(({ status }) => status === "Alive")
-        assert.sameMembers(alive.map(({ id }) => id), ["n0", "n1", "n2", "n3"])
-      })
-    ))
+      }
+    })
+    yield* underLoad(sim, names, rotate)
+    for (const name of names) assert.strictEqual(drops(sim, name, "RemovedKey") + drops(sim, name, "UnknownKey"), 0)
+  })
+
+  test("works with rolling restarts, forwards and backwards", function*(sim, { files }) {
+    for (const file of andBack) {
+      for (const name of names) {
+        files[name] = file
+        yield* restart(sim, name)
+      }
+    }
+  })
+
+  for (const steps of [rotation, [newKey]]) {
+    test(`in ${steps.length} step(s) shuts out the holder of a leaked key`, function*(sim, { files }) {
+      yield* sim.join("former")
+      assert.include(yield* readersOf(sim, "before"), "former")
+      for (const file of steps) {
+        for (const name of names) files[name] = file
+        yield* sim.advance("5 seconds")
+      }
+      assert.deepStrictEqual(yield* readersOf(sim, "after"), names)
+      for (const name of names) yield* Effect.andThen(sim.crash(name), sim.start(name))
+      assert.sameMembers(yield* readersOf(sim, "restarted"), names)
+    })
+  }
 })
 
 describe("a migration", () => {
-  it("loses no message while plain nodes restart with a key", () =>
-    run(
-      "plain",
-      Effect.fnUntraced(function*(sim, setup) {
-        setup.mode = "accept"
-        const restart = (name: string) =>
-          Effect.all([sim.stop(name), sim.start(name), agree(sim), sim.advance("1 second")])
-        yield* restart("n1")
-        yield* underLoad(sim, Effect.forEach(["n2", "n3"], restart), ["n0", "n1"])
-      })
-    ))
-
-  it("loses no message from accept to require, and lets late nodes join", () =>
-    run(
-      "accept",
-      Effect.fnUntraced(function*(sim, setup) {
-        const setMode = (mode: "send" | "require") => keyring(sim, ({ setMode }) => setMode(mode))
-        yield* underLoad(
-          sim,
-          Effect.all([setMode("send"), sim.join("n4"), agree(sim), setMode("send"), setMode("require")])
-        )
-        setup.mode = "plain"
-        yield* staysOut(sim, "PlainPeer")
-      })
-    ))
-
-  it("refuses plain messages from a member that has sealed before", () =>
-    run(
-      "send",
-      Effect.fnUntraced(function*(sim, setup) {
-        yield* sim.advance("5 seconds")
-        yield* sim.crash("n3")
-        setup.mode = "plain"
-        yield* sim.start("n3")
-        yield* sim.advance("3 seconds")
-        assert.isAbove(sim.count("n0", GossipMetrics.drops, { reason: "PlainPeer" }), 0)
-      })
-    ))
-
-  it("neither skips a step nor sends a key in a plain message", () =>
-    run(
-      "accept",
-      Effect.fnUntraced(function*(sim) {
-        const skipped = yield* keyring(sim, ({ setMode }) => Effect.flip(setMode("require")))
-        assert.include(skipped.message, `have not reached the mode "send"`)
-        const installed = yield* keyring(sim, ({ install }) => Effect.flip(install(Redacted.make(newKey))))
-        assert.include(installed.message, "accept plain messages")
-      })
-    ))
+  test("to require and back fails no call and loses no message", function*(sim, setup) {
+    for (const mode of ["accept", "send", "require", "send", "accept", "plain"] as const) {
+      setup.mode = mode
+      for (const name of names) yield* underLoad(sim, names.filter((other) => other !== name), restart(sim, name))
+    }
+  }, "plain")
 })

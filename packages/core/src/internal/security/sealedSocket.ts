@@ -67,6 +67,8 @@ export const make = Effect.fnUntraced(function*(
       keys.all.some((key) => records.peerHolds(key)) ? sendProofs : Effect.ignore(abort("RemovedKey"))
     )
   )
+  // the key may have been removed during the handshake
+  if (failure !== undefined) return yield* failure
 
   const connection: Connection = { ...toSocket(pull, { write, writeAll }), handshakeHash: noise.hash }
   return connection

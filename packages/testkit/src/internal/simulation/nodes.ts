@@ -6,7 +6,6 @@ import * as Address from "@effect-gossip/core/Address"
 import { Cipher } from "@effect-gossip/core/Cipher"
 import * as Gossip from "@effect-gossip/core/Gossip"
 import type { GossipError } from "@effect-gossip/core/GossipError"
-import type { KeyValues } from "@effect-gossip/core/KeyValues"
 import { Membership, type MembershipEvent } from "@effect-gossip/core/Membership"
 import type { MembershipProtocol } from "@effect-gossip/core/MembershipProtocol"
 import type { PhiDetector } from "@effect-gossip/core/PhiDetector"
@@ -322,7 +321,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
     const chosen = typeof options.protocol === "function" ? options.protocol(info, index) : options.protocol
     // The default protocol is Swim. Services such as `PhiDetector` exist only if `options.protocol` provides them.
     const protocol = (chosen ?? Layer.empty) as Layer.Layer<
-      MembershipProtocol | PhiDetector | KeyValues | Quorum,
+      MembershipProtocol | PhiDetector | Quorum,
       GossipError | TransportError,
       Transport
     >
@@ -471,6 +470,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
   const crashNode = Effect.fnUntraced(function*(node: Node<R>) {
     const { leaving, process, starting } = node
     node.process = node.starting = node.leaving = undefined
+    yield* network.powerOff(node.machine)
     for (const ending of [process, starting, leaving]) {
       if (ending !== undefined) yield* Scope.close(ending.socket, Exit.void)
     }
