@@ -5,7 +5,7 @@ import * as SealedTransport from "@effect-gossip/core/SealedTransport"
 import { type Connection, Transport } from "@effect-gossip/core/Transport"
 import * as VirtualTime from "@effect-gossip/testkit/VirtualTime"
 import { it } from "@effect/vitest"
-import { Bytes, Context, Effect, FileSystem, Layer, type Scope } from "effect"
+import { Bytes, Context, Effect, FileSystem, Layer, Logger, type Scope } from "effect"
 import type { NonEmptyReadonlyArray } from "effect/Array"
 import * as Socket from "effect/socket/Socket"
 
@@ -37,7 +37,13 @@ export const test = <E>(
     void
   >
 ) =>
-  it(title, () => VirtualTime.runUnsafe(Effect.provide(Effect.scoped(Effect.gen(body)), MemoryTransport.layerNetwork)))
+  it(
+    title,
+    () =>
+      VirtualTime.runUnsafe(
+        Effect.provide(Effect.scoped(Effect.gen(body)), [MemoryTransport.layerNetwork, Logger.layer([])])
+      )
+  )
 
 export const settle = Effect.sleep("1 millis")
 
