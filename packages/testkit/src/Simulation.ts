@@ -35,7 +35,6 @@ import type { GossipError } from "@effect-gossip/core/GossipError"
 import { isLive, type Member, type MembershipEvent } from "@effect-gossip/core/Membership"
 import type * as PhiDetector from "@effect-gossip/core/PhiDetector"
 import type * as Quorum from "@effect-gossip/core/Quorum"
-import type { SealedTransport } from "@effect-gossip/core/SealedTransport"
 import type { Transport, TransportError } from "@effect-gossip/core/Transport"
 import * as Arbitrary from "effect/Arbitrary"
 import type * as Arr from "effect/Array"
@@ -240,7 +239,7 @@ export type SeenEvent = MembershipEvent & { readonly at: number }
 /**
  * Services of every node: those of `Gossip.layer`, and a `KeyValueStore` on the node's simulated disk.
  *
- * `PhiDetector`, `Quorum`, `SealedTransport` exist only if the option `protocol` provides them.
+ * `PhiDetector`, `Quorum` exist only if the option `protocol` provides them.
  *
  * @category models
  * @since 0.1.0
@@ -250,7 +249,6 @@ export type Services =
   | KeyValueStore.KeyValueStore
   | PhiDetector.PhiDetector
   | Quorum.Quorum
-  | SealedTransport
   | Nodes.SharedLayers
 
 /**

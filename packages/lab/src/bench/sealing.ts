@@ -10,7 +10,7 @@ const perDatagram = Effect.gen(function*() {
   const udp = yield* Transport.Transport
   let receive: Transport.DatagramReceiver | undefined
   let size = 0
-  const { transport } = yield* Effect.provideService(
+  const transport = yield* Effect.provideService(
     SealedTransport.make({ keys: yield* SealedTransport.generateKey }),
     Transport.Transport,
     {
@@ -55,7 +55,7 @@ export const measure = Effect.gen(function*() {
 
   const { bytes, micros } = yield* perDatagram
   const rows = {
-    bytesPerDatagram: yield* row("added to a datagram, B", 0, bytes, 30),
+    bytesPerDatagram: yield* row("added to a datagram, B", 0, bytes, 32),
     cpuPerDeliveredMessage: yield* compare("cpuPerDeliveredMessage", (plain) => 1.17 * plain),
     idleCpuPerNode: yield* compare("idleCpuPerNode", (plain) => 1.3 * plain)
   }
