@@ -12,6 +12,7 @@ export default defineConfig({
     exclude: ["**/node_modules/**", "**/dist/**", "**/build/**", "packages/testkit/test/fixtures/**"],
     // `it.effect` and `assert.deepStrictEqual` compare Effect's data types by value.
     setupFiles: ["./scripts/vitest.setup.ts"],
+    coverage: { include: ["packages/*/src/**/*.ts"], exclude: ["packages/lab/**"], reporter: ["text-summary", "html"] },
     testTimeout: 180_000,
     hookTimeout: 180_000,
     maxWorkers: 2,

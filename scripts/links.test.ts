@@ -39,7 +39,7 @@ describe("documents", () => {
     exclude: (file) => /\b(node_modules|dist|build)\b/.test(file)
   })
 
-  for (const file of fs.globSync(["README.md", "docs/**/*.md", "packages/*/README.md"], { cwd: root }).toSorted()) {
+  for (const file of fs.globSync(["*.md", "docs/**/*.md", "packages/*/README.md"], { cwd: root }).toSorted()) {
     const text = withoutCode(fs.readFileSync(path.join(root, file), "utf8"))
 
     it(`${file} links to existing files and headings`, () => {
@@ -48,12 +48,30 @@ describe("documents", () => {
       assert.deepStrictEqual(own.filter((link) => isDead(path.join(root, file), link)), [])
     })
 
-    // the other documents also mention files that the reader creates
-    if (!file.startsWith("docs/")) continue
+    // the READMEs also mention files that the reader creates
+    if (file.endsWith("README.md")) continue
     it(`${file} names existing source files`, () => {
       // the reader creates the file in "Save this as `main.ts`"
       const names = [...text.matchAll(/(?<!\bSave this .*)`([\w/.-]+\.ts)`/g)].map(([, name = ""]) => name)
       assert.deepStrictEqual(names.filter((name) => !sources.some((source) => `/${source}`.endsWith(`/${name}`))), [])
     })
   }
+})
+
+describe("the rules in docs/architecture.md", () => {
+  const text = fs.readFileSync(path.join(root, "docs/architecture.md"), "utf8")
+
+  for (const section of text.split("\n## ").filter((section) => section.startsWith("Rules of "))) {
+    it(`${section.split("\n")[0]}: each rule names a test`, () => {
+      assert.deepStrictEqual(section.split("\n- ").slice(1).filter((rule) => !rule.includes("- Test: [")), [])
+    })
+  }
+
+  it("link to files with a test whose title begins with the text of the link", () => {
+    const missing = [...text.matchAll(/- Test: \[([^\]]+)\]\(([^)]+)\)/g)].filter(([, title, file]) => {
+      const source = fs.readFileSync(path.join(root, "docs", file!), "utf8")
+      return !["\"", "`"].some((quote) => source.includes(quote + title))
+    })
+    assert.deepStrictEqual(missing.map(([link]) => link), [])
+  })
 })

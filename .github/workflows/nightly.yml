@@ -1,0 +1,52 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - script: test:scale --shard 1/3
+          - script: test:scale --shard 2/3
+          - script: test:scale --shard 3/3
+          - script: test:upgrade
+          - { script: "test:coverage", report: coverage, path: coverage }
+          - { script: "test:mutation", report: mutation, path: build/mutation }
+    name: ${{ matrix.script }}
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+      - run: npx --yes pnpm@12.21.0 ${{ matrix.script }}
+      - if: ${{ matrix.report && !cancelled() }}
+        uses: actions/upload-artifact@v6
+        with:
+          name: ${{ matrix.report }}
+          path: ${{ matrix.path }}
+
+  attacks:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+      - name: Allow the network namespace that one attack needs
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - name: Run all attacks, and fail if one is skipped
+        shell: bash
+        run: |
+          npx --yes pnpm@12.21.0 lab attack --json | tee attacks.txt
+          tail -n 1 attacks.txt | jq --exit-status .holds
