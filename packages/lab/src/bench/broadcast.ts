@@ -12,8 +12,7 @@ import {
   Swim,
   Topic
 } from "@effect-gossip/core"
-import { Broadcast } from "@effect-gossip/core/testing"
-import { combine } from "@effect-gossip/core/testing"
+import { Broadcast, combine } from "@effect-gossip/core/testing"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import { Context, Duration, Effect, Exit, Layer, References, Schedule, Schema, Scope, Stream } from "effect"
 import * as MedianCounter from "../epidemics/medianCounter.ts"

@@ -1,6 +1,11 @@
 /** Fields that several kinds of messages share. */
 import * as Schema from "effect/Schema"
-import { keySize, signatureSize } from "../security/signer.ts"
+
+/** Size of an Ed25519 key, in bytes. */
+export const keySize = 32
+
+/** Size of an Ed25519 signature, in bytes. */
+export const signatureSize = 64
 
 /** Maximum size of the name of a node, in bytes of UTF-8. */
 export const maxNodeIdSize = 128

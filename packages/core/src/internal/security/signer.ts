@@ -1,9 +1,9 @@
 /** The identity of a node as state machines use it. All functions are synchronous. */
 import type { KeyPair, Signatures } from "../../Signatures.ts"
 import { toText, toUtf8, Writer } from "../base/bytes.ts"
+import { keySize, signatureSize } from "../base/fields.ts"
 
-export const keySize = 32
-export const signatureSize = 64
+export { keySize, signatureSize }
 
 /** A revocation consists of the revoked public key and the signature of an authority. */
 export const revocationSize = keySize + signatureSize
