@@ -10,7 +10,6 @@
  *
  * @since 0.1.0
  */
-import * as Frame from "@effect-gossip/core/testing"
 import {
   type Message,
   type SessionRequest,
@@ -19,7 +18,7 @@ import {
   timeSize
 } from "@effect-gossip/core/testing"
 import type { Transport } from "@effect-gossip/core/Transport"
-import * as Effect from "effect/Effect"
+import * as Interceptor from "./Interceptor.ts"
 
 /**
  * Maximum difference between a falsified timestamp and the current time, in milliseconds. Nodes accept clocks that
@@ -91,24 +90,6 @@ export class Liar {
       default:
         return message
     }
-  }
-
-  /** Falsifies the messages in a frame. A frame that cannot be decoded, such as a sealed one, is returned unchanged. */
-  falsifyFrame(frame: Uint8Array, maxSize: number): Uint8Array {
-    if (frame.length < Frame.headerSize) return frame
-    const cluster = new DataView(frame.buffer, frame.byteOffset).getUint32(2)
-    const { dropped, encoded, messages } = Frame.decode(cluster, frame)
-    if (dropped.length > 0) return frame
-    let isChanged = false
-    const all = messages.map((message, index) => {
-      const falsified = this.falsify(message)
-      if (falsified === message) return encoded[index]!
-      isChanged = true
-      // copy the message, because the codec reuses its buffer
-      return Frame.encodeMessage(falsified).slice()
-    })
-    const falsified = isChanged ? Frame.assemble(cluster, all) : frame
-    return falsified.length > maxSize ? frame : falsified
   }
 
   #chance(probability: number): boolean {
@@ -221,9 +202,6 @@ export const transport = (
   liar: Liar,
   isLying: () => boolean
 ): Transport["Service"] => {
-  const falsified = (frame: Uint8Array, maxSize: number) => isLying() ? liar.falsifyFrame(frame, maxSize) : frame
-  return {
-    ...honest,
-    send: (to, datagram) => honest.send(to, falsified(datagram, honest.maxDatagramSize))
-  }
+  const falsify = Interceptor.messages((message) => liar.falsify(message))
+  return Interceptor.transport(honest, (packet) => isLying() ? falsify(packet) : packet.bytes)
 }

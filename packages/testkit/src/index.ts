@@ -1,4 +1,5 @@
 export * as Fault from "./Fault.ts"
+export * as Interceptor from "./Interceptor.ts"
 export * as Invariant from "./Invariant.ts"
 export * as Latency from "./Latency.ts"
 export * as Lying from "./Lying.ts"

@@ -1,0 +1,127 @@
+/**
+ * Observes and rewrites everything that a node sends, in datagrams and on connections.
+ *
+ * **When to use**
+ *
+ * Use it to record the messages of a node, or to turn a real node into a hostile member. The node still performs its
+ * own handshakes, so its peers accept the rewritten messages as its own.
+ *
+ * **Gotchas**
+ *
+ * The interceptor cannot read sealed traffic. To see the messages of a sealed node, wrap its sealed transport.
+ *
+ * @since 0.1.0
+ */
+import type { Address } from "@effect-gossip/core/Address"
+import * as Wire from "@effect-gossip/core/testing"
+import type { Connection, Transport } from "@effect-gossip/core/Transport"
+import { isArrayNonEmpty } from "effect/Array"
+import * as Effect from "effect/Effect"
+import * as Socket from "effect/socket/Socket"
+
+/**
+ * A datagram, or the body of a record on a connection.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export interface Packet {
+  /** `Datagram`, or the type of the record. `Opaque` stands for bytes that are not known records, such as sealed ones. */
+  readonly kind: "Datagram" | "Opaque" | keyof typeof Wire.RecordType
+  /** The receiver. On a connection that the peer has opened, the address has an ephemeral port. */
+  readonly to: Address
+  /** Do not change these bytes. Copy them if you keep them. */
+  readonly bytes: Uint8Array
+}
+
+/**
+ * Returns the bytes to send in place of a packet. Return `packet.bytes` to change nothing.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export type Rewrite = (packet: Packet) => Uint8Array
+
+/**
+ * Wraps a transport, and passes each outgoing packet through `rewrite`. If a rewritten datagram is too large for the
+ * transport, the original is sent.
+ *
+ * @category constructors
+ * @since 0.1.0
+ */
+export const transport = (inner: Transport["Service"], rewrite: Rewrite): Transport["Service"] => ({
+  ...inner,
+  send: (to, bytes) => {
+    const rewritten = rewrite({ kind: "Datagram", to, bytes })
+    return inner.send(to, rewritten.length > inner.maxDatagramSize ? bytes : rewritten)
+  },
+  connect: (to) => Effect.map(inner.connect(to), (connection) => intercept(connection, to, rewrite)),
+  accept: (handler) => inner.accept((from, connection) => handler(from, intercept(connection, from, rewrite)))
+})
+
+/**
+ * Makes a {@link Rewrite} that replaces each message of the protocols. Handshakes, RPC data and packets that cannot be
+ * decoded stay unchanged.
+ *
+ * @category constructors
+ * @since 0.1.0
+ */
+export const messages = (replace: (message: Wire.Message, packet: Packet) => Wire.Message): Rewrite => (packet) => {
+  const { bytes, kind } = packet
+  const isFrame = (kind === "Datagram" || kind === "Frame") && bytes[0] === Wire.magic
+  if (!isFrame && kind !== "Request" && kind !== "Response") return bytes
+  const start = isFrame ? Wire.headerSize : 0
+  const { dropped, encoded, messages } = Wire.decodeMessages(bytes, start)
+  if (dropped.length > 0) return bytes
+  const parts = messages.map((message, index) => {
+    const replaced = replace(message, packet)
+    // copy the message, because the codec reuses its buffer
+    return replaced === message ? encoded[index]! : Wire.encodeMessage(replaced).slice()
+  })
+  return concat([bytes.subarray(0, start), ...parts])
+}
+
+const concat = (parts: ReadonlyArray<Uint8Array>): Uint8Array => {
+  const bytes = new Uint8Array(parts.reduce((size, part) => size + part.length, 0))
+  let at = 0
+  for (const part of parts) {
+    bytes.set(part, at)
+    at += part.length
+  }
+  return bytes
+}
+
+const kinds = new Map(
+  Object.entries<number>(Wire.RecordType).map(([kind, type]) => [type, kind as keyof typeof Wire.RecordType])
+)
+
+const encoder = new TextEncoder()
+
+const intercept = (connection: Connection, to: Address, rewrite: Rewrite): Connection => {
+  const records = new Wire.RecordReader()
+  let isPlain: boolean | undefined
+
+  const rewriteChunk = (chunk: Uint8Array | string): Array<Uint8Array> => {
+    const bytes = typeof chunk === "string" ? encoder.encode(chunk) : chunk
+    if (bytes.length === 0) return []
+    isPlain ??= bytes[0] === Wire.RecordType.Handshake
+    if (!isPlain) return [rewrite({ kind: "Opaque", to, bytes })]
+    records.push(bytes)
+    const output: Array<Uint8Array> = []
+    for (let record = records.next(Infinity); typeof record === "object"; record = records.next(Infinity)) {
+      const body = rewrite({ kind: kinds.get(record.type) ?? "Opaque", to, bytes: record.body })
+      output.push(Wire.recordHeader(record.type, body.length), body)
+    }
+    return output
+  }
+
+  const writer = Effect.map(connection.writer, (inner): Socket.Writer => {
+    const writeAll: Socket.Writer["writeAll"] = (chunks) =>
+      Effect.suspend(() => {
+        const output = chunks.flatMap(rewriteChunk)
+        return isArrayNonEmpty(output) ? inner.writeAll(output) : Effect.void
+      })
+    return { writeAll, write: (chunk) => Socket.isCloseEvent(chunk) ? inner.write(chunk) : writeAll([chunk]) }
+  })
+  return { ...Socket.make({ reader: connection.reader, writer }), handshakeHash: connection.handshakeHash }
+}
