@@ -15,6 +15,7 @@ export { combine, type SpreadReport } from "./internal/broadcast/spreadReport.ts
 export * from "./internal/lease/messages.ts"
 export { type Defence, DisabledDefences } from "./internal/link/defences.ts"
 export * from "./internal/link/messages.ts"
+export { recordHeader, RecordReader, RecordType } from "./internal/link/records.ts"
 export * from "./internal/membership/admissionMessages.ts"
 export * from "./internal/membership/bus/messages.ts"
 export { signUpdate } from "./internal/membership/identity/signedContent.ts"

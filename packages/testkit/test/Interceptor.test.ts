@@ -42,7 +42,15 @@ describe("Interceptor", () => {
 
   it("replaces messages with larger ones, and keeps frame headers and RPC data", () => {
     const rumor = (size: number): Wire.Message => {
-      return { _tag: "Rumor", id: 1, topic: "t", origin: "a", publishedAt: 1, strategy: 0, payload: new Uint8Array(size) }
+      return {
+        _tag: "Rumor",
+        id: 1,
+        topic: "t",
+        origin: "a",
+        publishedAt: 1,
+        strategy: 0,
+        payload: new Uint8Array(size)
+      }
     }
     const stream = (size: number) => [
       ...record("Handshake", Uint8Array.of(1)),
