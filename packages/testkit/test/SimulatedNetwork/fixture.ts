@@ -46,7 +46,7 @@ export const pair = Effect.map(cluster(2), ([a, b]) => [a!, b!] as const)
 
 export type Program = Effect.Effect<
   void,
-  TransportError | SimulatedNetwork.SimulatedNetworkError | Uint8Array,
+  { readonly _tag: string } | Uint8Array,
   SimulatedNetwork.SimulatedNetwork | Scope.Scope
 >
 
