@@ -223,6 +223,17 @@ describe("a change of keys", () => {
     assert.deepStrictEqual([toServer.code, server.refusals, server.accepted], [1006, ["RemovedKey"], []])
   })
 
+  test("discards the unread bytes of a peer that has only the removed key", function*() {
+    const client = yield* start(0)
+    const server = yield* seal(yield* plainTransport(1))
+    yield* server.accept((_, { writer }) =>
+      Effect.flatMap(writer, ({ write }) => write("late")).pipe(Effect.scoped, Effect.orDie)
+    )
+    const { pull } = yield* (yield* client.connect(server.address)).reader
+    yield* client.setKeys(newKey)
+    assert.include((yield* Effect.flip(pull)).reason, { code: 1006 })
+  })
+
   test("does not warn about a closed connection", function*() {
     const [client, server] = yield* Effect.all([start(0), start(1)])
     yield* Effect.scoped(connect(client, server))

@@ -30,6 +30,7 @@ const makePair = Effect.fnUntraced(function*(options: { client?: string; server?
   )
   return {
     wire,
+    client,
     startServer,
     server: yield* startServer,
     /** Sends a frame that contains a number, and returns the datagram. */
@@ -126,6 +127,18 @@ describe("a receiver of sealed datagrams", () => {
     send(3)
     assert.deepStrictEqual(server.numbers(), [2, 3])
     assert.lengthOf(server.refusals.filter((reason) => reason === "Unproven"), 2)
+  })
+
+  test("keeps holding the datagrams of one session while another session answers", function*() {
+    const { client, inject, send, server, wire } = yield* makePair({ server: `${oldKey},${newKey}` })
+    wire.isCut = true
+    inject(send(1))
+    wire.isCut = false
+    for (const [key, number] of [[newKey, 2], [oldKey, 3]] as const) {
+      yield* client.setKeys(key)
+      send(number)
+    }
+    assert.deepStrictEqual([server.numbers(), server.refusals], [[2, 1, 3], []])
   })
 
   test("names an unknown key in its warning", function*() {

@@ -4,7 +4,7 @@ import * as MemoryTransport from "@effect-gossip/core/MemoryTransport"
 import * as SealedTransport from "@effect-gossip/core/SealedTransport"
 import { type Connection, Transport } from "@effect-gossip/core/Transport"
 import * as VirtualTime from "@effect-gossip/testkit/VirtualTime"
-import { it } from "@effect/vitest"
+import { assert, it } from "@effect/vitest"
 import { Bytes, Context, Effect, FileSystem, Layer, Logger, type Scope } from "effect"
 import type { NonEmptyReadonlyArray } from "effect/Array"
 import * as Socket from "effect/socket/Socket"
@@ -91,9 +91,13 @@ export const watch = Effect.fnUntraced(function*(connection: Connection) {
 /** Accepts all connections. The returned list grows with each of them. */
 export const acceptAll = Effect.fnUntraced(function*(transport: Transport["Service"]) {
   const ends: Array<Effect.Success<ReturnType<typeof watch>>> = []
-  yield* transport.accept((_, connection) =>
-    watch(connection).pipe(Effect.map((end) => ends.push(end)), Effect.andThen(Effect.never), Effect.scoped)
-  )
+  let calls = 0
+  yield* transport.accept((_, connection) => {
+    calls++
+    return watch(connection).pipe(Effect.map((end) => ends.push(end)), Effect.andThen(Effect.never), Effect.scoped)
+  })
+  // a transport hides the defects of its handlers
+  yield* Effect.addFinalizer(() => Effect.sync(() => assert.lengthOf(ends, calls)))
   return ends
 })
 

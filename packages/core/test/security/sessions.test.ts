@@ -9,14 +9,14 @@ import { addressOf } from "./sealing.ts"
 const key = makeKey(new Uint8Array(32))
 
 /** A sender, and a receiver that starts at `time.now` = 0. Times are in seconds. `skew` moves the sender's wall clock. */
-const makePair = (skew = 0) => {
+const makePair = (skew = 0, primitives = cipher) => {
   const time = { now: 0, skew }
   const start = (seed: number, skew: () => number) => {
     const clock = {
       monotonicTimeNanosUnsafe: () => BigInt((500 + time.now) * 1e9),
       currentTimeMillisUnsafe: () => (1_000_000 + time.now + skew()) * 1000
     }
-    return new Sessions(cipher, clock as Clock, Uint8Array.of(seed))
+    return new Sessions(primitives, clock as Clock, Uint8Array.of(seed))
   }
   const sender = start(1, () => time.skew)
   const receiver = start(2, () => 0)
@@ -68,6 +68,17 @@ describe("a session", () => {
     assert.strictEqual(receiver.admit(sendAt(now)), freshness)
   })
 
+  it("is forgotten beyond 20,000 sessions, which makes no copy fresh", () => {
+    const { receiver, sendAt, time } = makePair(0, {
+      ...cipher,
+      withKey: () => ({ seal: (_, bytes) => [bytes, bytes], open: (_, bytes) => bytes })
+    })
+    const first = sendAt(100)
+    assert.strictEqual(receiver.admit(first), "Fresh")
+    for (let id = 0; id < 20_000; id++) receiver.open([key], new Uint8Array(new Uint16Array(16).fill(id).buffer))
+    assert.strictEqual(receiver.admit({ ...first, session: sendAt(time.now).session }), "Unproven")
+  })
+
   it("without a proof has no fresh envelope from the first 30 s", () => {
     const { receiver, sendAt } = makePair()
     const early = sendAt(29)
@@ -106,6 +117,13 @@ describe("a proof", () => {
 })
 
 describe("a replay window", () => {
+  it("accepts each timestamp once, in any order", () => {
+    const window = new ReplayWindow()
+    const timestamps = [1, 3, 5, 9, 7, 2, 8, 0]
+    assert.isTrue(timestamps.every((timestamp) => window.accept(timestamp)))
+    assert.isFalse(timestamps.some((timestamp) => window.accept(timestamp)))
+  })
+
   it("refuses a timestamp that 4096 later ones have displaced, and all older ones", () => {
     const window = new ReplayWindow()
     for (let count = 1; count <= 4097; count++) assert.isTrue(window.accept(10 * count))

@@ -16,9 +16,8 @@ export class ReplayWindow {
     const seen = this.#seen
     if (timestamp <= this.#floor) return false
     const before = seen.findLastIndex((other) => other <= timestamp)
-    if (before >= 0 && seen[before] === timestamp) return false
-    if (before === seen.length - 1) seen.push(timestamp)
-    else seen.splice(before + 1, 0, timestamp)
+    if (seen[before] === timestamp) return false
+    seen.splice(before + 1, 0, timestamp)
     while (seen.length > capacity || seen[0]! < timestamp - maxDelay) this.#floor = seen.shift()!
     return true
   }
