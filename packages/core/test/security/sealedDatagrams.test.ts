@@ -131,6 +131,8 @@ describe("a receiver of sealed datagrams", () => {
 
   test("keeps holding the datagrams of one session while another session answers", function*() {
     const { client, inject, send, server, wire } = yield* makePair({ server: `${oldKey},${newKey}` })
+    // a slow answer cannot prove that a datagram from the first seconds is newer than the receiver
+    yield* Effect.sleep("5 seconds")
     wire.isCut = true
     inject(send(1))
     wire.isCut = false

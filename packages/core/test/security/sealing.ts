@@ -30,10 +30,10 @@ export const layerKeyFile = (read: () => string, mode?: Mode) =>
 export const collidingKey = keyOf("1970")
 
 /** Defines a test that runs in virtual time, with a network in memory. */
-export const test = <E>(
+export const test = (
   title: string,
   body: () => Generator<
-    Effect.Effect<unknown, E, Scope.Scope | Layer.Success<typeof MemoryTransport.layerNetwork>>,
+    Effect.Effect<unknown, object, Scope.Scope | Layer.Success<typeof MemoryTransport.layerNetwork>>,
     void
   >
 ) =>
