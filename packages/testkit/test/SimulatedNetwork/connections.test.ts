@@ -66,9 +66,9 @@ const setUp = Effect.gen(function*() {
 
 type Services = Scope.Scope | SimulatedNetwork.SimulatedNetwork | VirtualTime.VirtualTime
 
-const test = <E>(
+const test = (
   name: string,
-  body: (fixture: Effect.Success<typeof setUp>) => Effect.gen.Return<void, E, Services>,
+  body: (fixture: Effect.Success<typeof setUp>) => Effect.gen.Return<void, object, Services>,
   { link, seed }: SimulatedNetwork.Options = {}
 ) =>
   it(name, () =>
