@@ -114,6 +114,7 @@ const loadCipher = Effect.flatMap(
   Effect.serviceOption(Cipher),
   Option.match({
     onSome: Effect.succeed,
+    // oxlint-disable-next-line determinism/same-every-run -- the simulator provides a Cipher
     onNone: () => Effect.map(Effect.promise(() => import("./PortableCipher.ts")), ({ cipher }) => cipher)
   })
 )

@@ -25,7 +25,7 @@ const start = (byte: number) =>
 describe("a sealed datagram", () => {
   const setUp = Effect.gen(function*() {
     const clock = yield* TestClock.make()
-    yield* clock.setTime(Date.UTC(2026, 0, 1))
+    yield* clock.setTime(1_767_225_600_000)
     const node = yield* Effect.provideService(start(1), Clock.Clock, clock)
     const peer = yield* plainTransport(0)
     const sent: Array<string> = []

@@ -49,7 +49,7 @@ export class CipherState {
 
   #advance(): void {
     if (this.#count > 0 && this.#count % rekeyAfter === 0) {
-      this.#counter.setBigUint64(0, 2n ** 64n - 1n)
+      this.#counter.setBigUint64(0, 0xffff_ffff_ffff_ffffn)
       const [key] = this.#keyed.seal(this.#nonce, new Uint8Array(keySize))
       this.#keyed = this.#cipher.withKey(key)
     }
