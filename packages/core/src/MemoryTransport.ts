@@ -309,7 +309,7 @@ class Endpoint {
   private send(to: Address.Address, datagram: Uint8Array): TooLarge | Closed | undefined {
     if (this.isClosed) return new Closed({})
     const limit = this.limits.maxDatagramSize
-    if (datagram.length > limit) return new TooLarge({ what: "datagram", size: datagram.length, limit })
+    if (datagram.length > limit) return new TooLarge({ size: datagram.length, limit })
     this.hub.model.datagram({ from: this.address, payload: copy(datagram) }, to, this.hub.deliver)
     return undefined
   }

@@ -236,7 +236,6 @@ export {
   OpenFailed,
   PermissionDenied,
   Refused,
-  TimedOut,
   TooLarge,
   TransportError,
   TransportErrorReason,

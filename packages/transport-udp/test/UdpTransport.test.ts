@@ -366,7 +366,7 @@ describe("datagrams", () => {
       const [a, b] = [yield* open(), yield* open()]
       const receiver = yield* b.datagrams
       const reason = yield* reasonOf(a.send(b.address, filled(1401)))
-      assert.deepInclude(reason, { _tag: "TooLarge", what: "datagram", size: 1401, limit: 1400 })
+      assert.deepInclude(reason, { _tag: "TooLarge", size: 1401, limit: 1400 })
       yield* a.send(b.address, filled(1400))
       assert.deepStrictEqual((yield* take(receiver, 1))[0]!.payload, filled(1400))
     }))

@@ -69,7 +69,7 @@ export const make = Effect.fnUntraced(function*(options: {
         if (cause === null) return
         destination.problem = codeOf(cause) === "EMSGSIZE"
           // the operating system does not report its limit, so assume one byte less than the refused size
-          ? new TooLarge({ what: "datagram", size: destination.size, limit: destination.size - 1 })
+          ? new TooLarge({ size: destination.size, limit: destination.size - 1 })
           : new Unreachable({ address: to, cause })
       }
     }
@@ -80,7 +80,7 @@ export const make = Effect.fnUntraced(function*(options: {
     if (shutdown.begun()) return new Closed({})
     const { length } = datagram
     if (length > settings.maxDatagramSize) {
-      return new TooLarge({ what: "datagram", size: length, limit: settings.maxDatagramSize })
+      return new TooLarge({ size: length, limit: settings.maxDatagramSize })
     }
     const destination = destinationOf(to)
     if (destination instanceof Unreachable) return destination

@@ -130,7 +130,7 @@ export const make = Effect.fnUntraced(function*<E>(channel: Required<MessageChan
     send: (to, payload) => {
       if (isClosed) return new Closed({})
       if (payload.length > maxDatagramSize) {
-        return new TooLarge({ what: "datagram", size: payload.length, limit: maxDatagramSize })
+        return new TooLarge({ size: payload.length, limit: maxDatagramSize })
       }
       post(to, encode(kinds.datagram, { payload }))
       return undefined

@@ -94,19 +94,17 @@ export class InvalidOption extends Schema.TaggedError<InvalidOption>()("InvalidO
 }
 
 /**
- * A datagram, a request or a response is larger than the limit of the transport.
+ * A datagram is larger than the limit of the transport.
  *
  * @category errors
  * @since 0.1.0
  */
 export class TooLarge extends Schema.TaggedError<TooLarge>()("TooLarge", {
-  what: Schema.Literals(["datagram", "request", "answer"]),
   size: Schema.Int,
   limit: Schema.Int
 }) {
   override get message() {
-    const article = this.what === "answer" ? "an" : "a"
-    return `${article} ${this.what} of ${this.size} bytes is above the limit of ${this.limit} bytes`
+    return `a datagram of ${this.size} bytes is above the limit of ${this.limit} bytes`
   }
 }
 
@@ -126,7 +124,7 @@ export class Unreachable extends Schema.TaggedError<Unreachable>()("Unreachable"
 }
 
 /**
- * The peer has accepted the stream, but has closed it without a response. The transport stays usable.
+ * The peer was reached, but has refused the connection. The transport stays usable.
  *
  * @category errors
  * @since 0.1.0
@@ -136,7 +134,7 @@ export class Refused extends Schema.TaggedError<Refused>()("Refused", {
   cause: Schema.optional(Schema.Defect())
 }) {
   override get message() {
-    return `${this.address} closed the stream without an answer`
+    return `${this.address} has refused the connection`
   }
 }
 
@@ -152,20 +150,6 @@ export class NotAuthenticated extends Schema.TaggedError<NotAuthenticated>()("No
 }) {
   override get message() {
     return `the sealed handshake with ${this.address} has failed: ${this.problem}`
-  }
-}
-
-/**
- * The peer did not respond in time. The stream is closed, and the transport stays usable.
- *
- * @category errors
- * @since 0.1.0
- */
-export class TimedOut extends Schema.TaggedError<TimedOut>()("TimedOut", {
-  address: Schema.String
-}) {
-  override get message() {
-    return `${this.address} did not answer in time`
   }
 }
 
@@ -200,7 +184,6 @@ export const TransportErrorReason = Schema.Union([
   Unreachable,
   Refused,
   NotAuthenticated,
-  TimedOut,
   Closed
 ])
 

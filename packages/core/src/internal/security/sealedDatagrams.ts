@@ -80,7 +80,7 @@ export const make = (
     maxDatagramSize: limit,
     send: (to, datagram) =>
       datagram.length > limit
-        ? new TooLarge({ what: "datagram", size: datagram.length, limit })
+        ? new TooLarge({ size: datagram.length, limit })
         : inner.send(to, mode === "accept" ? datagram : sessions.seal(keys.primary, "data", datagram)),
     listen: (receive, onRefusal) =>
       Effect.map(inner.listen(receiver(receive), onRefusal), () => {
