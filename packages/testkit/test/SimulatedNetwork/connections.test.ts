@@ -68,7 +68,7 @@ type Services = Scope.Scope | SimulatedNetwork.SimulatedNetwork | VirtualTime.Vi
 
 const test = (
   name: string,
-  body: (fixture: Effect.Success<typeof setUp>) => Effect.gen.Return<void, unknown, Services>,
+  body: (fixture: Effect.Success<typeof setUp>) => Effect.gen.Return<void, object, Services>,
   { link, seed }: SimulatedNetwork.Options = {}
 ) =>
   it(name, () =>
