@@ -25,7 +25,6 @@ import { codecOf } from "./internal/base/codec.ts"
 import { maxMetadataSize } from "./internal/base/fields.ts"
 import { wireVersion } from "./internal/base/formatVersion.ts"
 import { Subscriptions } from "./internal/base/subscription.ts"
-import { DisabledDefences } from "./internal/link/defences.ts"
 import { Message as BusMessage } from "./internal/membership/bus/messages.ts"
 import { EventBuffer } from "./internal/membership/eventBuffer.ts"
 import type { ForgetResult } from "./internal/membership/forgetting.ts"
@@ -252,15 +251,9 @@ export const make: (
       status: event._tag === "Reaped" ? "Forgotten" : status === "Suspect" ? "Alive" : status
     })
   }
-  const disabled = yield* DisabledDefences
-  const defences = {
-    admission: !disabled.includes("admission"),
-    names: !disabled.includes("names"),
-    responses: !disabled.includes("responses"),
-    secret: String.fromCharCode(...yield* secretBytes(16))
-  }
+  const secret = String.fromCharCode(...yield* secretBytes(16))
   const attached = yield* node.attach(
-    protocol({ ...options, metadata: packSections(sections), onEvent, defences, identity, failure }),
+    protocol({ ...options, metadata: packSections(sections), onEvent, secret, identity, failure }),
     {
       onRestart: (before, now) => {
         for (const event of difference(before.members(), now.members())) onEvent(event)

@@ -8,15 +8,15 @@ import * as Experiment from "../src/experiment/Experiment.ts"
 const nack = (nonce: number): Message => ({ _tag: "Nack", nonce })
 
 /** Relays the first message that it receives to `fanOut` random members, in the next round. */
-class Relay implements Machine {
-  readonly context: ProtocolContext
+class Relay implements Machine<Message> {
+  readonly context: ProtocolContext<Message>
   readonly fanOut: number
   readonly onFirst: (index: number) => void
   readonly index: number
   isReached = false
   responses: Array<string> = []
 
-  constructor(context: ProtocolContext, index: number, fanOut: number, onFirst: (index: number) => void) {
+  constructor(context: ProtocolContext<Message>, index: number, fanOut: number, onFirst: (index: number) => void) {
     this.context = context
     this.index = index
     this.fanOut = fanOut

@@ -28,7 +28,11 @@ const spread = (options: RumorMongering.Options, seed: string) => {
     pacing: { phase: 0 },
     onRumor: () => last = Math.floor(experiment.now / second)
   })
-  const experiment = Experiment.makeUnsafe({ nodes, seed, machine: (context) => protocol.make(context, undefined) })
+  const experiment = Experiment.makeUnsafe({
+    nodes,
+    seed,
+    machine: (context) => protocol.make(context, undefined, undefined)
+  })
   let lastSent = 0
   experiment.onDatagram((_, __, messages) => {
     if (messages.some(({ _tag }) => _tag === "Rumor")) lastSent = experiment.now

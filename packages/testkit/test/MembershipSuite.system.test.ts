@@ -45,8 +45,8 @@ const brokenSwim = (options: {
       })
       return {
         ...protocol,
-        make: (context, previous) => {
-          const machine = protocol.make(replace(context, options.context?.(context) ?? {}), previous)
+        make: (context, previous, kept) => {
+          const machine = protocol.make(replace(context, options.context?.(context) ?? {}), previous, kept)
           return replace(machine, options.machine?.(machine, context) ?? {})
         }
       }
@@ -278,7 +278,7 @@ const faults: ReadonlyArray<{
     options: {
       protocol: brokenSwim({
         machine: (_, context) => {
-          if (context.id === "n1" && context.restarts === 0) {
+          if (context.id === "n1" && kept === undefined) {
             context.setTimer(10_000, () => {
               throw new Error("planted")
             })

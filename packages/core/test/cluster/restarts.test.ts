@@ -58,9 +58,9 @@ const breaking = (after: number, isToBreak: (id: string) => boolean) =>
       const protocol = inner(options)
       return {
         ...protocol,
-        make: (context, previous) => {
-          const machine = protocol.make(context, previous)
-          if (context.restarts > 0 || !isToBreak(context.id)) return machine
+        make: (context, previous, kept) => {
+          const machine = protocol.make(context, previous, kept)
+          if (kept !== undefined || !isToBreak(context.id)) return machine
           context.setTimer(after, () => {
             throw new Error("planted defect")
           })

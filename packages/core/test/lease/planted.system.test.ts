@@ -21,10 +21,10 @@ const bugs: ReadonlyArray<Bug> = [
     plant: () => {
       const startedAt = new WeakMap<Voter, number>()
       return Plant.method(Voter.prototype, "vote", (vote) =>
-        function(this: Voter, request, names, now) {
+        function(this: Voter, sender, request, names, now) {
           const start = startedAt.get(this) ?? now
           startedAt.set(this, start)
-          return vote.call(this, request, names, start + (now - start) * clockFactor)
+          return vote.call(this, sender, request, names, start + (now - start) * clockFactor)
         })()
     },
     seeds: 20
@@ -32,9 +32,9 @@ const bugs: ReadonlyArray<Bug> = [
   {
     mistake: "a restarted voter votes at once",
     plant: Plant.method(Voter.prototype, "vote", (vote) =>
-      function(this: Voter, request, names, now) {
+      function(this: Voter, sender, request, names, now) {
         // pass a later time, so that the voter believes its waiting period after startup is over
-        return vote.call(this, request, names, now + 1_000_000)
+        return vote.call(this, sender, request, names, now + 1_000_000)
       }),
     faults: { kinds: ["Crash"], minFaults: 10, maxFaults: 20, longest: "500 millis", spare: ["n3", "n4"] },
     seeds: 10

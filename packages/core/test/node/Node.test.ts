@@ -1,6 +1,6 @@
 import * as Address from "@effect-gossip/core/Address"
 import * as MemoryTransport from "@effect-gossip/core/MemoryTransport"
-import type { Machine, Message, Protocol, ProtocolContext, Tag } from "@effect-gossip/core/testing"
+import type { Machine, Message, Protocol, ProtocolContext, Sender, Tag } from "@effect-gossip/core/testing"
 import * as Frame from "@effect-gossip/core/testing"
 import { Transport } from "@effect-gossip/core/Transport"
 import * as TransportSuite from "@effect-gossip/testkit/TransportSuite"
@@ -14,6 +14,7 @@ import * as Layer from "effect/Layer"
 import * as Metric from "effect/Metric"
 import * as References from "effect/References"
 import * as Schedule from "effect/Schedule"
+import * as Schema from "effect/Schema"
 import * as Scope from "effect/Scope"
 import * as TestClock from "effect/testing/TestClock"
 import * as Tracer from "effect/Tracer"
@@ -26,14 +27,14 @@ const cluster = Frame.clusterHash("default")
 /**
  * A state machine that records its inputs and responds to each sync request. An ack with the nonce 13 causes a defect.
  */
-class Probe implements Machine {
+class Probe implements Machine<Message> {
   static breakOnNever = false
   readonly inputs: Array<string> = []
-  readonly context: ProtocolContext
+  readonly context: ProtocolContext<Message>
   readonly previous: Probe | undefined
   readonly #events: Array<string>
 
-  constructor(context: ProtocolContext, previous: Probe | undefined, events: Array<string>) {
+  constructor(context: ProtocolContext<Message>, previous: Probe | undefined, events: Array<string>) {
     this.context = context
     this.previous = previous
     this.#events = events
@@ -47,7 +48,7 @@ class Probe implements Machine {
     this.#tell("started")
   }
 
-  receive(from: Address.Address, message: Message): void {
+  receive({ address: from }: Sender, message: Message): void {
     const { context } = this
     if (message._tag === "Ping") return context.send(from, { _tag: "Ack", nonce: message.nonce })
     if (message._tag !== "Ack") return this.#tell(`got ${message._tag}`)
@@ -69,7 +70,7 @@ class Probe implements Machine {
     }
   }
 
-  respond(_from: Address.Address, message: Message): Message | undefined {
+  respond(_sender: Sender, message: Message): Message | undefined {
     return message._tag === "SyncRequest" ? { ...message, _tag: "SyncResponse" } : undefined
   }
 
@@ -87,9 +88,10 @@ class Probe implements Machine {
   }
 }
 
-const makeProtocol = (events: Array<string>): Protocol<Probe> => ({
+const makeProtocol = (events: Array<string>): Protocol<Message, Probe> => ({
   name: "probe",
-  handles: ["Ping", "Ack", "SyncRequest", "SyncResponse"],
+  messages: Schema.Union([Frame.Ping, Frame.Ack, Frame.SyncRequest, Frame.SyncResponse]),
+  accepts: "Anyone",
   make: (context, previous) => new Probe(context, previous, events)
 })
 
@@ -183,7 +185,8 @@ describe("Node", () => {
       for (const [index, messages] of riders.entries()) {
         yield* fixture.node.attach({
           name: `${index}`,
-          handles: [],
+          messages: Schema.Union([]),
+          accepts: "Anyone",
           make: () => ({
             start: constVoid,
             receive: constVoid,
@@ -317,7 +320,6 @@ describe("Node", () => {
       assert.strictEqual(fixture.restarts[0]![0], first)
       assert.strictEqual(fixture.restarts[0]![1], fixture.machine())
       assert.strictEqual(fixture.machine().previous, first)
-      assert.strictEqual(fixture.machine().context.restarts, 1)
       assert.strictEqual(fixture.count("gossip_restarts"), 1)
       assert.strictEqual(fixture.count("gossip_drops", "Defect"), 1)
     }))
@@ -439,7 +441,7 @@ describe("Node", () => {
     Effect.gen(function*() {
       const fixture = yield* setup()
       const scope = yield* Scope.make()
-      const other = { ...makeProtocol([]), name: "other", handles: ["PingRequest"] } as const
+      const other = { ...makeProtocol([]), name: "other", messages: Schema.Union([Frame.PingRequest]) } as const
       const attached = yield* Scope.provide(fixture.node.attach(other), scope)
       const waiting = yield* Effect.forkChild(Effect.flip(attached.run(never)))
       yield* fixture.settle

@@ -16,7 +16,6 @@ import { toUtf8 } from "../../src/internal/base/bytes.ts"
 import { type Content, hashId } from "../../src/internal/broadcast/contentId.ts"
 import { packEntries } from "../../src/internal/reconciliation/messages.ts"
 import { packBatch, packEntry, packRecord, type VersionedValue } from "../../src/internal/replication/encoding.ts"
-import { signRequest } from "../../src/internal/replication/signedRequests.ts"
 import { signBatch, signEntries } from "../../src/internal/replication/signedWrites.ts"
 import { atMillis, zero } from "../../src/internal/replication/timestamp.ts"
 import { replicaId } from "../../src/internal/replication/versionVector.ts"
@@ -28,7 +27,7 @@ import type { Signatures } from "../../src/Signatures.ts"
 import * as Swim from "../../src/Swim.ts"
 import * as Topic from "../../src/Topic.ts"
 import { Transport } from "../../src/Transport.ts"
-import { clusterHash, encode, type Message } from "../support/wire.ts"
+import { assemble, clusterHash, encode, encodeMessage, type Message } from "../support/wire.ts"
 
 const texts = { key: Schema.String, value: Schema.String }
 
@@ -89,20 +88,22 @@ const makeTools = (sim: Sim, edges: Edges) => {
     const { identity } = edges.get(keyOf)!
     return identity && new Proofs(identity.signer, "default", name)
   }
-  const send = (message: Message) =>
-    Effect.sync(() => victims().forEach(({ address }) => edges.get("n3")!.transport.send(address, frame(message))))
+  /** Sends a datagram. `source` is the member whose address the insider forges. */
+  const send = (message: Message, source = "n3") =>
+    Effect.sync(() => victims().forEach(({ address }) => edges.get(source)!.transport.send(address, frame(message))))
   const rumor = (content: Content & { readonly id?: number }) =>
     send({ _tag: "Rumor", id: hashId(content), ...content })
-  /** Sends an entry in a session, without and with a signature of the request. */
+  /** Sends an entry in a session, under the name of `sender`. */
   const transfer = Effect.fnUntraced(
     function*(key: Uint8Array, entry: VersionedValue, sender: string = "n3", collection: string = "Flags") {
       const request = { _tag: "TransferEntries", entries: packEntries([packEntry(key, packRecord(entry))]) } as const
-      const plain = { _tag: "ReconcileRequest", sender, collection, request } as const
-      const signing = proofs(sender)
-      for (const { address, id } of victims()) {
-        for (const message of signing === undefined ? [plain] : [plain, signRequest(signing, id, plain, 1)]) {
-          yield* sim.on("n3", Effect.ignore(edges.get("n3")!.transport.exchange(address, frame(message))))
-        }
+      const claimed = sim.nodes.find(({ id }) => id === sender)!
+      const bytes = assemble(clusterHash("default"), [
+        encodeMessage({ _tag: "AnswerLimit", bytes: 65_536, id: sender, address: claimed.address }),
+        encodeMessage({ _tag: "ReconcileRequest", collection, request })
+      ])
+      for (const { address } of victims()) {
+        yield* sim.on("n3", Effect.ignore(edges.get("n3")!.transport.exchange(address, bytes)))
       }
     }
   )

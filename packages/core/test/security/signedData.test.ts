@@ -6,12 +6,6 @@ import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import * as Stream from "effect/Stream"
 import { SignedRumors } from "../../src/internal/broadcast/signedRumors.ts"
-import {
-  signRequest,
-  signResponse,
-  verifyRequest,
-  verifyResponse
-} from "../../src/internal/replication/signedRequests.ts"
 import { atMillis } from "../../src/internal/replication/timestamp.ts"
 import { replicaId } from "../../src/internal/replication/versionVector.ts"
 import type { Proofs } from "../../src/internal/security/proofs.ts"
@@ -119,7 +113,7 @@ describe("signed maps", () => {
         yield* sim.on("n0", Effect.forkScoped(watch, { startImmediately: true }))
         const future = Math.floor(yield* clock) + 3_600_000
         for (const sender of ["n1", "n2", "n3"]) {
-          yield* send({ _tag: "ReplicaSummary", sender, clock: future, collections: new Uint8Array(0) })
+          yield* send({ _tag: "ReplicaSummary", clock: future, collections: new Uint8Array(0) }, sender)
         }
         yield* sim.advance("2 seconds")
         assert.strictEqual(skews.length > 0, isPlain)
@@ -145,22 +139,6 @@ describe("signed maps", () => {
         yield* sim.on("n0", Flags.use((flags) => flags.awaitStable(version, { timeout: "10 seconds" })))
       }))
   }
-
-  it("accept a request only at its recipient, and a response only from that recipient for that request", () =>
-    run({ mode: "certificates" }, function*(_, { clock, proofs }) {
-      const [n0, n1] = [proofs("n0", "n0")!, proofs("n1", "n1")!]
-      const time = Math.floor(yield* clock)
-      const summary = { _tag: "ReplicaSummary", sender: "n0", clock: time, collections: new Uint8Array(0) } as const
-      const request = signRequest(n0, "n1", summary, 1)
-      assert.deepStrictEqual(verifyRequest(n1, "n1", request), summary)
-      assert.isUndefined(verifyRequest(n1, "n2", request))
-      const answer = { _tag: "CollectionNotReady" } as const
-      assert.deepStrictEqual(verifyResponse(n0, "n1", request, signResponse(n1, request, answer)), answer)
-      const replayed = signResponse(n1, signRequest(n0, "n1", summary, 2), answer)
-      for (const wrong of [answer, replayed, signResponse(proofs("n1")!, request, answer)]) {
-        assert.isUndefined(verifyResponse(n0, "n1", request, wrong))
-      }
-    }))
 
   it("keep the last writes of a former key whose clock was ahead", () =>
     run({ mode: "new keys" }, function*(sim, { content, set }) {

@@ -197,26 +197,25 @@ const yes = Arbitrary.Constant(true)
 export const replicationMessage: Arbitrary.Arbitrary<Message.Message> = oneOf<Message.Message>([
   struct(
     "ReplicaSummary",
-    { sender: name, collections: bytes(of([0, 24, 240])), clock: incarnation },
+    { collections: bytes(of([0, 24, 240])), clock: incarnation },
     { tentative: yes }
   ),
   struct(
     "SessionOpen",
-    { sender: name, collection: name, request, versions: some },
+    { collection: name, request, versions: some },
     { watermark: time }
   ),
   struct("SessionOpened", { ...state, response, versions: some, postponed: uint32 }, { watermark: time }),
-  struct("ReconcileRequest", { sender: name, collection: name, request }),
+  struct("ReconcileRequest", { collection: name, request }),
   struct("ReconcileResponse", { response }),
   struct(
     "SessionClose",
-    { sender: name, collection: name, instance: uint32, refused: uint32, postponed: uint32 },
+    { collection: name, instance: uint32, refused: uint32, postponed: uint32 },
     { versions: some, watermark: time }
   ),
   struct("SessionClosed", state),
   struct("CollectionNotReady", {}),
   struct("StabilityReport", {
-    sender: name,
     collection: name,
     memberIncarnation: incarnation,
     number: uint32,
@@ -233,11 +232,10 @@ export const replicationMessage: Arbitrary.Arbitrary<Message.Message> = oneOf<Me
   }),
   struct(
     "StabilityAnswer",
-    { sender: name, collection: name, incarnation, number: uint32, members: time },
+    { collection: name, incarnation, number: uint32, members: time },
     { stable: time, asked: some, again: yes }
   ),
-  struct("StabilityRequest", { sender: name, collection: name }),
-  struct("ReplicaSigned", { message: some, nonce: uint32, proof: some })
+  struct("StabilityRequest", { collection: name })
 ])
 
 export const message: Arbitrary.Arbitrary<Message.Message> = oneOf<Message.Message>([
@@ -259,15 +257,15 @@ export const message: Arbitrary.Arbitrary<Message.Message> = oneOf<Message.Messa
   broadcastMessage,
   struct("AnswerLimit", { bytes: uint32 }),
   struct("LeaseRequest", {
-    ...{ sender: name, session: incarnation, sequence: uint32, settings: uint32 },
+    ...{ session: incarnation, sequence: uint32, settings: uint32 },
     ...{ action: Arbitrary.schema(between(0, 2)), token: incarnation, names: some }
   }),
   struct(
     "LeaseResponse",
-    { sender: name, session: incarnation, sequence: uint32 },
+    { session: incarnation, sequence: uint32, seat: uint32 },
     { refused: some, holder: name, token: incarnation }
   ),
-  struct("LeaseMismatch", { sender: name, voters: Arbitrary.array(name, { maxLength: 15 }), duration: uint32 }),
+  struct("LeaseMismatch", { voters: Arbitrary.array(name, { maxLength: 15 }), duration: uint32 }),
   struct("RevocationDigest", { hash: uint32 }),
   struct("Revocations", { revocations: Arbitrary.array(Arbitrary.Constant(new Uint8Array(96)), { maxLength: 3 }) }),
   replicationMessage,

@@ -4,7 +4,15 @@
  */
 import type { Address } from "../../src/Address.ts"
 import * as Addresses from "../../src/Address.ts"
-import type { Counter, LogLevel, ProtocolContext, RandomSource, Timer } from "../../src/internal/base/protocol.ts"
+import type {
+  Counter,
+  LogLevel,
+  Machine,
+  ProtocolContext,
+  RandomSource,
+  Sender,
+  Timer
+} from "../../src/internal/base/protocol.ts"
 import { Timers } from "../../src/internal/base/timers.ts"
 import { MemberList } from "../../src/internal/link/memberList.ts"
 import { generator } from "./generator.ts"
@@ -26,17 +34,18 @@ export interface Options {
   readonly wallClock?: number
   readonly maxDatagramSize?: number
   readonly maxExchangeSize?: number
-  readonly restarts?: number
   readonly random?: RandomSource
   readonly members?: MemberList
 }
 
-export class Harness implements ProtocolContext {
+/** Returns a sender for protocols that do not need to know its name. */
+export const senderAt = (address: Address): Sender => ({ address, member: undefined })
+
+export class Harness implements ProtocolContext<Message> {
   readonly id: string
   readonly address: Address
   readonly maxDatagramSize: number
   readonly maxExchangeSize: number
-  readonly restarts: number
   readonly random: RandomSource
   readonly members: MemberList
   now: number
@@ -51,6 +60,8 @@ export class Harness implements ProtocolContext {
   readonly timers = new Timers<() => void>()
   /** Called after each step of the state machine, for example to deliver its messages. */
   onStep: () => void = () => {}
+  /** The state machine that is told when a step starts and ends. */
+  machine: Pick<Machine, "onStepStart" | "onStepEnd"> | undefined
   #deferred: Array<() => void> = []
 
   constructor(options: Options = {}) {
@@ -60,7 +71,6 @@ export class Harness implements ProtocolContext {
     this.wallClockAt0 = (options.wallClock ?? 1_700_000_000_000) - this.now
     this.maxDatagramSize = options.maxDatagramSize ?? 1390
     this.maxExchangeSize = options.maxExchangeSize ?? 4 * 1024 * 1024
-    this.restarts = options.restarts ?? 0
     this.members = options.members ?? new MemberList()
     this.random = options.random ?? generator(this.id)
   }
@@ -73,8 +83,11 @@ export class Harness implements ProtocolContext {
   readonly isMissing = (): boolean => false
   readonly send = (to: Address, message: Message): void => void this.sent.push({ to, message })
   readonly gossip = (to: Address): void => void this.gossiped.push(to)
-  readonly request = (to: Address, message: Message, onResponse: Requested["onResponse"]): void =>
-    void this.requests.push({ to, message, onResponse })
+  readonly request = <In extends Message>(
+    to: Address,
+    message: In,
+    onResponse: (response: In | undefined, problem: string) => void
+  ): void => void this.requests.push({ to, message, onResponse: onResponse as Requested["onResponse"] })
   readonly resolve: ProtocolContext["resolve"] = (name, onResolved) => void this.lookups.push({ name, onResolved })
   readonly setTimer = (delay: number, onTimer: () => void): Timer => this.timers.set(this.now + delay, onTimer)
   readonly defer = (action: () => void): void => void this.#deferred.push(action)
@@ -87,6 +100,8 @@ export class Harness implements ProtocolContext {
 
   /** Runs a step of the state machine, and then the actions that the step has deferred. */
   step<A>(action: () => A): A {
+    this.defer(() => this.machine?.onStepEnd?.())
+    this.machine?.onStepStart?.()
     const result = action()
     // a deferred action can defer further actions
     for (let i = 0; i < this.#deferred.length; i++) this.#deferred[i]!()

@@ -4,6 +4,7 @@ import * as Effect from "effect/Effect"
 import { fieldId, toCodec } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
 import * as Address from "../../src/Address.ts"
+import { decode } from "../../src/internal/base/frame.ts"
 import * as Arbitraries from "../support/arbitraries.ts"
 import { generator } from "../support/generator.ts"
 import { scaled } from "../support/scale.ts"
@@ -23,13 +24,13 @@ const frameOf = (...messages: ReadonlyArray<Message>) => Frame.assemble(cluster,
 
 const dropped = (...reasons: ReadonlyArray<Frame.DropReason>) => ({ messages: [], encoded: [], dropped: reasons })
 
-const reasons: ReadonlyArray<string> = Frame.DropReason.literals
+const reasons: ReadonlyArray<string> = ["Malformed", "ForeignVersion", "ForeignCluster", "UndecodableMessage"]
 
 /**
  * Checks the properties that every decoded frame must have. This function runs very often, so it does not call `assert`
  * for each property, which would be slow.
  */
-const check = (frame: Uint8Array, { dropped, encoded, messages }: Frame.Decoded) => {
+const check = (frame: Uint8Array, { dropped, encoded, messages }: Frame.Decoded<Message>) => {
   const size = encoded.reduce((sum, bytes) => sum + bytes.length, 0)
   if (
     messages.length + dropped.length === 0 || encoded.length !== messages.length ||
@@ -122,21 +123,22 @@ describe("Frame", () => {
     const frame = frameOf(alive, ping, left)
     const second = Frame.encodeMessage(ping)
     const heard: Array<Message> = []
-    const decoded = Frame.decode(cluster, frame, {
-      isKnown: (bytes, start, end) =>
+    const decoded = decode(cluster, frame, {
+      skips: (bytes, start, end) =>
         end - start === second.length && second.every((byte, i) => bytes[start + i] === byte),
-      onDecoded: (message) => heard.push(message)
+      decode: (bytes) => {
+        heard.push(Frame.decodeMessage(bytes)!)
+        return heard.at(-1)
+      }
     })
     assert.deepStrictEqual(decoded.messages, [alive, left])
     assert.deepStrictEqual(heard, [alive, left])
     assert.deepStrictEqual(decoded.dropped, [])
   })
 
-  it.effect("an invalid message cannot be encoded", () =>
-    Effect.gen(function*() {
-      assert.deepStrictEqual(yield* Frame.encodeMessageEffect(alive), Frame.encodeMessage(alive))
-      yield* Effect.flip(Frame.encodeMessageEffect({ ...alive, id: "a b" }))
-    }))
+  it("an invalid message cannot be encoded", () => {
+    assert.throws(() => Frame.encodeMessage({ ...alive, id: "a b" }))
+  })
 })
 
 describe("hostile frames", () => {

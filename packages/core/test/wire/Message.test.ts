@@ -70,7 +70,6 @@ describe("Message", () => {
         "PullResponse",
         "ReconcileRequest",
         "ReconcileResponse",
-        "ReplicaSigned",
         "ReplicaSummary",
         "RevocationDigest",
         "Revocations",

@@ -20,7 +20,6 @@ describe("replication messages", () => {
       encode(cluster, {
         _tag: "ReplicaSummary",
         clock: 1_800_000_000_000,
-        sender: "a",
         collections: new Uint8Array(collections * summarySize)
       }).length
     assert.isAtMost(sizeOf(1), 6 + 24 + 24)

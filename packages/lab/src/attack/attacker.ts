@@ -101,6 +101,12 @@ export const makeAttacker = Effect.fnUntraced(function*(cluster: Cluster) {
         to: cluster.addressOf(name),
         bytes: Wire.encode(clusterHash, message)
       }),
+    /** Sends a request over a stream, posing as the member `id`. */
+    askAs: (id: string, name: string, message: Wire.Message): void => {
+      const prefix = { _tag: "AnswerLimit", bytes: 65_536, id, address: cluster.addressOf(id) } as const
+      const bytes = Wire.assemble(clusterHash, [prefix, message].map(Wire.encodeMessage))
+      sendFrame({ kind: "request", from: address, to: cluster.addressOf(name), bytes })
+    },
     /** Stops answering probes. */
     stop: () => void (isActive = false)
   }

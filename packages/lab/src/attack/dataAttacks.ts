@@ -3,7 +3,7 @@ import * as Wire from "@effect-gossip/core/testing"
 import { Duration, Effect } from "effect"
 import type { Attacker } from "./attacker.ts"
 import { Accounts, captured, type Cluster, honest, keys, maxKeys, Orders, secretOf, writer } from "./cluster.ts"
-import { alive, askAs, encodeText, publishAs, transfer, writeAs } from "./forgery.ts"
+import { alive, encodeText, publishAs, transfer, writeAs } from "./forgery.ts"
 import { isMember } from "./model.ts"
 import { type Attack, wallClock } from "./scenario.ts"
 
@@ -103,12 +103,14 @@ const futureClocks: Attack = {
       strike: () =>
         Effect.map(wallClock, (now) => {
           const clock = now + 24 * hour
-          const summaries = [...honest, captured]
-            .map((sender) => ({ _tag: "ReplicaSummary", collections: new Uint8Array(), sender, clock } as const))
+          const summary = { _tag: "ReplicaSummary", collections: new Uint8Array(), clock } as const
           // attack only some nodes: a node that adjusts its time sends its true clock to its peers, which would undo an
           // attack on all nodes
-          attacker.tell(summaries, [writer, honest.at(-1)!])
-          for (const summary of summaries) askAs(attacker, writer, summary)
+          for (const to of [writer, honest.at(-1)!]) {
+            for (const from of [...honest, captured]) {
+              attacker.send(cluster.addressOf(from), cluster.addressOf(to), [summary])
+            }
+          }
           writeAs(attacker, captured, clock, keys.slice(-2), "0")
         }),
       harm: Effect.gen(function*() {

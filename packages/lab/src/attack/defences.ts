@@ -2,7 +2,6 @@
 import { Swim } from "@effect-gossip/core"
 import * as Identity from "@effect-gossip/core/Identity"
 import * as SealedTransport from "@effect-gossip/core/SealedTransport"
-import { DisabledDefences } from "@effect-gossip/core/testing"
 import { Transport } from "@effect-gossip/core/Transport"
 import * as NodeSignatures from "@effect-gossip/transport-udp/NodeSignatures"
 import { Effect, Layer, Redacted } from "effect"
@@ -26,7 +25,6 @@ export const identity = (name: string) =>
 export const defences = (setting: Setting, name: string) =>
   Layer.mergeAll(
     Swim.layer(),
-    Layer.succeed(DisabledDefences, setting === "defencesOff" ? ["admission", "names", "responses"] : []),
     hasKeys(setting) ? SealedTransport.layer({ keys: keyOf("cluster") }) : Layer.empty,
     setting === "identities" ? identity(name) : Layer.empty
   )

@@ -79,13 +79,6 @@ export const publishAs = (attacker: Attacker, origin: string, now: number, text:
   attacker.tell(signed.take().map((content) => ({ ...content, _tag: "Rumor" })))
 }
 
-/** Sends a replication request, posing as the node that its `sender` field names. */
-export const askAs = (attacker: Attacker, to: string, request: Wire.Message & { readonly sender: string }): void => {
-  attacker.ask(to, request)
-  const proofs = proofsAs(attacker, request.sender)
-  if (proofs !== undefined) attacker.ask(to, Wire.signRequest(proofs, to, request, 0))
-}
-
 export interface Entry {
   readonly key: Uint8Array
   readonly versioned: Wire.VersionedValue
@@ -96,7 +89,7 @@ export const transfer = (attacker: Attacker, to: string, entries: ReadonlyArray<
   const packed = Wire.packEntries(entries.map(({ key, versioned }) => Wire.packEntry(key, Wire.packRecord(versioned))))
   for (const sender of [captured, ...honest.filter((name) => name !== to).slice(-2)]) {
     const request = { _tag: "TransferEntries", entries: packed } as const
-    askAs(attacker, to, { _tag: "ReconcileRequest", collection: Accounts.key, sender, request })
+    attacker.askAs(sender, to, { _tag: "ReconcileRequest", collection: Accounts.key, request })
   }
 }
 

@@ -6,6 +6,7 @@ import { Clock, Effect } from "effect"
 import { type Attacker, makeAttacker } from "./attacker.ts"
 import { Cluster } from "./cluster.ts"
 import type { Claim, Outcome, Result, Setting } from "./model.ts"
+import { allDefences, withoutDefences } from "./withoutDefences.ts"
 
 type Step<A> = Effect.Effect<A, SimulationError | GossipError>
 
@@ -68,7 +69,7 @@ const execute = Effect.fnUntraced(function*({ inspect, sim }: Cluster, attacker:
   return { ...outcome, healMillis: harmedAt === sim.now() ? null : Math.max(0, Math.round(harmedAt - end)) }
 })
 
-export const run = (attack: Attack, trial: Trial): Result => {
+const simulate = (attack: Attack, trial: Trial): Result => {
   const cluster = new Cluster(trial.setting, attack.writers)
   return cluster.run(
     `${trial.seed}/${attack.name}`,
@@ -83,3 +84,6 @@ export const run = (attack: Attack, trial: Trial): Result => {
     })
   )
 }
+
+export const run = (attack: Attack, trial: Trial): Result =>
+  withoutDefences(trial.setting === "defencesOff" ? allDefences : [], () => simulate(attack, trial))

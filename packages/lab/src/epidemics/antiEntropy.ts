@@ -44,7 +44,7 @@ export const messagesPerExchange = (mode: Theory.Mode): number => {
         antiEntropySettling: 0,
         pacing: { phase: index === 0 ? 0 : 0.5, isAntiEntropyConstant: true },
         onRumor: () => {}
-      }).make(context, undefined)
+      }).make(context, undefined, undefined)
   })
   for (const node of [0, 1]) {
     experiment.step(node, (machine) => machine.publish("lab", new Uint8Array(1), () => {}))

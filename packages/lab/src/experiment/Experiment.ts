@@ -21,16 +21,16 @@
  * **Example** (Machines that relay the first message that they get)
  *
  * ```ts import.meta.vitest
- * import type { Machine, ProtocolContext } from "@effect-gossip/core/testing"
+ * import type { Machine, Message, ProtocolContext } from "@effect-gossip/core/testing"
  * import * as Experiment from "../../packages/lab/src/experiment/Experiment.ts"
  *
  * const reached: Array<string> = []
  *
  * class Relay implements Machine {
- *   readonly context: ProtocolContext
+ *   readonly context: ProtocolContext<Message>
  *   isReached = false
  *
- *   constructor(context: ProtocolContext) {
+ *   constructor(context: ProtocolContext<Message>) {
  *     this.context = context
  *   }
  *
@@ -65,11 +65,12 @@ import {
   encodeMessage,
   headerSize,
   type LiveMembers,
-  type Machine,
+  type Machine as MachineOf,
   type Message,
   type Peer,
-  type ProtocolContext,
+  type ProtocolContext as ContextOf,
   type RandomSource,
+  type Sender,
   type Timer
 } from "@effect-gossip/core/testing"
 import { InvalidOption } from "@effect-gossip/core/Transport"
@@ -79,6 +80,10 @@ import type * as Random from "effect/Random"
 import * as Result from "effect/Result"
 import * as SplitRandom from "../../../testkit/src/internal/splitRandom.ts"
 import { Agenda } from "./agenda.ts"
+
+// all nodes of an experiment run the same protocol, so each state machine gets only its own kinds of messages
+type Machine = MachineOf<any>
+type ProtocolContext = ContextOf<any>
 
 // -----------------------------------------------------------------------------
 // models
@@ -303,7 +308,6 @@ class Context implements ProtocolContext {
   readonly address: Address
   readonly members: LiveMembers
   readonly random: RandomSource
-  readonly restarts = 0
   readonly #index: number
   readonly #laboratory: Laboratory<Machine>
 
@@ -395,6 +399,7 @@ class Laboratory<M extends Machine> implements Experiment<M> {
   readonly #reaches: ((from: number, to: number, now: number) => boolean) | undefined
   readonly #encodes: boolean
   readonly #indices = new Map<Address, number>()
+  readonly #senders: ReadonlyArray<Sender>
   readonly #crashed = new Set<number>()
   readonly #onDatagram: Array<Parameters<Experiment<M>["onDatagram"]>[0]> = []
   readonly #onCount: Array<Parameters<Experiment<M>["onCount"]>[0]> = []
@@ -418,6 +423,7 @@ class Laboratory<M extends Machine> implements Experiment<M> {
       address: addressOf(index)
     }))
     for (const [index, { address }] of all.entries()) this.#indices.set(address, index)
+    this.#senders = all.map((member) => ({ address: member.address, member }))
     this.contexts = all.map((self, index) =>
       new Context(
         this as unknown as Laboratory<Machine>,
@@ -522,7 +528,7 @@ class Laboratory<M extends Machine> implements Experiment<M> {
     this.#transmit(() => {
       let response: Message | undefined
       this.step(to, (machine) => {
-        response = machine.respond?.(this.contexts[from]!.address, message, Infinity)
+        response = machine.respond?.(this.#senders[from]!, message, Infinity)
       })
       respond(response)
     })
@@ -567,10 +573,10 @@ class Laboratory<M extends Machine> implements Experiment<M> {
     if (isLost) counters.lost++
     if (to === undefined) return
     for (const listener of this.#onDatagram) listener(from, to, messages, isLost)
-    if (!isLost) this.#transmit(() => this.#receive(to, this.contexts[from]!.address, messages))
+    if (!isLost) this.#transmit(() => this.#receive(to, this.#senders[from]!, messages))
   }
 
-  #receive(node: number, from: Address, messages: ReadonlyArray<Message>): void {
+  #receive(node: number, from: Sender, messages: ReadonlyArray<Message>): void {
     if (this.#crashed.has(node)) return
     const machine = this.machines[node]!
     for (const message of messages) {

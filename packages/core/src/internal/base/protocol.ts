@@ -98,10 +98,6 @@ export interface ProtocolContext<In = AnyMessage> {
   readonly maxDatagramSize: number
   /** Maximum size of the message in a request or a response, in bytes. */
   readonly maxExchangeSize: number
-  /**
-   * Number of consecutive restarts: 0 at first, 1 after a defect, and 2 if a second defect followed soon after.
-   */
-  readonly restarts: number
   /** The time of the current step, in milliseconds on a monotonic clock. */
   readonly now: number
   /** Unix time in milliseconds. This time can jump when the clock of the computer is set. */
@@ -225,6 +221,9 @@ export interface Machine<In = AnyMessage> {
   /** Runs as the state machine's last step. Messages sent in this step still go out. */
   readonly onStop?: () => void
 
+  /** The state that every restart must keep for safety, such as an incarnation. See {@link Protocol.make}. */
+  readonly kept?: unknown
+
   /** Only membership protocols have a directory. */
   readonly directory?: Directory
 }
@@ -257,6 +256,10 @@ export interface Traffic<In extends AnyMessage = AnyMessage> {
 
 /** A protocol that a node can run. */
 export interface Protocol<In extends AnyMessage, M extends Machine<In>> extends Traffic<In> {
-  /** @param previous after a restart, the state machine that is being replaced. Its state may be invalid */
-  readonly make: (context: ProtocolContext<In>, previous: M | undefined) => M
+  /**
+   * @param previous the state machine that is being replaced. The node passes it only after the first defect in a row,
+   *   because its state may be the cause of further defects
+   * @param kept the {@link Machine.kept} state of the replaced state machine. The node passes it after every defect
+   */
+  readonly make: (context: ProtocolContext<In>, previous: M | undefined, kept: M["kept"] | undefined) => M
 }

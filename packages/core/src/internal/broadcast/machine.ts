@@ -46,8 +46,8 @@ interface Publication {
   readonly onPublished: (result: Public.PublishResult) => void
 }
 
-/** The state that the new state machine takes over after a restart. */
-interface Snapshot {
+/** The state that every restart keeps. Without the ids in `store`, the node would deliver rumors a second time. */
+interface Kept {
   /** The start time of the node. A restart does not change it. */
   readonly startedAt: number
   readonly slept: number
@@ -60,7 +60,8 @@ interface Snapshot {
 class BroadcastMachine implements Public.BroadcastMachine {
   readonly #environment: Environment
   readonly #startedAt: number
-  #previous: Snapshot | undefined
+  /** The rumors from before a restart, until `start` has restored them. */
+  #inherited: Iterable<HeldRumor>
   readonly #strategies: ActiveStrategies
   readonly #requests: PendingRequests
   readonly #publishRate: PublishRate
@@ -79,20 +80,26 @@ class BroadcastMachine implements Public.BroadcastMachine {
   /** Whether a timer for the next signature is set. New rumors wait for this timer. */
   #isBatching = false
 
-  constructor(context: ProtocolContext<Message>, options: Public.Options, previous: Snapshot | undefined) {
-    const clock = new RumorClock(context, previous?.slept ?? 0)
-    const counts = previous?.counts ?? new SpreadCounts(options.onStrategy ?? (() => {}))
+  constructor(
+    context: ProtocolContext<Message>,
+    options: Public.Options,
+    previous: Kept | undefined,
+    kept: Kept | undefined
+  ) {
+    const clock = new RumorClock(context, kept?.slept ?? 0)
+    const counts = kept?.counts ?? new SpreadCounts(options.onStrategy ?? (() => {}))
     const environment = {
       ...{ context, options, clock, counts },
       store: new RumorStore(options, clock.now, randomUint32(context.random)),
       sender: new RumorSender(context, clock)
     }
     this.#environment = environment
-    this.#previous = previous
-    this.#startedAt = previous?.startedAt ?? clock.now
-    this.#unreachable = new Set(previous?.unreachable)
+    if (kept !== undefined) environment.store.inherit(kept.store)
+    this.#inherited = previous?.store.held() ?? none
+    this.#startedAt = kept?.startedAt ?? clock.now
+    this.#unreachable = new Set(kept?.unreachable)
     this.#process = fnv1a(`${context.id} ${context.address} ${context.wallClock}`)
-    this.#signed = previous?.signed ?? (options.proofs && new SignedRumors(options.proofs, this.#process))
+    this.#signed = kept?.signed ?? (options.proofs && new SignedRumors(options.proofs, this.#process))
     this.#publishRate = new PublishRate(options, clock.now)
     this.#strategies = new ActiveStrategies(environment, new LazyPush(environment))
     this.#requests = new PendingRequests(
@@ -102,7 +109,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
     )
   }
 
-  snapshot(): Snapshot {
+  get kept(): Kept {
     const { clock, counts, store } = this.#environment
     const { slept } = clock
     return { startedAt: this.#startedAt, slept, store, counts, unreachable: this.#unreachable, signed: this.#signed }
@@ -126,26 +133,18 @@ class BroadcastMachine implements Public.BroadcastMachine {
   // ---------------------------------------------------------------------------
 
   start(): void {
-    const { options } = this.#environment
+    const { options, store } = this.#environment
     if (options.antiEntropy !== "off") {
       this.#antiEntropy = new AntiEntropy(this.#environment, this.#requests)
     }
     this.updateTopics()
-    if (this.#previous !== undefined) this.#inherit(this.#previous.store)
-    this.#previous = undefined
+    for (const { rumor } of this.#inherited) {
+      store.restore({ rumor, strategy: this.#strategies.ofRumor(rumor.topic, rumor.strategy) })
+    }
+    this.#inherited = none
     this.#publishBatch()
     this.#requestSweep()
     this.#antiEntropy?.request()
-  }
-
-  #inherit(previous: RumorStore): void {
-    const { context, store } = this.#environment
-    store.inherit(previous)
-    // discard the stored rumors after a second consecutive defect, because one of them may be the cause
-    if (context.restarts > 1) return
-    for (const { rumor } of previous.held()) {
-      store.restore({ rumor, strategy: this.#strategies.ofRumor(rumor.topic, rumor.strategy) })
-    }
   }
 
   /** Pushes this node's latest rumors once more, in case no other node has received them yet. */
@@ -541,6 +540,7 @@ export const makeProtocol = (options: Public.Options): Protocol<Message, Public.
   // a stranger gets only announcements for an `IWant`.
   fromAnyone: ["Rumor", "IWant", "Feedback", "PullRequest"],
   probes: ["IWant"],
-  make: (context, previous) =>
-    new BroadcastMachine(context, options, previous instanceof BroadcastMachine ? previous.snapshot() : undefined)
+  // the casts are safe, because this protocol makes state machines of a single class
+  make: (context, previous, kept) =>
+    new BroadcastMachine(context, options, previous?.kept as Kept | undefined, kept as Kept | undefined)
 })

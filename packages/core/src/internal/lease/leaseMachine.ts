@@ -10,7 +10,7 @@
  *   new fencing token.
  */
 import { fnv1a } from "../base/hash.ts"
-import type { Machine, Protocol, ProtocolContext, Sender } from "../base/protocol.ts"
+import type { Machine, Peer, Protocol, ProtocolContext, Sender } from "../base/protocol.ts"
 import {
   leaseActions,
   type LeaseRequest,
@@ -81,8 +81,8 @@ const maxTransmissions = 5
 const maxAttempts = 2
 
 /**
- * Number of bytes reserved in a message for everything except the lease names. The reserve includes space for two node
- * names.
+ * Number of bytes reserved in a message for everything except the lease names. The reserve includes space for the name
+ * of a holder.
  */
 const overhead = 320
 
@@ -108,7 +108,8 @@ interface State {
 export class LeaseMachine implements Machine<Message> {
   readonly #context: ProtocolContext<Message>
   readonly #options: Options
-  readonly #isVoter: boolean
+  /** The voters in an order on which all nodes agree. */
+  readonly #seats: ReadonlyArray<string>
   /** Hash of the options that all nodes must share. */
   readonly #settings: number
   readonly state: State
@@ -127,22 +128,30 @@ export class LeaseMachine implements Machine<Message> {
   /** The last time that a majority of the voters answered. */
   #lastMajorityAt: number
 
-  constructor(context: ProtocolContext<Message>, options: Options, previous: LeaseMachine | undefined) {
+  constructor(
+    context: ProtocolContext<Message>,
+    options: Options,
+    previous: LeaseMachine | undefined,
+    kept: ReadonlyArray<string> = []
+  ) {
     this.#context = context
     this.#options = options
-    this.#isVoter = options.voters.includes(context.id)
-    this.#settings = fnv1a(JSON.stringify([options.duration, ...options.voters.toSorted()]))
+    this.#seats = options.voters.toSorted()
+    this.#settings = fnv1a(JSON.stringify([options.duration, ...this.#seats]))
     this.#lastMajorityAt = context.now
-    // start with an empty state after two consecutive defects, because the state may have caused them
-    const kept = context.restarts <= 1 ? previous?.state : undefined
-    this.#abandoned = kept === undefined ? [...previous?.state.holdings.keys() ?? []] : []
-    this.state = kept ?? {
+    this.#abandoned = previous === undefined ? kept : []
+    this.state = previous?.state ?? {
       holdings: new Map(),
       voter: new Voter(options.duration, context.now, options.unixTime()),
       session: Math.floor(context.random.nextDoubleUnsafe() * 2 ** 48),
       sequence: 0,
       token: 0
     }
+  }
+
+  /** The leases that the next state machine reports as lost, if it starts with an empty state. */
+  get kept(): ReadonlyArray<string> {
+    return [...this.state.holdings.keys()]
   }
 
   start(): void {
@@ -174,11 +183,8 @@ export class LeaseMachine implements Machine<Message> {
     return now < expiresAt && unixTime < expiresAtUnix
   }
 
-  /**
-   * Removes the leases that have ended. Every step calls this function first, so that a late answer cannot extend an
-   * expired lease.
-   */
-  #expire(): void {
+  /** Removes the leases that have ended, so that a late answer cannot extend them. */
+  onStepStart(): void {
     const { holdings } = this.state
     const lost: Array<string> = []
     for (const holding of holdings.values()) {
@@ -201,7 +207,6 @@ export class LeaseMachine implements Machine<Message> {
     for (const { expiresAt } of this.state.holdings.values()) next = Math.min(next, expiresAt)
     this.#context.setTimer(Math.max(0, next - this.#context.now), () => {
       this.#hasTimer = false
-      this.#expire()
       this.#setTimer()
     })
   }
@@ -235,7 +240,6 @@ export class LeaseMachine implements Machine<Message> {
    * for a lease, the lease counts as refused.
    */
   acquire(names: ReadonlyArray<string>, complete: (result: Acquired) => void): void {
-    this.#expire()
     const { holdings } = this.state
     const held = names.filter((name) => holdings.has(name))
     const wanted = names.filter((name) => !holdings.has(name) && !this.#acquiring.has(name))
@@ -277,7 +281,6 @@ export class LeaseMachine implements Machine<Message> {
 
   /** Extends leases that this node holds. */
   refresh(names: ReadonlyArray<string>, complete: (result: Refreshed) => void): void {
-    this.#expire()
     const tokens = new Map<string, number>()
     for (const name of names) {
       const holding = this.state.holdings.get(name)
@@ -299,7 +302,6 @@ export class LeaseMachine implements Machine<Message> {
    * answer in time.
    */
   release(names: ReadonlyArray<string>, complete: () => void): void {
-    this.#expire()
     const held = names.filter((name) => this.state.holdings.has(name))
     const asked = names.filter((name) => this.#acquiring.has(name))
     if (held.length + asked.length === 0) return complete()
@@ -334,13 +336,13 @@ export class LeaseMachine implements Machine<Message> {
     tokens: ReadonlyMap<string, number>,
     onEnd: (rounds: ReadonlyArray<Round>) => void
   ): void {
-    const { id, maxDatagramSize, now } = this.#context
+    const { maxDatagramSize, now } = this.#context
     const { session } = this.state
     const rounds = split([...tokens.keys()], Math.min(maxLeaseNamesSize, maxDatagramSize - overhead)).map(
       ({ names, packed }) => {
         const request: LeaseRequest = {
           _tag: "LeaseRequest",
-          ...{ sender: id, session, sequence: ++this.state.sequence, settings: this.#settings },
+          ...{ session, sequence: ++this.state.sequence, settings: this.#settings },
           ...{ action: leaseActions[action], token: this.state.token, names: packed }
         }
         const own = new Map(names.map((name) => [name, tokens.get(name)!]))
@@ -372,7 +374,7 @@ export class LeaseMachine implements Machine<Message> {
     for (const voter of round.missing) {
       if (voter === id) {
         const names = unpackLeaseNames(round.request.names)!
-        const ballot = this.state.voter.vote(round.request, names, now)
+        const ballot = this.state.voter.vote(id, round.request, names, now)
         if (ballot !== undefined) this.#count(round, id, ballot)
       } else {
         const member = members.get(voter)
@@ -381,7 +383,6 @@ export class LeaseMachine implements Machine<Message> {
     }
     if (round.isDecided) return this.#endRound(round)
     this.#context.setTimer(this.#options.duration * roundTime / maxTransmissions, () => {
-      this.#expire()
       this.#transmit(round, transmissions - 1)
     })
   }
@@ -410,19 +411,19 @@ export class LeaseMachine implements Machine<Message> {
   // messages
   // ---------------------------------------------------------------------------
 
-  receive(_sender: Sender, message: Message): void {
-    this.#expire()
+  receive({ member }: Sender, message: Message): void {
+    const sender = member!
     switch (message._tag) {
       case "LeaseRequest":
-        return this.#receiveRequest(message)
+        return this.#receiveRequest(sender, message)
       case "LeaseResponse":
-        return this.#receiveResponse(message)
+        return this.#receiveResponse(sender.id, message)
       case "LeaseMismatch": {
-        const { duration, sender, voters } = message
+        const { duration, voters } = message
         const own = this.#options
         return this.#context.warn(
-          `lease settings ${sender}`,
-          `${sender} refuses to vote for leases of this node. Its voters are ${
+          `lease settings ${sender.id}`,
+          `${sender.id} refuses to vote for leases of this node. Its voters are ${
             voters.join(", ")
           }, and its leases last ${duration} ms. ` +
             `The voters of this node are ${
@@ -430,7 +431,6 @@ export class LeaseMachine implements Machine<Message> {
             }, and its leases last ${own.duration} ms. Give all nodes the same options`
         )
       }
-      default:
     }
   }
 
@@ -441,37 +441,35 @@ export class LeaseMachine implements Machine<Message> {
     return token > this.#options.unixTime() + maxTokenAhead
   }
 
-  #receiveRequest(request: LeaseRequest): void {
-    const { id, members, now } = this.#context
+  #receiveRequest(sender: Peer, request: LeaseRequest): void {
+    const { id, now } = this.#context
     const { duration, voters } = this.#options
-    // reply to the member's advertised address, which may differ from the source address of the datagram
-    const sender = members.get(request.sender)
-    if (sender === undefined) return this.#context.count("drops", "Stranger")
     if (request.settings !== this.#settings) {
-      return this.#context.send(sender.address, { _tag: "LeaseMismatch", sender: id, voters, duration })
+      return this.#context.send(sender.address, { _tag: "LeaseMismatch", voters, duration })
     }
     if (this.#isAhead(request.token)) return this.#context.count("drops", "FutureToken")
     const names = unpackLeaseNames(request.names)
     if (names === undefined) return this.#context.count("drops", "Malformed")
-    const ballot = this.#isVoter ? this.state.voter.vote(request, names, now) : undefined
+    const seat = this.#seats.indexOf(id)
+    const ballot = seat === -1 ? undefined : this.state.voter.vote(sender.id, request, names, now)
     if (ballot === undefined) return
     const { holder, refused, token } = ballot
     this.#context.send(sender.address, {
       _tag: "LeaseResponse",
-      ...{ sender: id, session: request.session, sequence: request.sequence },
+      ...{ seat, session: request.session, sequence: request.sequence },
       ...(refused.length === 0 ? undefined : { refused: packLeaseNames(refused) }),
       ...(holder === undefined ? undefined : { holder }),
       ...(token === undefined ? undefined : { token })
     })
   }
 
-  #receiveResponse({ holder, refused, sender, sequence, session, token }: LeaseResponse): void {
+  #receiveResponse(sender: string, { holder, refused, seat, sequence, session, token }: LeaseResponse): void {
     const names = refused === undefined ? [] : unpackLeaseNames(refused)
     if (names === undefined) return this.#context.count("drops", "Malformed")
     if (token !== undefined && this.#isAhead(token)) return this.#context.count("drops", "FutureToken")
     const round = this.#rounds.get(sequence)?.round
     // the round may have ended, or may belong to an earlier process that had the same node name
-    if (round === undefined || session !== this.state.session || !this.#options.voters.includes(sender)) return
+    if (round === undefined || session !== this.state.session || this.#seats[seat] !== sender) return
     this.#count(round, sender, { refused: names, holder, token })
     if (round.isDecided) this.#endRound(round)
   }
@@ -492,5 +490,5 @@ export const makeProtocol = (options: Options): Protocol<Message, LeaseMachine> 
   name: "lease",
   messages: Message,
   accepts: "Proven",
-  make: (context, previous) => new LeaseMachine(context, options, previous)
+  make: (context, previous, kept) => new LeaseMachine(context, options, previous, kept)
 })

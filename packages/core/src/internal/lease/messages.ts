@@ -111,7 +111,6 @@ export const leaseActions = { acquire: 0, refresh: 1, release: 2 } as const
 
 /** Asks a voter to grant, extend or release leases for the sender. */
 export const LeaseRequest = Schema.TaggedStruct("LeaseRequest", {
-  sender: NodeId.pipe(fieldId(1)),
   /** A random number that identifies the process of the sender. */
   session: Incarnation.pipe(fieldId(2)),
   /** Number of this request within the session. A voter ignores requests that arrive late. */
@@ -137,8 +136,6 @@ export type LeaseRequest = typeof LeaseRequest.Type
  * all names that are not in `refused`.
  */
 export const LeaseResponse = Schema.TaggedStruct("LeaseResponse", {
-  /** The voter. */
-  sender: NodeId.pipe(fieldId(1)),
   session: Incarnation.pipe(fieldId(2)),
   sequence: Uint32.pipe(fieldId(3)),
   /** Packed by {@link packLeaseNames}. */
@@ -148,7 +145,12 @@ export const LeaseResponse = Schema.TaggedStruct("LeaseResponse", {
   /**
    * The highest token that the voter knows for the refused names. Only present if the token of the request was too low.
    */
-  token: Schema.optionalKey(FencingToken).pipe(fieldId(6))
+  token: Schema.optionalKey(FencingToken).pipe(fieldId(6)),
+  /**
+   * The position of the voter in the sorted list of voters. A vote counts only if this seat belongs to its sender.
+   * Otherwise a voter that takes over the address of another voter could be counted under both names.
+   */
+  seat: Uint32.pipe(fieldId(7))
 })
 
 /** @since 0.1.0 */
@@ -156,7 +158,6 @@ export type LeaseResponse = typeof LeaseResponse.Type
 
 /** Refuses a {@link LeaseRequest}, because the requester's settings differ from the voter's. */
 export const LeaseMismatch = Schema.TaggedStruct("LeaseMismatch", {
-  sender: NodeId.pipe(fieldId(1)),
   /** The voters that the sender is configured with. */
   voters: Schema.Array(NodeId).check(Schema.isMaxLength(maxVoters)).pipe(fieldId(2)),
   /** The lease duration that the sender is configured with, in milliseconds. */

@@ -69,9 +69,10 @@ export class Voter {
     this.#silentUntil = now + this.#promise
   }
 
-  /** Answers a request. Returns `undefined` while the voter is silent. */
+  /** Answers the request of the member `sender`. Returns `undefined` while the voter is silent. */
   vote(
-    { action, sender, sequence, session, token }: LeaseRequest,
+    sender: string,
+    { action, sequence, session, token }: LeaseRequest,
     names: ReadonlyArray<string>,
     now: number
   ): Ballot | undefined {

@@ -47,8 +47,8 @@ export class Admission {
     this.#rules = rules
   }
 
-  #isAdmitted(subject: Subject): boolean {
-    return !this.#state.defences.admission || this.#state.table.get(keyOf(subject)) !== undefined
+  isAdmitted(subject: Subject): boolean {
+    return this.#state.table.get(keyOf(subject)) !== undefined
   }
 
   isStranger(address: Address): boolean {
@@ -62,7 +62,7 @@ export class Admission {
 
   /** Handles an update that this node has not requested. `from` is the address of the claimed sender. */
   receive(from: Address, update: MemberUpdate, source: Source, encoded?: Uint8Array): void {
-    if (this.#isAdmitted(update)) return this.#rules.receive(update, source, encoded)
+    if (this.isAdmitted(update)) return this.#rules.receive(update, source, encoded)
     const { context, table, verifier } = this.#state
     // copy the update, because a reference would keep the whole datagram in memory
     const copy = encoded !== undefined && encoded.length <= context.maxDatagramSize ? encoded.slice() : undefined
@@ -84,7 +84,7 @@ export class Admission {
       this.#candidates.set(subject.address, subject.id)
       onVerified()
     }
-    if (this.#isAdmitted(subject) || this.#candidates.get(subject.address) === subject.id) return accept()
+    if (this.isAdmitted(subject) || this.#candidates.get(subject.address) === subject.id) return accept()
     if (from === subject.address) return verifier.probe(subject, accept)
     if (table.liveAt(from) !== undefined) return verifier.ask(from, subject, accept)
     verifier.probe(subject, () => {
@@ -104,10 +104,10 @@ export class Admission {
     const joiner = joinerOf(request)
     if (joiner === undefined) {
       // a member can share its host with other processes, so also check the name in a sync
-      const isNamed = request._tag !== "SyncRequest" || this.#isAdmitted(request)
+      const isNamed = request._tag !== "SyncRequest" || this.isAdmitted(request)
       return decide(isMember && isNamed ? "Serve" : this.#challenge())
     }
-    if (isMember && this.#isAdmitted(joiner)) return decide("Serve")
+    if (isMember && this.isAdmitted(joiner)) return decide("Serve")
     this.#probeJoiner(host, joiner, decide)
   }
 
@@ -118,19 +118,19 @@ export class Admission {
       waiting?.(verdict)
       waiting = undefined
     }
-    const timer = this.#state.setTimer(probeTimeout, () => end(this.#challenge()))
+    const timer = this.#state.context.setTimer(probeTimeout, () => end(this.#challenge()))
     this.#state.verifier.probe(joiner, () => {
       timer.cancel()
       this.#admit(host, joiner)
       // Respond even if the update rules refuse the node, because the response contains the reason.
       // The timer lets nodes that answer at the same time find each other in their responses.
-      this.#state.setTimer(0, () => end("Serve"))
+      this.#state.context.setTimer(0, () => end("Serve"))
     }, { isRequester: true })
   }
 
   #admit(host: string, alive: MemberUpdate): void {
     if (this.#state.table.get(keyOf(alive)) === undefined) this.#rules.receive(alive, "gossip")
-    if (this.#isAdmitted(alive)) this.#hosts.set(host, keyOf(alive))
+    if (this.isAdmitted(alive)) this.#hosts.set(host, keyOf(alive))
   }
 
   #cookie(age: number): number {
@@ -144,12 +144,12 @@ export class Admission {
   #onIntroduction(host: string, { cookie, self }: typeof Introduction.Type): "Refuse" | Message {
     const { context, now } = this.#state
     const isValid = cookie === this.#cookie(0) || cookie === this.#cookie(1)
-    if (!isValid || !this.#isAdmitted(self) && !this.#unreachable.take(host, 1, now)) {
+    if (!isValid || !this.isAdmitted(self) && !this.#unreachable.take(host, 1, now)) {
       context.count("drops", "Unverified")
       return "Refuse"
     }
     this.#admit(host, self)
-    return { _tag: "Verified", nonce: cookie, known: this.#isAdmitted(self) ? 1 : 0 }
+    return { _tag: "Verified", nonce: cookie, known: this.isAdmitted(self) ? 1 : 0 }
   }
 
   introduction(cookie: number): Message | undefined {

@@ -73,7 +73,7 @@ export class Forgetting {
     if (this.#isRepeating) return
     this.#isRepeating = true
     const delay = repeatInterval * (0.5 + this.#state.context.random.nextDoubleUnsafe())
-    this.#state.setTimer(delay, () => {
+    this.#state.context.setTimer(delay, () => {
       this.#isRepeating = false
       this.#repeat()
     })
@@ -99,7 +99,7 @@ export class Forgetting {
   // ---------------------------------------------------------------------------
 
   startReaping(): void {
-    this.#state.setTimer(Math.max(1000, this.#state.settings.deadRetention / 60), () => {
+    this.#state.context.setTimer(Math.max(1000, this.#state.settings.deadRetention / 60), () => {
       this.startReaping()
       this.reap()
     })

@@ -7,7 +7,7 @@ import type { ProtocolContext, Sender } from "../base/protocol.ts"
 import type { FailureDetector, Verdicts } from "./failureDetector.ts"
 import type { SeedQuery } from "./joining.ts"
 import { BaseMachine, type MembershipMachine, type NodeOptions } from "./machine.ts"
-import type { MembershipState, Source } from "./membershipState.ts"
+import type { Kept, MembershipState, Source } from "./membershipState.ts"
 import { type Entry, keyOf } from "./memberTable.ts"
 import type { MemberUpdate } from "./messages.ts"
 import type { Message } from "./protocol.ts"
@@ -40,9 +40,10 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
     settings: GossipMachineSettings & { readonly pauseTolerance: number },
     options: NodeOptions,
     makeDetector: MakeDetector<D>,
-    previous: MembershipMachine | undefined
+    previous: MembershipMachine | undefined,
+    kept: Kept | undefined
   ) {
-    super(context, settings, { ...options, pauseTolerance: settings.pauseTolerance }, previous)
+    super(context, settings, { ...options, pauseTolerance: settings.pauseTolerance }, previous, kept)
     const { joining, rules, state } = this
     this.#gossip = new UpdateGossip(state, settings, () => this.lifecycle.completeLeaveIfSent())
     this.#sync = new TableSync({
@@ -69,7 +70,6 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
   // ---------------------------------------------------------------------------
 
   receive({ address: from }: Sender, message: Message, encoded: Uint8Array): void {
-    this.state.beginStep()
     switch (message._tag) {
       case "Alive":
       case "Suspect":
@@ -98,7 +98,6 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
   }
 
   respond({ address: from }: Sender, message: Message, limit: number): Message | undefined {
-    this.state.beginStep()
     return message._tag === "SyncRequest"
       ? this.#sync.respond(message, limit)
       : this.detector.respond(from, message, limit)

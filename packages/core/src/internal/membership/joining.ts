@@ -392,7 +392,7 @@ export class Joining {
     context.log("Warn", `no seed answered, trying again in ${(delay / 1000).toFixed(1)} s: ${problems.join(", ")}`)
     this.#isRetrying = true
     const retry = ++this.#retries
-    this.#state.setTimer(delay, () => {
+    this.#state.context.setTimer(delay, () => {
       // ignore this timer if another failed attempt has set a newer one
       if (retry !== this.#retries) return
       this.#isRetrying = false

@@ -1,7 +1,7 @@
 /**
  * The code that all membership protocols share: the member table, joining, leaving and removing members.
  *
- * `gossipMachine.ts` extends it for Swim and Heartbeat, and `majority/busMachine.ts` for ClusterBus.
+ * `gossipMachine.ts` extends it for Swim and Heartbeat, and `bus/busMachine.ts` for ClusterBus.
  */
 import type { Address } from "../../Address.ts"
 import type { AnyMessage } from "../base/codec.ts"
@@ -13,7 +13,7 @@ import { Joining, type OnJoined, type SeedQuery } from "./joining.ts"
 import { Lifecycle, type Participation } from "./lifecycle.ts"
 import { isLive, type Member } from "./member.ts"
 import type { MembershipEvent } from "./membershipEvent.ts"
-import { type Defences, type Handlers, MembershipState, type Source } from "./membershipState.ts"
+import { type Handlers, type Kept, MembershipState, type Source } from "./membershipState.ts"
 import type { Entry } from "./memberTable.ts"
 import { sizeOf, updatesOf } from "./memberUpdate.ts"
 import { maxMemberUpdates, type MemberUpdate } from "./messages.ts"
@@ -27,7 +27,8 @@ export interface NodeOptions {
   readonly seeds: ReadonlyArray<Address>
   readonly metadata: Uint8Array
   readonly identity?: NodeIdentity | undefined
-  readonly defences: Defences
+  /** A random text from which the node derives unpredictable nonces. */
+  readonly secret: string
   /** Called with each event, after the step in which it happened. */
   readonly onEvent: (event: MembershipEvent) => void
 }
@@ -35,6 +36,7 @@ export interface NodeOptions {
 /** A running membership protocol, as `Membership` uses it. */
 export interface MembershipMachine extends Machine<Message> {
   readonly self: Member
+  readonly kept: Kept
   /** Returns all members, this node included. Each name occurs only once. */
   readonly members: () => Array<Member>
   readonly member: (id: string) => Member | undefined
@@ -81,13 +83,14 @@ export abstract class BaseMachine implements MembershipMachine, Directory, Handl
     context: ProtocolContext<Message>,
     settings: Settings,
     options: NodeOptions & { readonly votes?: boolean; readonly pauseTolerance: number },
-    previous: MembershipMachine | undefined
+    previous: MembershipMachine | undefined,
+    kept: Kept | undefined
   ) {
     this.context = context
     this.state = new MembershipState(
       context,
       settings,
-      { votes: true, ...options, previous },
+      { votes: true, ...options, kept },
       this,
       (entry) => this.#forgetting.remove(entry)
     )
@@ -96,12 +99,11 @@ export abstract class BaseMachine implements MembershipMachine, Directory, Handl
     this.#forgetting = new Forgetting(this.state, this.rules, this)
     this.joining = new Joining(this.state, this.#forgetting, {
       seeds: options.seeds,
-      formerPeers: previous?.members().filter((member) => isLive(member) && member.id !== context.id) ?? [],
+      formerPeers: kept?.peers ?? [],
       contact: (to, query) => this.contact(to, query)
     })
     this.lifecycle = new Lifecycle(this.state, this.rules, this.#forgetting, this.joining, this)
-    // after the second restart in a row, start without the old table, because the table may have caused the defect
-    this.#known = previous === undefined ? undefined : context.restarts === 1 ? previous.updates() : []
+    this.#known = kept && (previous?.updates() ?? [])
   }
 
   // ---------------------------------------------------------------------------
@@ -149,6 +151,15 @@ export abstract class BaseMachine implements MembershipMachine, Directory, Handl
 
   start(): void {
     this.lifecycle.start(this.#known)
+  }
+
+  onStepStart(): void {
+    this.state.detectPause()
+  }
+
+  get kept(): Kept {
+    const { hasLeft, self } = this
+    return { self, hasLeft, peers: this.members().filter((member) => isLive(member) && member.id !== self.id) }
   }
 
   onStop(): void {

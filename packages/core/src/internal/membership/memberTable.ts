@@ -141,17 +141,12 @@ export class MemberTable {
   readonly #capacity: number
   /** Removes a member from the table and from all other state of the node. */
   readonly evict: (entry: Entry) => void
-  readonly #protectsNames: boolean
   #claims = 0
   #hash = 0
   readonly #buckets = new Uint32Array(bucketCount)
 
-  /**
-   * @param evict removes a member to make space in the table
-   * @param protectsNames whether the first claim of a name always wins, until its member fails a probe
-   */
-  constructor(capacity: number, evict: (entry: Entry) => void = (entry) => this.remove(entry), protectsNames = false) {
-    this.#protectsNames = protectsNames
+  /** @param evict removes a member to make space in the table */
+  constructor(capacity: number, evict: (entry: Entry) => void = (entry) => this.remove(entry)) {
     this.#capacity = capacity
     this.evict = evict
   }
@@ -295,8 +290,8 @@ export class MemberTable {
       }
       if (this.#entries.size >= this.#capacity && !this.#evictOne(this.#gone)) return "Full"
       const added = new Entry(key, received, since)
-      added.claim = this.#claimOf(received, since)
-      added.isReserved = this.#protectsNames && added.isGone
+      added.claim = this.claimOf(received, since)
+      added.isReserved = added.isGone
       if (!added.isGone) added.contestableUntil = since + sameTime
       this.#entries.set(key, added)
       const others = this.#byId.get(received.id)
@@ -312,9 +307,9 @@ export class MemberTable {
       merged.forgotten !== before.forgotten
     const isBack = entry.isGone && !isGone(merged.status)
     if (isBack && since - entry.changedAt > sameTime) entry.aliveSince = since
-    if (isBack && !entry.isReserved && since - entry.changedAt > sameTime) entry.claim = this.#claimOf(merged, since)
+    if (isBack && !entry.isReserved && since - entry.changedAt > sameTime) entry.claim = this.claimOf(merged, since)
     if (entry.isGone !== isGone(merged.status)) {
-      entry.isReserved = this.#protectsNames && !isBack && !entry.isDoubted && !entry.isPinned
+      entry.isReserved = !isBack && !entry.isDoubted && !entry.isPinned
     }
     entry.set(merged)
     if (isNewStanding) entry.changedAt = since
@@ -322,8 +317,8 @@ export class MemberTable {
     return { entry, before, isNewStanding }
   }
 
-  #claimOf({ id, incarnation }: MemberState, now: number): number {
-    if (!this.#protectsNames) return 0
+  /** Returns the rank of a claim to a name. The first claim wins, until its member fails a probe. */
+  claimOf({ id, incarnation }: MemberState, now: number): number {
     const simultaneous = this.named(id).find(({ contestableUntil, state }) =>
       now <= contestableUntil && Math.abs(state.incarnation - incarnation) <= sameTime
     )

@@ -1,7 +1,7 @@
 /** State and operations that the parts of a membership protocol share. */
 import type { Address } from "../../Address.ts"
 import { wireVersion } from "../base/formatVersion.ts"
-import type { ProtocolContext, Recipient, Timer } from "../base/protocol.ts"
+import type { ProtocolContext, Recipient } from "../base/protocol.ts"
 import { type NodeIdentity, signUpdate } from "./identity/signedContent.ts"
 import type { Member } from "./member.ts"
 import type { MembershipEvent } from "./membershipEvent.ts"
@@ -56,17 +56,16 @@ export interface Handlers {
   readonly probeTime: number
 }
 
-/** The defences that this node uses. Only tests turn them off: see `DisabledDefences`. */
-export interface Defences {
-  readonly admission: boolean
-  readonly names: boolean
-  readonly responses: boolean
-  /** A random text from which the node derives nonces and cookies. */
-  readonly secret: string
+/** The state that every restart of the state machine keeps. */
+export interface Kept {
+  readonly self: Member
+  readonly hasLeft: boolean
+  /** The live members, through which the node joins again. */
+  readonly peers: ReadonlyArray<Member>
 }
 
 export interface StateOptions {
-  readonly defences: Defences
+  readonly secret: string
   readonly metadata: Uint8Array
   readonly identity?: NodeIdentity | undefined
   /** Whether this node counts for a quorum. */
@@ -74,8 +73,7 @@ export interface StateOptions {
   /** If a timer is late by more than this many milliseconds, the process counts as paused. */
   readonly pauseTolerance: number
   readonly onEvent: (event: MembershipEvent) => void
-  /** The state of this node before a restart of the state machine. */
-  readonly previous: { readonly self: Member; readonly hasLeft: boolean } | undefined
+  readonly kept: Kept | undefined
 }
 
 export class MembershipState {
@@ -86,7 +84,7 @@ export class MembershipState {
   readonly votes: boolean
   readonly identity: NodeIdentity | undefined
   readonly pauseDetector: PauseDetector
-  readonly defences: Defences
+  readonly secret: string
   readonly verifier: Verifier = new Verifier(this)
   /** Number of requests of the membership protocol that have no result yet. */
   openRequests = 0
@@ -112,30 +110,30 @@ export class MembershipState {
   constructor(
     context: ProtocolContext<Message>,
     settings: Settings,
-    { defences, identity, metadata, onEvent, pauseTolerance, previous, votes }: StateOptions,
+    { identity, kept, metadata, onEvent, pauseTolerance, secret, votes }: StateOptions,
     handlers: Handlers,
     evict: (entry: Entry) => void
   ) {
     this.context = context
     this.settings = settings
-    this.metadata = previous?.self.metadata ?? metadata
+    this.metadata = kept?.self.metadata ?? metadata
     this.votes = votes
     this.identity = identity
-    this.defences = defences
+    this.secret = secret
     this.pauseDetector = new PauseDetector(pauseTolerance)
     this.#onEvent = onEvent
     this.#handlers = handlers
     this.#lastStepAt = context.now
-    this.table = new MemberTable(settings.maxMembers, evict, defences.names)
+    this.table = new MemberTable(settings.maxMembers, evict)
     // under `TestClock` the time starts at 0, which is not a valid incarnation
-    const incarnation = Math.max(Math.floor(context.wallClock), (previous?.self.incarnation ?? 0) + 1)
+    const incarnation = Math.max(Math.floor(context.wallClock), (kept?.self.incarnation ?? 0) + 1)
     const change = this.table.apply(this.alive(incarnation), context.now)
     if (change === undefined || typeof change === "string") {
       throw new Error("the member table has no room for this node")
     }
     this.self = change.entry
     this.self.isPinned = true
-    if (previous?.hasLeft === true) this.phase = "left"
+    if (kept?.hasLeft === true) this.phase = "left"
   }
 
   get now(): number {
@@ -171,8 +169,8 @@ export class MembershipState {
   // steps
   // ---------------------------------------------------------------------------
 
-  /** Detects pauses. Call this method at the start of each step that handles a message from a peer. */
-  beginStep(): void {
+  /** Reacts if the process was paused since the last step. */
+  detectPause(): void {
     const { now } = this.context
     const idle = now - this.#lastStepAt
     this.#lastStepAt = now
@@ -191,18 +189,10 @@ export class MembershipState {
     this.#handlers.onSleep(millis)
   }
 
-  /** Runs an action after a delay in milliseconds. */
-  setTimer(delay: number, action: () => void): Timer {
-    return this.context.setTimer(delay, () => {
-      this.beginStep()
-      action()
-    })
-  }
-
   /** Runs an action after a delay, unless the node has left the cluster by then. */
   setRoundTimer(delay: number, action: () => void): void {
     const joins = this.#joins
-    this.setTimer(delay, () => {
+    this.context.setTimer(delay, () => {
       if (joins === this.#joins && this.phase === "running") action()
     })
   }
@@ -216,7 +206,6 @@ export class MembershipState {
     this.openRequests++
     this.context.request(to, message, (response, problem) => {
       this.openRequests--
-      this.beginStep()
       onResponse(response, problem)
     }, recipient)
   }

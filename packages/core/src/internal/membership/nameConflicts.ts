@@ -80,7 +80,7 @@ export class NameConflicts {
   #probe(entry: Entry): void {
     const dueAt = this.#state.now + interval
     this.#handlers.probe(entry)
-    this.#state.setTimer(interval, () => {
+    this.#state.context.setTimer(interval, () => {
       const claimant = this.#claimants.get(entry)
       if (claimant === undefined || claimant.hasAnswered || claimant.probes === 0) return
       if (this.#state.now - dueAt <= tolerance) claimant.probes--
@@ -110,7 +110,7 @@ export class NameConflicts {
     this.#state.verifier.probe(entry.state, () => {
       probes.unanswered = 0
     })
-    this.#state.setTimer(interval, () => {
+    this.#state.context.setTimer(interval, () => {
       if (this.#state.now - dueAt <= tolerance) probes.unanswered++
       const isContested = this.#isContested(entry)
       if (isContested && probes.unanswered * interval < minProbeTime) return this.#probeReserved(entry, probes)

@@ -147,7 +147,7 @@ export class Suspicions {
   #setTimer(entry: Entry, suspicion: Suspicion): void {
     const timer = suspicion.timer = ++this.#timers
     const at = Math.min(suspicion.deadline, suspicion.checkAt)
-    this.#state.setTimer(Math.max(0, at - this.#state.now), () => this.expire(entry, timer))
+    this.#state.context.setTimer(Math.max(0, at - this.#state.now), () => this.expire(entry, timer))
   }
 
   /** Called when a timer has expired. Checks the suspect, or lets the suspicion expire. */

@@ -109,7 +109,7 @@ export class UpdateGossip {
   #setTimer(delay: number): void {
     if (this.#hasTimer) return
     this.#hasTimer = true
-    this.#state.setTimer(delay, () => {
+    this.#state.context.setTimer(delay, () => {
       this.#hasTimer = false
       this.runRound()
       this.#onRound()

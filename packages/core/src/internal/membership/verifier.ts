@@ -55,7 +55,7 @@ export class Verifier {
 
   /** Derives a 32-bit number from a string. Other nodes cannot predict the number. */
   token(text: string): number {
-    return sha256(encoder.encode(`${this.#state.defences.secret} ${text}`))[0]!
+    return sha256(encoder.encode(`${this.#state.secret} ${text}`))[0]!
   }
 
   /**

@@ -99,8 +99,19 @@ export class Slot implements Endpoint {
     this.#actor = actor
     this.protocol = protocol
     this.onRestart = onRestart
-    this.context = new MachineContext(actor, this, 0)
-    this.machine = protocol.make(this.context, undefined)
+    this.context = new MachineContext(actor, this)
+    this.machine = protocol.make(this.context, undefined, undefined)
+  }
+
+  /** Replaces the state machine after a defect. See {@link Protocol.make}. */
+  replace(isFirstDefect: boolean): void {
+    const { machine, protocol } = this
+    this.context = new MachineContext(this.#actor, this)
+    try {
+      this.machine = protocol.make(this.context, isFirstDefect ? machine : undefined, machine.kept)
+    } catch {
+      this.machine = protocol.make(this.context, undefined, machine.kept)
+    }
   }
 
   /** Returns the state machine for a step, and tells it when the step starts and ends. */
@@ -146,15 +157,13 @@ const stableAfter = 100
 
 /** The {@link ProtocolContext} of a single state machine. A restart creates a new state machine with a new context. */
 class MachineContext implements ProtocolContext {
-  readonly restarts: number
   readonly random: RandomSource
   readonly #slot: Slot
   readonly #actor: Actor
 
-  constructor(actor: Actor, slot: Slot, restarts: number) {
+  constructor(actor: Actor, slot: Slot) {
     this.#actor = actor
     this.#slot = slot
-    this.restarts = restarts
     this.random = actor.options.random
   }
 
@@ -495,8 +504,7 @@ export class Actor implements Host {
     this.link.restart()
     for (const slot of [...this.#slots]) {
       const previous = slot.machine
-      slot.context = new MachineContext(this, slot, this.#restarts)
-      slot.machine = successor(slot, previous)
+      slot.replace(this.#restarts === 1)
       this.#start(slot)
       this.#endStep()
       slot.onRestart(previous, slot.machine)
@@ -527,15 +535,5 @@ export class Actor implements Host {
       Deferred.doneUnsafe(completion, Effect.fail(error))
     }
     this.#commands.clear()
-  }
-}
-
-// Creates the state machine that replaces `previous`. If that fails, starts without the old state, because the state
-// may have caused the defect.
-const successor = ({ context, protocol }: Slot, previous: Machine): Machine => {
-  try {
-    return protocol.make(context, previous)
-  } catch {
-    return protocol.make(context, undefined)
   }
 }

@@ -9,7 +9,6 @@
 import type { Address } from "../../Address.ts"
 import { Reader, Writer } from "../base/bytes.ts"
 import { codecOf } from "../base/codec.ts"
-import { maxNodeIdSize } from "../base/fields.ts"
 import { RecentMap } from "../base/recentMap.ts"
 import type { ReplicatedCollection } from "./collection.ts"
 import type { ReplicaContext } from "./context.ts"
@@ -23,9 +22,6 @@ const maxSessions = 8
 
 /** Number of peers to which a node sends a summary after a clock correction. */
 const defaultGreeted = 4
-
-/** Maximum number of peers that a node asks for their clocks at the same time. */
-const maxClockRequests = 8
 
 /** Maximum number of entries in `#pauses`, and in `#equalPairs`. */
 const maxPairs = 1024
@@ -68,8 +64,6 @@ export class AntiEntropy {
    */
   readonly #equalPairs = new RecentMap<string, { readonly own: number; readonly theirs: number }>(maxPairs)
   #rotation = 0
-  /** The peers that this node is asking for their clocks. */
-  readonly #clockRequests = new Set<string>()
 
   constructor(context: ReplicaContext, collections: ReadonlyMap<string, ReplicatedCollection>) {
     this.#context = context
@@ -92,13 +86,17 @@ export class AntiEntropy {
     if (summary !== undefined) node.send(to, summary)
   }
 
+  /** Whether any datagram can carry a summary. With identities it cannot, because it does not prove its sender. */
+  get canPiggyback(): boolean {
+    return this.#context.selector.acceptsAnyPeer === true && this.#context.proofs === undefined
+  }
+
   /**
    * Returns an encoded summary to add to a datagram that the node is about to send. Returns undefined if it does not
    * fit.
    */
   piggyback(room: number, to: Address): Uint8Array | undefined {
-    const { node, selector } = this.#context
-    if (selector.acceptsAnyPeer !== true || !node.members.hasAddress(to)) return undefined
+    if (!this.canPiggyback || !this.#context.node.members.hasAddress(to)) return undefined
     const summary = this.#nextSummary(room)
     return summary && codecOf(Message).encode(summary)
   }
@@ -109,7 +107,7 @@ export class AntiEntropy {
    */
   #nextSummary(room: number): Summary | undefined {
     const all = [...this.#collections.values()]
-    const count = Math.min(all.length, Math.floor((room - 32 - maxNodeIdSize) / summarySize))
+    const count = Math.min(all.length, Math.floor((room - 32) / summarySize))
     if (count <= 0) return undefined
     const summaries = Array.from({ length: count }, (_, i) => summaryOf(all[(this.#rotation + i) % all.length]!))
     this.#rotation = (this.#rotation + count) % all.length
@@ -119,10 +117,9 @@ export class AntiEntropy {
   #summary(summaries: ReadonlyArray<Uint8Array>): Summary {
     const writer = new Writer(summaries.length * summarySize)
     for (const summary of summaries) writer.raw(summary)
-    const { clock: { members: clocks }, node, now } = this.#context
+    const { clock: { members: clocks }, now } = this.#context
     return {
       _tag: "ReplicaSummary",
-      sender: node.id,
       collections: writer.done(),
       clock: atMillis(clocks.own + now).millis,
       ...(clocks.isTentative ? { tentative: true } : undefined)
@@ -133,8 +130,7 @@ export class AntiEntropy {
   receive({ clock, collections, tentative = false }: Summary, peer: Member): void {
     const { clock: { members: clocks }, now } = this.#context
     const isClockDifferent = Math.abs(clock - now - clocks.own) > clocks.tolerance
-    if (isClockDifferent && this.#context.proofs !== undefined) this.#requestClock(peer)
-    else clocks.receive(peer.id, clock - now, tentative)
+    clocks.receive(peer.id, clock - now, tentative)
     const byHash = new Map([...this.#collections.values()].map((collection) => [collection.nameHash, collection]))
     const offered: Array<Uint8Array> = []
     for (let at = 0; at + summarySize <= collections.length; at += summarySize) {
@@ -159,22 +155,6 @@ export class AntiEntropy {
     // also answer a peer with a wrong clock, so that it can notice the difference
     const isClockWrong = collections.length > 0 && isClockDifferent
     if (offered.length > 0 || isClockWrong) this.#context.node.send(peer.address, this.#summary(offered))
-  }
-
-  /** Returns a summary that contains only the clock of this node. */
-  clockSummary(): Summary {
-    return this.#summary([])
-  }
-
-  /** Asks a peer for its clock in a signed request, because any member can send a summary under the peer's name. */
-  #requestClock(peer: Member): void {
-    if (this.#clockRequests.has(peer.id) || this.#clockRequests.size >= maxClockRequests) return
-    this.#clockRequests.add(peer.id)
-    this.#context.request(peer, this.clockSummary(), (response) => {
-      this.#clockRequests.delete(peer.id)
-      if (response?._tag !== "ReplicaSummary") return
-      this.#context.clock.members.receive(peer.id, response.clock - this.#context.now, response.tentative === true)
-    })
   }
 
   /** Sends a summary to some peers, because they may now accept entries that they refused before. */
@@ -207,7 +187,7 @@ export class AntiEntropy {
   }
 
   #request(session: Session, message: Message): void {
-    this.#context.request(session.member, message, (response) => {
+    this.#context.node.request(session.member.address, message, (response) => {
       const isOpen = this.#collections.get(session.collection.name) === session.collection
       const next = isOpen ? session.receive(response) : undefined
       if (next !== undefined && next._tag !== "Ended" && next._tag !== "Broken") return this.#request(session, next)

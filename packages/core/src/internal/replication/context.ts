@@ -1,11 +1,10 @@
 /** State and operations that the parts of the replication protocol share. */
-import type { Peer, ProtocolContext, RandomSource, Timer } from "../base/protocol.ts"
+import type { Peer, ProtocolContext, RandomSource } from "../base/protocol.ts"
 import type { Proofs } from "../security/proofs.ts"
 import { Members } from "./members.ts"
 import type { Message } from "./messages.ts"
 import type { Refusal, ReplicaEvent, Settings } from "./model.ts"
 import { ReplicaClock } from "./replicaClock.ts"
-import { signRequest, verifyResponse } from "./signedRequests.ts"
 import { type Time, zero } from "./timestamp.ts"
 
 /** Chooses peers: see `PeerSelection`. */
@@ -18,7 +17,7 @@ export interface Options extends Settings {
   readonly selector: (node: ProtocolContext<Message>) => Selector
   /** Returns this node's incarnation in the membership protocol. */
   readonly incarnation: () => number
-  /** Signs and verifies writes and requests. Absent if the node has no identity. */
+  /** Signs and verifies writes. Absent if the node has no identity. */
   readonly proofs?: Proofs | undefined
   /** Called with each event, after the step in which it happened. */
   readonly onEvent: (event: ReplicaEvent) => void
@@ -38,27 +37,20 @@ export class ReplicaContext {
   readonly selector: Selector
   readonly proofs: Proofs | undefined
   readonly #onEvent: (event: ReplicaEvent) => void
-  readonly #onStepEnd: () => void
-  #isInStep = false
-  /** The time of the last step. */
-  lastStepAt = -Infinity
   #refusals = new Map<string, { collection: string; reason: Refusal; node: string; count: number; ahead: number }>()
 
-  /** @param onStepEnd called once after each step */
   constructor(
     node: ProtocolContext<Message>,
     options: Options,
-    onStepEnd: () => void,
-    previous?: { readonly members: Members; readonly clock: Time }
+    kept?: { readonly members: Members; readonly clock: Time }
   ) {
     this.node = node
     this.settings = { ...options, maxTombstoneAge: Math.min(maxTombstoneAge, options.retention) }
-    this.members = new Members(node.id, options.incarnation, previous?.members)
-    this.clock = new ReplicaClock(node, this.members, options.maxClockSkew, previous?.clock ?? zero)
+    this.members = new Members(node.id, options.incarnation, kept?.members)
+    this.clock = new ReplicaClock(node, this.members, options.maxClockSkew, kept?.clock ?? zero)
     this.selector = options.selector(node)
     this.proofs = options.proofs
     this.#onEvent = options.onEvent
-    this.#onStepEnd = onStepEnd
   }
 
   get now(): number {
@@ -67,36 +59,6 @@ export class ReplicaContext {
 
   get random(): RandomSource {
     return this.node.random
-  }
-
-  /** Starts a step. Every entry point of the state machine must call this function first. */
-  step(): void {
-    if (this.#isInStep) return
-    this.lastStepAt = this.now
-    this.#isInStep = true
-    this.node.defer(() => {
-      this.#isInStep = false
-      this.#onStepEnd()
-    })
-  }
-
-  setTimer(delay: number, onTimer: () => void): Timer {
-    return this.node.setTimer(delay, () => {
-      this.step()
-      onTimer()
-    })
-  }
-
-  request(to: Peer, message: Message, onResponse: (response: Message | undefined) => void): void {
-    const { proofs, random } = this
-    const signed = proofs && signRequest(proofs, to.id, message, Math.floor(random.nextDoubleUnsafe() * 2 ** 32))
-    this.node.request(to.address, signed ?? message, (response) => {
-      this.step()
-      if (signed === undefined || response === undefined) return onResponse(response)
-      const verified = verifyResponse(proofs!, to.id, signed, response)
-      if (verified === undefined) this.drop("ReplicaForged")
-      onResponse(verified)
-    })
   }
 
   drop(reason: string): void {

@@ -6,7 +6,7 @@ import { AntiEntropy } from "./antiEntropy.ts"
 import type { ReplicatedCollection } from "./collection.ts"
 import { type Options, ReplicaContext } from "./context.ts"
 import { entryOf } from "./entries.ts"
-import type { Members } from "./members.ts"
+import type { Member, Members } from "./members.ts"
 import { Message } from "./messages.ts"
 import type {
   CollectionSize,
@@ -22,7 +22,6 @@ import type {
 import { type Mutate, OpenCollection } from "./openCollection.ts"
 import { Responder } from "./responder.ts"
 import { chunkLimit } from "./session.ts"
-import { signResponse, verifyRequest } from "./signedRequests.ts"
 import { reportNotOpen } from "./stability.ts"
 import { atMillis, later, type Time } from "./timestamp.ts"
 
@@ -49,11 +48,10 @@ const quietTime = 50
 
 const none: ReadonlyArray<never> = []
 
-/** The state that the new state machine takes over after a restart. */
-export interface Snapshot {
+/** The state that every restart keeps, so that the node never uses a timestamp or an incarnation twice. */
+export interface Kept {
   readonly clock: Time
   readonly members: Members
-  readonly collections: ReadonlyMap<string, ReplicatedCollection>
   /** The incarnation of this node's replica in each collection. Closed collections are included. */
   readonly incarnations: ReadonlyMap<string, number>
 }
@@ -78,32 +76,39 @@ export class ReplicaMachine implements Machine<Message> {
   /** The timer that sends the next summary, unless the summary has already been piggybacked on another datagram. */
   #intervalTimer: Timer | undefined
   #lastIntervalAt = -Infinity
+  #lastStepAt = -Infinity
   #isAwaitingStability = false
   #hasSettledClock = false
   /** The clock difference that was reported in the last `ClockSkewed` event. */
   #reportedAhead = 0
   readonly #startedAt: number
 
-  constructor(node: ProtocolContext<Message>, options: Options, previous: ReplicaMachine | undefined) {
-    const snapshot = previous?.snapshot
-    this.#context = new ReplicaContext(node, options, () => this.#endStep(), snapshot)
+  constructor(
+    node: ProtocolContext<Message>,
+    options: Options,
+    previous: ReplicaMachine | undefined,
+    kept: Kept | undefined
+  ) {
+    this.#context = new ReplicaContext(node, options, kept)
     this.#startedAt = node.now
-    // start without the entries after two consecutive defects, because the entries may have caused them
-    this.#inherited = new Map(node.restarts <= 1 ? snapshot?.collections : [])
-    this.#incarnations = new Map(snapshot?.incarnations)
+    this.#inherited = new Map(previous?.collections)
+    this.#incarnations = new Map(kept?.incarnations)
     this.#antiEntropy = new AntiEntropy(this.#context, this.#collections)
     this.#responder = new Responder(this.#context, (collection, peer) => this.#antiEntropy.open(collection, peer))
   }
 
-  get snapshot(): Snapshot {
-    const collections = new Map([...this.#inherited, ...this.#collections])
+  /** All collections, including those from before a restart that the application has not opened again. */
+  get collections(): ReadonlyMap<string, ReplicatedCollection> {
+    return new Map([...this.#inherited, ...this.#collections])
+  }
+
+  get kept(): Kept {
     return {
       clock: this.#context.clock.last,
       members: this.#context.members,
-      collections,
       incarnations: new Map([
         ...this.#incarnations,
-        ...[...collections].map(([name, { replica }]) => [name, replica.incarnation] as const)
+        ...[...this.collections].map(([name, { replica }]) => [name, replica.incarnation] as const)
       ])
     }
   }
@@ -148,10 +153,9 @@ export class ReplicaMachine implements Machine<Message> {
 
   /** Opens a collection. Opening takes several steps if the collection has many entries. */
   open(name: string, options: OpenOptions, complete: (result: OpenResult) => void): void {
-    this.#context.step()
     const problem = this.#conflict(name)
     if (problem !== undefined) return complete({ _tag: "Refused", problem })
-    const minIncarnation = (this.snapshot.incarnations.get(name) ?? -1) + 1
+    const minIncarnation = (this.kept.incarnations.get(name) ?? -1) + 1
     const open = OpenCollection.open(this.#context, name, options, minIncarnation, this.#inherited.get(name))
     if (typeof open === "string") return complete({ _tag: "Refused", problem: open })
     const opening = { open, complete }
@@ -176,7 +180,7 @@ export class ReplicaMachine implements Machine<Message> {
     const { complete, open } = opening
     const result = open.restore()
     if (result === undefined) {
-      this.#context.setTimer(1, () => this.#restore(name, opening))
+      this.#context.node.setTimer(1, () => this.#restore(name, opening))
       return
     }
     this.#opening.delete(name)
@@ -191,7 +195,6 @@ export class ReplicaMachine implements Machine<Message> {
   }
 
   close(name: string): void {
-    this.#context.step()
     const opening = this.#opening.get(name)
     const open = opening?.open ?? this.#open.get(name)
     if (open === undefined) return
@@ -206,7 +209,6 @@ export class ReplicaMachine implements Machine<Message> {
 
   /** Writes to a map. See {@link Write}. */
   write(name: string, writes: ReadonlyArray<Write>, complete: (result: WriteResult) => void): void {
-    this.#context.step()
     const open = this.#open.get(name)
     if (open === undefined) complete({ _tag: "NotOpen" })
     else open.write(writes, complete)
@@ -214,7 +216,6 @@ export class ReplicaMachine implements Machine<Message> {
 
   /** Updates a CRDT. `mutate` gets the current state, and returns a delta or `undefined`. */
   update(name: string, key: Uint8Array, mutate: Mutate, complete: (result: WriteResult) => void): void {
-    this.#context.step()
     const open = this.#open.get(name)
     if (open === undefined) complete({ _tag: "NotOpen" })
     else open.update(key, mutate, complete)
@@ -222,13 +223,11 @@ export class ReplicaMachine implements Machine<Message> {
 
   /** Receives a rumor with writes from another node. The function copies the bytes that it keeps. */
   receiveRumor(name: string, batch: Uint8Array, origin: string, publishedAt: number): void {
-    this.#context.step()
     this.#collections.get(name)?.receiveRumor(batch, origin, publishedAt)
   }
 
   /** Reports the progress of a write until it is stable. Returns `false` if the collection is not open. */
   watch(name: string, version: Version, onProgress: (progress: Progress) => void): boolean {
-    this.#context.step()
     const open = this.#open.get(name)
     open?.stability.watch(version, onProgress)
     return open !== undefined
@@ -243,7 +242,6 @@ export class ReplicaMachine implements Machine<Message> {
   // ---------------------------------------------------------------------------
 
   start(): void {
-    this.#context.step()
     this.#setIntervalTimer(this.#context.random.nextDoubleUnsafe())
   }
 
@@ -251,7 +249,7 @@ export class ReplicaMachine implements Machine<Message> {
   #setIntervalTimer(intervals: number): void {
     this.#intervalTimer?.cancel()
     this.#lastIntervalAt = this.#context.now
-    this.#intervalTimer = this.#context.setTimer(intervals * this.#context.settings.antiEntropyInterval, () => {
+    this.#intervalTimer = this.#context.node.setTimer(intervals * this.#context.settings.antiEntropyInterval, () => {
       this.#nextInterval()
       this.#maintain()
       this.#antiEntropy.next()
@@ -259,21 +257,21 @@ export class ReplicaMachine implements Machine<Message> {
   }
 
   #nextInterval(): void {
-    this.#setIntervalTimer(this.#context.selector.acceptsAnyPeer === true ? 1 + intervalTolerance : 1)
+    this.#setIntervalTimer(this.#antiEntropy.canPiggyback ? 1 + intervalTolerance : 1)
   }
 
   /** Piggybacks the next summary on another protocol's datagram, if the node is idle. */
   piggyback(room: number, to: Address): ReadonlyArray<Uint8Array> {
-    const { lastStepAt, node, now, settings: { antiEntropyInterval } } = this.#context
+    const { node, now, settings: { antiEntropyInterval } } = this.#context
     const isDue = now - this.#lastIntervalAt >= (1 - intervalTolerance) * antiEntropyInterval
-    if (!isDue || now - lastStepAt < quietTime) return none
+    if (!isDue || now - this.#lastStepAt < quietTime) return none
     const summary = this.#antiEntropy.piggyback(room, to)
     if (summary === undefined) return none
     this.#nextInterval()
     // the node is packing messages now, so changes must wait until the next step
     node.defer(() => {
-      this.#context.step()
       this.#maintain()
+      this.onStepEnd()
     })
     return [summary]
   }
@@ -286,7 +284,8 @@ export class ReplicaMachine implements Machine<Message> {
     }
   }
 
-  #endStep(): void {
+  onStepEnd(): void {
+    this.#lastStepAt = this.#context.now
     for (const open of this.#open.values()) open.flush()
     if (!this.#isAwaitingStability) this.#awaitStability()
   }
@@ -296,14 +295,13 @@ export class ReplicaMachine implements Machine<Message> {
     const open = [...this.#open.values()]
     this.#isAwaitingStability = open.some(({ stability }) => stability.isInterested)
     if (!this.#isAwaitingStability) return
-    this.#context.setTimer(this.#context.settings.stabilityInterval, () => {
+    this.#context.node.setTimer(this.#context.settings.stabilityInterval, () => {
       this.#isAwaitingStability = false
       for (const { stability } of this.#open.values()) stability.tick()
     })
   }
 
   onMember(change: MemberChange): void {
-    this.#context.step()
     const { members, node, now, settings: { retention } } = this.#context
     const result = members.update(change, now)
     members.removeDead(now - retention)
@@ -315,7 +313,6 @@ export class ReplicaMachine implements Machine<Message> {
   }
 
   onClockSet(): void {
-    this.#context.step()
     this.#context.clock.members.set(this.#context.node.wallClock - this.#context.now)
     this.#settleClock()
     // the members answer with their own times, which show whether the local clock is now correct
@@ -330,44 +327,31 @@ export class ReplicaMachine implements Machine<Message> {
   // messages
   // ---------------------------------------------------------------------------
 
-  /**
-   * Returns the live member that has sent a message. Returns undefined if the sender is not a live member. Answers go
-   * to the advertised address of the member, because datagrams can have a different source address.
-   */
-  #senderOf({ sender }: { readonly sender: string }) {
-    const member = this.#context.members.get(sender)
-    if (member !== undefined && member.deadSince === undefined) return member
-    this.#context.drop("Stranger")
-    return undefined
+  #memberOf({ member }: Sender): Member {
+    return this.#context.members.get(member!.id)!
   }
 
-  receive(_sender: Sender, message: Message): void {
-    this.#context.step()
+  receive(sender: Sender, message: Message): void {
+    const member = this.#memberOf(sender)
     const { node } = this.#context
     switch (message._tag) {
       case "ReplicaSummary": {
-        const member = this.#senderOf(message)
-        if (member === undefined) return
         this.#antiEntropy.receive(message, member)
         return this.#settleClock()
       }
       case "StabilityReport": {
-        const member = this.#senderOf(message)
-        const answer = member && this.#receiveReport(member, message)
-        if (answer !== undefined) node.send(member!.address, answer)
+        const answer = this.#receiveReport(member, message)
+        if (answer !== undefined) node.send(member.address, answer)
         return
       }
       case "StabilityRequest": {
-        const member = this.#senderOf(message)
-        if (member === undefined) return
         const open = this.#open.get(message.collection)
         if (open === undefined) node.send(member.address, reportNotOpen(message.collection, this.#context))
         else open.stability.report(member)
         return
       }
       case "StabilityAnswer": {
-        const member = this.#senderOf(message)
-        if (member !== undefined) this.#open.get(message.collection)?.stability.receiveAnswer(member, message)
+        this.#open.get(message.collection)?.stability.receiveAnswer(member, message)
         return
       }
       // all other messages are only valid over a stream
@@ -376,36 +360,21 @@ export class ReplicaMachine implements Machine<Message> {
     }
   }
 
-  respond(_sender: Sender, message: Message, limit: number): Message | undefined {
-    this.#context.step()
-    const { node, proofs } = this.#context
-    if (proofs === undefined) return this.#respond(message, limit)
-    if (message._tag !== "ReplicaSigned") return void this.#context.drop("ReplicaForged")
-    const request = verifyRequest(proofs, node.id, message)
-    if (request === undefined) return void this.#context.drop("ReplicaForged")
-    const response = request._tag === "ReplicaSummary"
-      ? this.#antiEntropy.clockSummary()
-      : this.#respond(request, chunkLimit(this.#context, limit))
-    return response && signResponse(proofs, message, response)
-  }
-
-  #respond(message: Message, limit: number): Message | undefined {
+  respond(sender: Sender, message: Message, limit: number): Message | undefined {
+    const member = this.#memberOf(sender)
     switch (message._tag) {
       case "SessionOpen":
       case "ReconcileRequest":
       case "SessionClose": {
-        const member = this.#senderOf(message)
-        if (member === undefined) return undefined
         const collection = this.#collections.get(message.collection)
         const isReady = collection !== undefined &&
           !(message._tag === "SessionOpen" && this.#antiEntropy.isFilling(collection))
         return isReady
-          ? this.#responder.respond(collection, message, member, limit)
+          ? this.#responder.respond(collection, message, member, chunkLimit(this.#context, limit))
           : { _tag: "CollectionNotReady" }
       }
       case "StabilityReport": {
-        const member = this.#senderOf(message)
-        return member && this.#receiveReport(member, message)
+        return this.#receiveReport(member, message)
       }
       default:
         return undefined
@@ -413,7 +382,7 @@ export class ReplicaMachine implements Machine<Message> {
   }
 
   #receiveReport(
-    member: NonNullable<ReturnType<Members["get"]>>,
+    member: Member,
     report: Extract<Message, { readonly _tag: "StabilityReport" }>
   ): Message | undefined {
     const open = this.#open.get(report.collection)
@@ -468,5 +437,5 @@ export const makeProtocol = (options: Options): Protocol<Message, ReplicaMachine
   name: "replication",
   messages: Message,
   accepts: "Proven",
-  make: (context, previous) => new ReplicaMachine(context, options, previous)
+  make: (context, previous, kept) => new ReplicaMachine(context, options, previous, kept)
 })

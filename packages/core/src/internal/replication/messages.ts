@@ -1,15 +1,13 @@
 /**
  * The messages of replication, which compare and transfer replicated collections, and find out which writes are stable.
  *
- * Every message that is not a response contains the name of its sender, because a datagram's source address can differ
- * from the advertised address. A responder stores nothing between two requests. `replication/internal` defines the
- * format of the packed lists.
+ * A responder stores nothing between two requests. `encoding.ts` and `versionVector.ts` define the packed lists.
  *
  * @since 0.1.0
  */
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
-import { ClusterName, Incarnation, NodeId, Uint32 } from "../base/fields.ts"
+import { ClusterName, Incarnation, Uint32 } from "../base/fields.ts"
 import { SessionRequest, SessionResponse } from "../reconciliation/messages.ts"
 
 // -----------------------------------------------------------------------------
@@ -50,7 +48,6 @@ const Versions = Schema.Uint8Array
 export const ReplicaSummary = Schema.TaggedStruct("ReplicaSummary", {
   /** The summaries. Empty in a response that only contains the sender's clock. */
   collections: Summaries.pipe(fieldId(1)),
-  sender: NodeId.pipe(fieldId(2)),
   /** Unix time in milliseconds by the sender's wall clock. */
   clock: Incarnation.pipe(fieldId(3)),
   /** Whether the sender's clock is tentative, which means that no other clock has confirmed its time. */
@@ -60,7 +57,6 @@ export const ReplicaSummary = Schema.TaggedStruct("ReplicaSummary", {
 /** Opens a session, in which two nodes compare a collection. */
 export const SessionOpen = Schema.TaggedStruct("SessionOpen", {
   collection: CollectionName.pipe(fieldId(1)),
-  sender: NodeId.pipe(fieldId(2)),
   request: SessionRequest.pipe(fieldId(3)),
   versions: Versions.pipe(fieldId(4)),
   /** The garbage-collection watermark: the time of the latest tombstone that the sender has removed. */
@@ -90,7 +86,6 @@ export const SessionOpened = Schema.TaggedStruct("SessionOpened", {
 /** A request within a session. */
 export const ReconcileRequest = Schema.TaggedStruct("ReconcileRequest", {
   collection: CollectionName.pipe(fieldId(1)),
-  sender: NodeId.pipe(fieldId(2)),
   request: SessionRequest.pipe(fieldId(3))
 })
 
@@ -102,7 +97,6 @@ export const ReconcileResponse = Schema.TaggedStruct("ReconcileResponse", {
 /** Ends a session. */
 export const SessionClose = Schema.TaggedStruct("SessionClose", {
   collection: CollectionName.pipe(fieldId(1)),
-  sender: NodeId.pipe(fieldId(2)),
   /** This field and the next two fields repeat the values of {@link SessionOpened}. */
   instance: Uint32.pipe(fieldId(3)),
   refused: Uint32.pipe(fieldId(4)),
@@ -156,7 +150,6 @@ export const StabilityReport = Schema.TaggedStruct("StabilityReport", {
   asked: Schema.optionalKey(Versions).pipe(fieldId(10)),
   /** Names of dead members that may return. Each name is prefixed with its length. */
   dead: Schema.optionalKey(Schema.Uint8Array).pipe(fieldId(11)),
-  sender: NodeId.pipe(fieldId(12)),
   /** Whether `versions` contains only changes. */
   partial: Schema.optionalKey(Schema.Boolean).pipe(fieldId(13))
 })
@@ -179,28 +172,13 @@ export const StabilityAnswer = Schema.TaggedStruct("StabilityAnswer", {
    * the writes from that write's replica. It also lists the lagging members.
    */
   asked: Schema.optionalKey(Schema.Uint8Array).pipe(fieldId(6)),
-  sender: NodeId.pipe(fieldId(7)),
   /** Whether the tracker could not use a partial report, and needs the whole version vector. */
   again: Schema.optionalKey(Schema.Boolean).pipe(fieldId(8))
 })
 
 /** Asks a member for a {@link StabilityReport}. */
 export const StabilityRequest = Schema.TaggedStruct("StabilityRequest", {
-  collection: CollectionName.pipe(fieldId(1)),
-  sender: NodeId.pipe(fieldId(2))
-})
-
-// -----------------------------------------------------------------------------
-// signatures
-// -----------------------------------------------------------------------------
-
-/** Wraps each request and response of this module, if the nodes have identities. */
-export const ReplicaSigned = Schema.TaggedStruct("ReplicaSigned", {
-  /** The encoded request or response. */
-  message: Schema.Uint8Array.pipe(fieldId(1)),
-  /** A random number in a request, so that an old response does not match a new request. 0 in a response. */
-  nonce: Uint32.pipe(fieldId(2)),
-  proof: Schema.Uint8Array.pipe(fieldId(3))
+  collection: CollectionName.pipe(fieldId(1))
 })
 
 /** The union of all messages in this module. */
@@ -215,8 +193,7 @@ export const Message = Schema.Union([
   CollectionNotReady,
   StabilityReport,
   StabilityAnswer,
-  StabilityRequest,
-  ReplicaSigned
+  StabilityRequest
 ])
 
 export type Message = typeof Message.Type

@@ -316,7 +316,7 @@ export class OpenCollection {
   #publish(): void {
     this.collection.publishBatch()
     this.#isBatching = true
-    this.#context.setTimer(this.#context.settings.batchInterval, () => {
+    this.#context.node.setTimer(this.#context.settings.batchInterval, () => {
       this.#isBatching = false
       if (!this.#isClosed && !this.collection.batch.isEmpty) this.#publish()
     })
@@ -357,13 +357,7 @@ export class OpenCollection {
       metadata,
       writes.observed.clone()
     )
-    this.#options.commit!({
-      ...commit,
-      done: (isStored) => {
-        this.#context.step()
-        commit.done(isStored)
-      }
-    })
+    this.#options.commit!(commit)
   }
 
   #awaitExpiry(): void {
@@ -371,7 +365,7 @@ export class OpenCollection {
     if (next >= this.#expiryAt) return
     const { now } = this.#context
     this.#expiryAt = Math.max(next, now) + expiryDelay
-    this.#context.setTimer(this.#expiryAt - now, () => {
+    this.#context.node.setTimer(this.#expiryAt - now, () => {
       this.#expiryAt = Infinity
       if (!this.#isClosed) this.collection.expire()
     })

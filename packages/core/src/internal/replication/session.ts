@@ -121,7 +121,6 @@ export class Session {
     entries.refresh()
     return {
       _tag: "SessionOpen",
-      sender: this.#context.node.id,
       collection: name,
       request: this.#reconciliation.next()!,
       versions: this.#versions.pack(),
@@ -190,7 +189,7 @@ export class Session {
   }
 
   #request(request: SessionRequest): Message {
-    return { _tag: "ReconcileRequest", sender: this.#context.node.id, collection: this.collection.name, request }
+    return { _tag: "ReconcileRequest", collection: this.collection.name, request }
   }
 
   // ---------------------------------------------------------------------------
@@ -228,7 +227,6 @@ export class Session {
     const { instance, postponed, refused } = this.#theirs!
     return {
       _tag: "SessionClose",
-      sender: this.#context.node.id,
       collection: name,
       instance,
       refused,

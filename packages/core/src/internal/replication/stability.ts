@@ -210,7 +210,7 @@ export class Stability {
       // interested members and the other tracker send reports on their own, so ask them only if a report is overdue
       const periods = interested || trackers.includes(member) ? 1.75 : 0.75
       if (now - receivedAt <= periods * this.#period * stabilityInterval) continue
-      node.send(member.address, { _tag: "StabilityRequest", sender: node.id, collection: this.#collection.name })
+      node.send(member.address, { _tag: "StabilityRequest", collection: this.#collection.name })
     }
     this.#evaluate()
   }
@@ -232,7 +232,7 @@ export class Stability {
 
   /** Receives a report. Returns the answer, if the report needs one. */
   receiveReport(member: Member, report: Of<"StabilityReport">): Message | undefined {
-    const { members, node, now, settings: { stabilityInterval } } = this.#context
+    const { members, now, settings: { stabilityInterval } } = this.#context
     const received = this.#tracker.receive(member, report)
     if (report.incarnation === undefined) {
       if (this.#trackers.delete(member.id)) this.#trackerIsAbsent(member.id)
@@ -247,7 +247,6 @@ export class Stability {
     }
     const head = {
       _tag: "StabilityAnswer",
-      sender: node.id,
       collection: this.#collection.name,
       incarnation: this.#collection.replica.incarnation,
       number: report.number,
@@ -304,7 +303,6 @@ export class Stability {
     const dead = entries.tombstones.size > 0 ? this.#deadMembers() : undefined
     const message: Message = {
       _tag: "StabilityReport",
-      sender: node.id,
       collection: name,
       memberIncarnation: members.incarnation,
       incarnation: replica.incarnation,
@@ -321,7 +319,7 @@ export class Stability {
     tracker.refused = refused
     const size = headSize + name.length + message.versions.length + (message.asked?.length ?? 0) + (dead?.length ?? 0)
     if (size <= node.maxDatagramSize) return node.send(to, message)
-    this.#context.request({ id, address: to }, message, (answer) => {
+    this.#context.node.request(to, message, (answer) => {
       const from = members.get(id)
       if (from === undefined || from.deadSince !== undefined) return
       if (answer?._tag === "StabilityAnswer") this.receiveAnswer(from, answer)
@@ -448,9 +446,8 @@ export class Stability {
 }
 
 /** Returns the report that a node sends if it has not opened the collection. */
-export const reportNotOpen = (collection: string, { members, node }: ReplicaContext): Message => ({
+export const reportNotOpen = (collection: string, { members }: ReplicaContext): Message => ({
   _tag: "StabilityReport",
-  sender: node.id,
   collection,
   memberIncarnation: members.incarnation,
   number: 0,

@@ -29,8 +29,8 @@ export class RunningMachine<M> {
     Deferred.doneUnsafe(this.#failure, Effect.succeed(failure))
     return {
       ...protocol,
-      make: (context, previous) => {
-        const machine = protocol.make(context, previous)
+      make: (context, previous, kept) => {
+        const machine = protocol.make(context, previous, kept)
         // the cast is safe, because a protocol makes state machines of a single class
         this.current = machine as unknown as M
         return machine

@@ -12,7 +12,7 @@ import {
   type PublishResult
 } from "../../../src/internal/broadcast/broadcastMachine.ts"
 import type * as Wire from "../../../src/internal/broadcast/messages.ts"
-import { unpackIds } from "../../../src/internal/broadcast/messages.ts"
+import { type Message as BroadcastMessage, unpackIds } from "../../../src/internal/broadcast/messages.ts"
 import { combine, type SpreadReport } from "../../../src/internal/broadcast/spreadReport.ts"
 import { MemberList } from "../../../src/internal/link/memberList.ts"
 import { uniform } from "../../../src/PeerSelection.ts"
@@ -103,13 +103,13 @@ export interface LabOptions extends Partial<Omit<Options, "onRumor">> {
   readonly now?: number
   readonly wallClock?: number
   readonly previous?: BroadcastMachine
-  readonly restarts?: number
+  readonly kept?: unknown
   readonly maxDatagramSize?: number
   readonly maxExchangeSize?: number
 }
 
 export class Lab extends Support.Harness {
-  readonly machine: BroadcastMachine
+  override readonly machine: BroadcastMachine
   readonly topics: Map<string, Strategy>
   delivered: Array<Rumor> = []
   published: Array<PublishResult> = []
@@ -133,16 +133,16 @@ export class Lab extends Support.Harness {
       ...options,
       topics: this.topics,
       onRumor: (rumor) => this.delivered.push(rumor)
-    }).make(this, previous)
+    }).make(this, previous, options.kept ?? previous?.kept)
     this.step(() => this.machine.start())
   }
 
   receive(message: Message, from: Address = addressOf(99)): void {
-    this.step(() => this.machine.receive(from, message, new Uint8Array(0)))
+    this.step(() => this.machine.receive(Support.senderAt(from), message as BroadcastMessage, new Uint8Array(0)))
   }
 
   respond(message: Message, from: Address = addressOf(99), limit = Infinity): Message | undefined {
-    return this.step(() => this.machine.respond!(from, message, limit))
+    return this.step(() => this.machine.respond!(Support.senderAt(from), message as BroadcastMessage, limit))
   }
 
   /** Completes a request that the state machine has sent. The request fails if the response is `undefined`. */
@@ -252,7 +252,7 @@ export class Cluster {
   restart(index: number): void {
     const { machine, random } = this.labs[index]!
     this.#add(
-      new Lab({ ...this.options, index, now: this.now, previous: machine, restarts: 1, random }),
+      new Lab({ ...this.options, index, now: this.now, previous: machine, random }),
       index
     )
   }

@@ -1,6 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
 import { packIds } from "../../../src/internal/broadcast/messages.ts"
 import { generator } from "../../support/generator.ts"
+import { senderAt } from "../../support/harness.ts"
 import type { Message } from "../../support/wire.ts"
 import { addressOf, idsOf, Lab, type LabOptions, Recorder, rumor, wallClock } from "./harness.ts"
 
@@ -111,7 +112,7 @@ describe("received rumors", () => {
     const { lab: network, strategy } = lab()
     strategy.onRumor = (added, host) => {
       assert.strictEqual(host.rumor(added.id), added)
-      network.machine.receive(a, rumor(1), new Uint8Array(0))
+      network.machine.receive(senderAt(a), rumor(1), new Uint8Array(0))
     }
     network.receive(rumor(1), a)
     assert.strictEqual(strategy.count("onRumor"), 1)
@@ -456,7 +457,7 @@ describe("restarted state machines", () => {
     const id = before.publish()
     before.advance(2000)
     const strategy = new Recorder(3)
-    const after = new Lab({ strategy, now: before.now, previous: before.machine, restarts: 1 })
+    const after = new Lab({ strategy, now: before.now, previous: before.machine })
     assert.strictEqual(after.machine.held.rumors, 3)
     assert.strictEqual(after.machine.held.bytes, before.machine.held.bytes)
     after.receive(rumor(1, { age: 2000 }))
@@ -472,7 +473,7 @@ describe("restarted state machines", () => {
   it("a restarted state machine delivers rumors that were published during the restart", () => {
     const { lab: before } = lab()
     before.advance(1000)
-    const { lab: after } = lab({ now: before.now, previous: before.machine, restarts: 1 })
+    const { lab: after } = lab({ now: before.now, previous: before.machine })
     after.receive(rumor(1, { age: 900 }))
     assert.strictEqual(after.delivered.length, 1)
     after.receive(rumor(2, { age: 1100 }))
@@ -482,7 +483,7 @@ describe("restarted state machines", () => {
   it("after a second defect in a row, keeps the ids of rumors but not the rumors", () => {
     const { lab: before } = lab()
     before.receive(rumor(1))
-    const { lab: after } = lab({ previous: before.machine, restarts: 2 })
+    const { lab: after } = lab({ kept: before.machine.kept })
     assert.deepStrictEqual(after.machine.held, { rumors: 0, bytes: 0 })
     after.receive(rumor(1))
     assert.deepStrictEqual(after.delivered, [])
@@ -496,7 +497,6 @@ describe("restarted state machines", () => {
     const { lab: after } = lab({
       now: before.now,
       previous: before.machine,
-      restarts: 1,
       topics: before.topics
     })
     after.publish("p", "own")
@@ -511,7 +511,7 @@ describe("restarted state machines", () => {
 
   it("a restarted state machine sets no timers if the node has never had a rumor", () => {
     const before = new Lab()
-    const after = new Lab({ previous: before.machine, restarts: 1 })
+    const after = new Lab({ previous: before.machine })
     assert.strictEqual(after.timers.size, 0)
   })
 })

@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import type { Rumor } from "../../../src/internal/broadcast/messages.ts"
+import type { Message as BroadcastMessage, Rumor } from "../../../src/internal/broadcast/messages.ts"
 import {
   maxRumorSize,
   pulledRumorOverhead,
@@ -17,7 +17,7 @@ describe("message sizes", () => {
     "the calculated size of a message equals its encoded length",
     { message: Arbitraries.broadcastMessage },
     ({ message }) => {
-      if (message._tag !== "PullResponse") assert.strictEqual(sizeOf(message), size(message))
+      if (message._tag !== "PullResponse") assert.strictEqual(sizeOf(message as BroadcastMessage), size(message))
       else {
         const around = { ...message, rumors: [] }
         assert.isAtLeast(sizeOf(around), size(around))

@@ -2,6 +2,7 @@
 import * as Address from "../../../src/Address.ts"
 import type { Acquired, Change, LeaseMachine, Refreshed } from "../../../src/internal/lease/leaseMachine.ts"
 import { makeProtocol } from "../../../src/internal/lease/leaseMachine.ts"
+import type { Message as LeaseMessage } from "../../../src/internal/lease/messages.ts"
 import { MemberList } from "../../../src/internal/link/memberList.ts"
 import { generator } from "../../support/generator.ts"
 import { Harness } from "../../support/harness.ts"
@@ -17,6 +18,8 @@ export interface Node {
   /** Speed of the node's clock: 2 means that it runs twice as fast as the time of the test. */
   rate: number
 }
+
+export const senderOf = ({ harness: { address, id } }: Node) => ({ address, member: { id, address } })
 
 interface Mail {
   readonly from: Node
@@ -56,15 +59,15 @@ export class Cluster {
     const wallClock = node.harness?.wallClock ?? 1_700_000_000_000
     const random = generator(`${node.name} ${now}`)
     const address = this.#addresses.get(node.name)!
-    const restarts = previous === undefined ? 0 : 1
-    const harness = new Harness({ id: node.name, address, members, now, wallClock, random, restarts })
+    const harness = new Harness({ id: node.name, address, members, now, wallClock, random })
     const options = {
       ...{ voters, duration },
       unixTime: () => harness.wallClock,
       onChange: (change: Change) => void node.changes.push(change)
     }
     node.harness = harness
-    node.machine = harness.step(() => makeProtocol(options).make(harness, previous))
+    node.machine = harness.step(() => makeProtocol(options).make(harness, previous, previous?.kept))
+    harness.machine = node.machine
     harness.step(() => node.machine.start())
   }
 
@@ -77,7 +80,7 @@ export class Cluster {
         const node = this.nodes.find(({ harness }) => harness.address === to)!
         if (this.loses(from.name, node.name, message)) continue
         const [received] = decode(7, encode(7, message)).messages
-        node.harness.step(() => node.machine.receive(from.harness.address, received!))
+        node.harness.step(() => node.machine.receive(senderOf(from), received as LeaseMessage))
       }
       for (const node of this.nodes) {
         this.#mail.push(...node.harness.sent.map((sent) => ({ from: node, ...sent })))

@@ -1,8 +1,9 @@
 import { assert, describe, it } from "@effect/vitest"
+import type { LeaseRequest } from "../../../src/internal/lease/messages.ts"
 import { clockFactor } from "../../../src/internal/lease/voter.ts"
 import { generator } from "../../support/generator.ts"
-import { decode, encode, type Message } from "../../support/wire.ts"
-import { Cluster, duration, type Node } from "./cluster.ts"
+import { decode, encode } from "../../support/wire.ts"
+import { Cluster, duration, type Node, senderOf } from "./cluster.ts"
 
 const voters = ["v0", "v1", "v2"]
 
@@ -252,8 +253,8 @@ describe("LeaseMachine", () => {
         names,
         settings
       }
-      const message = { _tag: "LeaseRequest", sender: "b", session: random.int(3), sequence: random.int(9), ...request }
-      v0.harness.step(() => v0.machine.receive(a.harness.address, message as Message))
+      const message = { _tag: "LeaseRequest", session: random.int(3), sequence: random.int(9), ...request }
+      v0.harness.step(() => v0.machine.receive(senderOf(a), message as LeaseRequest))
       for (const { message } of v0.harness.sent) assert.strictEqual(decode(7, encode(7, message)).messages.length, 1)
       answers += v0.harness.sent.length
       v0.harness.sent = []

@@ -5,6 +5,7 @@ import type { Protocol } from "../../../src/internal/base/protocol.ts"
 import type { SeedFailure } from "../../../src/internal/membership/joining.ts"
 import type { MembershipMachine, NodeOptions } from "../../../src/internal/membership/machine.ts"
 import type { MembershipEvent } from "../../../src/internal/membership/membershipEvent.ts"
+import type { Message as MembershipMessage } from "../../../src/internal/membership/protocol.ts"
 import * as Support from "../../support/harness.ts"
 import { encodeMessage, type MemberUpdate, type Message } from "../../support/wire.ts"
 
@@ -39,6 +40,7 @@ export interface Command {
 }
 
 export interface Options extends Omit<Support.Options, "id" | "address"> {
+  readonly kept?: MembershipMachine["kept"]
   readonly index?: number
   readonly id?: string
   readonly seeds?: ReadonlyArray<Address>
@@ -46,12 +48,12 @@ export interface Options extends Omit<Support.Options, "id" | "address"> {
 }
 
 export class TestNode<M extends MembershipMachine> extends Support.Harness {
-  readonly machine: M
+  override readonly machine: M
   events: Array<MembershipEvent> = []
 
   constructor(
-    { index = 0, metadata, seeds, ...options }: Options,
-    makeProtocol: (options: NodeOptions) => Protocol<MembershipMachine>,
+    { index = 0, kept, metadata, seeds, ...options }: Options,
+    makeProtocol: (options: NodeOptions) => Protocol<MembershipMessage, MembershipMachine>,
     previous: MembershipMachine | undefined
   ) {
     super({
@@ -64,21 +66,29 @@ export class TestNode<M extends MembershipMachine> extends Support.Harness {
     })
     const protocol = makeProtocol({
       seeds: seeds ?? [],
-      // these tests add members by updates. `cluster/withoutKeys.test.ts` tests the defences
-      defences: { admission: false, names: false, responses: false, secret: "" },
+      secret: "",
       metadata: metadata ?? new Uint8Array(0),
       onEvent: (event) => void this.events.push(event)
     })
-    this.machine = protocol.make(this, previous) as M
+    this.machine = protocol.make(this, previous, kept ?? previous?.kept) as M
+  }
+
+  /** Answers each `Verify` at once, so that the nodes of a test pass admission. */
+  override onStep = (): void => {
+    const questions = this.messages("Verify")
+    if (questions.length > 0) this.sent = this.sent.filter(({ message }) => message._tag !== "Verify")
+    for (const { message: { members, nonce }, to } of questions) {
+      this.receive({ _tag: "Verified", nonce, known: 2 ** members.length - 1 }, to)
+    }
   }
 
   receive(message: Message, from: Address = addressOf(99)): void {
-    this.step(() => this.machine.receive(from, message, encodeMessage(message)))
+    this.step(() => this.machine.receive(Support.senderAt(from), message as MembershipMessage, encodeMessage(message)))
   }
 
   /** Sends a request to the node, and returns the node's response. */
   ask(message: Message, from: Address = addressOf(99)): Message | undefined {
-    return this.step(() => this.machine.respond?.(from, message, Infinity))
+    return this.step(() => this.machine.respond?.(Support.senderAt(from), message as MembershipMessage, Infinity))
   }
 
   /** Responds to a request from the node. */

@@ -7,6 +7,7 @@ import * as Addresses from "../../../src/Address.ts"
 import type { MemberChange, Timer } from "../../../src/internal/base/protocol.ts"
 import { Timers } from "../../../src/internal/base/timers.ts"
 import { makeProtocol, type ReplicaMachine } from "../../../src/internal/replication/machine.ts"
+import type { Message as ReplicationMessage } from "../../../src/internal/replication/messages.ts"
 import {
   type Change,
   type CollectionKind,
@@ -23,7 +24,7 @@ import {
   type WriteResult
 } from "../../../src/internal/replication/model.ts"
 import { type Generator, generator } from "../../support/generator.ts"
-import { Harness } from "../../support/harness.ts"
+import { Harness, type Requested } from "../../support/harness.ts"
 import { decode, encode, type Message } from "../../support/wire.ts"
 
 export const wallClock = 1_700_000_000_000
@@ -39,9 +40,6 @@ export const nameOf = (index: number): string => `n${String(index).padStart(3, "
 
 export const addressOf = (index: number): Address =>
   Addresses.makeUnsafe({ host: `10.0.${index >> 8}.${index & 255}`, port: 7946 })
-
-/** The source address of all messages. This address differs from the advertised addresses, as behind a NAT. */
-const translated = Addresses.makeUnsafe({ host: "192.0.2.1", port: 40_000 })
 
 export const overTheWire = (message: Message): Message => {
   const { messages } = decode(7, encode(7, message))
@@ -90,7 +88,7 @@ class Context extends Harness {
 
   override readonly send = (to: Address, message: Message) => this.node.cluster.send(this.node, to, message)
   override readonly request: Harness["request"] = (to, message, onResponse) =>
-    this.node.cluster.request(this.node, to, message, onResponse)
+    this.node.cluster.request(this.node, to, message, onResponse as Requested["onResponse"])
   override readonly setTimer = (delay: number, onTimer: () => void) =>
     this.node.cluster.at(Math.max(0, delay), () => void this.node.step(onTimer))
 }
@@ -131,7 +129,6 @@ export class Node {
       now,
       wallClock: cluster.wallClockOf(index),
       maxDatagramSize: options.maxDatagramSize ?? 1394,
-      restarts: previous === undefined ? 0 : 1,
       random
     })
     context.node = this
@@ -148,7 +145,8 @@ export class Node {
         }
       }),
       onEvent: (event) => this.#happened(event)
-    }).make(context, previous)
+    }).make(context, previous, previous?.kept)
+    context.machine = this.machine
   }
 
   /** Runs a step, unless the process has ended. */
@@ -185,7 +183,7 @@ export class Node {
 
   /** The members that this node knows. */
   get members() {
-    return this.machine.snapshot.members
+    return this.machine.kept.members
   }
 
   updateMember(change: MemberChange): void {
@@ -319,19 +317,22 @@ export class Node {
   }
 
   get collection() {
-    return this.machine.snapshot.collections.get(collection)!
+    return this.machine.collections.get(collection)!
   }
 
   // ---------------------------------------------------------------------------
   // messages
   // ---------------------------------------------------------------------------
 
-  receive(message: Message): void {
-    this.step(() => this.machine.receive(translated, message))
+  receive({ address, id }: Node, message: Message): void {
+    const member = this.#context.members.get(id)
+    // the link layer passes on only the messages of live members
+    if (member !== undefined) this.step(() => this.machine.receive({ address, member }, message as ReplicationMessage))
   }
 
-  respond(message: Message): Message | undefined {
-    return this.step(() => this.machine.respond(translated, message, Infinity))
+  respond({ address, id }: Node, message: Message): Message | undefined {
+    const member = this.#context.members.get(id)
+    return member && this.step(() => this.machine.respond({ address, member }, message as ReplicationMessage, Infinity))
   }
 }
 
@@ -457,7 +458,7 @@ export class Cluster {
     const to = this.indexAt(address)
     if (this.loses(node.index, to, message)) return
     const passed = this.#passed(this.falsify(node, message))
-    this.#carry(node, to, this.latency(), (other) => other.receive(passed))
+    this.#carry(node, to, this.latency(), (other) => other.receive(node, passed))
   }
 
   request(node: Node, address: Address, message: Message, onResponse: Parameters<Harness["request"]>[2]): void {
@@ -469,7 +470,7 @@ export class Cluster {
     }
     const fail = () => complete(undefined, 50)
     this.#carry(node, this.indexAt(address), this.latency(), (other) => {
-      const response = other.respond(passed)
+      const response = other.respond(node, passed)
       if (this.separates(other.index, node.index)) return fail()
       complete(response === undefined ? undefined : this.#passed(this.falsify(other, response)), this.latency())
     }, fail)

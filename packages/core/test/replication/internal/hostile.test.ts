@@ -10,7 +10,6 @@ const zeros = (size: number) => new Uint8Array(size)
 
 const opening = {
   _tag: "SessionOpen",
-  sender: "n001",
   collection: collection,
   request: { _tag: "CompareSets", count: 9, sum: zeros(12), strategy: 2 },
   versions: zeros(8)
@@ -18,12 +17,12 @@ const opening = {
 const nowhere = { millis: 0, counter: 0 }
 
 /** Returns messages of all kinds. The lists in these messages consist of the given bytes. */
-const messages = (bytes: () => Uint8Array, sender = "n001"): ReadonlyArray<Message> => {
-  const basis = { sender, collection: collection }
+const messages = (bytes: () => Uint8Array): ReadonlyArray<Message> => {
+  const basis = { collection: collection }
   const state = { instance: 1, collected: 0, refused: 0, missed: 0 }
   return [
-    { _tag: "ReplicaSummary", sender, collections: bytes(), clock: wallClock },
-    { ...opening, sender, versions: bytes() },
+    { _tag: "ReplicaSummary", collections: bytes(), clock: wallClock },
+    { ...opening, versions: bytes() },
     {
       _tag: "SessionOpened",
       ...state,
@@ -84,8 +83,8 @@ describe("hostile members", () => {
     cluster.falsify = (from, message) => from === other && random.int(2) === 0 ? random.pick(messages(bytes)) : message
     for (let i = 0; i < 300; i++) {
       for (const message of messages(bytes)) {
-        node!.receive(message)
-        node!.respond(message)
+        node!.receive(cluster.nodes[1]!, message)
+        node!.respond(cluster.nodes[1]!, message)
       }
       node!.receiveRumor(bytes(), "n001")
       cluster.advance(20)
@@ -97,15 +96,6 @@ describe("hostile members", () => {
     assert.isTrue(cluster.until(() => node!.content === other!.content))
   })
 
-  it("a node is ignored if it is not in the member list", () => {
-    const node = new Cluster(1).open().nodes[0]!
-    for (const message of messages(() => zeros(24), "n007")) {
-      node.receive(message)
-      assert.isUndefined(node.respond(message))
-    }
-    assert.deepStrictEqual(node.sent, { messages: 0, bytes: 0, exchanges: 0 })
-  })
-
   it("a hostile member cannot make a version vector grow beyond its limit", () => {
     const cluster = new Cluster(2).open()
     const [node] = cluster.nodes
@@ -113,7 +103,7 @@ describe("hostile members", () => {
       const writes = [{ time: { millis: wallClock, counter: 1 }, key: bytesOf("k"), value: bytesOf("v") }]
       node!.receiveRumor(packBatch({ incarnation: i, previous: nowhere, writes }), "n001")
     }
-    const opened = node!.respond(opening)
+    const opened = node!.respond(cluster.nodes[1]!, opening)
     assert.strictEqual(opened?._tag, "SessionOpened")
     if (opened?._tag === "SessionOpened") assert.strictEqual(VersionVector.unpack(opened.versions)!.size, maxReplicas)
   })
@@ -121,11 +111,11 @@ describe("hostile members", () => {
   it("each malformed message causes only one `Refused` event, even if it contains many malformed entries", () => {
     const [node] = new Cluster(2).open().nodes
     node!.set("a", "1")
-    const basis = { sender: "n001", collection: collection }
+    const basis = { collection: collection }
     // a buffer of zeros decodes to thousands of empty entries
     const nothings = zeros(100_000)
     const request = { _tag: "TransferEntries", entries: nothings } as const
-    assert.isUndefined(node!.respond({ _tag: "ReconcileRequest", ...basis, request }))
+    assert.isUndefined(node!.respond(cluster.nodes[1]!, { _tag: "ReconcileRequest", ...basis, request }))
     assert.strictEqual(node!.happened("Refused").reduce((sum, { count }) => sum + count, 0), 1)
   })
 
@@ -178,7 +168,7 @@ describe("hostile members", () => {
     assert.isTrue(cluster.until(() => cluster.nodes.every(({ tombstones }) => tombstones === 0)))
     const entries = packEntries([packEntry(bytesOf("a"), packRecord(old))])
     const request = { _tag: "TransferEntries", entries } as const
-    node!.respond({ _tag: "ReconcileRequest", sender: "n001", collection: collection, request })
+    node!.respond(cluster.nodes[1]!, { _tag: "ReconcileRequest", collection: collection, request })
     assert.isUndefined(node!.get("a"))
   })
 })

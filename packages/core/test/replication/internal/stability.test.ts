@@ -118,9 +118,8 @@ describe("stability", () => {
     const cluster = new Cluster(2).open()
     const [tracker, other] = cluster.nodes
     const report = (number: number, isOutOfOrder: boolean) =>
-      tracker!.respond({
+      tracker!.respond(other!, {
         _tag: "StabilityReport",
-        sender: other!.id,
         collection,
         memberIncarnation: other!.incarnation,
         incarnation: 2 ** 47,

@@ -3,6 +3,7 @@ import * as Arbitrary from "effect/Arbitrary"
 import * as Effect from "effect/Effect"
 import { toCodec } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
+import { kindAt, kindOf } from "../../../src/internal/base/codec.ts"
 import * as probes from "../../../src/internal/membership/swim/probeCodec.ts"
 import * as Arbitraries from "../../support/arbitraries.ts"
 import { generator } from "../../support/generator.ts"
@@ -21,15 +22,14 @@ describe("probes", () => {
     { message: Arbitraries.message },
     ({ message }) => {
       const bytes = encode(message)
-      const mine = probes.encode(message)
+      const mine = probes.encode(message as typeof ping)
       if (mine !== undefined) assert.deepStrictEqual([...mine], [...bytes])
       // put the message after other bytes, as in a frame
       const frame = new Uint8Array(bytes.length + 5)
       frame.set(bytes, 3)
       const decoded = probes.decode(frame, 3, 3 + bytes.length)
       assert.deepStrictEqual(decoded, mine === undefined ? undefined : message)
-      const isProbe = message._tag === "Ping" || message._tag === "Ack"
-      assert.strictEqual(probes.tagAt(frame, 3), isProbe ? message._tag : undefined)
+      assert.strictEqual(kindAt(frame, 3), kindOf(message._tag))
     },
     { arbitrary: { runs: 1000 } }
   )
@@ -38,14 +38,14 @@ describe("probes", () => {
     for (let bits = 0; bits <= 32; bits++) {
       for (const number of [2 ** bits - 1, Math.min(2 ** bits, 0xffff_ffff)]) {
         for (const message of [{ ...ping, nonce: number }, { ...ack, table: number }, { ...ping, table: number }]) {
-          assert.deepStrictEqual([...probes.encode(message)!], [...encode(message)])
+          assert.deepStrictEqual([...probes.encode(message as typeof ping)!], [...encode(message)])
           assert.deepStrictEqual(probes.decode(encode(message), 0, encode(message).length), message)
         }
       }
     }
     for (let size = 1; size <= 96; size++) {
       const message = { ...ping, target: "x".repeat(size) }
-      assert.deepStrictEqual([...probes.encode(message)!], [...encode(message)])
+      assert.deepStrictEqual([...probes.encode(message as typeof ping)!], [...encode(message)])
     }
   })
 
@@ -62,7 +62,7 @@ describe("probes", () => {
         { ...ack, nonce: NaN }
       ]
     ) {
-      assert.isUndefined(probes.encode(wrong as Message))
+      assert.isUndefined(probes.encode(wrong as typeof ping))
       assert.throws(() => encode(wrong as Message))
     }
   })
@@ -71,9 +71,10 @@ describe("probes", () => {
     Effect.gen(function*() {
       const random = generator("probes")
       const messages = yield* Arbitrary.sampleEffect(Arbitraries.message, { count: 400, seed: "probes", size: 20 })
-      const encoded = [...messages, ping, ack].filter((message) => probes.encode(message) !== undefined).map((
-        message
-      ) => encode(message))
+      const encoded = [...messages, ping, ack].filter((message) => probes.encode(message as typeof ping) !== undefined)
+        .map((
+          message
+        ) => encode(message))
       let decodedHere = 0
       for (let run = 0; run < 20_000; run++) {
         const bytes = Uint8Array.from(encoded[random.int(encoded.length)]!)

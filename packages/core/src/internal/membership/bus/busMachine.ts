@@ -8,6 +8,7 @@ import type { Address } from "../../../Address.ts"
 import { ownAddress, type Protocol, type ProtocolContext, type Sender } from "../../base/protocol.ts"
 import type { SeedQuery } from "../joining.ts"
 import { BaseMachine, type MembershipMachine, type NodeOptions } from "../machine.ts"
+import type { Kept } from "../membershipState.ts"
 import { type Entry, keyOf } from "../memberTable.ts"
 import { fromUpdate, isSameProfile, sizeOf, updateOverhead } from "../memberUpdate.ts"
 import { type Alive, maxMemberUpdates, type MemberUpdate } from "../messages.ts"
@@ -48,10 +49,11 @@ export class BusMachine extends BaseMachine {
     settings: BusSettings,
     options: NodeOptions,
     onQuorum: () => void,
-    previous: MembershipMachine | undefined
+    previous: MembershipMachine | undefined,
+    kept: Kept | undefined
   ) {
     const pauseTolerance = Math.max(tickOf(settings), settings.nodeTimeout / retriesPerTimeout)
-    super(context, settings, { ...options, votes: settings.votes, pauseTolerance }, previous)
+    super(context, settings, { ...options, votes: settings.votes, pauseTolerance }, previous, kept)
     this.#settings = settings
     this.#onQuorum = onQuorum
     this.#startedAt = context.now
@@ -124,7 +126,7 @@ export class BusMachine extends BaseMachine {
   }
 
   #setLeaveTimer(): void {
-    this.state.setTimer(tickOf(this.#settings), () => {
+    this.state.context.setTimer(tickOf(this.#settings), () => {
       if (this.state.phase !== "leaving") return
       for (const entry of this.state.table.live) this.#bus.sendState(this.state.self, entry.state.address)
       if (++this.#leavesSent < leaveRepeats) this.#setLeaveTimer()
@@ -176,7 +178,7 @@ export class BusMachine extends BaseMachine {
     this.probe(entry)
     // a member that is already PFAIL causes no new event when it stays silent, so report the failure after a fixed time
     if (!this.#pinging.pfails.has(entry)) return
-    this.state.setTimer(this.#settings.nodeTimeout / 2, () => {
+    this.state.context.setTimer(this.#settings.nodeTimeout / 2, () => {
       if (this.#pinging.pfails.has(entry)) this.probeResults.complete(entry, false)
     })
   }
@@ -191,7 +193,6 @@ export class BusMachine extends BaseMachine {
   }
 
   receive({ address: from }: Sender, message: Message): void {
-    this.state.beginStep()
     switch (message._tag) {
       case "BusPing":
         return this.admission.verify(from, message.self, () => this.#onPing(from, message))
@@ -310,7 +311,6 @@ export class BusMachine extends BaseMachine {
   }
 
   respond(_sender: Sender, message: Message): Message | undefined {
-    this.state.beginStep()
     if (message._tag !== "Meet") return undefined
     const { self }: typeof Meet.Type = message
     this.rules.receive(self, "gossip")
@@ -411,5 +411,5 @@ export const makeProtocol = (
   name: "clusterBus",
   messages: BusMessage,
   probes: ["BusPing"],
-  make: (context, previous) => new BusMachine(context, settings, options, onQuorum, previous)
+  make: (context, previous, kept) => new BusMachine(context, settings, options, onQuorum, previous, kept)
 })

@@ -180,7 +180,7 @@ export class AccrualDetector implements FailureDetector {
     this.#examined.set(entry, request.nonce)
     this.#state.context.send(entry.state.address, request, entry.state.id)
     this.probe(entry)
-    this.#state.setTimer(examinationRounds * this.#settings.gossipInterval, () => {
+    this.#state.context.setTimer(examinationRounds * this.#settings.gossipInterval, () => {
       if (this.#examined.get(entry) !== request.nonce) return
       this.#examined.delete(entry)
       if (entry.isGone || this.#state.phase !== "running") return
@@ -389,12 +389,13 @@ export const makeProtocol = (
   name: "heartbeat",
   messages: HeartbeatMessage,
   probes: ["HeartbeatRequest"],
-  make: (context, previous) =>
+  make: (context, previous, kept) =>
     new GossipMachine(
       context,
       gossipSettings(settings),
       options,
       (state, verdicts) => new AccrualDetector(state, settings, verdicts),
-      previous
+      previous,
+      kept
     )
 })

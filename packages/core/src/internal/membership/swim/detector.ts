@@ -106,13 +106,14 @@ export const makeProtocol = (settings: SwimSettings, options: NodeOptions): Prot
     messages: SwimMessage,
     fastCodec: probeCodec,
     probes: ["Ping"],
-    make: (context, previous) =>
+    make: (context, previous, kept) =>
       new GossipMachine(
         context,
         { ...settings, pauseTolerance },
         options,
         (state, verdicts) => new SwimDetector(state, settings, verdicts),
-        previous
+        previous,
+        kept
       )
   }
 }

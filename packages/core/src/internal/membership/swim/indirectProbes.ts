@@ -81,7 +81,7 @@ export class IndirectProbes {
     this.#probes.set(own, { requester: from, nonce, target: entry, expiresAt })
     sendPing(this.state, this.#settings, entry, own)
     if (!this.#settings.nacks) return
-    this.state.setTimer(nackTimeout(this.#settings), () => {
+    this.state.context.setTimer(nackTimeout(this.#settings), () => {
       // keep the probe, because this node still forwards an ack that arrives after the nack
       if (this.#probes.has(own)) context.send(from, { _tag: "Nack", nonce })
     })

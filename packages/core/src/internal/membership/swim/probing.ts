@@ -186,7 +186,7 @@ export class Probing {
   }
 
   #setAskTimer(probe: Probe, delay: number): void {
-    probe.askTimer = this.#state.setTimer(delay, () => {
+    probe.askTimer = this.#state.context.setTimer(delay, () => {
       if (!this.#isOpen(probe)) return
       const left = probe.askAt - this.#state.now
       this.#expectTimer()
@@ -314,7 +314,7 @@ export class Probing {
 
   #setCheckTimer(probe: Probe): void {
     const { target } = probe
-    this.#state.setTimer(probe.deadline - this.#state.now, () => {
+    this.#state.context.setTimer(probe.deadline - this.#state.now, () => {
       if (this.#checks.get(target) !== probe) return
       if (probe.deadline > this.#state.now) return this.#setCheckTimer(probe)
       this.#checks.delete(target)

@@ -28,7 +28,7 @@ export class BusNode extends TestNode<BusMachine> {
     readonly peers?: number
   } = {}) {
     super(
-      { restarts: previous === undefined ? 0 : 1, ...options },
+      options,
       (options) => makeProtocol({ ...ClusterBus.defaults, nodeTimeout, ...settings }, options, () => {}),
       previous
     )

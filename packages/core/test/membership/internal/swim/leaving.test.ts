@@ -163,7 +163,7 @@ describe("after leaving", () => {
     const node = new SwimNode({ peers: 3, seeds: [addressOf(1)] })
     node.leave()
     node.advance(5000)
-    const next = new SwimNode({ seeds: [addressOf(1)], previous: node.machine, restarts: 1, now: node.now })
+    const next = new SwimNode({ seeds: [addressOf(1)], previous: node.machine, now: node.now })
     assert.strictEqual(next.machine.self.status, "Left")
     assert.isAbove(next.machine.self.incarnation, node.machine.self.incarnation)
     next.advance(60_000)

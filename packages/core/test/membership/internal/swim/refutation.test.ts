@@ -87,7 +87,7 @@ describe("a node", () => {
   it("after a defect, has a higher incarnation and still knows its metadata and members", () => {
     const before = new SwimNode({ peers: 3, metadata: Uint8Array.of(1) })
     before.receive(self(wallClock + 10).suspect)
-    const after = new SwimNode({ previous: before.machine, restarts: 1, metadata: Uint8Array.of(2) })
+    const after = new SwimNode({ previous: before.machine, metadata: Uint8Array.of(2) })
     assert.strictEqual(after.incarnationOf(0), wallClock + 12)
     assert.deepStrictEqual(after.machine.self.metadata, Uint8Array.of(1))
     assert.strictEqual(after.machine.members().length, 4)
@@ -97,7 +97,7 @@ describe("a node", () => {
 
   it("after a second defect in a row, starts with an empty member list", () => {
     const before = new SwimNode({ peers: 3 })
-    const after = new SwimNode({ previous: before.machine, restarts: 2 })
+    const after = new SwimNode({ kept: before.machine.kept })
     assert.strictEqual(after.machine.members().length, 1)
     assert.strictEqual(after.syncs.length, 3)
   })

@@ -12,6 +12,7 @@ import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import type * as Scope from "effect/Scope"
+import { type Defence, withoutDefences } from "../src/attack/withoutDefences.ts"
 
 const cluster = Wire.clusterHash("default")
 const honest = ["n0", "n1", "n2", "n3"]
@@ -38,19 +39,20 @@ const protocols = {
 
 for (const [title, layer] of Object.entries(protocols)) {
   const run = <A, E>(
-    disabled: ReadonlyArray<Wire.Defence>,
+    disabled: ReadonlyArray<Defence>,
     program: (sim: Simulation.Simulation) => Effect.Effect<A, E, Scope.Scope>
   ) =>
-    Simulation.runUnsafe({
-      nodes: [...honest, "thief", "late"],
-      start: false,
-      protocol: Layer.merge(layer, Layer.succeed(Wire.DisabledDefences, disabled))
-    }, (sim) =>
-      Effect.gen(function*() {
-        for (const name of honest) yield* sim.start(name)
-        yield* sim.advance("5 seconds")
-        return yield* program(sim)
-      }))
+    withoutDefences(disabled, () =>
+      Simulation.runUnsafe({
+        nodes: [...honest, "thief", "late"],
+        start: false,
+        protocol: layer
+      }, (sim) =>
+        Effect.gen(function*() {
+          for (const name of honest) yield* sim.start(name)
+          yield* sim.advance("5 seconds")
+          return yield* program(sim)
+        })))
 
   const join = (self: typeof Wire.Alive.Type) =>
     Wire.encode(

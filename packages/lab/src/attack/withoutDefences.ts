@@ -1,0 +1,53 @@
+/**
+ * Turns defences off, to show that an attack succeeds without them. A node has no such setting, so this module replaces
+ * methods of its classes.
+ */
+import { Admission, MemberList, MemberTable, ResponseLimits } from "@effect-gossip/core/testing"
+import { constTrue } from "effect/Function"
+
+/** Returns a function that replaces a method. Its result restores the method. */
+const replace = <T, K extends keyof T>(prototype: T, name: K, method: T[K]) => () => {
+  const original = prototype[name]
+  prototype[name] = method
+  return () => void (prototype[name] = original)
+}
+
+const trustAllHosts = replace(MemberList.prototype, "hasHost", constTrue)
+
+const { apply } = MemberTable.prototype
+
+/** The defences that protect a node even without cluster keys. `docs/security.md` describes each one. */
+const changes = {
+  /** A node becomes a member only after it has answered. */
+  admission: [trustAllHosts, replace(Admission.prototype, "isAdmitted", constTrue)],
+  /** A name moves to another address only if the old address does not answer. */
+  names: [
+    replace(MemberTable.prototype, "claimOf", () => 0),
+    replace(MemberTable.prototype, "apply", function(this: MemberTable, ...args) {
+      const change = apply.call(this, ...args)
+      if (typeof change === "object") change.entry.isReserved = false
+      return change
+    })
+  ],
+  /** Only members get responses that are larger than their requests, and only up to a quota. */
+  responses: [
+    trustAllHosts,
+    replace(ResponseLimits.prototype, "allowsStranger", constTrue),
+    replace(ResponseLimits.prototype, "allowsMember", constTrue),
+    replace(ResponseLimits.prototype, "allowsStream", constTrue)
+  ]
+}
+
+export type Defence = keyof typeof changes
+
+export const allDefences = Object.keys(changes) as ReadonlyArray<Defence>
+
+/** Turns defences off for all nodes of this process while `run` is executed. `run` must be synchronous. */
+export const withoutDefences = <A>(defences: ReadonlyArray<Defence>, run: () => A): A => {
+  const restores = defences.flatMap((defence) => changes[defence]).map((change) => change())
+  try {
+    return run()
+  } finally {
+    for (const restore of restores.toReversed()) restore()
+  }
+}
