@@ -74,7 +74,7 @@ export const exchanges = Metric.counter("gossip_exchanges", { description: "Requ
  *   (`UnknownStrategy`), or did not arrive after it was requested (`NoAnswer`);
  * - with identities, a rumor has no valid signature (`Forged`), a revoked key (`RevokedKey`), or an origin whose key
  *   this node does not know (`UnknownOrigin`);
- * - with identities, a write or a request of a replica has no valid signature (`ReplicaForged`), or a write comes from
+ * - with identities, a write has no valid signature (`ReplicaForged`), or a write comes from
  *   a revoked key (`ReplicaRevoked`) or from a member that is not in `writers` (`ReplicaNotWriter`);
  * - the schema rejects a payload or an entry: `InvalidPayload`, `InvalidEntry`;
  * - an entry from a peer was refused: `ReplicaClockAhead`, `ReplicaFull`, `ReplicaTooLarge`, `ReplicaMalformed`; or

@@ -278,7 +278,7 @@ const faults: ReadonlyArray<{
     options: {
       protocol: brokenSwim({
         machine: (_, context) => {
-          if (context.id === "n1" && kept === undefined) {
+          if (context.id === "n1" && context.now < 10_000) {
             context.setTimer(10_000, () => {
               throw new Error("planted")
             })

@@ -42,6 +42,19 @@ const holds = (sim: Sim, name: string, lease: string) =>
   sim.peek(name, Lease.Lease.useSync((leases) => leases.holds(lease)))
 
 describe("Lease", () => {
+  for (const [hidden, millis] of [[["n3"], 100], [["n0", "n1"], 100], [["n0", "n1", "n2", "n3"], 1000]] as const) {
+    it(`grants a lease within ${millis} ms if a NAT changes the source address of ${hidden.join(", ")}`, () => {
+      simulate((sim) =>
+        Effect.gen(function*() {
+          yield* sim.inject(hidden.map((name) => Fault.nat(name, { reachable: true })))
+          const running = yield* startEverywhere(sim, ["n3"])
+          yield* sim.advance(millis)
+          assert.deepStrictEqual([...running], ["n3"])
+        })
+      )
+    })
+  }
+
   it("runs an effect on one node, and on another one after a crash", () => {
     simulate((sim) =>
       Effect.gen(function*() {

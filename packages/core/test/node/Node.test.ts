@@ -32,6 +32,8 @@ class Probe implements Machine<Message> {
   readonly inputs: Array<string> = []
   readonly context: ProtocolContext<Message>
   readonly previous: Probe | undefined
+  /** Number of state machines before this one. */
+  kept = 0
   readonly #events: Array<string>
 
   constructor(context: ProtocolContext<Message>, previous: Probe | undefined, events: Array<string>) {
@@ -92,7 +94,7 @@ const makeProtocol = (events: Array<string>): Protocol<Message, Probe> => ({
   name: "probe",
   messages: Schema.Union([Frame.Ping, Frame.Ack, Frame.SyncRequest, Frame.SyncResponse]),
   accepts: "Anyone",
-  make: (context, previous) => new Probe(context, previous, events)
+  make: (context, previous, kept = -1) => Object.assign(new Probe(context, previous, events), { kept: kept + 1 })
 })
 
 const answering = (text: string) => (_: Probe, complete: (result: string) => void) => complete(text)
@@ -289,7 +291,7 @@ describe("Node", () => {
       yield* send(frame.subarray(0, 12))
       yield* send(frame.with(1, 9))
       yield* send(frame.with(3, frame[3]! ^ 1))
-      yield* send(frame.with(14, frame[14]! ^ 1))
+      yield* send(frame.with(20, 100))
       yield* send(frame.with(9, 1))
       yield* send(Frame.encode(cluster, { _tag: "Left", id: "b", address: peer, incarnation: 1 }))
       assert.deepStrictEqual(fixture.received, [])
@@ -300,6 +302,49 @@ describe("Node", () => {
       assert.strictEqual(fixture.count("gossip_drops", "UndecodableMessage"), 1)
       assert.strictEqual(fixture.count("gossip_drops", "Unexpected"), 1)
       assert.strictEqual(fixture.count("gossip_restarts"), 0)
+    }))
+
+  it.effect("refuses a second protocol for the same message", () =>
+    Effect.gen(function*() {
+      const { node } = yield* setup()
+      const defect = yield* Effect.catchDefect(node.attach({ ...makeProtocol([]), name: "second" }), Effect.succeed)
+      assert.match(String(defect), /"second", because "probe" already handles the message Ping/)
+    }))
+
+  for (const accepts of ["Members", "Proven"] as const) {
+    it.effect(`with accepts "${accepts}", a stranger reaches a protocol only with messages in fromAnyone`, () =>
+      Effect.gen(function*() {
+        const fixture = yield* setup()
+        const events: Array<string> = []
+        const messages = Schema.Union([Frame.Nack, Frame.Left])
+        yield* fixture.node.attach<Message, Probe>({ ...makeProtocol(events), messages, accepts, fromAnyone: ["Left"] })
+        yield* fixture.settle
+        yield* fixture.send({ _tag: "Nack", nonce: 1 })
+        yield* fixture.send({ _tag: "Left", id: "b", address: peer, incarnation: 1 })
+        assert.deepStrictEqual(events, ["started", "got Left"])
+        assert.strictEqual(fixture.count("gossip_drops", "Stranger"), 1)
+      }))
+  }
+
+  it.effect("marks the start and the end of the step for a message, a timer and a command", () =>
+    Effect.gen(function*() {
+      const { events, machine, run, send } = yield* setup()
+      Object.assign(machine(), { onStepStart: () => events.push("("), onStepEnd: () => events.push(")") })
+      yield* send({ _tag: "Ack", nonce: 7 })
+      yield* TestClock.adjust("60 millis")
+      yield* run((_, complete) => complete(events.push("command")))
+      assert.strictEqual(events.join(" "), "started ( ) ( ) due early ( command )")
+    }))
+
+  it.effect("passes only the kept state to the new state machine after a second defect in a row", () =>
+    Effect.gen(function*() {
+      const fixture = yield* setup()
+      for (const defects of [1, 2]) {
+        yield* fixture.send({ _tag: "Ack", nonce: 13 })
+        yield* TestClock.adjust("1 second")
+        assert.strictEqual(fixture.machine().kept, defects)
+        assert.strictEqual(fixture.machine().previous !== undefined, defects === 1)
+      }
     }))
 
   it.effect("restarts after a defect, and skips the message that caused it", () =>

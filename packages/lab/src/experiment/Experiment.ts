@@ -480,12 +480,14 @@ class Laboratory<M extends Machine> implements Experiment<M> {
 
   step(node: number, action: (machine: M) => void): void {
     if (this.#crashed.has(node)) return
-    action(this.machines[node]!)
-    this.#runDeferred()
+    this.#runStep(this.machines[node]!, action)
     this.#flush(node)
   }
 
-  #runDeferred(): void {
+  #runStep(machine: M, action: (machine: M) => void): void {
+    machine.onStepStart?.()
+    action(machine)
+    machine.onStepEnd?.()
     // a deferred action can defer further actions
     for (let index = 0; index < this.deferred.length; index++) this.deferred[index]!()
     this.deferred.length = 0
@@ -580,8 +582,10 @@ class Laboratory<M extends Machine> implements Experiment<M> {
     if (this.#crashed.has(node)) return
     const machine = this.machines[node]!
     for (const message of messages) {
-      machine.receive(from, message, this.#encodes ? encodeMessage(message).slice() : nothing)
-      this.#runDeferred()
+      this.#runStep(
+        machine,
+        () => machine.receive(from, message, this.#encodes ? encodeMessage(message).slice() : nothing)
+      )
     }
     this.#flush(node)
   }

@@ -490,5 +490,6 @@ export const makeProtocol = (options: Options): Protocol<Message, LeaseMachine> 
   name: "lease",
   messages: Message,
   accepts: "Proven",
+  probes: ["LeaseRequest"],
   make: (context, previous, kept) => new LeaseMachine(context, options, previous, kept)
 })

@@ -452,7 +452,13 @@ export class Paths {
         if (message.sender === address) return
         this.senders.claims(source, message.sender)
         const to = this.senders.advertised(source)
-        return this.#context.send(to, { _tag: "PathAck", sender: address, nonce: message.nonce })
+        const ack = { _tag: "PathAck", sender: address, nonce: message.nonce } as const
+        this.#context.send(to, ack)
+        if (this.#nameOf(to) !== undefined || this.#nameOf(message.sender) === undefined) return
+        // An unknown source claims to be a member. If both nodes are behind NAT, no answer reaches the source. So also
+        // answer at the advertised address, and verify the claim there.
+        this.#context.send(message.sender, ack)
+        return this.#doubt(this.#path(message.sender), 0)
       }
       case "PathAck":
         return this.#acknowledged(source, message)

@@ -6,6 +6,7 @@
  * other part of a cluster after a partition that was longer than `deadRetention`.
  */
 import type { Member } from "./member.ts"
+import { eventsOf } from "./memberEvents.ts"
 import type { Handlers, MembershipState } from "./membershipState.ts"
 import { type Entry, keyOf } from "./memberTable.ts"
 import { updatesOf } from "./memberUpdate.ts"
@@ -123,7 +124,12 @@ export class Forgetting {
     this.#rules.names.end(entry)
     this.#state.confirm(entry)
     this.#handlers.onForgotten(entry)
-    if (isListed && member !== undefined) this.#state.emit({ _tag: "Reaped", member })
+    if (!isListed || member === undefined) return
+    this.#state.emit({ _tag: "Reaped", member })
+    // the removed member may have reserved its name against a live member
+    const next = table.ownerOf(id)
+    if (next === undefined || next.isGone || id === this.#state.context.id) return
+    for (const event of eventsOf(next, undefined, next.member)) this.#state.emit(event)
   }
 
   // ---------------------------------------------------------------------------

@@ -28,10 +28,11 @@ export const eventsOf = (
   // users do not see a new member before its own `Alive` has arrived
   if (after === undefined || after === before) return events
   const wasLive = before !== undefined && isLive(before)
-  if (wasLive && entry.isGone && entry.state.address === before.address) events.push(gone(entry.member!))
+  const hasEnded = wasLive && entry.isGone && entry.state.address === before.address
+  if (hasEnded) events.push(gone(entry.member!))
   if (!isLive(after)) {
-    // tell users if a member that was dead has in fact left, or the reverse
-    if (!wasLive && after.status !== before?.status) events.push(gone(after))
+    // A member that was dead has in fact left, or the reverse. Or a member that is gone has reserved the name.
+    if (!hasEnded && after.status !== before?.status) events.push(gone(after))
     return events
   }
   if (!wasLive || after.address !== before.address) {

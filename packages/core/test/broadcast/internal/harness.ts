@@ -111,6 +111,7 @@ export interface LabOptions extends Partial<Omit<Options, "onRumor">> {
 export class Lab extends Support.Harness {
   override readonly machine: BroadcastMachine
   readonly topics: Map<string, Strategy>
+  readonly #fromAnyone: ReadonlyArray<string>
   delivered: Array<Rumor> = []
   published: Array<PublishResult> = []
 
@@ -126,18 +127,24 @@ export class Lab extends Support.Harness {
       ...options
     })
     this.topics = options.topics ?? new Map()
-    this.machine = makeProtocol({
+    const protocol = makeProtocol({
       ...defaults,
       selection: uniform,
       strategy: pushThenPull,
       ...options,
       topics: this.topics,
       onRumor: (rumor) => this.delivered.push(rumor)
-    }).make(this, previous, options.kept ?? previous?.kept)
+    })
+    this.#fromAnyone = protocol.fromAnyone!
+    this.machine = protocol.make(this, previous, options.kept ?? previous?.kept)
     this.step(() => this.machine.start())
   }
 
   receive(message: Message, from: Address = addressOf(99)): void {
+    // refuse strangers as the link layer does
+    if (!this.members.hasAddress(from) && !this.#fromAnyone.includes(message._tag)) {
+      return this.count("drops", "Stranger")
+    }
     this.step(() => this.machine.receive(Support.senderAt(from), message as BroadcastMessage, new Uint8Array(0)))
   }
 

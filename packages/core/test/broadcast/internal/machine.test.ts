@@ -181,7 +181,7 @@ describe("received rumors", () => {
       network.advance(3000)
       const awake = { now: network.now, wallClock: wallClock + 3000 + 30_000 }
       network.setClock(awake.wallClock)
-      if (restarts === 1) network = new Lab({ strategy, nodes: 2, ...awake, previous: network.machine, restarts })
+      if (restarts === 1) network = new Lab({ strategy, nodes: 2, ...awake, previous: network.machine })
       network.clear()
       network.receive({ _tag: "IWant", ids: packIds([1]) })
       assert.deepStrictEqual(network.messages("Rumor").map(({ message }) => message.age), [33_000])

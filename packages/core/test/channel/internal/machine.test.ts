@@ -5,7 +5,7 @@ import { Channel, type EndReason } from "../../../src/internal/channel/channel.t
 import { type ChannelMachine, makeProtocol } from "../../../src/internal/channel/machine.ts"
 import * as Arbitraries from "../../support/arbitraries.ts"
 import { generator } from "../../support/generator.ts"
-import { Harness } from "../../support/harness.ts"
+import { Harness, senderAt } from "../../support/harness.ts"
 import type { Message } from "../../support/wire.ts"
 
 const addresses = {
@@ -68,7 +68,7 @@ class Pair {
             return reader.handlers
           }]]
         )
-      }).make(node, undefined)
+      }).make(node, undefined, undefined)
       return { node, machine }
     }
     const [a, b] = [make("a"), make("b")]
@@ -95,7 +95,7 @@ class Pair {
   }
 
   receive(to: Name, message: Message): void {
-    this.nodes[to].step(() => this.machines[to].receive(addresses[to === "a" ? "b" : "a"], message))
+    this.nodes[to].step(() => this.machines[to].receive(senderAt(addresses[to === "a" ? "b" : "a"]), message as never))
   }
 
   /** Delivers all messages, and advances time by 1 ms at a time. */
@@ -110,7 +110,7 @@ class Pair {
         for (const { message, onResponse } of this.nodes[from].requests.splice(0)) {
           this.requests++
           const response = this.hasStreams
-            ? this.nodes[to].step(() => this.machines[to].respond(addresses[from], message))
+            ? this.nodes[to].step(() => this.machines[to].respond(senderAt(addresses[from]), message as never))
             : undefined
           this.nodes[from].step(() => onResponse(response, ""))
         }
@@ -293,7 +293,7 @@ describe("channels", () => {
       for (const message of messages) {
         const aimed = "channel" in message ? { ...message, channel: remoteId, sender: id } as Message : message
         pair.receive("b", aimed)
-        pair.nodes.b.step(() => pair.machines.b.respond(addresses.a, aimed))
+        pair.nodes.b.step(() => pair.machines.b.respond(senderAt(addresses.a), aimed as never))
         pair.advance(10)
       }
     }

@@ -35,6 +35,15 @@ describe("LeaseMachine", () => {
     assert.isUndefined(cluster.tokenOf(b, "x"))
   })
 
+  it("counts a voter once, even if its answer also arrives from the address of another voter", () => {
+    const { a, cluster, v1 } = start()
+    cluster.loses = (_from, to, message) => {
+      if (message._tag === "LeaseResponse") a.harness.step(() => a.machine.receive(senderOf(v1), message))
+      return to === "v1" || to === "v2"
+    }
+    assert.deepStrictEqual(cluster.acquire(a, "x"), [])
+  })
+
   it("a node that is the only voter can acquire leases", () => {
     const cluster = new Cluster(["v"], ["v"])
     cluster.advance(duration * clockFactor)

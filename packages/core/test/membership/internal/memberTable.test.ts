@@ -37,6 +37,11 @@ const tableOf = (updates: ReadonlyArray<MemberUpdate>, capacity = 1000) => {
 const statesOf = (table: MemberTable) =>
   [...table.entries()].map((entry) => entry.state).sort((a, b) => keyOf(a) < keyOf(b) ? -1 : 1)
 
+/** Ends the reservations of names, as a node does when the members that are gone fail its probes. */
+const release = (table: MemberTable) => {
+  for (const entry of table.entries()) entry.isReserved = false
+}
+
 const aliveMember = (id: string, at: number, incarnation = 1) => ({
   id,
   address: address(at),
@@ -62,8 +67,12 @@ describe("equal tables", () => {
       assert.deepStrictEqual(statesOf(first), statesOf(second))
       assert.strictEqual(first.hash, second.hash)
       assert.deepStrictEqual(first.buckets, second.buckets)
+      release(first)
+      release(second)
       assert.strictEqual(first.members().length, second.members().length)
       for (const member of first.members()) {
+        // among several live members the first claim wins, which depends on the order
+        if (first.liveNamed(member.id).length > 1) continue
         assert.deepStrictEqual(second.ownerOf(member.id)?.member, member)
       }
     },
@@ -282,8 +291,10 @@ describe("names", () => {
     }
   })
 
-  it("a name passes to the second member when the first is gone, and stays with the second when both are gone", () => {
+  it("a name passes to the second member when the first is gone and released, and stays with the second when both are gone", () => {
     const table = tableOf([alive("a", 1, 5), alive("a", 2, 9), gone("Dead", "a", 1, 5)])
+    assert.strictEqual(table.ownerOf("a")!.state.status, "Dead")
+    release(table)
     assert.deepStrictEqual(table.members(), [aliveMember("a", 2, 9)])
     table.apply(gone("Left", "a", 2, 9), 0)
     assert.deepStrictEqual(table.members(), [{ ...aliveMember("a", 2, 9), status: "Left" }])

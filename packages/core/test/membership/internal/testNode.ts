@@ -73,16 +73,18 @@ export class TestNode<M extends MembershipMachine> extends Support.Harness {
     this.machine = protocol.make(this, previous, kept ?? previous?.kept) as M
   }
 
-  /** Answers each `Verify` at once, so that the nodes of a test pass admission. */
+  /** Answers each `Verify` at once, so that the nodes of a test pass admission. Members that are gone stay silent. */
   override onStep = (): void => {
     const questions = this.messages("Verify")
     if (questions.length > 0) this.sent = this.sent.filter(({ message }) => message._tag !== "Verify")
     for (const { message: { members, nonce }, to } of questions) {
+      const { directory } = this.machine
+      if (directory!.nameAt(to, true) === undefined && members[0] === `${directory!.nameAt(to, false)} ${to}`) continue
       this.receive({ _tag: "Verified", nonce, known: 2 ** members.length - 1 }, to)
     }
   }
 
-  receive(message: Message, from: Address = addressOf(99)): void {
+  receive(message: Message, from: Address = message._tag === "Alive" ? message.address : addressOf(99)): void {
     this.step(() => this.machine.receive(Support.senderAt(from), message as MembershipMessage, encodeMessage(message)))
   }
 

@@ -325,13 +325,13 @@ export class Node {
   // ---------------------------------------------------------------------------
 
   receive({ address, id }: Node, message: Message): void {
-    const member = this.#context.members.get(id)
+    const member = this.#isStarted ? this.#context.members.get(id) : undefined
     // the link layer passes on only the messages of live members
     if (member !== undefined) this.step(() => this.machine.receive({ address, member }, message as ReplicationMessage))
   }
 
   respond({ address, id }: Node, message: Message): Message | undefined {
-    const member = this.#context.members.get(id)
+    const member = this.#isStarted ? this.#context.members.get(id) : undefined
     return member && this.step(() => this.machine.respond({ address, member }, message as ReplicationMessage, Infinity))
   }
 }

@@ -109,7 +109,8 @@ describe("hostile members", () => {
   })
 
   it("each malformed message causes only one `Refused` event, even if it contains many malformed entries", () => {
-    const [node] = new Cluster(2).open().nodes
+    const cluster = new Cluster(2).open()
+    const [node] = cluster.nodes
     node!.set("a", "1")
     const basis = { collection: collection }
     // a buffer of zeros decodes to thousands of empty entries

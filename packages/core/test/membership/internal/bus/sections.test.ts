@@ -93,6 +93,7 @@ describe("sections", () => {
   it("when gossip mentions an unknown node, this node pings it and adds it as a member if it answers", () => {
     const node = new BusNode({ peers: 2 })
     node.pinged(1, [section(7, 10)])
+    node.advance(0)
     assert.strictEqual(node.pingsTo(7).length, 1)
     assert.isUndefined(node.statusOf(7))
     node.ponged(7)
@@ -118,6 +119,7 @@ describe("sections", () => {
     for (let i = 0; i < 20; i++) {
       node.pinged(1, Array.from({ length: 100 }, (_, index) => section(1000 + 100 * i + index, 1)))
     }
+    node.advance(0)
     assert.strictEqual(node.messages("BusPing").length, 1024)
     assert.strictEqual(node.countOf("drops HandshakesFull"), 2000 - 1024)
   })

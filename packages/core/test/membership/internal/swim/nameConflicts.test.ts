@@ -8,6 +8,9 @@ import { addressOf, peer, SwimNode, wallClock } from "./harness.ts"
 
 const second = { ...peer(1, wallClock + 60_000).alive, address: addressOf(200) }
 
+/** A member that is gone keeps its name until it has not answered for this number of milliseconds. */
+const reservation = 1000
+
 /** Answers all pings of the node, except for pings to the `silent` addresses. */
 const answer = (node: SwimNode, ...silent: ReadonlyArray<Address>): void => {
   for (const { message, to } of node.messages("Ping")) {
@@ -41,6 +44,7 @@ describe("live nodes with the same name", () => {
     answer(node)
     node.clear()
     node.die(peer(1))
+    node.advance(reservation)
     assert.deepStrictEqual(node.eventTags.filter((event) => event.endsWith(" n1")), [
       "Suspected n1",
       "Died n1",
@@ -54,7 +58,21 @@ describe("live nodes with the same name", () => {
     node.receive(peer(1).left)
     node.clear()
     node.receive(second)
+    node.advance(reservation)
     assert.deepStrictEqual(node.eventTags, ["Joined n1"])
+  })
+
+  it("reports that the second node has joined when the first one is reaped", () => {
+    const node = new SwimNode({ peers: 3, settings: { deadRetention: 60_000 } })
+    node.advance(500)
+    node.receive({ ...peer(1).left, age: 60 })
+    node.receive(second)
+    node.advance(reservation)
+    assert.deepStrictEqual(node.eventTags.filter((event) => event.endsWith(" n1")), [
+      "Left n1",
+      "Reaped n1",
+      "Joined n1"
+    ])
   })
 
   it("each of the two nodes logs an error", () => {
@@ -122,6 +140,7 @@ describe("names with thousands of addresses", () => {
     const node = new SwimNode({ peers: 3 })
     const flood = Array.from({ length: 4000 }, (_, i) => ({ ...peer(1).alive, address: addressOf(1000 + i) }))
     node.ask({ _tag: "SyncRequest", id: "n3", address: addressOf(3), table: 1, updates: flood }, addressOf(3))
+    node.advance(0)
     answer(node)
     assert.strictEqual(node.events.filter((event) => event._tag === "Conflict").length, 7)
     assert.strictEqual(node.logs.length, 7)
@@ -184,6 +203,7 @@ describe("the events of a node", () => {
     { inputs: Arbitrary.array(input, { maxLength: 40 }), leaves: of([false, false, true]) },
     ({ inputs, leaves }) => {
       const node = new SwimNode({ settings: { deadRetention: 60_000 } })
+      let incarnation = wallClock
       // like a subscription, start with the current members
       const told = new Map(node.machine.members().map((member) => [member.id, member]))
       const seenEvents: Array<string> = []
@@ -208,13 +228,15 @@ describe("the events of a node", () => {
       inputs.forEach(({ update, sync, wait }, i) => {
         if (leaves && i === 20) node.leave()
         if (leaves && i === 30) node.join(addressOf(1))
+        // only a live member can confirm an update about an unknown node
+        node.receive(peer(9, incarnation++).alive)
         if (sync) node.ask({ _tag: "SyncRequest", id: "n9", address: addressOf(9), table: 0, updates: [update] })
-        else node.receive(update)
+        else node.receive(update, addressOf(9))
         check()
         node.advance(wait)
         check()
       })
     },
-    { arbitrary: { runs: 300, size: 40 } }
+    { arbitrary: { runs: 3000, size: 40 } }
   )
 })
