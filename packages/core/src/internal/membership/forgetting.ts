@@ -124,11 +124,11 @@ export class Forgetting {
     this.#rules.names.end(entry)
     this.#state.confirm(entry)
     this.#handlers.onForgotten(entry)
-    if (!isListed || member === undefined) return
-    this.#state.emit({ _tag: "Reaped", member })
+    if (!isListed || id === this.#state.context.id) return
+    if (member !== undefined) this.#state.emit({ _tag: "Reaped", member })
     // the removed member may have reserved its name against a live member
     const next = table.ownerOf(id)
-    if (next === undefined || next.isGone || id === this.#state.context.id) return
+    if (next === undefined || next.isGone) return
     for (const event of eventsOf(next, undefined, next.member)) this.#state.emit(event)
   }
 

@@ -212,7 +212,7 @@ export abstract class BaseMachine implements MembershipMachine, Directory, Handl
     const { self, table } = this.state
     // another process may also claim this node's name, but for the local application the name always refers to this
     // node
-    return table.members().map((member) => member.id === self.state.id ? self.member! : member)
+    return [self.member!, ...table.members().filter(({ id }) => id !== self.state.id)]
   }
 
   member(id: string): Member | undefined {

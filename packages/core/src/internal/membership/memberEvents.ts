@@ -25,6 +25,10 @@ export const eventsOf = (
     events.push({ _tag: "Reaped", member })
     return events
   }
+  // a member that users have never seen is gone, and has reserved the name
+  if (after === undefined && before !== undefined && isLive(before)) {
+    return [gone(entry.isGone && entry.member || { ...before, status: "Dead" })]
+  }
   // users do not see a new member before its own `Alive` has arrived
   if (after === undefined || after === before) return events
   const wasLive = before !== undefined && isLive(before)

@@ -126,8 +126,10 @@ describe("sections", () => {
 
   it("a gossip section from an unknown sender is ignored", () => {
     const node = new BusNode({ peers: 1 })
-    node.receive(peer(9).left)
+    node.receive(peer(9).left, peer(1).address)
+    node.advance(0)
     node.pinged(9, [section(7, 1)])
+    node.advance(0)
     assert.strictEqual(node.pingsTo(7).length, 0)
   })
 

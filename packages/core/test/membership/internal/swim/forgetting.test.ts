@@ -16,8 +16,12 @@ const idle = {
   gossipInterval: hour
 }
 
-const tell = (node: SwimNode, ...updates: ReadonlyArray<MemberUpdate>) =>
+/** Sends updates in a sync from the member n9, which also confirms them. */
+const tell = (node: SwimNode, ...updates: ReadonlyArray<MemberUpdate>) => {
+  node.receive(peer(9).alive)
   node.ask({ _tag: "SyncRequest", id: "n9", address: addressOf(9), table: 0, updates })
+  node.advance(0)
+}
 
 describe("dead members and members that have left", () => {
   it("dead members are listed until their retention time has passed, and are then reaped", () => {
@@ -89,7 +93,7 @@ describe("dead members and members that have left", () => {
     tell(other, { ...peer(1).dead, age: (day - hour) / 1000 })
     assert.deepInclude(other.updates, { ...peer(1).dead, from: "n5", age: (day - hour) / 1000 })
     other.advance(hour + day / 60)
-    assert.strictEqual(other.updates.length, 1)
+    assert.sameMembers(other.updates.map(({ id }) => id), ["n5", "n9"])
   })
 
   it("a sync neither sends nor accepts members whose retention time has passed", () => {
@@ -100,14 +104,14 @@ describe("dead members and members that have left", () => {
     assert.notInclude(node.updates.map((update) => update._tag), "Dead")
     const other = new SwimNode({ index: 5, settings: idle })
     tell(other, { ...peer(1).dead, age: day / 1000 }, { ...peer(2).left, age: 2 ** 32 - 1 })
-    assert.strictEqual(other.updates.length, 1)
+    assert.sameMembers(other.updates.map(({ id }) => id), ["n5", "n9"])
   })
 
   it("dead members are forgotten by all nodes, even if the nodes reap at different times and sync with each other", () => {
     const random = generator("tombstones")
     const settings = { ...idle, deadRetention: 60_000 }
     const nodes = Array.from({ length: 5 }, (_, i) => new SwimNode({ index: 10 + i, settings, now: 5000 + 300 * i }))
-    nodes[0]!.receive(peer(1).dead)
+    tell(nodes[0]!, peer(1).dead)
     const start = nodes[0]!.now
     // while some nodes reap the member, others still send it in syncs
     while (nodes[0]!.now - start < 90_000) {

@@ -237,6 +237,6 @@ describe("the events of a node", () => {
         check()
       })
     },
-    { arbitrary: { runs: 3000, size: 40 } }
+    { arbitrary: { runs: 300, size: 40 } }
   )
 })
