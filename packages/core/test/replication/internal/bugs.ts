@@ -50,7 +50,7 @@ export const bugs: ReadonlyArray<Bug> = [
     name: "a restarted member counts as if it had the writes of its former process",
     plant: method(StabilityTracker.prototype, "isCurrent", () => () => true),
     finds: /as stable/,
-    from: 765
+    from: 605
   },
   {
     name: "a rumor counts for all earlier writes of its replica",
