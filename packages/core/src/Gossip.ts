@@ -128,8 +128,11 @@ export type Options = typeof Options.Encoded
 // -----------------------------------------------------------------------------
 
 // The types of layers mention these services. TypeScript needs a public path to name them in declaration files.
+/** @hidden */
 export type { Node } from "./internal/node/node.ts"
+/** @hidden */
 export type { Broadcast } from "./internal/services/broadcast.ts"
+/** @hidden */
 export type { Replica } from "./internal/services/replica.ts"
 
 /**
