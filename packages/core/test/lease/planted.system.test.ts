@@ -45,12 +45,14 @@ const bugs: ReadonlyArray<Bug> = [
       function(this: Round, duration) {
         return end.call(this, duration + 200)
       }),
-    seeds: 5
+    // only about one seed in 20 finds this bug
+    seeds: 100
   },
   {
     mistake: "a refresh under way revives a lease that was released",
     plant: Plant.method(Round.prototype, "withdraw", () => () => {}),
-    seeds: 5
+    // only about one seed in 20 finds this bug
+    seeds: 100
   }
 ]
 
