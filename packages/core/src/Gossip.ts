@@ -128,12 +128,18 @@ export type Options = typeof Options.Encoded
 // -----------------------------------------------------------------------------
 
 // The types of layers mention these services. TypeScript needs a public path to name them in declaration files.
-/** @hidden */
-export type { Node } from "./internal/node/node.ts"
-/** @hidden */
-export type { Broadcast } from "./internal/services/broadcast.ts"
-/** @hidden */
-export type { Replica } from "./internal/services/replica.ts"
+export type {
+  /** @hidden */
+  Node
+} from "./internal/node/node.ts"
+export type {
+  /** @hidden */
+  Broadcast
+} from "./internal/services/broadcast.ts"
+export type {
+  /** @hidden */
+  Replica
+} from "./internal/services/replica.ts"
 
 /**
  * The services of a node. The layers of topics, maps and CRDTs need them.
