@@ -45,6 +45,12 @@ const app = await Application.bootstrap({
 })
 
 simplifyModel(app)
+app.converter.on("resolveBegin", ({ project }) => {
+  // `Gossip` exports the internal services of a node only for declaration files
+  for (const name of ["Node", "Broadcast", "Replica"]) {
+    project.removeReflection(project.getChildByName(["Gossip", name])!)
+  }
+})
 app.renderer.defineTheme("modules", ModuleTheme)
 app.renderer.defineRouter("modules", ModuleRouter)
 

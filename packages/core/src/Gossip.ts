@@ -128,18 +128,9 @@ export type Options = typeof Options.Encoded
 // -----------------------------------------------------------------------------
 
 // The types of layers mention these services. TypeScript needs a public path to name them in declaration files.
-export type {
-  /** @hidden */
-  Node
-} from "./internal/node/node.ts"
-export type {
-  /** @hidden */
-  Broadcast
-} from "./internal/services/broadcast.ts"
-export type {
-  /** @hidden */
-  Replica
-} from "./internal/services/replica.ts"
+export type { Node } from "./internal/node/node.ts"
+export type { Broadcast } from "./internal/services/broadcast.ts"
+export type { Replica } from "./internal/services/replica.ts"
 
 /**
  * The services of a node. The layers of topics, maps and CRDTs need them.
