@@ -37,7 +37,7 @@ export const protocols = {
   },
   heartbeat: {
     about: "gossiped heartbeats, suspicion by φ",
-    layer: Heartbeat.layer({ gossipInterval: "200 millis", maxInterval: "400 millis" }),
+    layer: Heartbeat.layer({ gossipInterval: "200 millis" }),
     pauseTimeout: "2 seconds",
     refutes: true,
     withheld: never

@@ -70,20 +70,8 @@ export const Options = Schema.Struct({
    * rumors than this arrive within `dedupWindow`, the node forgets the oldest ids early.
    */
   maxSeen: integer(maxRumorIds, count),
-  /**
-   * Minimum time that a node waits for a requested rumor before it asks again, 10 ms to 1 min. Default: 250 ms. The
-   * node waits longer for peers that respond slowly, up to 2 s. After a timeout, the node asks the next peer that has
-   * announced the rumor, or the same peer if there is no other. The node asks at most four times, and doubles the
-   * waiting time after each attempt.
-   */
-  requestTimeout: duration("250 millis", { minimum: "10 millis", maximum: "1 minute" }),
   /** Maximum number of requested rumors that have not arrived, 1 to 65,536. Default: 4096. */
   maxPendingRequests: integer(4096, count),
-  /**
-   * Minimum time between two announcements from a node, 0 to 1 s. Rumors that arrive in the meantime are announced
-   * together. Default: 8 ms.
-   */
-  lazyPushInterval: duration("8 millis", { minimum: 0, maximum: "1 second" }),
   /**
    * Controls what happens when a node compares its recent rumors with those of a peer. The node sends the rumors that
    * the peer lacks (`push`), requests the rumors that it lacks itself (`pull`), or does both

@@ -25,11 +25,11 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import type { GossipError } from "./GossipError.ts"
-import { decode, defaultsOf, duration, integer, number, toConfig, withDefault } from "./internal/base/optionSchema.ts"
+import { decode, defaultsOf, duration, number, toConfig, withDefault } from "./internal/base/optionSchema.ts"
 import type { GossipMachine } from "./internal/membership/gossipMachine.ts"
 import { silenceAt } from "./internal/membership/phi/arrivalWindow.ts"
 import { type AccrualDetector, makeProtocol } from "./internal/membership/phi/detector.ts"
-import { gossipSettings, roundsForAll, spreadRounds } from "./internal/membership/phi/settings.ts"
+import { gossipSettings, maxInterval, roundsForAll, spreadRounds } from "./internal/membership/phi/settings.ts"
 import { suspicionTimeout } from "./internal/membership/suspicion.ts"
 import { spreadTime } from "./internal/membership/updateGossip.ts"
 import { deadRetention, maxMembers, reconnectInterval } from "./internal/services/membershipOptions.ts"
@@ -56,24 +56,10 @@ export const Options = Schema.Struct({
    * less likely, but detection takes 2.3 intervals longer.
    */
   phiThreshold: withDefault(number((phi) => phi >= 1 && phi <= 16, "a number from 1 to 16"), 8),
-  /**
-   * Number of recent heartbeat intervals that a node keeps for each member, to calculate φ: 10 to 10,000. Default:
-   * 1000.
-   */
-  sampleWindow: integer(1000, { minimum: 10, maximum: 10_000 }),
-  /**
-   * Upper bound for the average interval between the heartbeats of a member. A node also assumes this interval for a
-   * new member. At least `gossipInterval`, at most 1 h. Default: 2 s.
-   */
-  maxInterval: duration("2 seconds", { minimum: "10 millis", maximum: "1 hour" }),
   reconnectInterval,
   deadRetention,
   maxMembers
-}).check(
-  Schema.makeFilter(({ gossipInterval, maxInterval }) =>
-    maxInterval >= gossipInterval || { path: ["maxInterval"], issue: `at least gossipInterval (${gossipInterval} ms)` }
-  )
-)
+})
 
 /**
  * @category options
@@ -82,7 +68,7 @@ export const Options = Schema.Struct({
 export type Options = typeof Options.Encoded
 
 /**
- * The default options. They are the defaults of Cassandra (`phi_convict_threshold`, `SAMPLE_SIZE` and the intervals)
+ * The default options. They are the defaults of Cassandra (`phi_convict_threshold` and the interval)
  * and serf (`ReconnectInterval` and `TombstoneTimeout`).
  *
  * @category options
@@ -125,9 +111,9 @@ const usualDatagramSize = 1390
  */
 export const bounds = (nodes: number, options: Options = {}): Effect.Effect<Bounds, GossipError> =>
   Effect.map(decode(Options, options), (settings) => {
-    const { gossipInterval, maxInterval, phiThreshold, reconnectInterval } = settings
+    const { gossipInterval, phiThreshold, reconnectInterval } = settings
     const gossip = gossipSettings(settings)
-    const silence = silenceAt(phiThreshold) * maxInterval + spreadRounds(nodes) * gossipInterval
+    const silence = silenceAt(phiThreshold) * maxInterval(settings) + spreadRounds(nodes) * gossipInterval
     const detection = roundsForAll(nodes, usualDatagramSize) * silence + gossipInterval +
       suspicionTimeout(gossip.suspicionMultiplier, nodes, gossipInterval) + spreadTime(gossip, nodes)
     return {

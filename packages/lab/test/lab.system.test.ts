@@ -34,7 +34,7 @@ describe("trials", () => {
   for (
     const [protocol, settings, within] of [
       ["swim", {}, 20_000],
-      ["heartbeat", { gossipInterval: 200, maxInterval: 400 }, 15_000],
+      ["heartbeat", { gossipInterval: 200 }, 15_000],
       ["cluster-bus", { nodeTimeout: 2000 }, 4400]
     ] as const
   ) {

@@ -15,8 +15,6 @@ describe("Heartbeat", () => {
     assert.deepStrictEqual(Heartbeat.defaults, {
       gossipInterval: 1000,
       phiThreshold: 8,
-      sampleWindow: 1000,
-      maxInterval: 2000,
       reconnectInterval: 30_000,
       deadRetention: 86_400_000,
       maxMembers: 16_384
@@ -30,10 +28,6 @@ describe("Heartbeat", () => {
     ["phiThreshold", { phiThreshold: 0.5 }],
     ["phiThreshold", { phiThreshold: 17 }],
     ["phiThreshold", { phiThreshold: Number.NaN }],
-    ["sampleWindow", { sampleWindow: 9 }],
-    ["sampleWindow", { sampleWindow: 10.5 }],
-    ["maxInterval", { maxInterval: 0 }],
-    ["maxInterval", { maxInterval: Infinity }],
     ["reconnectInterval", { reconnectInterval: 99 }],
     ["deadRetention", { deadRetention: 999 }],
     ["maxMembers", { maxMembers: 0 }]
@@ -48,20 +42,12 @@ describe("Heartbeat", () => {
       }))
   }
 
-  it.effect("rejects a `maxInterval` that is shorter than the gossip interval", () =>
-    Effect.gen(function*() {
-      const error = yield* failure({ gossipInterval: "5 seconds" })
-      assert.deepInclude(error.reason, { _tag: "InvalidOption", option: "maxInterval" })
-      assert.include(error.message, "at least gossipInterval (5000 ms)")
-      yield* Layer.build(Heartbeat.layer({ gossipInterval: "5 seconds", maxInterval: "10 seconds" }))
-    }))
-
   it.effect("reads and checks options from Config", () =>
     Effect.gen(function*() {
       const read = (env: Record<string, string>) => Heartbeat.config.parse(ConfigProvider.fromUnknown(env))
       assert.deepStrictEqual(yield* read({}), Heartbeat.defaults)
       assert.strictEqual((yield* read({ phiThreshold: "9.5" })).phiThreshold, 9.5)
-      assert.strictEqual((yield* Effect.flip(read({ sampleWindow: "many" })))._tag, "ConfigError")
+      assert.strictEqual((yield* Effect.flip(read({ phiThreshold: "many" })))._tag, "ConfigError")
       const build = (env: Record<string, string>) =>
         Layer.build(Heartbeat.layerConfig()).pipe(
           Effect.provideService(ConfigProvider.ConfigProvider, ConfigProvider.fromUnknown(env))

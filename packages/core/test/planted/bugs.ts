@@ -208,7 +208,6 @@ const restarts: Search = {
  */
 const heartbeat = Heartbeat.layer({
   gossipInterval: "100 millis",
-  maxInterval: "200 millis",
   phiThreshold: 4,
   reconnectInterval: "1 second",
   deadRetention: "1 hour"

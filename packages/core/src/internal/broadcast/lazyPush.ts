@@ -6,6 +6,9 @@ import type { Environment } from "./environment.ts"
 /** Maximum number of rumors that wait to be announced together. */
 const maxWaiting = 1024
 
+/** Minimum time between two announcements from a node, in milliseconds. */
+const lazyPushInterval = 8
+
 interface Batch {
   readonly rumors: Array<Rumor>
   /** Number of peers to which the waiting rumors are announced. */
@@ -42,8 +45,8 @@ export class LazyPush {
     if (++this.#waiting >= maxWaiting) return this.#send()
     if (this.#isScheduled) return
     this.#isScheduled = true
-    const { clock, context, options } = this.#environment
-    const delay = this.#sentAt + options.lazyPushInterval - clock.now
+    const { clock, context } = this.#environment
+    const delay = this.#sentAt + lazyPushInterval - clock.now
     const send = () => {
       this.#isScheduled = false
       this.#send()

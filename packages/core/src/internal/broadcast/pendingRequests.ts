@@ -5,7 +5,7 @@ import type { Environment } from "./environment.ts"
 import type * as Wire from "./messages.ts"
 import { packIds } from "./messages.ts"
 import { idsThatFit } from "./messageSizes.ts"
-import { ResponseTimes } from "./responseTimes.ts"
+import { minTimeout, ResponseTimes } from "./responseTimes.ts"
 import type { Counts } from "./spreadCounts.ts"
 
 /** A rumor that peers have announced and that this node has requested. */
@@ -55,7 +55,7 @@ export class PendingRequests {
   readonly #pending = new IdMap<PendingRumor>()
   /** Number of requests that each announcer has caused. */
   readonly #load = new Map<Address, number>()
-  readonly #responseTimes: ResponseTimes
+  readonly #responseTimes = new ResponseTimes()
   readonly #bulkPull: BulkPull
   #isTimerSet = false
 
@@ -63,7 +63,6 @@ export class PendingRequests {
   constructor(environment: Environment, counts: Counts, onRumor: (rumor: Wire.Rumor, from: Address) => void) {
     this.#environment = environment
     this.#counts = counts
-    this.#responseTimes = new ResponseTimes(environment.options.requestTimeout)
     this.#bulkPull = new BulkPull(environment, counts, { onRumor, onFailure: (rumor) => this.#fail(rumor) })
   }
 
@@ -166,15 +165,15 @@ export class PendingRequests {
   }
 
   /**
-   * Sets one timer for all requests. The timer expires after at most `requestTimeout`, so it never fires too late for a
+   * Sets one timer for all requests. The timer expires after at most `minTimeout`, so it never fires too late for a
    * request that is sent in the meantime.
    */
   #setTimer(at: number): void {
-    const { clock, context, options } = this.#environment
+    const { clock, context } = this.#environment
     if (this.#isTimerSet || at === Infinity) return
     this.#isTimerSet = true
     // wait for at least 1 ms, because rounding could turn a shorter delay into 0
-    const delay = Math.max(1, Math.min(at - clock.now, options.requestTimeout))
+    const delay = Math.max(1, Math.min(at - clock.now, minTimeout))
     context.setTimer(delay, () => this.#checkTimeouts())
   }
 

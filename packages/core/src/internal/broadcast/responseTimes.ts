@@ -4,7 +4,8 @@ import { RecentMap } from "../base/recentMap.ts"
 /** Maximum number of peers whose response times are kept. */
 const maxPeers = 1024
 
-/** Upper bound for a request timeout in milliseconds. A higher `requestTimeout` option overrides this bound. */
+/** Bounds for a request timeout, in milliseconds. */
+export const minTimeout = 250
 const maxTimeout = 2000
 
 /** Weight of a new sample in the average. */
@@ -17,28 +18,20 @@ const gain = 1 / 8
  * same data from several peers at once. At most one request to each peer is measured at a time.
  */
 export class ResponseTimes {
-  readonly #minimum: number
-  readonly #maximum: number
   readonly #measured = new RecentMap<Address, { readonly id: number; readonly sentAt: number }>(maxPeers)
   readonly #times = new RecentMap<Address, number>(maxPeers)
   /** The average response time of all peers. Used for a peer that has not responded yet. */
   #average = 0
 
-  /** @param minimum lower bound for a timeout, in milliseconds */
-  constructor(minimum: number) {
-    this.#minimum = minimum
-    this.#maximum = Math.max(minimum, maxTimeout)
-  }
-
   /** Returns the timeout for a request to a peer in milliseconds: twice its last response time. */
   timeout(peer: Address): number {
-    return Math.min(this.#maximum, Math.max(this.#minimum, 2 * (this.#times.get(peer) ?? this.#average)))
+    return Math.min(maxTimeout, Math.max(minTimeout, 2 * (this.#times.get(peer) ?? this.#average)))
   }
 
   /** Records that a rumor was requested. */
   sent(peer: Address, id: number, now: number): void {
     const measured = this.#measured.get(peer)
-    if (measured === undefined || now - measured.sentAt > 2 * this.#maximum) {
+    if (measured === undefined || now - measured.sentAt > 2 * maxTimeout) {
       this.#measured.set(peer, { id, sentAt: now })
     }
   }

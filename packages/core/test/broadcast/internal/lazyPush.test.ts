@@ -49,7 +49,7 @@ describe("lazy push", () => {
   })
 
   it("collects rumors that arrive shortly after an announcement, and announces them together", () => {
-    const lab = new Lab({ nodes: 50, strategy: announcer(4), lazyPushInterval: 8 })
+    const lab = new Lab({ nodes: 50, strategy: announcer(4) })
     lab.receive(rumor(1))
     assert.strictEqual(announced(lab).length, 4)
     lab.clear()
@@ -72,7 +72,7 @@ describe("lazy push", () => {
   })
 
   it("announces the collected rumors at once when there are 1024 of them", () => {
-    const lab = new Lab({ nodes: 3, strategy: announcer(1), lazyPushInterval: 1000 })
+    const lab = new Lab({ nodes: 3, strategy: announcer(1) })
     for (let id = 0; id < 1024; id++) lab.receive(rumor(id))
     assert.strictEqual(announced(lab).length, 1)
     lab.receive(rumor(1024))

@@ -32,7 +32,7 @@ describe("a node that gets announcements", () => {
   })
 
   it("asks the next announcer when a request times out", () => {
-    const lab = new Lab({ requestTimeout: 250 })
+    const lab = new Lab()
     for (const from of [a, b, b, c, a]) lab.receive(announce(1), from)
     lab.clear()
     lab.advance(249)
@@ -44,7 +44,7 @@ describe("a node that gets announcements", () => {
   })
 
   it("if only one peer has announced a rumor, requests it four times and doubles the wait each time", () => {
-    const lab = new Lab({ requestTimeout: 250 })
+    const lab = new Lab()
     lab.receive(announce(1), a)
     for (const [index, wait] of [250, 500, 1000].entries()) {
       lab.advance(wait - 1)
@@ -64,7 +64,7 @@ describe("a node that gets announcements", () => {
   })
 
   it("sets the timeout for a peer to twice its last response time, up to two seconds", () => {
-    const lab = new Lab({ requestTimeout: 250, antiEntropy: "off" })
+    const lab = new Lab({ antiEntropy: "off" })
     /**
      * Two peers announce a rumor, and the first one sends it after `takes` ms. Returns the time at which the node
      * requests it from the second one.

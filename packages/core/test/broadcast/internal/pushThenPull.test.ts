@@ -183,7 +183,6 @@ describe("push-then-pull", () => {
         const cluster = new Cluster(100, {
           strategy: strategy({ ...inRounds, pull }),
           pacing: { phase: 0 },
-          lazyPushInterval: 0,
           antiEntropy: "off"
         })
         cluster.latency = () => 0.01

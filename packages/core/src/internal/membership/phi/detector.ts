@@ -25,7 +25,15 @@ import {
   packDigests,
   unpackDigests
 } from "./messages.ts"
-import { gossipSettings, type HeartbeatSettings, messageOverhead, roundsForAll, spreadRounds } from "./settings.ts"
+import {
+  gossipSettings,
+  type HeartbeatSettings,
+  maxInterval,
+  messageOverhead,
+  roundsForAll,
+  sampleWindow,
+  spreadRounds
+} from "./settings.ts"
 
 /**
  * When its heartbeat counter reaches this number, a node starts a new generation, so that the counter never overflows.
@@ -86,7 +94,7 @@ export class AccrualDetector implements FailureDetector {
 
   get #expected(): Expected {
     const rounds = roundsForAll(this.#state.clusterSize, this.#state.context.maxDatagramSize)
-    return { prior: this.#settings.maxInterval * rounds, floor: this.#settings.gossipInterval * rounds }
+    return { prior: maxInterval(this.#settings) * rounds, floor: this.#settings.gossipInterval * rounds }
   }
 
   #isLate(peer: Peer): boolean {
@@ -120,7 +128,7 @@ export class AccrualDetector implements FailureDetector {
     const peer: Peer = {
       entry,
       fingerprint: fingerprintOf(entry),
-      window: new ArrivalWindow(this.#settings.sampleWindow, this.#clock),
+      window: new ArrivalWindow(sampleWindow, this.#clock),
       generation: 0,
       heartbeat: 0
     }

@@ -5,8 +5,6 @@ import { silenceAt } from "./arrivalWindow.ts"
 export interface HeartbeatSettings extends Settings {
   readonly gossipInterval: number
   readonly phiThreshold: number
-  readonly sampleWindow: number
-  readonly maxInterval: number
 }
 
 /**
@@ -52,3 +50,9 @@ export const gossipSettings = (settings: HeartbeatSettings) => {
     pauseTolerance: Math.max(20, silenceAt(phiThreshold) * gossipInterval / 4)
   }
 }
+
+/** Number of recent heartbeat intervals that a node keeps for each member, as in Cassandra. */
+export const sampleWindow = 1000
+
+/** Upper bound for the average interval between the heartbeats of a member. A new member starts with this interval. */
+export const maxInterval = ({ gossipInterval }: HeartbeatSettings): number => 2 * gossipInterval
