@@ -119,3 +119,18 @@ it.simulation(
     }
   })
 )
+
+it.simulation(
+  "an owner gets its keys back after a partition",
+  { nodes: 2, layer },
+  Effect.fnUntraced(function*(sim) {
+    const admitted = (key: string) =>
+      Effect.forEach(sim.running(), (name) => sim.on(name, burst(1, { key, limit: 1, window: "1 day" })))
+    yield* sim.advance("3 seconds")
+    const partition = yield* sim.partition(["n0"])
+    assert.deepStrictEqual(yield* admitted("during"), [1, 1])
+    yield* partition.heal
+    yield* sim.advance("1 minute")
+    for (let key = 0; key < 20; key++) assert.deepStrictEqual(yield* admitted(`${key} after`), [1, 0])
+  })
+)

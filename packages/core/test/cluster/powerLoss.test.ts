@@ -5,7 +5,7 @@ import * as ReplicatedMap from "@effect-gossip/core/ReplicatedMap"
 import * as Swim from "@effect-gossip/core/Swim"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
-import { describe, it } from "@effect/vitest"
+import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
@@ -47,6 +47,7 @@ describe("nodes with a durable store", () => {
       Effect.gen(function*() {
         yield* sim.advance("20 seconds")
         for (const { name } of sim.nodes) yield* sim.crash(name)
+        for (const name of ["n1", "n2"]) assert.isAbove((yield* sim.disk(name)).counters().failedWrites, 0)
         yield* sim.start("n1")
         yield* sim.start("n2")
         yield* sim.until(sim.isAgreed, { atMost: "30 seconds", every: "100 millis" })

@@ -401,6 +401,7 @@ describe("Membership", () => {
           yield* sim.start("n2")
           yield* agree(sim)
         }
+        assert.isAbove(sim.network.totals().datagramsDuplicated, 0)
         const own = events.filter((event) => event._tag !== "Conflict" && event.member.id === "n2")
         const members = own.map((event) => (event as { readonly member: Member }).member)
         const incarnations = members.map((member) => member.incarnation)

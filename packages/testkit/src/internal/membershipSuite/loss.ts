@@ -6,7 +6,13 @@ export const loss = (test: Register): void => {
   test("with loss, all nodes see a running node as alive again after it was declared dead", (fixture) =>
     Effect.gen(function*() {
       const { bounds, names, sim } = fixture
-      yield* sim.advance("5 minutes")
+      yield* agree(fixture, bounds.healed)
+      // loss alone rarely makes a protocol declare a node dead
+      const isolated = names.at(-1)!
+      const partition = yield* sim.partition([isolated])
+      const isDead = areAll(fixture, "Dead", [isolated], names.slice(0, -1))
+      yield* eventually(fixture, `expected ${isolated} to be dead`, bounds.healed, isDead)
+      yield* partition.heal
       // a node that was declared dead must refute the report, even though datagrams are still being lost
       yield* eventually(
         fixture,

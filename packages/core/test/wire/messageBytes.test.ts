@@ -1,0 +1,84 @@
+/**
+ * Compares the bytes of each message with `messageBytes.txt`. A difference means that nodes of two versions may not
+ * understand each other. After an intended change, run `pnpm test messageBytes --update` and review the difference.
+ *
+ * The samples are derived from the schemas, so a new message or field always changes the result.
+ */
+import { assert, expect, it } from "@effect/vitest"
+import * as Schema from "effect/Schema"
+import type * as SchemaAST from "effect/SchemaAST"
+import { fnv1a } from "../../src/internal/base/hash.ts"
+import { packIds } from "../../src/internal/broadcast/messages.ts"
+import { packLeaseNames } from "../../src/internal/lease/messages.ts"
+import { packDigests } from "../../src/internal/membership/phi/messages.ts"
+import { decodeMessage, encode, encodeMessage, Message } from "../support/wire.ts"
+
+const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex")
+
+/** Returns possible values of a field. They depend on its name, so that two fields cannot swap numbers unnoticed. */
+const candidates = (ast: SchemaAST.AST, name: string): ReadonlyArray<unknown> => {
+  const hash = fnv1a(name)
+  switch (ast._tag) {
+    case "Literal":
+      return [ast.literal]
+    case "Number":
+      return [hash, 1 + hash % 251, 1]
+    case "String":
+      return [name, `${name.toLowerCase()}:7946`]
+    case "Declaration":
+      return Array.from({ length: 1024 }, (_, size) => new Uint8Array(size + 1).fill(1 + hash % 31))
+    default:
+      throw new Error(`no sample for ${name} of type ${ast._tag}: add one to candidates`)
+  }
+}
+
+/** Returns samples with all optional fields. Each alternative of each field occurs in one of them. */
+const samples = (ast: SchemaAST.AST, name: string): ReadonlyArray<unknown> => {
+  switch (ast._tag) {
+    case "Boolean":
+      return [true, false]
+    case "Union":
+      return ast.types.flatMap((type) => samples(type, name))
+    case "Arrays":
+      return [samples(ast.rest[0]!, name)]
+    case "Objects": {
+      const fields = ast.propertySignatures.map(({ name, type }) => [name, samples(type, String(name))] as const)
+      const first = Object.fromEntries(fields.map(([name, [value]]) => [name, value]))
+      return [first, ...fields.flatMap(([name, [, ...others]]) => others.map((value) => ({ ...first, [name]: value })))]
+    }
+    default: {
+      const value = candidates(ast, name).find(Schema.is(Schema.make<Schema.Codec<unknown>>(ast)))
+      assert.isDefined(value, `no valid sample for ${name}: add one to candidates`)
+      return [value]
+    }
+  }
+}
+
+const lineOf = (message: Message): string => {
+  const bytes = encodeMessage(message)
+  assert.deepStrictEqual(decodeMessage(bytes), message)
+  const { _tag, ...fields } = message
+  const text = JSON.stringify(fields, (_, value) => value instanceof Uint8Array ? hex(value) : value)
+  return `${_tag} ${text}\n${hex(bytes)}\n`
+}
+
+it("each message has the committed bytes", async () => {
+  const messages = samples(Schema.toType(Message).ast, "message") as ReadonlyArray<Message>
+  await expect(messages.map(lineOf).toSorted().join("\n")).toMatchFileSnapshot("messageBytes.txt")
+})
+
+it("a frame and the packed fields have the committed bytes", () => {
+  expect({
+    frame: hex(encode(0x01020304, { _tag: "Nack", nonce: 5 })),
+    digests: hex(packDigests([{ fingerprint: 2 ** 40 + 1, generation: 2, heartbeat: 300 }])),
+    leaseNames: hex(packLeaseNames(["a", "b:1", "b:3"])),
+    rumorIds: hex(packIds([1, 2 ** 52]))
+  }).toMatchInlineSnapshot(`
+    {
+      "digests": "010000000001000000000002ac02",
+      "frame": "e601010203040000000008200a0d0d314b090a",
+      "leaseNames": "0101610162000000010105",
+      "rumorIds": "0000000000000110000000000000",
+    }
+  `)
+})
