@@ -4,6 +4,11 @@
  *
  * The samples are derived from the schemas, so a new message or field always changes the result.
  */
+import { filled } from "../reconciliation/replicas.ts"
+import { root } from "../../src/internal/reconciliation/ranges.ts"
+import { packRanges, packSymbols } from "../../src/internal/reconciliation/messages.ts"
+import { packDots, replicaId } from "../../src/internal/replication/versionVector.ts"
+import { packBatch } from "../../src/internal/replication/encoding.ts"
 import { assert, expect, it } from "@effect/vitest"
 import * as Schema from "effect/Schema"
 import type * as SchemaAST from "effect/SchemaAST"
@@ -68,7 +73,14 @@ it("each message has the committed bytes", async () => {
 })
 
 it("a frame and the packed fields have the committed bytes", () => {
+  const time = { millis: 1000, counter: 2 }
+  const writes = [{ time, key: Uint8Array.of(3), value: Uint8Array.of(4), timeToLive: 5 }]
+  const { index } = filled(1, 3, "", 0)
   expect({
+    batch: hex(packBatch({ incarnation: 6, previous: { millis: 7, counter: 8 }, writes })),
+    dots: hex(packDots([{ replica: replicaId("a", 1), ...time }])),
+    ranges: hex(packRanges([index.hashes(root)])),
+    symbols: hex(packSymbols(index.symbols(3)!, 0, 3, index.size)),
     frame: hex(encode(0x01020304, { _tag: "Nack", nonce: 5 })),
     digests: hex(packDigests([{ fingerprint: 2 ** 40 + 1, generation: 2, heartbeat: 300 }])),
     leaseNames: hex(packLeaseNames(["a", "b:1", "b:3"])),

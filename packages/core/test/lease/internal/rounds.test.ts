@@ -1,0 +1,139 @@
+import { assert, describe, it } from "@effect/vitest"
+import type { Acquired } from "../../../src/internal/lease/leaseMachine.ts"
+import type { LeaseResponse } from "../../../src/internal/lease/messages.ts"
+import { clockFactor } from "../../../src/internal/lease/voter.ts"
+import { Cluster, duration, type Node, senderOf } from "./cluster.ts"
+
+const start = (voters = ["v0", "v1", "v2"]) => {
+  const cluster = new Cluster(["a", "b", ...voters], voters)
+  cluster.advance(duration * clockFactor)
+  const [a, b, v0] = cluster.nodes as [Node, Node, Node]
+  return { cluster, a, b, v0 }
+}
+
+/** Asks for leases without waiting. The returned list gets the result. */
+const ask = (node: Node, ...names: ReadonlyArray<string>): ReadonlyArray<Acquired> => {
+  const results: Array<Acquired> = []
+  node.harness.step(() => node.machine.acquire(names, (result) => results.push(result)))
+  return results
+}
+
+/** Lets `a` ask the only voter for a lease, and holds back the vote. */
+const withheldVote = () => {
+  const { a, b, cluster, v0 } = start(["v0"])
+  const votes: Array<LeaseResponse> = []
+  cluster.loses = (_from, _to, message) => message._tag === "LeaseResponse" && votes.push(message) > 0
+  ask(a, "x")
+  cluster.advance(5)
+  const grants = (changes: Partial<LeaseResponse> = {}, from = v0): boolean => {
+    a.harness.step(() => a.machine.receive(senderOf(from), { ...votes[0]!, ...changes }))
+    return cluster.tokenOf(a, "x") !== undefined
+  }
+  return { a, b, cluster, grants }
+}
+
+describe("a vote", () => {
+  it("does not count for a later process with the same name", () => {
+    const { a, cluster, grants } = withheldVote()
+    cluster.restart(a)
+    ask(a, "x")
+    assert.isFalse(grants())
+  })
+
+  it("counts only if it comes from a voter", () => {
+    const { b, grants } = withheldVote()
+    assert.isFalse(grants({}, b))
+    assert.isTrue(grants())
+  })
+
+  it("does not count if it is malformed, or if its token is far in the future", () => {
+    const { grants } = withheldVote()
+    assert.isFalse(grants({ refused: Uint8Array.of(1) }))
+    assert.isFalse(grants({ token: 2 ** 47 }))
+  })
+
+  it("grants nothing if the computer was suspended for the duration of the lease", () => {
+    const { a, grants } = withheldVote()
+    a.harness.setClock(a.harness.wallClock + duration)
+    assert.isFalse(grants())
+    assert.isEmpty(a.changes)
+  })
+})
+
+describe("a round", () => {
+  it("grants nothing if two nodes reach two of four voters each", () => {
+    const { a, b, cluster } = start(["v0", "v1", "v2", "v3"])
+    const half = ["a", "v0", "v1"]
+    cluster.loses = (from, to) => half.includes(from) !== half.includes(to)
+    assert.deepStrictEqual([cluster.acquire(a, "x"), cluster.acquire(b, "x")], [[], []])
+  })
+
+  it("ends as soon as a majority has accepted", () => {
+    const { a, cluster } = start()
+    cluster.loses = (from) => from === "v0"
+    const results = ask(a, "x")
+    cluster.advance(3)
+    assert.deepStrictEqual(results, [{ granted: ["x"], holder: undefined }])
+  })
+
+  it("ends early if a majority has refused, and names the holder", () => {
+    const { a, b, cluster } = start()
+    cluster.acquire(a, "x")
+    cluster.loses = (from) => from === "v0"
+    const results = ask(b, "x", "y")
+    cluster.advance(duration / 10)
+    assert.deepStrictEqual(results, [{ granted: ["y"], holder: "a" }])
+  })
+
+  it("grants a lease to only one of two simultaneous calls", () => {
+    const { a, cluster } = start()
+    const results = [ask(a, "x"), ask(a, "x")]
+    cluster.advance(10)
+    assert.deepStrictEqual(results.flat().map(({ granted }) => granted), [["x"], []])
+  })
+
+  it("keeps the token of a lease that the node already holds", () => {
+    const { a, cluster } = start()
+    cluster.acquire(a, "x")
+    const token = cluster.tokenOf(a, "x")
+    assert.deepStrictEqual([cluster.acquire(a, "x"), cluster.acquire(a, "x", "y")], [["x"], ["x", "y"]])
+    assert.strictEqual(cluster.tokenOf(a, "x"), token)
+  })
+
+  it("releases no granted lease together with the refused ones", () => {
+    const { a, b, cluster } = start()
+    cluster.acquire(a, "x")
+    cluster.acquire(b, "x", "y")
+    cluster.advance(10)
+    assert.isEmpty(cluster.acquire(a, "y"))
+  })
+
+  it("grants a lease that ends on time, even if the wall clock is set back", () => {
+    const { a, cluster } = start()
+    const end = a.harness.now + duration
+    cluster.acquire(a, "x")
+    a.harness.setClock(a.harness.wallClock - 60_000)
+    assert.deepStrictEqual([a.machine.held(end - 1).length, a.machine.held(end).length], [1, 0])
+  })
+
+  it("extends a lease, whose loss the node later reports without another call", () => {
+    const { a, cluster } = start()
+    cluster.acquire(a, "x")
+    cluster.advance(duration / 2)
+    cluster.refresh(a, "x")
+    cluster.advance(duration)
+    assert.deepStrictEqual(a.changes.at(-1), { _tag: "Lost", names: ["x"] })
+  })
+
+  it("warns only when no majority has answered for a long time", () => {
+    const { a, cluster } = start()
+    cluster.refresh(a)
+    cluster.loses = () => true
+    cluster.advance(duration)
+    cluster.refresh(a)
+    assert.isEmpty(a.harness.logs)
+    cluster.advance(duration)
+    cluster.refresh(a)
+    assert.match(a.harness.logs.join(), /^Warn: no leases are available: 0 of 3 voters/)
+  })
+})
