@@ -87,10 +87,14 @@ it("a frame and the packed fields have the committed bytes", () => {
     rumorIds: hex(packIds([1, 2 ** 52]))
   }).toMatchInlineSnapshot(`
     {
+      "batch": "010600000000000700080000000003e80002010303050104",
       "digests": "010000000001000000000002ac02",
+      "dots": "00000000000000000161010000000003e80002",
       "frame": "e601010203040000000008200a0d0d314b090a",
       "leaseNames": "0101610162000000010105",
+      "ranges": "0010000011ce47a4bd8ad02211d328eb662bafdb2c2360ea20e6b5b731",
       "rumorIds": "0000000000000110000000000000",
+      "symbols": "3e0fa5fb47ca4e0c6e5a858b00ed274e9d6c659520cfd2747e002360ea20e6b5b731be7bd9a801",
     }
   `)
 })
