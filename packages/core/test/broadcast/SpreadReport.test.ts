@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { combine, delayAverageMillis, empty, residue, traffic } from "../../src/internal/broadcast/spreadReport.ts"
+import { combine, empty, residue, traffic } from "../../src/internal/broadcast/spreadReport.ts"
 
 const report = {
   published: 1,
@@ -34,10 +34,9 @@ describe("SpreadReport", () => {
   it("computes the residue (share of nodes without a rumor) and the traffic (payloads per node)", () => {
     assert.strictEqual(residue(report, 20), 0.5)
     assert.strictEqual(traffic(report, 20), 0.6)
-    assert.strictEqual(delayAverageMillis(report), 10)
   })
 
   it("returns 0 if nothing was published", () => {
-    assert.deepStrictEqual([residue(empty, 20), traffic(empty, 20), delayAverageMillis(empty)], [0, 0, 0])
+    assert.deepStrictEqual([residue(empty, 20), traffic(empty, 20)], [0, 0])
   })
 })

@@ -23,7 +23,7 @@ const write = Effect.gen(function*() {
   const [prices, visits, labels] = [yield* Prices, yield* Visits, yield* Labels]
   yield* prices.setAll([["kept", 1], ["removed", 2]])
   yield* prices.set("expiring", 3, { timeToLive: "1 minute" })
-  yield* prices.remove("removed")
+  yield* prices.delete("removed")
   yield* visits.update((state, writer) => Crdt.PNCounter.increment(state, writer, 7))
   yield* visits.update((state, writer) => Crdt.PNCounter.decrement(state, writer, 2))
   yield* labels.update((state, writer) => Tags.add(state, writer, "red"))

@@ -4,11 +4,6 @@
  *
  * The samples are derived from the schemas, so a new message or field always changes the result.
  */
-import { filled } from "../reconciliation/replicas.ts"
-import { root } from "../../src/internal/reconciliation/ranges.ts"
-import { packRanges, packSymbols } from "../../src/internal/reconciliation/messages.ts"
-import { packDots, replicaId } from "../../src/internal/replication/versionVector.ts"
-import { packBatch } from "../../src/internal/replication/encoding.ts"
 import { assert, expect, it } from "@effect/vitest"
 import * as Schema from "effect/Schema"
 import type * as SchemaAST from "effect/SchemaAST"
@@ -16,6 +11,11 @@ import { fnv1a } from "../../src/internal/base/hash.ts"
 import { packIds } from "../../src/internal/broadcast/messages.ts"
 import { packLeaseNames } from "../../src/internal/lease/messages.ts"
 import { packDigests } from "../../src/internal/membership/phi/messages.ts"
+import { packRanges, packSymbols } from "../../src/internal/reconciliation/messages.ts"
+import { root } from "../../src/internal/reconciliation/ranges.ts"
+import { packBatch } from "../../src/internal/replication/encoding.ts"
+import { packDots, replicaId } from "../../src/internal/replication/versionVector.ts"
+import { filled } from "../reconciliation/replicas.ts"
 import { decodeMessage, encode, encodeMessage, Message } from "../support/wire.ts"
 
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex")

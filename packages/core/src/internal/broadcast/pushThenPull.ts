@@ -45,7 +45,7 @@ export const lazyPushes = (nodes: number, extra: number): number => nodes <= 1 ?
 const lazyPushesAfterPush = 3
 
 /** Returns the size of a group after `hops` hops, if each node divides its group into `fanOut` smaller groups. */
-export const groupSize = (members: number, fanOut: number, hops: number): number => {
+const groupSize = (members: number, fanOut: number, hops: number): number => {
   if (fanOut === 1) return members
   let size = members
   for (let hop = 0; hop < hops && size > 1; hop++) size = Math.ceil(size / fanOut)

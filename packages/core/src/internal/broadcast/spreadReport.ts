@@ -114,14 +114,3 @@ export const residue = (report: SpreadReport, nodes: number): number =>
  */
 export const traffic = (report: SpreadReport, nodes: number): number =>
   report.published === 0 ? 0 : report.payloadMessages / (report.published * nodes)
-
-/**
- * Returns the mean age of rumors at their delivery in milliseconds. Delivery on the publishing node does not count.
- *
- * @category getters
- * @since 0.1.0
- */
-export const delayAverageMillis = (report: SpreadReport): number => {
-  const heard = report.delivered - report.published
-  return heard <= 0 ? 0 : report.delaySumMillis / heard
-}

@@ -157,7 +157,7 @@ export const dotFun = <P>(payload: Payload<P>): DotStore<DotFun<P>> => {
 }
 
 /** The empty payload, for CRDTs that store only dots. */
-export const noPayload: Payload<null> = {
+const noPayload: Payload<null> = {
   join: (a) => a,
   isEqual: () => true,
   write: () => {},

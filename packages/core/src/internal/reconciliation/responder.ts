@@ -31,7 +31,7 @@ import { hasChecksum, headSize, type Reconcilable, strategies } from "./reconcil
  * Maximum number of coded symbols that a node calculates for its peers. These symbols need 1 MiB, and are enough for
  * about 48,000 differences.
  */
-export const maxSymbolsServed = 65_536
+const maxSymbolsServed = 65_536
 
 /**
  * Minimum number of coded symbols in the first response. This number is usually enough to decode four differences. A

@@ -55,10 +55,6 @@ const sign = (difference: number) => difference < 0 ? -1 : difference > 0 ? 1 : 
 export const compareTimes: Order.Order<Time> = (a, b) =>
   a.millis === b.millis ? sign(a.counter - b.counter) : sign(a.millis - b.millis)
 
-/** Orders timestamps by time, and breaks ties by node name. */
-export const compare: Order.Order<Timestamp> = (a, b) =>
-  compareTimes(a, b) || (a.node === b.node ? 0 : a.node < b.node ? -1 : 1)
-
 const wholeMillis = (now: number): number => Math.min(Math.max(Math.floor(now), 0), maxMillis)
 
 /** Returns how many milliseconds a time is ahead of the wall clock. The result is negative for a time in the past. */

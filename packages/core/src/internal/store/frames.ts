@@ -24,7 +24,7 @@ const table = new Uint32Array(256).map((_, byte) => {
 })
 
 /** CRC-32C (RFC 3720, appendix B.4). The checksum detects every burst error of up to 32 bits. */
-export const crc32c = (bytes: Uint8Array, start = 0, end = bytes.length): number => {
+const crc32c = (bytes: Uint8Array, start = 0, end = bytes.length): number => {
   let crc = 0xffffffff
   for (let at = start; at < end; at++) crc = table[(crc ^ bytes[at]!) & 0xff]! ^ (crc >>> 8)
   return (crc ^ 0xffffffff) >>> 0

@@ -9,7 +9,11 @@ const refused = { ...accepted, refused: ["x"] }
 /** Returns a function that asks a voter. The voter started at Unix time 5, and begins to vote when `now` is 0. */
 const start = () => {
   const voter = new Voter(1000, -reserved, 5)
-  return (sender: string, action: keyof typeof leaseActions, { names = ["x"], now = 0, sequence = 1, token = 10 } = {}) => {
+  return (
+    sender: string,
+    action: keyof typeof leaseActions,
+    { names = ["x"], now = 0, sequence = 1, token = 10 } = {}
+  ) => {
     const request = { session: 1, settings: 0, names: new Uint8Array(), action: leaseActions[action], sequence, token }
     return voter.vote(sender, { _tag: "LeaseRequest", ...request }, names, now)
   }

@@ -5,7 +5,7 @@ import * as Schema from "effect/Schema"
 import * as Clock from "../../../src/internal/replication/hybridLogicalClock.ts"
 import { between, of, oneOf } from "../../support/arbitraries.ts"
 
-const { compare, compareTimes, defaultMaxClockSkew, maxCounter, maxMillis, receive, send } = Clock
+const { compareTimes, defaultMaxClockSkew, maxCounter, maxMillis, receive, send } = Clock
 
 const many = { arbitrary: { runs: 500, size: 60 } }
 
@@ -171,15 +171,14 @@ describe("hybrid logical clocks", () => {
 })
 
 describe("timestamps", () => {
-  it.prop("timestamps have a total order: first by time, and then by the node's name", {
+  it.prop("times have a total order", {
     a: timestamp,
     b: timestamp,
     c: timestamp
   }, ({ a, b, c }) => {
-    assert.strictEqual(compare(a, a), 0)
-    assert.strictEqual(compare(a, b), -compare(b, a) + 0 as -1 | 0 | 1)
-    if (compare(a, b) <= 0 && compare(b, c) <= 0) assert.isAtMost(compare(a, c), 0)
-    assert.strictEqual(compare(a, b) === 0, a.millis === b.millis && a.counter === b.counter && a.node === b.node)
-    if (compareTimes(a, b) !== 0) assert.strictEqual(compare(a, b), compareTimes(a, b))
+    assert.strictEqual(compareTimes(a, a), 0)
+    assert.strictEqual(compareTimes(a, b), -compareTimes(b, a) + 0 as -1 | 0 | 1)
+    if (compareTimes(a, b) <= 0 && compareTimes(b, c) <= 0) assert.isAtMost(compareTimes(a, c), 0)
+    assert.strictEqual(compareTimes(a, b) === 0, a.millis === b.millis && a.counter === b.counter)
   }, many)
 })

@@ -19,8 +19,8 @@ const minSections = 3
  * Upper bounds for the size of a section, and of a message without sections. The sizes of names, addresses and metadata
  * are added separately.
  */
-export const sectionOverhead = 32
-export const headerOverhead = 72
+const sectionOverhead = 32
+const headerOverhead = 72
 
 const maxUint32 = 0xffff_ffff
 

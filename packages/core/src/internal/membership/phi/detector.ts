@@ -53,7 +53,7 @@ interface Peer extends Digest {
 }
 
 /** Returns the number that identifies a member in digests: 48 bits from two hashes. */
-export const fingerprintOf = ({ probeName, state: { address } }: Entry): number =>
+const fingerprintOf = ({ probeName, state: { address } }: Entry): number =>
   fnv1a(`${probeName} ${address}`) * 0x1_0000 + (mix(fnv1a(`${address} ${probeName}`), 0) & 0xffff)
 
 export class AccrualDetector implements FailureDetector {
