@@ -7,6 +7,7 @@ import { Simulation } from "@effect-gossip/testkit"
 import { assert, it } from "@effect/vitest"
 import { Effect, Layer, Option, Schema } from "effect"
 import { KeyValueStore } from "effect/persistence/KeyValueStore"
+// oxlint-disable-next-line imports/direction -- the committed bytes are in a file
 import * as fs from "node:fs"
 
 const file = new URL("storeBytes.json", import.meta.url)
@@ -44,6 +45,7 @@ const renew = () =>
     }))
 
 it("a node reads the committed bytes of a store", () => {
+  // oxlint-disable-next-line no-restricted-globals -- only a contributor sets this variable
   if (process.env.RENEW_STORE === "true") fs.writeFileSync(file, `${JSON.stringify(renew(), undefined, 2)}\n`)
   const entries = Object.entries(Schema.decodeSync(Schema.fromJsonString(Disk))(fs.readFileSync(file, "utf8")))
   const restore = KeyValueStore.use((store) => Effect.forEach(entries, ([key, bytes]) => store.set(key, bytes)))

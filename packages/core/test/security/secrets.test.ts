@@ -1,20 +1,20 @@
-import { Address, Gossip, Identity, MemoryTransport, SealedTransport, Swim } from "@effect-gossip/core"
-import { NodeSignatures } from "@effect-gossip/transport-udp"
-import * as NodeFileSystem from "@effect/platform-node/NodeFileSystem"
+import { Address, Gossip, Identity, MemoryTransport, SealedTransport, Signatures, Swim } from "@effect-gossip/core"
 import { assert, describe, it } from "@effect/vitest"
-import { Cause, ConfigProvider, Effect, Exit, Layer, Redacted, type Scope } from "effect"
-import { inspect } from "node:util"
+import { Cause, ConfigProvider, Effect, Exit, FileSystem, Formatter, Layer, Redacted, type Scope } from "effect"
+import * as Hex from "effect/encoding/Hex"
 
-const bytes = Buffer.from("the secret key of this test file")
-const key = bytes.toString("base64")
+const secret = "the secret key of this test file"
+const bytes = new TextEncoder().encode(secret)
+const key = btoa(secret)
+const hex = Hex.encode(bytes)
 const publicKey = btoa("".padEnd(32))
 
 /** A part of the key in each encoding. */
-const traces = [key.slice(8, 20), bytes.toString("hex", 4, 10), bytes.subarray(4, 10).join(","), "secretkey"]
+const traces = [key.slice(8, 20), hex.slice(8, 20), bytes.subarray(4, 10).join(","), "secretkey"]
 
 const services = Layer.mergeAll(
-  NodeSignatures.layer,
-  NodeFileSystem.layer,
+  Layer.succeed(Signatures.Signatures, { keyPair: () => assert.fail("accepted the key"), verify: () => false }),
+  FileSystem.layerNoop({}),
   Swim.layer(),
   Layer.provide(
     MemoryTransport.layer({ address: Address.fromStringUnsafe("10.0.0.1:1") }),
@@ -22,16 +22,16 @@ const services = Layer.mergeAll(
   )
 )
 
-type Attempt = Effect.Effect<unknown, unknown, Layer.Success<typeof services> | Scope.Scope>
+type Attempt = Effect.Effect<unknown, { readonly _tag: string }, Layer.Success<typeof services> | Scope.Scope>
 
 const failsWithoutKey = (attempt: Attempt) =>
   Effect.map(Effect.exit(Effect.provide(attempt, services)), (exit) => {
-    assert(Exit.isFailure(exit))
-    const printed = Cause.pretty(exit.cause) + inspect(exit.cause, { depth: 20, customInspect: false })
+    assert(Exit.isFailure(exit) && Cause.hasFails(exit.cause))
+    const printed = Cause.pretty(exit.cause) + Formatter.format(exit.cause) + JSON.stringify(exit.cause)
     for (const trace of traces) assert.notInclude(printed.replaceAll(/\s/g, ""), trace)
   })
 
-const forms = [key, key.slice(4), key.slice(0, -1), bytes.toString("hex"), bytes, [...bytes], [key], { key }]
+const forms = [key, key.slice(4), key.slice(0, -1), hex, bytes, [...bytes], [key], { key }]
 
 const places: Record<string, (value: never) => Attempt> = {
   "the authority of a certificate": (authority) => Identity.certify({ authority, name: "a", publicKey }),

@@ -5,6 +5,7 @@
  * The samples are derived from the schemas, so a new message or field always changes the result.
  */
 import { assert, expect, it } from "@effect/vitest"
+import { encode as hex } from "effect/encoding/Hex"
 import * as Schema from "effect/Schema"
 import type * as SchemaAST from "effect/SchemaAST"
 import { fnv1a } from "../../src/internal/base/hash.ts"
@@ -17,8 +18,6 @@ import { packBatch } from "../../src/internal/replication/encoding.ts"
 import { packDots, replicaId } from "../../src/internal/replication/versionVector.ts"
 import { filled } from "../reconciliation/replicas.ts"
 import { decodeMessage, encode, encodeMessage, Message } from "../support/wire.ts"
-
-const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex")
 
 /** Returns possible values of a field. They depend on its name, so that two fields cannot swap numbers unnoticed. */
 const candidates = (ast: SchemaAST.AST, name: string): ReadonlyArray<unknown> => {
