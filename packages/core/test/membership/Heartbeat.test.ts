@@ -53,7 +53,7 @@ describe("Heartbeat", () => {
           Effect.provideService(ConfigProvider.ConfigProvider, ConfigProvider.fromUnknown(env))
         )
       yield* build({ gossipInterval: "2 seconds" })
-      const error = yield* Effect.flip(build({ gossipInterval: "2 hours" }))
+      const error = yield* Effect.flip(Layer.build(Heartbeat.layerConfig({ phiThreshold: Config.succeed(17) })))
       assert(error._tag === "GossipError")
       assert.strictEqual(error.reason._tag, "InvalidOption")
       yield* Layer.build(Heartbeat.layerConfig({ phiThreshold: Config.succeed(10) }))

@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import type { Acquired } from "../../../src/internal/lease/leaseMachine.ts"
+import { type Acquired, makeProtocol } from "../../../src/internal/lease/leaseMachine.ts"
 import type { LeaseResponse } from "../../../src/internal/lease/messages.ts"
 import { clockFactor } from "../../../src/internal/lease/voter.ts"
 import { Cluster, duration, type Node, senderOf } from "./cluster.ts"
@@ -135,5 +135,55 @@ describe("a round", () => {
     cluster.advance(duration)
     cluster.refresh(a)
     assert.match(a.harness.logs.join(), /^Warn: no leases are available: 0 of 3 voters/)
+  })
+})
+
+describe("a holder", () => {
+  it("may list the voters in another order", () => {
+    const { a, cluster } = start()
+    cluster.restart(a, ["v2", "v0", "v1"])
+    assert.deepStrictEqual(cluster.acquire(a, "x"), ["x"])
+  })
+
+  it("keeps the later end of a lease if two refreshes finish out of order", () => {
+    const { a, cluster } = start()
+    cluster.acquire(a, "x")
+    cluster.loses = () => true
+    a.harness.step(() => a.machine.refresh(["x"], () => {}))
+    cluster.advance(100)
+    cluster.loses = () => false
+    const end = a.harness.now + duration
+    cluster.refresh(a, "x")
+    cluster.advance(duration / 3)
+    assert.strictEqual(a.machine.holding("x", a.harness.now)?.expiresAt, end)
+  })
+
+  it("reports the release of only those leases that it has held", () => {
+    const { a, cluster } = start()
+    cluster.acquire(a, "x")
+    cluster.release(a, "x", "y")
+    assert.deepStrictEqual(a.changes.slice(1), [{ _tag: "Released", names: ["x"] }])
+  })
+
+  it("reports its leases as lost if it restarts without its state", () => {
+    const { a, cluster } = start()
+    cluster.acquire(a, "x")
+    const { make } = makeProtocol({
+      voters: ["v0"],
+      duration,
+      unixTime: () => 0,
+      onChange: (change) => a.changes.push(change)
+    })
+    a.harness.step(() => make(a.harness, undefined, a.machine.kept).start())
+    assert.deepStrictEqual(a.changes.at(-1), { _tag: "Lost", names: ["x"] })
+  })
+
+  it("logs at most 20 lines in a minute", () => {
+    const { a, cluster } = start()
+    for (let name = 0; name < 25; name++) cluster.acquire(a, `x${name}`)
+    assert.lengthOf(a.harness.logs, 20)
+    cluster.advance(60_000)
+    cluster.acquire(a, "y")
+    assert.deepStrictEqual(a.harness.logs.slice(20), ["Info: this node got the lease y"])
   })
 })
