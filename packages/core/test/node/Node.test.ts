@@ -1,6 +1,6 @@
 import * as Address from "@effect-gossip/core/Address"
 import * as MemoryTransport from "@effect-gossip/core/MemoryTransport"
-import type { Machine, Message, Protocol, ProtocolContext, Tag } from "@effect-gossip/core/testing"
+import type { Machine, Message, Protocol, ProtocolContext, Sender, Tag } from "@effect-gossip/core/testing"
 import * as Frame from "@effect-gossip/core/testing"
 import { Transport } from "@effect-gossip/core/Transport"
 import * as TransportSuite from "@effect-gossip/testkit/TransportSuite"
@@ -14,6 +14,7 @@ import * as Layer from "effect/Layer"
 import * as Metric from "effect/Metric"
 import * as References from "effect/References"
 import * as Schedule from "effect/Schedule"
+import * as Schema from "effect/Schema"
 import * as Scope from "effect/Scope"
 import * as TestClock from "effect/testing/TestClock"
 import * as Tracer from "effect/Tracer"
@@ -26,14 +27,16 @@ const cluster = Frame.clusterHash("default")
 /**
  * A state machine that records its inputs and responds to each sync request. An ack with the nonce 13 causes a defect.
  */
-class Probe implements Machine {
+class Probe implements Machine<Message> {
   static breakOnNever = false
   readonly inputs: Array<string> = []
-  readonly context: ProtocolContext
+  readonly context: ProtocolContext<Message>
   readonly previous: Probe | undefined
+  /** Number of state machines before this one. */
+  kept = 0
   readonly #events: Array<string>
 
-  constructor(context: ProtocolContext, previous: Probe | undefined, events: Array<string>) {
+  constructor(context: ProtocolContext<Message>, previous: Probe | undefined, events: Array<string>) {
     this.context = context
     this.previous = previous
     this.#events = events
@@ -47,7 +50,7 @@ class Probe implements Machine {
     this.#tell("started")
   }
 
-  receive(from: Address.Address, message: Message): void {
+  receive({ address: from }: Sender, message: Message): void {
     const { context } = this
     if (message._tag === "Ping") return context.send(from, { _tag: "Ack", nonce: message.nonce })
     if (message._tag !== "Ack") return this.#tell(`got ${message._tag}`)
@@ -69,7 +72,7 @@ class Probe implements Machine {
     }
   }
 
-  respond(_from: Address.Address, message: Message): Message | undefined {
+  respond(_sender: Sender, message: Message): Message | undefined {
     return message._tag === "SyncRequest" ? { ...message, _tag: "SyncResponse" } : undefined
   }
 
@@ -87,10 +90,11 @@ class Probe implements Machine {
   }
 }
 
-const makeProtocol = (events: Array<string>): Protocol<Probe> => ({
+const makeProtocol = (events: Array<string>): Protocol<Message, Probe> => ({
   name: "probe",
-  handles: ["Ping", "Ack", "SyncRequest", "SyncResponse"],
-  make: (context, previous) => new Probe(context, previous, events)
+  messages: Schema.Union([Frame.Ping, Frame.Ack, Frame.SyncRequest, Frame.SyncResponse]),
+  accepts: "Anyone",
+  make: (context, previous, kept = -1) => Object.assign(new Probe(context, previous, events), { kept: kept + 1 })
 })
 
 const answering = (text: string) => (_: Probe, complete: (result: string) => void) => complete(text)
@@ -183,7 +187,8 @@ describe("Node", () => {
       for (const [index, messages] of riders.entries()) {
         yield* fixture.node.attach({
           name: `${index}`,
-          handles: [],
+          messages: Schema.Union([]),
+          accepts: "Anyone",
           make: () => ({
             start: constVoid,
             receive: constVoid,
@@ -286,7 +291,7 @@ describe("Node", () => {
       yield* send(frame.subarray(0, 12))
       yield* send(frame.with(1, 9))
       yield* send(frame.with(3, frame[3]! ^ 1))
-      yield* send(frame.with(14, frame[14]! ^ 1))
+      yield* send(frame.with(20, 100))
       yield* send(frame.with(9, 1))
       yield* send(Frame.encode(cluster, { _tag: "Left", id: "b", address: peer, incarnation: 1 }))
       assert.deepStrictEqual(fixture.received, [])
@@ -297,6 +302,49 @@ describe("Node", () => {
       assert.strictEqual(fixture.count("gossip_drops", "UndecodableMessage"), 1)
       assert.strictEqual(fixture.count("gossip_drops", "Unexpected"), 1)
       assert.strictEqual(fixture.count("gossip_restarts"), 0)
+    }))
+
+  it.effect("refuses a second protocol for the same message", () =>
+    Effect.gen(function*() {
+      const { node } = yield* setup()
+      const defect = yield* Effect.catchDefect(node.attach({ ...makeProtocol([]), name: "second" }), Effect.succeed)
+      assert.match(String(defect), /"second", because "probe" already handles the message Ping/)
+    }))
+
+  for (const accepts of ["Members", "Proven"] as const) {
+    it.effect(`with accepts "${accepts}", a stranger reaches a protocol only with messages in fromAnyone`, () =>
+      Effect.gen(function*() {
+        const fixture = yield* setup()
+        const events: Array<string> = []
+        const messages = Schema.Union([Frame.Nack, Frame.Left])
+        yield* fixture.node.attach<Message, Probe>({ ...makeProtocol(events), messages, accepts, fromAnyone: ["Left"] })
+        yield* fixture.settle
+        yield* fixture.send({ _tag: "Nack", nonce: 1 })
+        yield* fixture.send({ _tag: "Left", id: "b", address: peer, incarnation: 1 })
+        assert.deepStrictEqual(events, ["started", "got Left"])
+        assert.strictEqual(fixture.count("gossip_drops", "Stranger"), 1)
+      }))
+  }
+
+  it.effect("marks the start and the end of the step for a message, a timer and a command", () =>
+    Effect.gen(function*() {
+      const { events, machine, run, send } = yield* setup()
+      Object.assign(machine(), { onStepStart: () => events.push("("), onStepEnd: () => events.push(")") })
+      yield* send({ _tag: "Ack", nonce: 7 })
+      yield* TestClock.adjust("60 millis")
+      yield* run((_, complete) => complete(events.push("command")))
+      assert.strictEqual(events.join(" "), "started ( ) ( ) due early ( command )")
+    }))
+
+  it.effect("passes only the kept state to the new state machine after a second defect in a row", () =>
+    Effect.gen(function*() {
+      const fixture = yield* setup()
+      for (const defects of [1, 2]) {
+        yield* fixture.send({ _tag: "Ack", nonce: 13 })
+        yield* TestClock.adjust("1 second")
+        assert.strictEqual(fixture.machine().kept, defects)
+        assert.strictEqual(fixture.machine().previous !== undefined, defects === 1)
+      }
     }))
 
   it.effect("restarts after a defect, and skips the message that caused it", () =>
@@ -317,7 +365,6 @@ describe("Node", () => {
       assert.strictEqual(fixture.restarts[0]![0], first)
       assert.strictEqual(fixture.restarts[0]![1], fixture.machine())
       assert.strictEqual(fixture.machine().previous, first)
-      assert.strictEqual(fixture.machine().context.restarts, 1)
       assert.strictEqual(fixture.count("gossip_restarts"), 1)
       assert.strictEqual(fixture.count("gossip_drops", "Defect"), 1)
     }))
@@ -439,7 +486,7 @@ describe("Node", () => {
     Effect.gen(function*() {
       const fixture = yield* setup()
       const scope = yield* Scope.make()
-      const other = { ...makeProtocol([]), name: "other", handles: ["PingRequest"] } as const
+      const other = { ...makeProtocol([]), name: "other", messages: Schema.Union([Frame.PingRequest]) } as const
       const attached = yield* Scope.provide(fixture.node.attach(other), scope)
       const waiting = yield* Effect.forkChild(Effect.flip(attached.run(never)))
       yield* fixture.settle

@@ -6,6 +6,7 @@
  * other part of a cluster after a partition that was longer than `deadRetention`.
  */
 import type { Member } from "./member.ts"
+import { eventsOf } from "./memberEvents.ts"
 import type { Handlers, MembershipState } from "./membershipState.ts"
 import { type Entry, keyOf } from "./memberTable.ts"
 import { updatesOf } from "./memberUpdate.ts"
@@ -73,7 +74,7 @@ export class Forgetting {
     if (this.#isRepeating) return
     this.#isRepeating = true
     const delay = repeatInterval * (0.5 + this.#state.context.random.nextDoubleUnsafe())
-    this.#state.setTimer(delay, () => {
+    this.#state.context.setTimer(delay, () => {
       this.#isRepeating = false
       this.#repeat()
     })
@@ -99,7 +100,7 @@ export class Forgetting {
   // ---------------------------------------------------------------------------
 
   startReaping(): void {
-    this.#state.setTimer(Math.max(1000, this.#state.settings.deadRetention / 60), () => {
+    this.#state.context.setTimer(Math.max(1000, this.#state.settings.deadRetention / 60), () => {
       this.startReaping()
       this.reap()
     })
@@ -123,7 +124,12 @@ export class Forgetting {
     this.#rules.names.end(entry)
     this.#state.confirm(entry)
     this.#handlers.onForgotten(entry)
-    if (isListed && member !== undefined) this.#state.emit({ _tag: "Reaped", member })
+    if (!isListed || id === this.#state.context.id) return
+    if (member !== undefined) this.#state.emit({ _tag: "Reaped", member })
+    // the removed member may have reserved its name against a live member
+    const next = table.ownerOf(id)
+    if (next === undefined || next.isGone) return
+    for (const event of eventsOf(next, undefined, next.member)) this.#state.emit(event)
   }
 
   // ---------------------------------------------------------------------------

@@ -1,8 +1,9 @@
 import { assert, describe, it } from "@effect/vitest"
+import type { LeaseRequest } from "../../../src/internal/lease/messages.ts"
 import { clockFactor } from "../../../src/internal/lease/voter.ts"
 import { generator } from "../../support/generator.ts"
-import { decode, encode, type Message } from "../../support/wire.ts"
-import { Cluster, duration, type Node } from "./cluster.ts"
+import { decode, encode } from "../../support/wire.ts"
+import { Cluster, duration, type Node, senderOf } from "./cluster.ts"
 
 const voters = ["v0", "v1", "v2"]
 
@@ -32,6 +33,15 @@ describe("LeaseMachine", () => {
     assert.deepStrictEqual(cluster.acquire(b, "x", "z"), ["z"])
     assert.isDefined(cluster.tokenOf(a, "x"))
     assert.isUndefined(cluster.tokenOf(b, "x"))
+  })
+
+  it("counts a voter once, even if its answer also arrives from the address of another voter", () => {
+    const { a, cluster, v1 } = start()
+    cluster.loses = (_from, to, message) => {
+      if (message._tag === "LeaseResponse") a.harness.step(() => a.machine.receive(senderOf(v1), message))
+      return to === "v1" || to === "v2"
+    }
+    assert.deepStrictEqual(cluster.acquire(a, "x"), [])
   })
 
   it("a node that is the only voter can acquire leases", () => {
@@ -252,8 +262,8 @@ describe("LeaseMachine", () => {
         names,
         settings
       }
-      const message = { _tag: "LeaseRequest", sender: "b", session: random.int(3), sequence: random.int(9), ...request }
-      v0.harness.step(() => v0.machine.receive(a.harness.address, message as Message))
+      const message = { _tag: "LeaseRequest", session: random.int(3), sequence: random.int(9), ...request }
+      v0.harness.step(() => v0.machine.receive(senderOf(a), message as LeaseRequest))
       for (const { message } of v0.harness.sent) assert.strictEqual(decode(7, encode(7, message)).messages.length, 1)
       answers += v0.harness.sent.length
       v0.harness.sent = []

@@ -25,7 +25,15 @@ import {
   packDigests,
   unpackDigests
 } from "./messages.ts"
-import { gossipSettings, type HeartbeatSettings, messageOverhead, roundsForAll, spreadRounds } from "./settings.ts"
+import {
+  gossipSettings,
+  type HeartbeatSettings,
+  maxInterval,
+  messageOverhead,
+  roundsForAll,
+  sampleWindow,
+  spreadRounds
+} from "./settings.ts"
 
 /**
  * When its heartbeat counter reaches this number, a node starts a new generation, so that the counter never overflows.
@@ -45,7 +53,7 @@ interface Peer extends Digest {
 }
 
 /** Returns the number that identifies a member in digests: 48 bits from two hashes. */
-export const fingerprintOf = ({ probeName, state: { address } }: Entry): number =>
+const fingerprintOf = ({ probeName, state: { address } }: Entry): number =>
   fnv1a(`${probeName} ${address}`) * 0x1_0000 + (mix(fnv1a(`${address} ${probeName}`), 0) & 0xffff)
 
 export class AccrualDetector implements FailureDetector {
@@ -86,7 +94,7 @@ export class AccrualDetector implements FailureDetector {
 
   get #expected(): Expected {
     const rounds = roundsForAll(this.#state.clusterSize, this.#state.context.maxDatagramSize)
-    return { prior: this.#settings.maxInterval * rounds, floor: this.#settings.gossipInterval * rounds }
+    return { prior: maxInterval(this.#settings) * rounds, floor: this.#settings.gossipInterval * rounds }
   }
 
   #isLate(peer: Peer): boolean {
@@ -120,7 +128,7 @@ export class AccrualDetector implements FailureDetector {
     const peer: Peer = {
       entry,
       fingerprint: fingerprintOf(entry),
-      window: new ArrivalWindow(this.#settings.sampleWindow, this.#clock),
+      window: new ArrivalWindow(sampleWindow, this.#clock),
       generation: 0,
       heartbeat: 0
     }
@@ -180,7 +188,7 @@ export class AccrualDetector implements FailureDetector {
     this.#examined.set(entry, request.nonce)
     this.#state.context.send(entry.state.address, request, entry.state.id)
     this.probe(entry)
-    this.#state.setTimer(examinationRounds * this.#settings.gossipInterval, () => {
+    this.#state.context.setTimer(examinationRounds * this.#settings.gossipInterval, () => {
       if (this.#examined.get(entry) !== request.nonce) return
       this.#examined.delete(entry)
       if (entry.isGone || this.#state.phase !== "running") return
@@ -389,12 +397,13 @@ export const makeProtocol = (
   name: "heartbeat",
   messages: HeartbeatMessage,
   probes: ["HeartbeatRequest"],
-  make: (context, previous) =>
+  make: (context, previous, kept) =>
     new GossipMachine(
       context,
       gossipSettings(settings),
       options,
       (state, verdicts) => new AccrualDetector(state, settings, verdicts),
-      previous
+      previous,
+      kept
     )
 })
