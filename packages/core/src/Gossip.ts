@@ -35,7 +35,6 @@ import * as Node from "./internal/node/node.ts"
 import { KeyTexts } from "./internal/security/clusterKeys.ts"
 import { modes } from "./internal/security/sealing.ts"
 import * as Broadcast from "./internal/services/broadcast.ts"
-import * as Channels from "./internal/services/channels.ts"
 import * as Replica from "./internal/services/replica.ts"
 import * as Membership from "./Membership.ts"
 import type { MembershipProtocol } from "./MembershipProtocol.ts"
@@ -102,8 +101,11 @@ export const Options = Schema.Struct({
   mailboxCapacity: integer(Node.defaults.mailboxCapacity, capacity),
   /** Maximum number of datagrams that wait to be sent, 16 to 1,000,000. Default: 4096. */
   sendCapacity: integer(Node.defaults.sendCapacity, capacity),
-  /** Maximum number of requests over streams that the node has open at the same time, 1 to 10,000. Default: 32. */
-  maxExchanges: integer(Node.defaults.maxExchanges, { minimum: 1, maximum: 10_000 }),
+  /**
+   * Maximum size of a request or a response between nodes in bytes, 16 KiB to 128 MiB. It limits the size of a topic
+   * message, but not of a `MemberRpc` call. Use the same value at all nodes. Default: 4 MiB.
+   */
+  maxRequestSize: integer(Node.defaults.maxRequestSize, { minimum: 16 * 1024, maximum: 128 * 1024 * 1024 }),
   /**
    * Controls when the node restarts after a defect. Default: the node always restarts. The delay starts at 0.5 s, and
    * grows to 10 s with repeated defects.
@@ -142,7 +144,6 @@ export type Services =
   | Membership.Membership
   | Broadcast.Broadcast
   | Replica.Replica
-  | Channels.Channels
 
 /**
  * Starts a node. The node leaves the cluster when the scope closes. Fails with `InvalidOption` or `MetadataTooLarge`.
@@ -169,7 +170,6 @@ export const layer = (
       decode(Options, options),
       ({ keys, leaveTimeout, name, sealing, ...settings }) =>
         leaving(leaveTimeout).pipe(
-          Layer.provideMerge(Channels.layer),
           Layer.provideMerge(Replica.layer),
           Layer.provideMerge(Broadcast.layer),
           Layer.provideMerge(

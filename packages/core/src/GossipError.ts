@@ -233,7 +233,7 @@ export class PayloadTooLarge extends Schema.TaggedError<PayloadTooLarge>()("Payl
   limit: Schema.Int
 }) {
   override get message() {
-    return `a payload of ${this.size} bytes is above the limit of ${this.limit} bytes: publish a reference to the data, or raise maxPayloadSize and the transport's maxExchangeSize at all nodes`
+    return `a payload of ${this.size} bytes is above the limit of ${this.limit} bytes: publish a reference to the data, or raise maxPayloadSize and maxRequestSize at all nodes`
   }
 }
 

@@ -35,13 +35,13 @@ export const datagramBytes = Metric.counter("gossip_datagram_bytes", {
 })
 
 /**
- * Bytes of requests and responses over streams, by `direction`.
+ * Bytes on connections, including those of `MemberRpc`, by `direction`.
  *
  * @category metrics
  * @since 0.1.0
  */
-export const exchangeBytes = Metric.counter("gossip_exchange_bytes", {
-  description: "Bytes of requests and responses over streams"
+export const connectionBytes = Metric.counter("gossip_connection_bytes", {
+  description: "Received and sent bytes on connections"
 })
 
 /**
@@ -68,6 +68,9 @@ export const exchanges = Metric.counter("gossip_exchanges", { description: "Requ
  *   member);
  * - with identities, a record of a member was refused: `Unsigned`, `BadSignature`, `Uncertified`, `RevokedKey`,
  *   `NameBound`, `UnknownAccuser`; or the list of revoked keys is full: `RevocationsFull`;
+ * - a connection was refused, because this node has no such endpoint (`NotServed`) or has reached a limit
+ *   (`ConnectionsFull`);
+ * - with identities, a vote or a message of a replica did not come over a connection of its member (`UnprovenSender`);
  * - a new member has not proved that it exists (`Unverified`), or a response exceeds the limit for its recipient
  *   (`ResponseLimit`);
  * - a rumor is `TooOld`, has a payload that does not match the hash in its id (`Forged`), has an unknown strategy
@@ -185,13 +188,12 @@ export const sendQueuePeak = Metric.gauge("gossip_send_queue_peak", {
 export const streamPeers = Metric.gauge("gossip_stream_peers", { description: "Peers that datagrams do not reach" })
 
 /**
- * Open channels to members, which carry `MemberRpc` requests. If this node and a member have each opened a channel to
- * the other, these count as two channels.
+ * Open connections, by `direction` (`in` if the peer has opened the connection, `out` if this node has).
  *
  * @category metrics
  * @since 0.1.0
  */
-export const channels = Metric.gauge("gossip_channels", { description: "Open channels to members" })
+export const connections = Metric.gauge("gossip_connections", { description: "Open connections" })
 
 /**
  * Lifeguard's local health score, as measured by Swim's probes. 0 is healthy, and the maximum is `localHealthMax - 1`.

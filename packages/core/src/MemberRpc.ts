@@ -40,9 +40,10 @@
  *
  * **Details**
  *
- * A member executes each call at most once. A call has no timeout: it ends when its handler ends, and fails when the
- * member dies or leaves. If the caller is interrupted, leaves or dies, the handler is interrupted. A streaming RPC
- * delivers its elements as the handler produces them, and the handler waits for a slow caller.
+ * A member executes each call at most once. A handler may run for any time. A call fails when the member dies or leaves,
+ * when the connection is reset, or within 15 s if the member cannot be reached. If the caller is interrupted or the
+ * connection ends, the handler is interrupted. A streaming RPC delivers its elements as the handler produces them, and
+ * the handler waits for a slow caller.
  *
  * **Gotchas**
  *
@@ -54,24 +55,22 @@
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import type * as Exit from "effect/Exit"
-import * as Fiber from "effect/Fiber"
 import type * as Headers from "effect/http/Headers"
 import * as Layer from "effect/Layer"
-import * as Queue from "effect/Queue"
 import * as RcMap from "effect/RcMap"
 import type * as Rpc from "effect/rpc/Rpc"
 import * as RpcClient from "effect/rpc/RpcClient"
 import { RpcClientDefect, RpcClientError } from "effect/rpc/RpcClientError"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
-import type { FromClientEncoded, FromServerEncoded } from "effect/rpc/RpcMessage"
 import * as RpcSchema from "effect/rpc/RpcSchema"
 import * as RpcSerialization from "effect/rpc/RpcSerialization"
 import * as RpcServer from "effect/rpc/RpcServer"
 import type * as Scope from "effect/Scope"
-import { SocketCloseError, SocketOpenError } from "effect/socket/Socket"
 import * as Stream from "effect/Stream"
-import { GossipError, NotCalled } from "./GossipError.ts"
-import { type Channel, Channels, type EndReason } from "./internal/services/channels.ts"
+import type { GossipError } from "./GossipError.ts"
+import type { Node } from "./internal/node/node.ts"
+import * as ClientProtocol from "./internal/services/rpcClient.ts"
+import * as ServerProtocol from "./internal/services/rpcServer.ts"
 import { isLive, Membership } from "./Membership.ts"
 
 // -----------------------------------------------------------------------------
@@ -94,9 +93,6 @@ export interface Options {
 
 const defaultEndpoint = "rpc"
 
-/** The largest request or response, in bytes. Effect's serializations do not accept larger messages. */
-const maxSize = 16 * 1024 * 1024
-
 // -----------------------------------------------------------------------------
 // headers
 // -----------------------------------------------------------------------------
@@ -108,7 +104,7 @@ const maxSize = 16 * 1024 * 1024
  * @category headers
  * @since 0.1.0
  */
-export const callerHeader = "gossip-caller"
+export const callerHeader = ServerProtocol.callerHeader
 
 /**
  * Returns the name of the member that has called a handler. `headers` is a field of the handler's second argument.
@@ -122,41 +118,14 @@ export const caller = (headers: Headers.Headers): string => headers[callerHeader
 // protocols
 // -----------------------------------------------------------------------------
 
-const problems: { readonly [R in EndReason]: string } = {
-  NotMember: "it is not a live member of the cluster",
-  NoAnswer: "it has not answered",
-  NotServed: "it does not serve this endpoint",
-  TooMany: "this node has too many open connections to it",
-  MemberGone: "it has died or left the cluster",
-  Closed: "it has closed the connection, or has restarted",
-  NodeEnded: "this node has ended"
-}
-
-const lost = (member: string, problem: string): SocketCloseError =>
-  new SocketCloseError({ code: 1006, closeReason: `the call to ${member} was lost: ${problem}` })
-
-const failure = ({ endpoint, member, wasOpen }: Channel, reason: EndReason): RpcClientError =>
-  new RpcClientError({
-    reason: wasOpen
-      ? lost(member, problems[reason])
-      : new SocketOpenError({
-        kind: reason === "NoAnswer" ? "Timeout" : "Unknown",
-        cause: new GossipError({
-          reason: new NotCalled({ id: member, problem: `${problems[reason]} (endpoint ${endpoint})` })
-        })
-      })
-  })
-
-const tooLarge = (size: number): string => `the message has ${size} bytes, and the limit is ${maxSize}`
-
 /**
  * Makes a client protocol that sends all requests to one member. `RpcClient.make` uses it. Most applications use
  * {@link client}.
  *
  * **Details**
  *
- * The first request opens a channel to the member. The channel closes when the scope closes. If the channel ends
- * earlier, all open requests fail, and the next request opens a new channel. The protocol never repeats a request.
+ * The first request opens a connection to the member. The connection closes when the scope closes. If the connection ends
+ * earlier, all open requests fail, and the next request opens a new connection. The protocol never repeats a request.
  *
  * The `RpcSerialization` must mark where each message ends, so use `layerSchemaBinary` or `layerNdjson`.
  *
@@ -169,111 +138,8 @@ export const makeClientProtocol = (
 ): Effect.Effect<
   RpcClient.Protocol["Service"],
   never,
-  Channels | RpcSerialization.RpcSerialization | Scope.Scope
-> =>
-  RpcClient.Protocol.make(Effect.fnUntraced(function*(respond, clientIds) {
-    const channels = yield* Channels
-    const serialization = yield* RpcSerialization.RpcSerialization
-
-    interface Connection {
-      readonly channel: Channel
-      readonly parser: RpcSerialization.Parser
-      /** Maps the id of each open request to the id of the client that sent it. */
-      readonly requests: Map<string | number, number>
-      error: RpcClientError | undefined
-    }
-    let connection: Connection | undefined
-    const inbox = yield* Queue.unbounded<readonly [Connection, Uint8Array | undefined]>()
-
-    const connect = (): Connection => {
-      const channel = channels.connect(member, endpoint, {
-        onBytes: (bytes) => Queue.offerUnsafe(inbox, [opened, bytes]),
-        onEnd: (reason) => {
-          opened.error = failure(channel, reason)
-          if (connection === opened) connection = undefined
-          Queue.offerUnsafe(inbox, [opened, undefined])
-        }
-      })
-      const opened: Connection = { channel, parser: serialization.makeUnsafe(), requests: new Map(), error: undefined }
-      return opened
-    }
-
-    const failAll = ({ requests }: Connection, error: RpcClientError) => {
-      const open = [...requests]
-      requests.clear()
-      return Effect.forEach(
-        open,
-        ([requestId, clientId]) => respond(clientId, { _tag: "ClientProtocolError", error, requestIds: [requestId] }),
-        { discard: true }
-      )
-    }
-
-    const receive = ({ requests }: Connection, response: FromServerEncoded) => {
-      if (!("requestId" in response)) {
-        if (response._tag === "Defect") requests.clear()
-        return Effect.forEach([...clientIds], (clientId) => respond(clientId, response), { discard: true })
-      }
-      const clientId = requests.get(response.requestId)
-      if (clientId === undefined) return Effect.void
-      if (response._tag === "Exit") requests.delete(response.requestId)
-      return respond(clientId, response)
-    }
-
-    yield* Queue.take(inbox).pipe(
-      Effect.flatMap(([from, bytes]) => {
-        if (bytes === undefined) return failAll(from, from.error!)
-        from.channel.unread -= bytes.length
-        let responses: ReadonlyArray<FromServerEncoded>
-        try {
-          responses = from.parser.decode(bytes) as ReadonlyArray<FromServerEncoded>
-        } catch (cause) {
-          if (connection === from) connection = undefined
-          const reason = new RpcClientDefect({ message: `${member} has sent an invalid response`, cause })
-          return Effect.andThen(channels.close(from.channel), failAll(from, new RpcClientError({ reason })))
-        }
-        return Effect.forEach(responses, (response) => receive(from, response), { discard: true })
-      }),
-      Effect.forever,
-      Effect.forkScoped
-    )
-    yield* Effect.addFinalizer(() => connection === undefined ? Effect.void : channels.close(connection.channel))
-
-    return {
-      send: (clientId, request) =>
-        Effect.suspend(() => {
-          if (request._tag !== "Request") {
-            // ignore a request from an earlier connection, because the request ended with that connection
-            if (connection === undefined || "requestId" in request && !connection.requests.has(request.requestId)) {
-              return Effect.void
-            }
-            if (request._tag === "Interrupt") connection.requests.delete(request.requestId)
-            return Effect.asVoid(channels.write(connection.channel, encode(connection.parser, request)))
-          }
-          const used = connection ??= connect()
-          const bytes = encode(used.parser, request)
-          if (bytes.length > maxSize) {
-            const reason = new RpcClientDefect({ message: tooLarge(bytes.length), cause: undefined })
-            return Effect.fail(new RpcClientError({ reason }))
-          }
-          used.requests.set(request.id, clientId)
-          return Effect.flatMap(channels.write(used.channel, bytes), (isOpen) =>
-            // if `requests` no longer contains the request, the client has already received the error
-            isOpen || !used.requests.delete(request.id)
-              ? Effect.void
-              : Effect.fail(used.error ?? failure(used.channel, "NodeEnded")))
-        }),
-      supportsAck: true,
-      supportsTransferables: false,
-      codecFor: serialization.codecFor
-    }
-  }))
-
-const utf8 = new TextEncoder()
-
-const encode = (parser: RpcSerialization.Parser, message: FromClientEncoded | FromServerEncoded): Uint8Array => {
-  const encoded = parser.encode(message)
-  return encoded === undefined || typeof encoded === "string" ? utf8.encode(encoded) : encoded
-}
+  Node | RpcSerialization.RpcSerialization | Scope.Scope
+> => ClientProtocol.make(member, endpoint)
 
 /**
  * Makes a server protocol that receives requests from members. `RpcServer.make` uses it. Most applications use
@@ -285,92 +151,10 @@ const encode = (parser: RpcSerialization.Parser, message: FromClientEncoded | Fr
  * @category protocols
  * @since 0.1.0
  */
-export const makeServerProtocol = Effect.fnUntraced(function*({ endpoint = defaultEndpoint }: Options = {}) {
-  const channels = yield* Channels
-  const serialization = yield* RpcSerialization.RpcSerialization
-  const disconnects = yield* Queue.unbounded<number>()
-  const fork = Effect.runForkWith(yield* Effect.context<never>())
-  const track = Fiber.runIn(yield* Effect.scope)
-  const clients = new Map<number, { readonly channel: Channel; readonly parser: RpcSerialization.Parser }>()
-  let nextId = 0
-  let onRequest: (clientId: number, message: FromClientEncoded) => Effect.Effect<void>
-
-  const protocol = yield* RpcServer.Protocol.make((write) => {
-    onRequest = write
-    return Effect.succeed({
-      disconnects,
-      send: (clientId, response) =>
-        Effect.suspend(() => {
-          const client = clients.get(clientId)
-          if (client === undefined) return Effect.void
-          const bytes = encode(client.parser, response)
-          // the client then receives this defect as the response
-          if (bytes.length > maxSize) return Effect.die(new Error(tooLarge(bytes.length)))
-          return Effect.asVoid(channels.write(client.channel, bytes))
-        }),
-      end: () => Effect.void,
-      clientIds: Effect.sync(() => new Set(clients.keys())),
-      initialMessage: Effect.succeedNone,
-      supportsAck: true,
-      supportsTransferables: false,
-      supportsSpanPropagation: true,
-      supportsNotifications: true,
-      codecFor: serialization.codecFor
-    })
-  })
-
-  yield* channels.serve(endpoint, (channel) => {
-    const id = nextId++
-    const parser = serialization.makeUnsafe()
-    clients.set(id, { channel, parser })
-    let inbox!: Queue.Queue<Uint8Array | undefined>
-
-    const receive = (message: FromClientEncoded) =>
-      onRequest(
-        id,
-        message._tag === "Request"
-          ? {
-            ...message,
-            headers: [
-              ...message.headers.filter(([name]) => name.toLowerCase() !== callerHeader),
-              [callerHeader, channel.member]
-            ]
-          }
-          : message
-      )
-    const disconnect = Effect.suspend(() => {
-      clients.delete(id)
-      return Queue.offer(disconnects, id)
-    })
-    const run = Effect.gen(function*() {
-      inbox = yield* Queue.unbounded<Uint8Array | undefined>()
-      while (true) {
-        const bytes = yield* Queue.take(inbox)
-        if (bytes === undefined || channel.state === "Ended") return
-        channel.unread -= bytes.length
-        yield* Effect.forEach(parser.decode(bytes) as ReadonlyArray<FromClientEncoded>, receive, { discard: true })
-      }
-    })
-    // the fiber starts immediately, so `inbox` is set before the first bytes arrive
-    track(fork(run.pipe(
-      Effect.catchCause((cause) =>
-        Effect.andThen(
-          Effect.logWarning(
-            `closed the connection of ${channel.member}, because it has sent an invalid request`,
-            cause
-          ),
-          channels.close(channel)
-        )
-      ),
-      Effect.ensuring(disconnect)
-    )))
-    return {
-      onBytes: (bytes) => Queue.offerUnsafe(inbox, bytes),
-      onEnd: () => Queue.offerUnsafe(inbox, undefined)
-    }
-  })
-  return protocol
-})
+export const makeServerProtocol = (
+  { endpoint = defaultEndpoint }: Options = {}
+): Effect.Effect<RpcServer.Protocol["Service"], GossipError, Node | RpcSerialization.RpcSerialization | Scope.Scope> =>
+  ServerProtocol.make(endpoint)
 
 /**
  * Provides {@link makeServerProtocol} as a layer.
@@ -380,7 +164,7 @@ export const makeServerProtocol = Effect.fnUntraced(function*({ endpoint = defau
  */
 export const layerServerProtocol = (
   options?: Options
-): Layer.Layer<RpcServer.Protocol, GossipError, Channels | RpcSerialization.RpcSerialization> =>
+): Layer.Layer<RpcServer.Protocol, GossipError, Node | RpcSerialization.RpcSerialization> =>
   Layer.effect(RpcServer.Protocol, makeServerProtocol(options))
 
 // -----------------------------------------------------------------------------
@@ -404,7 +188,7 @@ export const layerServer = <Rpcs extends Rpc.Any>(
 ): Layer.Layer<
   never,
   GossipError,
-  Channels | Rpc.ToHandler<Rpcs> | Rpc.Middleware<Rpcs> | Rpc.ServicesServer<Rpcs>
+  Node | Rpc.ToHandler<Rpcs> | Rpc.Middleware<Rpcs> | Rpc.ServicesServer<Rpcs>
 > =>
   RpcServer.layer(group, { disableFatalDefects: true, concurrency: options.concurrency }).pipe(
     Layer.provide(layerServerProtocol(options)),
@@ -430,7 +214,7 @@ export interface Client<Rpcs extends Rpc.Any> {
    * A call fails with the errors of its RPC, or with an `RpcClientError`:
    *
    * - `SocketOpenError`: the member was not reached, and **has not executed** the call;
-   * - `SocketCloseError`: the member has died, left or restarted during the call, and may have executed it;
+   * - `SocketCloseError`: the connection has ended during the call, and the member may have executed it;
    * - `RpcClientDefect`: the handler has a defect, or a message is larger than 16 MiB.
    */
   readonly to: (member: string) => RpcClient.RpcClient<Rpcs, RpcClientError>
@@ -452,7 +236,7 @@ const typed = <E>(member: string, cause: Cause.Cause<E>): Cause.Cause<E | RpcCli
   if (Cause.hasFails(cause)) return cause
   const reason = Cause.hasDies(cause)
     ? new RpcClientDefect({ message: `the handler at ${member} has a defect`, cause: Cause.squash(cause) })
-    : lost(member, "it has stopped the handler")
+    : ClientProtocol.lostCall(member, "it has stopped the handler")
   return Cause.fail(new RpcClientError({ reason }))
 }
 
@@ -468,7 +252,7 @@ const idleTimeToLive = "1 minute"
 export const client = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
   group: RpcGroup.RpcGroup<Rpcs>,
   options?: Options
-): Effect.fn.Return<Client<Rpcs>, never, Channels | Membership | Rpc.MiddlewareClient<Rpcs> | Scope.Scope> {
+): Effect.fn.Return<Client<Rpcs>, never, Node | Membership | Rpc.MiddlewareClient<Rpcs> | Scope.Scope> {
   const membership = yield* Membership
   const clients = yield* RcMap.make({
     lookup: (member: string) =>

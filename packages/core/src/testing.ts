@@ -32,6 +32,7 @@ export { packIds, Rumor, rumorIdSize } from "./internal/broadcast/messages.ts"
 export { SignedRumors } from "./internal/broadcast/signedRumors.ts"
 export { combine, type SpreadReport } from "./internal/broadcast/spreadReport.ts"
 export { MemberList } from "./internal/link/memberList.ts"
+export { type LinkRecord, recordHeader, RecordReader, RecordType } from "./internal/link/records.ts"
 export { ResponseLimits } from "./internal/link/responseLimits.ts"
 export { Admission } from "./internal/membership/admission.ts"
 export { signUpdate } from "./internal/membership/identity/signedContent.ts"
@@ -63,7 +64,8 @@ export { replicaId } from "./internal/replication/versionVector.ts"
 export { Proofs } from "./internal/security/proofs.ts"
 export {
   decode,
-  decodeRequest,
+  decodeMessage,
+  decodeMessages,
   encode,
   encodeMessage,
   Message,

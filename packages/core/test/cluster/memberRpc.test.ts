@@ -14,7 +14,7 @@ import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 import * as GossipMetrics from "../../src/GossipMetrics.ts"
-import type { Channels } from "../../src/internal/services/channels.ts"
+import type { Node } from "../../src/internal/node/node.ts"
 import * as MemberRpc from "../../src/MemberRpc.ts"
 import type { Membership } from "../../src/Membership.ts"
 import { MembershipProtocol } from "../../src/MembershipProtocol.ts"
@@ -104,7 +104,7 @@ const start = <A, E>(
     Effect.flatMap(MemberRpc.client(Calls), (client) => Effect.forkScoped(Effect.exit(call(client)))) as Effect.Effect<
       Fiber.Fiber<Exit.Exit<A, E>>,
       never,
-      Channels | Membership | Scope.Scope
+      Node | Membership | Scope.Scope
     >
   )
 

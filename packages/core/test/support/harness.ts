@@ -33,7 +33,7 @@ export interface Options {
   readonly now?: number
   readonly wallClock?: number
   readonly maxDatagramSize?: number
-  readonly maxExchangeSize?: number
+  readonly maxRequestSize?: number
   readonly random?: RandomSource
   readonly members?: MemberList
 }
@@ -45,7 +45,7 @@ export class Harness implements ProtocolContext<Message> {
   readonly id: string
   readonly address: Address
   readonly maxDatagramSize: number
-  readonly maxExchangeSize: number
+  readonly maxRequestSize: number
   readonly random: RandomSource
   readonly members: MemberList
   now: number
@@ -70,7 +70,7 @@ export class Harness implements ProtocolContext<Message> {
     this.now = options.now ?? 0
     this.wallClockAt0 = (options.wallClock ?? 1_700_000_000_000) - this.now
     this.maxDatagramSize = options.maxDatagramSize ?? 1390
-    this.maxExchangeSize = options.maxExchangeSize ?? 4 * 1024 * 1024
+    this.maxRequestSize = options.maxRequestSize ?? 4 * 1024 * 1024
     this.members = options.members ?? new MemberList()
     this.random = options.random ?? generator(this.id)
   }
@@ -79,7 +79,7 @@ export class Harness implements ProtocolContext<Message> {
     return this.wallClockAt0 + this.now
   }
 
-  readonly requestLimit = (): number => this.maxExchangeSize
+  readonly requestLimit = (): number => this.maxRequestSize
   readonly isMissing = (): boolean => false
   readonly send = (to: Address, message: Message): void => void this.sent.push({ to, message })
   readonly gossip = (to: Address): void => void this.gossiped.push(to)

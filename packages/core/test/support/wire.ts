@@ -8,8 +8,6 @@ export {
   decode,
   decodeMessage,
   decodeMessages,
-  decodeRequest,
-  decodeSingle,
   encode,
   encodeMessage,
   Message,

@@ -53,7 +53,7 @@ const newReplica = Effect.gen(function*() {
   yield* Effect.sleep("5 seconds")
   const incoming = { node: "new", direction: "in" }
   const datagrams = yield* counted(GossipMetrics.datagramBytes, incoming)
-  const streams = yield* counted(GossipMetrics.exchangeBytes, incoming)
+  const streams = yield* counted(GossipMetrics.connectionBytes, incoming)
   return (datagrams + streams) / keys
 })
 

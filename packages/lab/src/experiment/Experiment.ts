@@ -123,7 +123,7 @@ export interface Options<M extends Machine> {
    */
   readonly maxDatagramSize?: number | undefined
   /** Maximum size of the messages in a request or a response, in bytes. Default: 4 MiB. */
-  readonly maxExchangeSize?: number | undefined
+  readonly maxRequestSize?: number | undefined
 }
 
 /**
@@ -324,8 +324,8 @@ class Context implements ProtocolContext {
     return this.#laboratory.maxDatagramSize
   }
 
-  get maxExchangeSize(): number {
-    return this.#laboratory.maxExchangeSize
+  get maxRequestSize(): number {
+    return this.#laboratory.maxRequestSize
   }
 
   get now(): number {
@@ -337,7 +337,7 @@ class Context implements ProtocolContext {
   }
 
   requestLimit(): number {
-    return this.#laboratory.maxExchangeSize
+    return this.#laboratory.maxRequestSize
   }
 
   isMissing(): boolean {
@@ -389,7 +389,7 @@ class Laboratory<M extends Machine> implements Experiment<M> {
   readonly contexts: ReadonlyArray<ProtocolContext>
   readonly counters: Counters = { datagrams: 0, lost: 0, messages: 0, requests: 0 }
   readonly maxDatagramSize: number
-  readonly maxExchangeSize: number
+  readonly maxRequestSize: number
   /** Actions that run after the current step. */
   readonly deferred: Array<() => void> = []
   readonly #agenda = new Agenda<() => void>()
@@ -416,7 +416,7 @@ class Laboratory<M extends Machine> implements Experiment<M> {
     this.#reaches = options.reaches
     this.#encodes = options.encode ?? false
     this.maxDatagramSize = options.maxDatagramSize ?? 1400 - headerSize
-    this.maxExchangeSize = options.maxExchangeSize ?? 4 * 1024 * 1024
+    this.maxRequestSize = options.maxRequestSize ?? 4 * 1024 * 1024
     const digits = String(nodes - 1).length
     const all = Array.from({ length: nodes }, (_, index): Peer => ({
       id: nameOf(index, digits),

@@ -149,12 +149,6 @@ export const decodeMessages = <A>(frame: Uint8Array, start: number, decoder: Dec
   return { messages, encoded, dropped }
 }
 
-/** Decodes a request or a response: a frame with exactly one message. */
-export const decodeSingle = <A>(cluster: number, frame: Uint8Array, decoder: Decoder<A>): Decoded<A> => {
-  const several = refusalOf(cluster, frame) === undefined && endOfMessage(frame, headerSize) !== frame.length
-  return several ? refused("Malformed") : decode(cluster, frame, decoder)
-}
-
 /**
  * Returns the reason why the node must drop the whole frame, or `undefined` if the node can read the frame.
  *

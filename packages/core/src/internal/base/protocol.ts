@@ -97,7 +97,7 @@ export interface ProtocolContext<In = AnyMessage> {
   /** Maximum size of the messages in a datagram, in bytes. */
   readonly maxDatagramSize: number
   /** Maximum size of the message in a request or a response, in bytes. */
-  readonly maxExchangeSize: number
+  readonly maxRequestSize: number
   /** The time of the current step, in milliseconds on a monotonic clock. */
   readonly now: number
   /** Unix time in milliseconds. This time can jump when the clock of the computer is set. */
@@ -105,8 +105,6 @@ export interface ProtocolContext<In = AnyMessage> {
   readonly random: RandomSource
   readonly members: LiveMembers
 
-  /** Maximum size of a request to a peer in bytes, derived from the measured speed of the link. */
-  readonly requestLimit: (to: Address) => number
   /** Returns whether this node has tried to reach an address, but has never received an answer from it. */
   readonly isMissing: (address: Address) => boolean
 
@@ -121,7 +119,7 @@ export interface ProtocolContext<In = AnyMessage> {
    */
   readonly gossip: (to: Address) => void
   /**
-   * Sends a request over a stream. `onResponse` runs once, either with the response or with a description of the
+   * Sends a request over a connection. `onResponse` runs once, either with the response or with a description of the
    * problem.
    *
    * @param recipient the nodes that may answer. Default: only the member that is known at the address
@@ -154,8 +152,20 @@ export interface ProtocolContext<In = AnyMessage> {
   readonly warn: (subject: string, text: string) => void
 }
 
-/** The decision about a request: pass it to its protocol, close the stream, or respond with another message. */
-export type Verdict = "Serve" | "Refuse" | AnyMessage
+/**
+ * The size in bytes at which a request or a response takes no further parts. A link of 1 Mbit/s transfers it in 2 s, so a
+ * reset loses little, and other requests to the peer get their turn.
+ */
+export const chunkSize = 256 * 1024
+
+/** The identity of a node, as the link layer uses it. */
+export interface LinkSigner {
+  readonly publicKey: Uint8Array
+  readonly keyOf: (name: string) => Uint8Array | undefined
+  readonly isRevoked: (publicKey: Uint8Array) => boolean
+  readonly sign: (purpose: string, content: Uint8Array) => Uint8Array
+  readonly verify: (publicKey: Uint8Array, purpose: string, content: Uint8Array, signature: Uint8Array) => boolean
+}
 
 /** Tells the link layer about the members. A node without a directory responds to all senders. */
 export interface Directory {
@@ -170,14 +180,21 @@ export interface Directory {
   readonly isSeed: boolean
   /** Returns whether an address belongs to no member, neither a live nor a dead one. */
   readonly isStranger: (address: Address) => boolean
+  /** Defined if the node has an identity. */
+  readonly signer: LinkSigner | undefined
+  /** Returns this node's encoded update about itself, for `admit` at a peer. Returns undefined if this node has left. */
+  readonly describeSelf: () => Uint8Array | undefined
   /**
-   * Decides about a request that arrived over a stream. `decide` runs once, in this step or in a later one.
+   * Decides whether an unknown peer may open a connection. `decide` runs once, in this step or in a later one.
    *
-   * @param isTrusted whether a live member advertises the host
+   * @param host the host from which the connection comes
    */
-  readonly check: (host: string, isTrusted: boolean, request: AnyMessage, decide: (verdict: Verdict) => void) => void
-  /** Returns the answer to the cookie of a peer. Returns undefined if this node has left. */
-  readonly introduction: (cookie: number) => AnyMessage | undefined
+  readonly admit: (
+    host: string,
+    peer: Peer,
+    self: Uint8Array | undefined,
+    decide: (isAdmitted: boolean) => void
+  ) => void
 }
 
 /** A running protocol. */
@@ -198,13 +215,8 @@ export interface Machine<In = AnyMessage> {
    */
   readonly receive: (sender: Sender, message: In, encoded: Uint8Array) => void
 
-  /**
-   * Returns the response to a request that arrived over a stream. Returns `undefined` to refuse the request.
-   *
-   * @param limit maximum size of the response in bytes, which is lower on a slow link. A response may exceed it only if
-   *   it contains a single part that cannot be divided
-   */
-  readonly respond?: (sender: Sender, message: In, limit: number) => In | undefined
+  /** Returns the response to a request, or `undefined` to refuse it. After a reset, a request can arrive twice. */
+  readonly respond?: (sender: Sender, message: In) => In | undefined
 
   /**
    * Returns encoded messages to add to a datagram that the node is about to send. The total size of these messages is
@@ -241,6 +253,8 @@ export interface Traffic<In extends AnyMessage = AnyMessage> {
   readonly accepts: "Anyone" | "Members" | "Proven"
   /** The exceptions to `accepts`: the kinds of messages that reach the protocol from any sender. */
   readonly fromAnyone?: ReadonlyArray<In["_tag"]>
+  /** Whether the messages use the bulk connection if datagrams do not arrive. */
+  readonly isBulk?: boolean
   /** The kinds of messages for which a second copy has no effect. The node drops such copies without decoding them. */
   readonly idempotent?: ReadonlyArray<In["_tag"]>
   /**

@@ -2,13 +2,13 @@ import type { Address } from "../../Address.ts"
 import type { Rumor } from "../../Strategy.ts"
 import { fnv1a, mix, randomUint32 } from "../base/hash.ts"
 import { IdSet } from "../base/idMap.ts"
-import type { MemberChange, Protocol, ProtocolContext, Sender } from "../base/protocol.ts"
+import { chunkSize, type MemberChange, type Protocol, type ProtocolContext, type Sender } from "../base/protocol.ts"
 import { ActiveStrategies } from "./activeStrategies.ts"
 import type { ActiveStrategy } from "./activeStrategy.ts"
 import { AntiEntropy } from "./antiEntropy.ts"
 import type * as Public from "./broadcastMachine.ts"
 import { minPieceSize } from "./bulkPull.ts"
-import { type Content, contentId, hashId, maxWholeSize } from "./contentId.ts"
+import { type Content, contentId, hashId } from "./contentId.ts"
 import { type Environment, RumorClock } from "./environment.ts"
 import { LazyPush } from "./lazyPush.ts"
 import type * as Wire from "./messages.ts"
@@ -26,9 +26,6 @@ type Of<Kind extends Message["_tag"]> = Extract<Message, { readonly _tag: Kind }
 
 const nothing = new Uint8Array(0)
 const none: ReadonlyArray<never> = []
-
-/** Upper bound for the size of a rumor without its payload, in bytes. */
-const maxHeadSize = 512
 
 /**
  * When a node stops, it pushes its own recent rumors once more. It pushes at most `maxLastRumors` rumors, none older
@@ -430,14 +427,13 @@ class BroadcastMachine implements Public.BroadcastMachine {
   // streams
   // ---------------------------------------------------------------------------
 
-  respond(_sender: Sender, request: Message, limit: number): Message | undefined {
+  respond(_sender: Sender, request: Message): Message | undefined {
     if (request._tag !== "PullRequest") return undefined
     const { context, counts, options } = this.#environment
     const found = this.#findPulled(request.ids)
     // record that the peer will request these rumors later, so that the store keeps them
     this.#findPulled(request.later)
-    const minimum = maxWholeSize + pullResponseSize + pulledRumorOverhead + maxHeadSize
-    const room = Math.min(context.maxExchangeSize, Math.max(limit, minimum))
+    const room = Math.min(context.maxRequestSize, chunkSize)
     const [first] = found
     const isWhole = first === undefined || request.offset === undefined && countFitting(room, found) > 0
     const response = isWhole ? this.#wholeRumors(found, room) : this.#piece(first, request.offset ?? 0, room)
@@ -526,11 +522,11 @@ const countFitting = (room: number, rumors: ReadonlyArray<HeldRumor>): number =>
 }
 
 /** Returns the maximum size of a payload that fits into one response, in bytes. */
-const maxPayloadSize = ({ id, maxExchangeSize }: ProtocolContext<Message>, topic: string): number => {
+const maxPayloadSize = ({ id, maxRequestSize }: ProtocolContext<Message>, topic: string): number => {
   const head = { id: Number.MAX_SAFE_INTEGER, topic, origin: id, publishedAt: 2 ** 48, hops: 0, strategy: 255 }
   // the payload's length prefix takes up to four more bytes
   const overhead = maxRumorSize({ ...head, payload: nothing }) + 8
-  return Math.max(0, maxExchangeSize - pullResponseSize - pulledRumorOverhead - overhead)
+  return Math.max(0, maxRequestSize - pullResponseSize - pulledRumorOverhead - overhead)
 }
 
 export const makeProtocol = (options: Public.Options): Protocol<Message, Public.BroadcastMachine> => ({
@@ -541,6 +537,7 @@ export const makeProtocol = (options: Public.Options): Protocol<Message, Public.
   // a stranger gets only announcements for an `IWant`.
   fromAnyone: ["Rumor", "IWant", "Feedback", "PullRequest"],
   probes: ["IWant"],
+  isBulk: true,
   // the casts are safe, because this protocol makes state machines of a single class
   make: (context, previous, kept) =>
     new BroadcastMachine(context, options, previous?.kept as Kept | undefined, kept as Kept | undefined)

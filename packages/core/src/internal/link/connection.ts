@@ -6,6 +6,7 @@
  * keeps both sides alive, and an unused connection sends nothing.
  */
 import type { NonEmptyArray } from "effect/Array"
+import type * as Context from "effect/Context"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import type * as Fiber from "effect/Fiber"
@@ -53,6 +54,8 @@ export interface Handlers {
   /** Returns whether requests are open. Such a connection is never closed as unused. */
   readonly isBusy: () => boolean
   readonly onTick?: () => void
+  /** Further services for `onRecord`. */
+  readonly context?: Context.Context<never>
 }
 
 /** The operations that all connections of a node share. */
@@ -116,7 +119,10 @@ export class Connection {
   /** Sends a frame of the handshake, ahead of all queued records. */
   sendHandshake(frame: Uint8Array): Effect.Effect<void, End> {
     this.#runtime.onBytes(this, "out", recordHeaderSize + frame.length)
-    return Effect.mapError(this.#writer!.writeAll([recordHeader(RecordType.Handshake, frame.length), frame]), () => lost)
+    return Effect.mapError(
+      this.#writer!.writeAll([recordHeader(RecordType.Handshake, frame.length), frame]),
+      () => lost
+    )
   }
 
   /** Called after the handshake. Sends the records that have waited for it. */

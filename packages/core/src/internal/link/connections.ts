@@ -6,6 +6,7 @@ import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
+import { identity } from "effect/Function"
 import * as Latch from "effect/Latch"
 import * as Option from "effect/Option"
 import type * as Scope from "effect/Scope"
@@ -92,6 +93,7 @@ export const isProven = (directory: Directory | undefined, remote: Remote | unde
 }
 
 const stopped = ended("this node has ended")
+const closedEarly = refused("it has closed the connection. It may be stopping, or may require a cluster key")
 const unused = ended("the connection was unused")
 
 export const make = Effect.fnUntraced(function*(options: Options) {
@@ -188,6 +190,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   const run = ({ connection, handlers }: Entry, opening: Effect.Effect<void, End, Scope.Scope>) => {
     const read = Effect.flatMap(Effect.suspend(() => connection.read(maxRequestSize)), handlers.onRecord)
     return Effect.andThen(opening, Effect.forever(read, { disableYield: true })).pipe(
+      handlers.context === undefined ? identity : Effect.provideContext(handlers.context),
       Effect.raceFirst(connection.failure),
       Effect.catchDefect((defect) =>
         Effect.andThen(
@@ -220,7 +223,10 @@ export const make = Effect.fnUntraced(function*(options: Options) {
       connection.open(remote)
       const handlers = servers.get(purpose)?.accept(connection)
       if (handlers === undefined) return
-      yield* run(add(connection, "accepted", { address: remote.address, name: remote.id, purpose }, handlers), Effect.void)
+      yield* run(
+        add(connection, "accepted", { address: remote.address, name: remote.id, purpose }, handlers),
+        Effect.void
+      )
     }).pipe(Effect.scoped, Effect.ignore)
 
   /** A node calls itself without the network, because it may not reach the address that it advertises. */
@@ -238,7 +244,10 @@ export const make = Effect.fnUntraced(function*(options: Options) {
       ({ message }): End => ({ kind: "Unreachable", problem: message })
     )
     yield* connection.attach(socket)
-    const remote = yield* new Handshake(options, connection, socket.handshakeHash).open(target)
+    const remote = yield* Effect.mapError(
+      new Handshake(options, connection, socket.handshakeHash).open(target),
+      (end) => end.kind === "Lost" && socket.handshakeHash === undefined ? closedEarly : end
+    )
     if (target.purpose.startsWith(rpcPrefix) && !isProven(directory(), remote)) {
       return yield* Effect.fail(refused("the node at its address does not have its key"))
     }

@@ -142,7 +142,8 @@ export class Handshake {
       const directory = this.#local.directory()
       const isOtherSeed = hello.seed !== undefined && (hello.seed !== address || directory?.isSeed !== true)
       if (isOtherSeed || hello.to !== undefined && hello.to !== id) return yield* this.#refuse("Misdirected")
-      const isKnown = directory === undefined || directory.isLive(hello) && parts(hello.address).host === host
+      const isKnown = directory === undefined ||
+        directory.nameAt(hello.address, true) === hello.id && parts(hello.address).host === host
       const isSigned = directory?.signer !== undefined && hello.to !== undefined
       const proof = isKnown && !isSigned ? undefined : yield* this.#challenge()
       if (isSigned && !this.#isValid("opener", proof!)) return yield* this.#refuse("BadSignature")

@@ -1,31 +1,24 @@
 /**
- * Converts datagrams and requests to messages. This module refuses frames from other clusters, drops duplicates, and
+ * Converts frames and requests to messages. This module refuses frames from other clusters, drops duplicates, and
  * counts messages.
  */
-import { type Address, parts } from "../../Address.ts"
+import type { Address } from "../../Address.ts"
 import * as GossipMetrics from "../../GossipMetrics.ts"
-import { type AnyMessage, codecOf, kindAt } from "../base/codec.ts"
+import { type AnyMessage, kindAt } from "../base/codec.ts"
 import type { Counters } from "../base/counters.ts"
 import { DuplicateFilter } from "../base/duplicateFilter.ts"
 import {
   addressHash,
-  assemble,
-  clusterOf,
   decode,
-  type Decoded,
-  decodeMessages,
   type Decoder,
-  decodeSingle,
   describeForeignVersion,
-  endOfMessage,
-  headerSize,
   recipientHash,
   refusalOf,
   versionOf
 } from "../base/frame.ts"
 import { Fingerprint } from "../base/hash.ts"
 import type { RandomSource } from "../base/protocol.ts"
-import { type AnswerLimit, encodeMessage, Message } from "./messages.ts"
+import type { Remote } from "./connection.ts"
 import { decodeFor, type Route, type Routes } from "./routes.ts"
 
 /** Minimum number of recent messages that the duplicate filter remembers. */
@@ -39,19 +32,26 @@ interface Routed {
   readonly fingerprint: number
 }
 
-/** A message that a peer has sent in a datagram, or in a tunnel. */
-export interface Incoming extends Routed {
+/** Describes how a frame has arrived. */
+export interface Origin {
+  /** The source of the datagram, or the address of the peer at the other end of the connection. */
   readonly from: Address
+  /** Undefined for a datagram. */
+  readonly remote: Remote | undefined
+  /** Whether the frame shows that its sender can be reached at the address `from`. */
+  readonly isReachable: boolean
+}
+
+/** A message of a frame. */
+export interface Incoming extends Routed {
+  readonly origin: Origin
   readonly encoded: Uint8Array
-  /** Whether the message proves that its sender can be reached at the address `from`. */
-  readonly isProof: boolean
 }
 
 export interface Options {
   readonly id: string
   readonly address: Address
-  /** The name of the cluster. `cluster` is the hash of this name. */
-  readonly clusterName: string
+  /** The hash of the cluster's name. */
   readonly cluster: number
   readonly random: RandomSource
   readonly counters: Counters
@@ -60,39 +60,10 @@ export interface Options {
   readonly warn: (subject: string, text: string) => void
 }
 
-export interface IncomingRequest extends Routed {
-  readonly prefix: typeof AnswerLimit.Type | undefined
-}
-
-/** The response to a request that no protocol gets. `undefined` closes the stream. */
-interface Refused {
-  readonly refusal: Uint8Array | undefined
-}
-
-const closed: Refused = { refusal: undefined }
-
-/** Maximum size of an `AnswerLimit`, in bytes. */
-const maxLimitSize = 512
-
-/** Decodes a request: a frame with one message, and optionally an `AnswerLimit` before it. */
-export const readRequest = <A>(
-  cluster: number,
-  frame: Uint8Array,
-  decoder: Decoder<A>
-): Decoded<A> & { readonly prefix?: typeof AnswerLimit.Type } => {
-  const end = refusalOf(cluster, frame) === undefined ? endOfMessage(frame, headerSize) : Infinity
-  const hasPrefix = end <= headerSize + maxLimitSize && endOfMessage(frame, end) === frame.length
-  const prefix = hasPrefix ? codecOf(Message).decode(frame.subarray(headerSize, end)) : undefined
-  return prefix?._tag === "AnswerLimit"
-    ? { ...decodeMessages(frame, end, decoder), prefix }
-    : decodeSingle(cluster, frame, decoder)
-}
-
 export class Receiver {
   readonly #options: Options
   readonly #own: number
   readonly #ownAddress: number
-  readonly #ownSeed: number
   readonly #seen = new DuplicateFilter(seenCapacity)
   readonly #hash: Fingerprint
   /** The route and the fingerprint of the message that is being decoded. */
@@ -123,40 +94,24 @@ export class Receiver {
     this.#options = options
     this.#own = recipientHash(options.id)
     this.#ownAddress = addressHash(options.address)
-    this.#ownSeed = recipientHash(options.address)
     this.#hash = new Fingerprint(options.random)
   }
 
-  /** Returns the messages of a datagram. */
-  datagram(from: Address, payload: Uint8Array): ReadonlyArray<Incoming> {
-    const { cluster, counters } = this.#options
-    counters.datagramsIn.count++
-    counters.datagramBytesIn.count += payload.length
+  /** Returns the messages of a frame. */
+  frame(origin: Origin, payload: Uint8Array): ReadonlyArray<Incoming> {
+    const { cluster } = this.#options
     const refusal = refusalOf(cluster, payload, this.#own) && refusalOf(cluster, payload, this.#ownAddress)
-    if (refusal === "ForeignVersion") this.#warnOfVersion(from, payload)
+    if (refusal === "ForeignVersion") this.#warnOfVersion(origin.from, payload)
     if (refusal === "Misdirected" || refusal === "ForeignVersion") {
       this.#drop(refusal)
       return []
     }
-    return this.#messages(from, true, decode(cluster, payload, this.#decoder))
-  }
-
-  /**
-   * Returns the messages of a tunnel.
-   *
-   * @param isResponse whether this node has opened the stream
-   */
-  tunnel(from: Address, messages: Uint8Array, isResponse: boolean): ReadonlyArray<Incoming> {
-    return this.#messages(from, isResponse, decodeMessages(messages, 0, this.#decoder))
-  }
-
-  #messages(from: Address, isProof: boolean, { dropped, encoded, messages }: Decoded<Routed>): ReadonlyArray<Incoming> {
+    const { dropped, encoded, messages } = decode(cluster, payload, this.#decoder)
     for (const reason of dropped) this.#drop(reason)
     return messages.map(({ fingerprint, message, route }, index) => ({
-      from,
+      origin,
       message,
       encoded: encoded[index]!,
-      isProof,
       route,
       fingerprint
     }))
@@ -167,40 +122,12 @@ export class Receiver {
     if (route.isIdempotent) this.#seen.add(fingerprint)
   }
 
-  /**
-   * Reads a request.
-   *
-   * @param isSeed whether this node answers requests that are addressed to the seed at its address
-   */
-  request(from: Address, bytes: Uint8Array, isSeed: boolean): IncomingRequest | Refused {
-    const { cluster, clusterName, counters, warn } = this.#options
-    counters.add(GossipMetrics.exchangeBytes, { direction: "in" }, bytes.length)
-    const refusal = refusalOf(cluster, bytes, this.#own) && refusalOf(cluster, bytes, this.#ownAddress) &&
-      refusalOf(cluster, bytes, isSeed ? this.#ownSeed : this.#own)
-    if (refusal === "Misdirected") {
-      this.#drop(refusal)
-      return closed
-    }
-    if (refusal === "ForeignVersion") {
-      this.#drop(refusal)
-      this.#warnOfVersion(from, bytes)
-      // answer with an empty frame, because its header tells the peer which protocol version this node uses
-      return { refusal: assemble(cluster, []) }
-    }
-    if (refusal === "ForeignCluster") {
-      this.#drop(refusal)
-      const { host } = parts(from)
-      const theirs = clusterOf(bytes).toString(16).padStart(8, "0")
-      warn(
-        `cluster of ${host}`,
-        `refused a node at ${host}: it belongs to another cluster (hash ${theirs}) than this node ("${clusterName}"). ` +
-          "Give both the same `cluster`, or remove the address of this node from its seeds"
-      )
-      return { refusal: assemble(cluster, [encodeMessage({ _tag: "OtherCluster", cluster: clusterName })]) }
-    }
-    const { dropped, messages: [request], prefix } = readRequest(cluster, bytes, this.#decoder)
-    for (const reason of dropped) this.#drop(reason)
-    return request === undefined ? closed : { ...request, prefix }
+  /** Decodes a request. Returns `undefined` if no protocol can handle it. */
+  request(bytes: Uint8Array): Routed | undefined {
+    if (this.#decoder.skips!(bytes, 0, bytes.length)) return undefined
+    const request = this.#decoder.decode(bytes)
+    if (request === undefined) this.#drop("UndecodableMessage")
+    return request
   }
 
   /**

@@ -1,23 +1,26 @@
 /**
  * The link layer between the transport and the protocols. It decodes messages, finds out which member has sent them,
  * and passes them to their protocols. In the other direction it packs messages into datagrams, or sends them over
- * streams if datagrams do not arrive. All functions are synchronous.
+ * connections if datagrams do not arrive. All functions are synchronous.
  */
-import { type Address, parts } from "../../Address.ts"
+import type { Address } from "../../Address.ts"
 import * as GossipMetrics from "../../GossipMetrics.ts"
 import type { AnyMessage } from "../base/codec.ts"
 import type { Counters } from "../base/counters.ts"
 import { addressHash, anyone, assemble, headerSize, recipientHash } from "../base/frame.ts"
 import type { Directory, LogLevel, RandomSource, Recipient, Sender, Timer, Traffic } from "../base/protocol.ts"
 import { RecentMap } from "../base/recentMap.ts"
-import { type Incoming, type IncomingRequest, Receiver } from "./incoming.ts"
+import type { Remote } from "./connection.ts"
+import { isProven } from "./connections.ts"
+import type { Target } from "./handshake.ts"
+import { type Incoming, type Origin, Receiver } from "./incoming.ts"
 import { MemberList } from "./memberList.ts"
 import { Message } from "./messages.ts"
 import { pack } from "./packing.ts"
 import { Paths } from "./paths.ts"
+import { keyOf, type Outcome, type Response } from "./protocolConnections.ts"
 import { ResponseLimits } from "./responseLimits.ts"
-import { encodeFor, type Route, Routes } from "./routes.ts"
-import type { Fill } from "./tunnels.ts"
+import { decodeFor, encodeFor, Routes } from "./routes.ts"
 
 /** The node that runs the link layer. */
 export interface Host {
@@ -25,7 +28,7 @@ export interface Host {
   readonly now: number
   readonly directory: Directory | undefined
   /** Collects the updates that the protocols add to a datagram. */
-  readonly piggyback: Fill
+  readonly piggyback: (room: number, to: Address) => ReadonlyArray<Uint8Array>
   readonly setTimer: (delay: number, onTimer: () => void) => Timer
   readonly log: (level: LogLevel, text: string) => void
   readonly drop: (reason: string) => void
@@ -33,21 +36,22 @@ export interface Host {
 
 /** A request that a protocol has sent. */
 export interface Request {
-  readonly protocol: Traffic
-  readonly to: Address
-  readonly message: AnyMessage
-  /** The hash of the name that the responding node must have. */
-  readonly recipient: number
-  readonly onResponse: (response: AnyMessage | undefined, problem: string) => void
+  readonly target: Target
+  /** The tag of the message. */
+  readonly kind: string
+  readonly body: Uint8Array
+  /** Call this function in a step of the node. */
+  readonly onOutcome: (outcome: Outcome) => void
 }
 
-/** Sends the encoded response to a request. `undefined` closes the stream without a response. */
-export type Reply = (response: Uint8Array | undefined) => void
+export type OnResponse = (response: AnyMessage | undefined, problem: string) => void
 
 /** The functions through which the link layer calls the asynchronous part of the node. */
 export interface Callbacks {
   /** Returns false if the send queue is full. */
   readonly send: (to: Address, datagram: Uint8Array) => boolean
+  /** Sends a frame over a connection. Returns false if too many bytes wait. */
+  readonly sendFrame: (target: Target, frame: Uint8Array) => boolean
   readonly request: (request: Request) => void
   /** Logs a warning, at most one per minute for each subject. */
   readonly warn: (subject: string, text: string) => void
@@ -56,11 +60,9 @@ export interface Callbacks {
 export interface Options {
   readonly id: string
   readonly address: Address
-  /** The name of the cluster. `cluster` is the hash of this name. */
-  readonly clusterName: string
+  /** The hash of the cluster's name. */
   readonly cluster: number
   readonly maxDatagramSize: number
-  readonly maxExchangeSize: number
   readonly random: RandomSource
   readonly counters: Counters
   readonly callbacks: Callbacks
@@ -69,10 +71,15 @@ export interface Options {
 /** The messages of the link layer itself. */
 const own: Traffic = { name: "link", messages: Message, accepts: "Anyone" }
 
-const isOwn = <Tag extends Message["_tag"]>(
-  message: AnyMessage | undefined,
-  tag: Tag
-): message is Extract<Message, { readonly _tag: Tag }> => message?._tag === tag
+/** The messages that wait for one connection. */
+interface Batch {
+  readonly target: Target
+  readonly messages: Array<Uint8Array>
+  /** Whether the batch replaces a datagram. Otherwise its messages use the connection only to prove their sender. */
+  isBypass: boolean
+}
+
+const none: ReadonlyArray<never> = []
 
 /** Maximum number of unknown sources whose last message is kept. */
 const maxUnidentified = 64
@@ -89,19 +96,18 @@ export class Link {
   readonly #limits = new ResponseLimits()
   /** The last refused message of each unknown source. It is handled if the source turns out to be a member. */
   readonly #unidentified = new RecentMap<Address, Incoming>(maxUnidentified)
-  /** The sender of the tunnel that is being handled. Responses to this sender return over its stream. */
-  #tunnelSender: Address | undefined
-  /** Messages of the current datagram or tunnel that are not handled yet. Each message gets a separate step. */
+  /** The peer that has sent the current message over a connection instead of in a datagram. Answers do the same. */
+  #bypassing: Remote | undefined
+  /** Messages of the current frame that are not handled yet. Each message gets a separate step. */
   #received: Array<Incoming> = []
   // `flush` creates a new map instead of calling `clear`, because in V8 the old content of a cleared map can stay in
   // memory.
   #outbox = new Map<Address, Array<Uint8Array>>()
+  #batches = new Map<string, Batch>()
   /** The senders of the datagrams that were handled since the last flush. */
   #heard = new Set<Address>()
   /** The last message that was sent, with its bytes. If several peers get the same message, it is encoded only once. */
   #encoded: { readonly message: AnyMessage; readonly bytes: Uint8Array } | undefined
-  /** The request that is being handled. */
-  #openRequest: Reply | undefined
 
   constructor(host: Host, options: Options) {
     this.#host = host
@@ -113,14 +119,14 @@ export class Link {
       protocol: own,
       isRunning: true,
       receive: ({ address }, message) => this.paths.receive(address, message as Message),
-      respond: ({ address }, message) => isOwn(message, "Tunnel") ? this.#answerTunnel(address, message) : undefined
+      respond: () => undefined
     })
   }
 
   #makePaths(): Paths {
     const host = this.#host
     const { address, callbacks, random } = this.#options
-    const paths: Paths = new Paths(
+    return new Paths(
       {
         address,
         random,
@@ -128,15 +134,6 @@ export class Link {
           return host.now
         },
         send: (to, message) => this.send(own, to, message),
-        request: (to, message, onResponse) =>
-          this.request(own, to, message, (response, problem) => {
-            if (paths !== this.paths) return
-            if (!isOwn(response, "Tunnel")) {
-              return onResponse(undefined, problem)
-            }
-            this.#receiveTunnel(to, response.messages, true)
-            onResponse(response, problem)
-          }),
         setTimer: (delay, onTimer) => host.setTimer(delay, onTimer),
         count: (_drops, reason) => host.drop(reason),
         log: (level, text) => host.log(level, text),
@@ -144,30 +141,36 @@ export class Link {
       },
       { ...this.#options, nameOf: (address) => this.#nameAt(address, true) }
     )
-    return paths
   }
 
   // ---------------------------------------------------------------------------
   // senders
   // ---------------------------------------------------------------------------
 
-  /** Decides whether a message reaches its protocol. All messages and requests pass this check. */
-  #accepts({ accepts }: Route, { member }: Sender): boolean {
-    if (accepts === "Anyone" || member !== undefined) return true
-    this.#host.drop("Stranger")
-    return false
+  /**
+   * Returns the sender of a message, or `undefined` if its protocol does not accept this sender. All messages, requests
+   * and responses pass this check.
+   *
+   * @param remote the other end of the connection. The sender of a datagram is the live member at its address
+   */
+  #senderOf(accepts: Traffic["accepts"], address: Address, remote: Remote | undefined): Sender | undefined {
+    const named = this.members.get(remote?.id ?? this.#nameAt(address, true) ?? "")
+    const member = named?.address === address ? named : undefined
+    if (accepts !== "Anyone" && member === undefined) this.#host.drop("Stranger")
+    else if (accepts === "Proven" && !isProven(this.#host.directory, remote)) this.#host.drop("UnprovenSender")
+    else return { address, member }
+    return undefined
   }
 
-  /** @param name the name of the sender. Default: the live member that is known at the address */
-  #senderAt(address: Address, name = this.#nameAt(address, true)): Sender {
-    const member = name === undefined ? undefined : this.members.get(name)
-    return { address, member: member?.address === address ? member : undefined }
+  /** Returns whether a message counts only if it arrives over a connection with a signed handshake. */
+  #needsProof({ accepts }: Traffic): boolean {
+    return accepts === "Proven" && this.#host.directory?.signer !== undefined
   }
 
   /** Finds out whether a refused message is from a member whose datagrams do not come from its advertised address. */
   #identify(incoming: Incoming): void {
-    const source = incoming.from
-    if (!incoming.isProof || !this.isStranger(source)) return
+    const { from: source, remote } = incoming.origin
+    if (remote !== undefined || !this.isStranger(source)) return
     this.#unidentified.set(source, incoming)
     this.paths.identify(source, (size) => this.#limits.allowsStranger(source, size, true, this.#host.now))
   }
@@ -188,14 +191,15 @@ export class Link {
   receiveDatagram(source: Address, payload: Uint8Array): void {
     const from = this.paths.senders.advertised(source)
     this.#limits.begin(from, payload.length, this.isStranger(from))
-    this.#received.push(...this.#receiver.datagram(source, payload))
-    this.receiveWaiting()
+    const { counters } = this.#options
+    counters.datagramsIn.count++
+    counters.datagramBytesIn.count += payload.length
+    this.receiveFrame({ from: source, remote: undefined, isReachable: true }, payload)
     this.#limits.end()
   }
 
-  /** Handles the messages of a tunnel in the same way as messages in datagrams. */
-  #receiveTunnel(from: Address, messages: Uint8Array, isResponse: boolean): void {
-    this.#received.push(...this.#receiver.tunnel(from, messages, isResponse))
+  receiveFrame(origin: Origin, frame: Uint8Array): void {
+    this.#received.push(...this.#receiver.frame(origin, frame))
     this.receiveWaiting()
   }
 
@@ -205,18 +209,26 @@ export class Link {
   }
 
   #receive(incoming: Incoming): void {
-    const { encoded, from: source, isProof, message, route } = incoming
-    if (!route.endpoint.isRunning) return this.#host.drop("Unexpected")
+    const { encoded, message, origin: { from, isReachable, remote }, route: { accepts, endpoint } } = incoming
+    if (!endpoint.isRunning) return this.#host.drop("Unexpected")
     this.#options.counters.message(message._tag, "in")
-    if (route.endpoint.protocol === own) return this.#receiveOwn(incoming)
-    const sender = this.#senderAt(this.paths.received(source, isProof))
-    this.#heard.add(sender.address)
-    if (!this.#accepts(route, sender)) return this.#identify(incoming)
-    route.endpoint.receive(sender, message, encoded)
+    if (endpoint.protocol === own) return this.#receiveOwn(incoming)
+    const needsProof = this.#needsProof(endpoint.protocol)
+    // a message that always uses a connection says nothing about datagrams
+    const address = needsProof ? from : this.paths.received(from, isReachable)
+    this.#heard.add(address)
+    const sender = this.#senderOf(accepts, address, remote)
+    if (sender === undefined) return this.#identify(incoming)
+    if (remote !== undefined && !needsProof && !this.isStranger(address)) {
+      this.paths.peerBypassed(address, isReachable)
+      this.#bypassing = remote
+    }
+    endpoint.receive(sender, message, encoded)
+    this.#bypassing = undefined
     this.#receiver.handled(incoming)
   }
 
-  #receiveOwn({ encoded, from: source, message, route }: Incoming): void {
+  #receiveOwn({ encoded, message, origin: { from: source }, route }: Incoming): void {
     route.endpoint.receive({ address: source, member: undefined }, message, encoded)
     const from = this.paths.senders.advertised(source)
     this.#heard.add(from)
@@ -226,65 +238,18 @@ export class Link {
     this.#received.push(refused)
   }
 
-  receiveRequest(from: Address, bytes: Uint8Array, reply: Reply): void {
-    const { directory } = this.#host
-    this.#openRequest = reply
-    const request = this.#receiver.request(from, bytes, directory?.isSeed === true)
-    if ("refusal" in request) return this.#closeRequest(request.refusal, false)
-    if (directory === undefined) return this.#closeRequest(this.#respond(from, request))
-    const { host } = parts(from)
-    directory.check(host, this.members.hasHost(host), request.message, (verdict) => {
-      this.#openRequest = reply
-      if (verdict === "Refuse") return this.#closeRequest(undefined)
-      const answer = verdict === "Serve"
-        ? this.#respond(from, request)
-        : this.#frame(isOwn(verdict, "Cookie") ? own : request.route.endpoint.protocol, verdict)
-      const size = answer?.length ?? 0
-      const isAllowed = verdict === "Serve"
-        ? this.#limits.allowsStream(host, bytes.length, size, this.#host.now)
-        : size <= bytes.length
-      if (!isAllowed) this.#host.drop("ResponseLimit")
-      this.#closeRequest(isAllowed ? answer : undefined)
-    })
-    this.#openRequest = undefined
-  }
-
-  /** @param isAnswer false if `response` contains the reason for a refusal */
-  #closeRequest(response: Uint8Array | undefined, isAnswer = response !== undefined): void {
-    const reply = this.#openRequest
-    if (reply === undefined) return
-    this.#openRequest = undefined
-    this.#options.counters.add(GossipMetrics.exchanges, { direction: "in", result: isAnswer ? "answered" : "refused" })
-    reply(response)
-  }
-
-  #respond(from: Address, { message, prefix, route }: IncomingRequest): Uint8Array | undefined {
+  /** Returns the encoded response to a request, or `undefined` to refuse it. */
+  respond(remote: Remote, bytes: Uint8Array): Uint8Array | undefined {
     const { counters } = this.#options
-    const { protocol } = route.endpoint
+    const request = this.#receiver.request(bytes)
+    if (request === undefined) return undefined
+    const { message, route: { accepts, endpoint } } = request
     counters.message(message._tag, "in")
-    const sender = prefix?.address === undefined || protocol.accepts === "Anyone"
-      ? { address: from, member: undefined }
-      : this.#senderAt(prefix.address, prefix.id)
-    if (!this.#accepts(route, sender)) return undefined
-    const response = route.endpoint.respond(sender, message, prefix?.bytes ?? Infinity)
+    const sender = this.#senderOf(accepts, remote.address, remote)
+    const response = sender && endpoint.respond(sender, message)
     if (response === undefined) return undefined
     counters.message(response._tag, "out")
-    return this.#frame(protocol, response)
-  }
-
-  #answerTunnel(from: Address, tunnel: Extract<Message, { readonly _tag: "Tunnel" }>): Message {
-    const sender = this.paths.senders.ofStream(from, tunnel.sender)
-    this.#tunnelSender = sender
-    this.#receiveTunnel(sender, tunnel.messages, false)
-    this.#tunnelSender = undefined
-    const waiting = this.#outbox.get(sender) ?? []
-    const response = this.paths.answerTunnel(sender, waiting, this.#host.piggyback)
-    if (waiting.length === 0) this.#outbox.delete(sender)
-    return response
-  }
-
-  #frame(protocol: Traffic, message: AnyMessage): Uint8Array {
-    return assemble(this.#options.cluster, [encodeFor(protocol, message)])
+    return encodeFor(endpoint.protocol, response)
   }
 
   // ---------------------------------------------------------------------------
@@ -297,6 +262,10 @@ export class Link {
     if (this.#encoded?.message !== message) this.#encoded = { message, bytes: encodeFor(protocol, message) }
     const { bytes } = this.#encoded
     if (bytes.length > this.room) return this.#host.drop("TooLarge")
+    if (this.#needsProof(protocol)) return void this.#batchFor(protocol, to, name).messages.push(bytes)
+    if (to === this.#bypassing?.address && protocol !== own) {
+      return this.#bypass(protocol, to, bytes, this.#bypassing.id)
+    }
     if (!this.#maySend(protocol, to, message._tag, bytes.length)) return this.#host.drop("ResponseLimit")
     if (name !== undefined && !this.#heard.has(to)) {
       const known = this.#recipientAt(to)
@@ -306,16 +275,15 @@ export class Link {
       if (known !== anyone && known !== recipient) return this.#sendDatagram(to, [bytes], recipient)
     }
     if (message._tag === "PathProbe") return this.#sendDatagram(to, [bytes])
-    if (bytes.length + headerSize > this.paths.limit(to)) return this.paths.tunnel(to, protocol, bytes)
-    const isAlone = protocol.alone?.includes(message._tag) === true
-    if (isAlone && to !== this.#tunnelSender) return this.#sendDatagram(to, [bytes])
+    if (bytes.length + headerSize > this.paths.limit(to)) return this.#bypass(protocol, to, bytes, name)
+    if (protocol.alone?.includes(message._tag) === true) return this.#sendDatagram(to, [bytes])
     if (protocol.probes?.includes(message._tag) === true) this.paths.probed(to)
     this.#messagesTo(to).push(bytes)
   }
 
   #maySend({ challenges }: Traffic, to: Address, tag: string, size: number): boolean {
     // `Paths` limits its own probes
-    if (tag === "PathProbe" || to === this.#tunnelSender) return true
+    if (tag === "PathProbe") return true
     return this.isStranger(to)
       ? this.#limits.allowsStranger(to, headerSize + size, challenges?.includes(tag) === true, this.#host.now)
       : this.#limits.allowsMember(to, size, this.#host.now)
@@ -323,58 +291,53 @@ export class Link {
 
   /** See `ProtocolContext.gossip`. */
   gossip(protocol: Traffic, to: Address): void {
-    if (this.paths.limit(to) === 0) this.paths.tunnel(to, protocol)
+    if (this.paths.limit(to) === 0) this.#bypass(protocol, to)
     else this.#messagesTo(to)
   }
 
+  /** Sends a message over a connection, because its datagram would not arrive. */
+  #bypass(protocol: Traffic, to: Address, message?: Uint8Array, name?: string): void {
+    const batch = this.#batchFor(protocol, to, name)
+    batch.isBypass = true
+    if (message !== undefined) batch.messages.push(message)
+  }
+
+  #batchFor({ isBulk }: Traffic, address: Address, name = this.#nameAt(address, false)): Batch {
+    const target = { address, name, purpose: isBulk === true ? "bulk" : "control" }
+    let batch = this.#batches.get(keyOf(target))
+    if (batch === undefined) this.#batches.set(keyOf(target), batch = { target, messages: [], isBypass: false })
+    return batch
+  }
+
   /** See `ProtocolContext.request`. */
-  request(
-    protocol: Traffic,
-    to: Address,
-    message: AnyMessage,
-    onResponse: Request["onResponse"],
-    recipient?: Recipient
-  ): void {
-    this.#options.counters.message(message._tag, "out")
-    const request: Request = {
-      protocol,
-      to,
-      message,
-      onResponse,
-      recipient: recipient === undefined
-        ? this.#recipientAt(to)
-        : recipient === "Seed"
-        ? recipientHash(to)
-        : anyone
-    }
-    this.#options.callbacks.request({
-      ...request,
-      onResponse: (response, problem) =>
-        isOwn(response, "Cookie") ? this.#introduce(request, response.cookie) : onResponse(response, problem)
+  request(protocol: Traffic, to: Address, message: AnyMessage, onResponse: OnResponse, recipient?: Recipient): void {
+    const { callbacks, counters } = this.#options
+    const kind = message._tag
+    counters.message(kind, "out")
+    // if a message has just arrived from the address of a dead member, another node may now have this address
+    const name = recipient === undefined ? this.#nameAt(to, this.#heard.has(to)) : undefined
+    const purpose = protocol.probes?.includes(kind) === true ? "control" : "bulk"
+    callbacks.request({
+      kind,
+      target: { address: to, name, purpose, isSeed: recipient === "Seed" },
+      body: encodeFor(protocol, message),
+      onOutcome: (outcome) => {
+        const result = outcome.response === undefined ? outcome.problem : this.#readResponse(protocol, outcome)
+        const hasFailed = typeof result === "string"
+        counters.add(GossipMetrics.exchanges, { direction: "out", result: hasFailed ? "failed" : "answered" })
+        return hasFailed ? onResponse(undefined, result) : onResponse(result, "")
+      }
     })
   }
 
-  /** Answers the cookie of a peer that does not know this node or its host, and then repeats the request. */
-  #introduce(request: Request, cookie: number): void {
-    const { callbacks } = this.#options
-    const fail = () =>
-      request.onResponse(
-        undefined,
-        `it has not admitted this node. Check that its datagrams reach ${this.#options.address}`
-      )
-    const message = this.#host.directory?.introduction(cookie)
-    const protocol = message && this.routes.of(message)?.endpoint.protocol
-    if (message === undefined || protocol === undefined) return fail()
-    const repeated: Request = {
-      ...request,
-      onResponse: (response, problem) => isOwn(response, "Cookie") ? fail() : request.onResponse(response, problem)
-    }
-    callbacks.request({
-      ...request,
-      protocol,
-      message,
-      onResponse: (response) => response !== undefined ? callbacks.request(repeated) : fail()
-    })
+  /** Returns the message of a response, or a description of the problem. */
+  #readResponse(protocol: Traffic, { remote, response }: Response): AnyMessage | string {
+    const accepts = protocol.accepts === "Proven" ? "Proven" : "Anyone"
+    if (this.#senderOf(accepts, remote.address, remote) === undefined) return "it has not proved that it is a member"
+    this.paths.connected(this.paths.senders.route(remote.address))
+    const message = decodeFor(protocol, response)
+    if (message === undefined) this.#host.drop("UndecodableMessage")
+    return message ?? "its response was not understood"
   }
 
   // If a message has just arrived from this address, the known name may be outdated. The frame then names the address
@@ -408,8 +371,20 @@ export class Link {
       }
       this.#outbox = new Map()
     }
-    if (paths.hasTunnels) paths.openTunnels(this.#host.piggyback)
+    if (this.#batches.size > 0) {
+      for (const batch of this.#batches.values()) this.#sendBatch(batch)
+      this.#batches = new Map()
+    }
     if (this.#heard.size > 0) this.#heard = new Set()
+  }
+
+  #sendBatch({ isBypass, messages, target }: Batch): void {
+    const { callbacks, cluster } = this.#options
+    const fill = (room: number) => isBypass ? this.#host.piggyback(room, target.address) : none
+    for (const packed of pack(messages, this.room, fill)) {
+      if (!callbacks.sendFrame(target, assemble(cluster, packed))) this.#host.drop("SendQueueFull")
+    }
+    if (isBypass) this.paths.bypassed(target.address)
   }
 
   #sendDatagram(to: Address, messages: ReadonlyArray<Uint8Array>, recipient = this.#recipientAt(to)): void {
@@ -425,21 +400,21 @@ export class Link {
     }
   }
 
-  /** Whether there are messages that were not yet packed into datagrams. */
+  /** Whether there are messages that were not yet packed into frames. */
   get hasOutbox(): boolean {
-    return this.#outbox.size > 0
+    return this.#outbox.size > 0 || this.#batches.size > 0
   }
 
   // ---------------------------------------------------------------------------
   // defects
   // ---------------------------------------------------------------------------
 
-  /** Drops the messages of a step that had a defect, and refuses its request. */
+  /** Drops the messages of a step that had a defect. */
   abort(): void {
     this.#outbox = new Map()
-    this.#tunnelSender = undefined
+    this.#batches = new Map()
+    this.#bypassing = undefined
     this.#limits.end()
-    this.#closeRequest(undefined)
   }
 
   /** Forgets the paths. Call this function when the node has cancelled all timers. */

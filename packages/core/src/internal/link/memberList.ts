@@ -1,5 +1,5 @@
 /** The live members other than this node. */
-import { type Address, parts } from "../../Address.ts"
+import type { Address } from "../../Address.ts"
 import type { LiveMembers, Peer } from "../base/protocol.ts"
 
 /** When a member is removed, the last member takes its place in the array. So each change takes constant time. */
@@ -11,8 +11,6 @@ export class MemberList implements LiveMembers {
    * address.
    */
   readonly #addresses = new Map<Address, number>()
-  /** The number of members at each host. */
-  readonly #hosts = new Map<string, number>()
   version = 0
   /** The members sorted by name, cached at version `#sortedVersion`. */
   #sorted: ReadonlyArray<Peer> = []
@@ -33,10 +31,6 @@ export class MemberList implements LiveMembers {
 
   hasAddress(address: Address): boolean {
     return this.#addresses.has(address)
-  }
-
-  hasHost(host: string): boolean {
-    return this.#hosts.has(host)
   }
 
   after(id: string, distance = 1): Peer | undefined {
@@ -65,7 +59,6 @@ export class MemberList implements LiveMembers {
       this.#peers[place] = { id, address }
     }
     count(this.#addresses, address, 1)
-    count(this.#hosts, parts(address).host, 1)
     this.version++
     return true
   }
@@ -87,7 +80,6 @@ export class MemberList implements LiveMembers {
 
   #leave(address: Address): void {
     count(this.#addresses, address, -1)
-    count(this.#hosts, parts(address).host, -1)
   }
 }
 

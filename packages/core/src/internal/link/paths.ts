@@ -1,8 +1,8 @@
 /**
  * Finds out whether datagrams reach each peer, and up to what size. Messages that cannot travel in datagrams are sent
- * over streams.
+ * over connections.
  *
- * A firewall can drop all datagrams, and a VPN can drop large ones, although streams work. The node assumes that
+ * A firewall can drop all datagrams, and a VPN can drop large ones, although connections work. The node assumes that
  * datagrams reach a peer until the peer fails to answer a protocol's probe. The node then checks the path with its own
  * probes (`PathProbe`). From time to time the node also adds such a probe to a large datagram that it sends for another
  * reason. As long as a path works, this module causes no further traffic.
@@ -10,9 +10,9 @@
 import { type Address, parts } from "../../Address.ts"
 import { headerSize } from "../base/frame.ts"
 import type { ProtocolContext } from "../base/protocol.ts"
+import { RecentMap } from "../base/recentMap.ts"
 import { encodeMessage, type Message, type PathAck, type PathProbe } from "./messages.ts"
 import { Senders } from "./senders.ts"
-import { type Fill, Tunnels } from "./tunnels.ts"
 
 // All times are in milliseconds, all sizes in bytes.
 
@@ -49,7 +49,7 @@ const firstRetry = 5000
 const lastRetry = 60_000
 
 /**
- * The delay until the next check if neither datagrams nor streams reach the peer. This delay also doubles, from
+ * The delay until the next check if neither datagrams nor connections reach the peer. This delay also doubles, from
  * `firstPause` up to `lastPause`.
  */
 const firstPause = 1000
@@ -81,8 +81,8 @@ interface Check {
 class Path {
   readonly to: Address
   /**
-   * The size of the largest datagram that the node sends to this peer. The node sends larger messages over streams.
-   * With a limit of 0, the node sends all messages over streams.
+   * The size of the largest datagram that the node sends to this peer. The node sends larger messages over connections.
+   * With a limit of 0, the node sends all messages over connections.
    */
   limit = Infinity
   /** The size of the largest datagram that was acknowledged, and the time of the last acknowledgement. */
@@ -99,15 +99,15 @@ class Path {
   checkAt = -Infinity
   /** Number of consecutive failed checks since the node found out that the path carries no datagrams. */
   retries = 0
-  /** Number of consecutive failed tunnels. */
+  /** Number of consecutive failed connections. */
   failures = 0
-  /** Whether a stream has reached the peer since datagrams stopped reaching it. */
+  /** Whether a connection has reached the peer since datagrams stopped reaching it. */
   isStreamed = false
   isReported = false
   /** The reason why the transport refuses to send to the peer. */
   refusal: string | undefined
-  /** The last time at which the peer opened a tunnel to this node instead of sending datagrams. */
-  tunneledAt = -Infinity
+  /** The last time at which the peer used its own connection to this node instead of datagrams. */
+  peerBypassedAt = -Infinity
 
   constructor(to: Address) {
     this.to = to
@@ -116,40 +116,34 @@ class Path {
 
 type Context = Pick<
   ProtocolContext<Message>,
-  "address" | "now" | "random" | "send" | "request" | "setTimer" | "count" | "log" | "warn"
+  "address" | "now" | "random" | "send" | "setTimer" | "count" | "log" | "warn"
 >
 
 export class Paths {
   readonly senders = new Senders()
   readonly #context: Context
-  readonly #tunnels: Tunnels
   /** The maximum datagram size that the transport allows. */
   readonly #maxSize: number
   readonly #nameOf: (address: Address) => string | undefined
-  readonly #paths = new Map<Address, Path>()
+  readonly #paths = new RecentMap<Address, Path>(maxPaths, (path) => this.#forgetCheck(path))
   /** Maps the nonce of each check to the path that is being checked. */
   readonly #checks = new Map<number, Path>()
   /** The peers that have not answered a protocol's probe yet, the oldest probe first. */
   readonly #questions = new Map<Address, Question>()
   /** The addresses that most recently responded to a request, for example seed addresses. */
-  readonly #connected = new Set<Address>()
+  readonly #connected = new RecentMap<Address, true>(maxConnected)
   /** Until this time the node checks each path that it uses, because datagrams were lost on one of them. */
   #cautiousUntil = -Infinity
   #sizeProbeAt = -Infinity
-  /** The time at which the timer for the next tunnel expires. */
-  #tunnelAt = Infinity
 
   /** @param options.nameOf returns the name of the live member at an address */
   constructor(context: Context, options: {
-    readonly address: Address
     readonly maxDatagramSize: number
-    readonly maxExchangeSize: number
     readonly nameOf: (address: Address) => string | undefined
   }) {
     this.#context = context
     this.#maxSize = options.maxDatagramSize
     this.#nameOf = options.nameOf
-    this.#tunnels = new Tunnels(options)
   }
 
   /** Returns the size of the largest datagram that the node sends to an address. */
@@ -167,17 +161,12 @@ export class Paths {
   #path(to: Address): Path {
     let path = this.#paths.get(to)
     if (path !== undefined) return path
-    if (this.#paths.size >= maxPaths) this.#dropOldest()
     this.#paths.set(to, path = new Path(to))
     return path
   }
 
-  #dropOldest(): void {
-    const [oldest] = this.#paths.values()
-    if (oldest === undefined) return
-    this.#paths.delete(oldest.to)
-    if (oldest.check !== undefined) this.#checks.delete(oldest.check.nonce)
-    this.#tunnels.clear(oldest.to)
+  #forgetCheck({ check }: Path): void {
+    if (check !== undefined) this.#checks.delete(check.nonce)
   }
 
   // ---------------------------------------------------------------------------
@@ -193,12 +182,12 @@ export class Paths {
   /**
    * Called when the node has received a message. Returns the address that the sender advertises.
    *
-   * @param isProof whether the message proves that the sender can be reached at its address. A message in a stream that
+   * @param isReachable whether the message proves that the sender can be reached at its address. A message in a connection that
    *   the sender has opened is no proof
    */
-  received(source: Address, isProof: boolean): Address {
+  received(source: Address, isReachable: boolean): Address {
     const from = this.senders.advertised(source)
-    if (isProof) this.senders.heard(from)
+    if (isReachable) this.senders.heard(from)
     if (this.#isUnknown(source)) this.#inquire(source)
     const question = this.#questions.size === 0 ? undefined : this.#questions.get(from)
     if (question !== undefined) {
@@ -242,18 +231,14 @@ export class Paths {
 
   /** Called when a peer has responded to a request at this address. */
   connected(address: Address): void {
-    this.#connected.delete(address)
-    this.#connected.add(address)
-    if (this.#connected.size <= maxConnected) return
-    const [oldest] = this.#connected
-    this.#connected.delete(oldest!)
+    this.#connected.set(address, true)
   }
 
   // the missing peer may have responded at another address, so ask recent responders which address they advertise
   #missed(to: Address): void {
     this.senders.missed(to)
     if (!this.senders.isMissing(to)) return
-    for (const address of this.#connected) if (this.#isUnknown(address)) this.#inquire(address)
+    for (const address of this.#connected.keys()) if (this.#isUnknown(address)) this.#inquire(address)
   }
 
   // an address that belongs to a live member cannot belong to the missing peer
@@ -297,59 +282,28 @@ export class Paths {
   }
 
   // ---------------------------------------------------------------------------
-  // streams
+  // connections
   // ---------------------------------------------------------------------------
 
-  /**
-   * Queues a message for a stream. Without a message, the node opens a stream that contains only piggybacked updates.
-   *
-   * @param protocol identifies the protocol that sends the message. Messages of the same protocol keep their order
-   */
-  tunnel(to: Address, protocol: unknown, message?: Uint8Array): void {
-    if (!this.#tunnels.add(to, protocol, message)) this.#context.count("drops", "SendQueueFull")
-  }
-
-  /**
-   * Returns the answer to a peer's tunnel. Call this function after the messages of the tunnel were handled. See
-   * {@link Tunnels.answer}.
-   */
-  answerTunnel(from: Address, datagrams: Array<Uint8Array>, fill: Fill): Message {
-    const { now } = this.#context
-    // the peer uses a stream because its datagrams are lost, so the datagrams of this node may be lost as well
-    const path = this.#path(from)
-    path.tunneledAt = now
-    if (now - path.arrivedAt >= validity) this.#doubt(path, this.#maxSize)
-    return this.#tunnels.answer(from, datagrams, fill)
-  }
-
-  /** Whether {@link openTunnels} has something to do. */
-  get hasTunnels(): boolean {
-    return this.#tunnels.hasWork
-  }
-
-  /** Sends the waiting messages over streams, to all peers for which an exchange is due. */
-  openTunnels(fill: Fill): void {
-    const context = this.#context
-    const { departures, next } = this.#tunnels.depart(context.now, fill)
-    for (const { exchange, message, to } of departures) {
-      context.request(to, message, (response) => this.#tunnelEnded(exchange, response))
-      const path = this.#path(to)
-      if (path.limit < Infinity) this.#begin(path, path.limit === 0 ? 0 : this.#maxSize)
-    }
-    if (next >= this.#tunnelAt) return
-    this.#tunnelAt = next
-    // the timer only wakes the node, which then calls `openTunnels` again
-    context.setTimer(next - context.now, () => {
-      this.#tunnelAt = Infinity
-    })
-  }
-
-  #tunnelEnded(exchange: number, response: Message | undefined): void {
-    const to = this.#tunnels.ended(exchange)
-    if (to === undefined) return
+  /** Called when the node has sent a frame over a connection instead of in a datagram. Checks the path again. */
+  bypassed(to: Address): void {
     const path = this.#path(to)
-    // the address may now belong to another node, or even to this one
-    if (response?._tag !== "Tunnel" || response.sender !== to) return this.#streamFailed(path)
+    if (path.limit < Infinity) this.#begin(path, path.limit === 0 ? 0 : this.#maxSize)
+  }
+
+  /**
+   * Called when a peer has sent a message over a connection instead of in a datagram.
+   *
+   * @param isOpener whether this node has opened the connection
+   */
+  peerBypassed(from: Address, isOpener: boolean): void {
+    const { now } = this.#context
+    const path = this.#path(from)
+    if (!isOpener) {
+      path.peerBypassedAt = now
+      // the datagrams of the peer are lost, so those of this node may be lost as well
+      if (now - path.arrivedAt >= validity) this.#doubt(path, this.#maxSize)
+    }
     path.failures = 0
     if (path.limit > 0) return
     this.#cautiousUntil = this.#context.now + validity
@@ -360,16 +314,17 @@ export class Paths {
   }
 
   /**
-   * Called when neither datagrams nor a stream have reached the peer. The peer may have crashed. The node switches back
+   * Called when neither datagrams nor a connection have reached the peer. The peer may have crashed. The node switches back
    * to datagrams, so that the protocols can detect the crash.
    */
-  #streamFailed(path: Path): void {
-    this.#missed(path.to)
+  connectionFailed(to: Address): void {
+    const path = this.#path(to)
+    if (path.limit === Infinity) return
+    this.#missed(to)
     const { now } = this.#context
     const pause = doubled(firstPause, path.failures++, lastPause)
-    // the peer has recently opened a tunnel to this node, so keep the messages for the answer to its next tunnel
-    if (now - path.tunneledAt < validity) return this.#tunnels.delay(path.to, now + pause)
-    this.#tunnels.clear(path.to)
+    // the peer's own connection still reaches it
+    if (now - path.peerBypassedAt < validity) return
     path.limit = Infinity
     path.retries = 0
     path.isReported = false
@@ -390,7 +345,7 @@ export class Paths {
   }
 
   #newCheck(path: Path, size: number): Check {
-    if (path.check !== undefined) this.#checks.delete(path.check.nonce)
+    this.#forgetCheck(path)
     path.isChecking = true
     path.check = { nonce: this.#nonce(), size, attempts: 0 }
     this.#checks.set(path.check.nonce, path)
@@ -591,7 +546,7 @@ export class Paths {
       `datagrams of more than ${path.limit} bytes do not reach ${
         this.#describe(path.to)
       }: this node sends larger messages ` +
-        "over streams. The MTU of a tunnel or VPN may be smaller. A lower maxDatagramSize avoids the streams"
+        "over connections. The MTU of a tunnel or VPN may be smaller. A lower maxDatagramSize avoids the connections"
     )
   }
 
@@ -600,7 +555,7 @@ export class Paths {
     path.isReported = true
     this.#context.warn(
       "blocked",
-      `no datagram gets to ${this.#describe(path.to)} and back: this node sends to it over streams. ` +
+      `no datagram gets to ${this.#describe(path.to)} and back: this node sends to it over connections. ` +
         `A firewall may block UDP port ${parts(path.to).port}`
     )
   }

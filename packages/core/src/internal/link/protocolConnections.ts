@@ -30,9 +30,12 @@ const maxFrameSize = 65_535
  */
 const responseTimeout = 30_000
 
-export type Outcome =
-  | { readonly response: Uint8Array; readonly remote: Remote }
-  | { readonly response?: undefined; readonly problem: string }
+export interface Response {
+  readonly response: Uint8Array
+  readonly remote: Remote
+}
+
+export type Outcome = Response | { readonly response?: undefined; readonly problem: string }
 
 interface Request {
   readonly body: Uint8Array
@@ -61,7 +64,7 @@ export interface Options {
   readonly onUnreachable: (to: Address) => void
 }
 
-const keyOf = ({ address, name = "", purpose }: Target): string => `${purpose} ${address} ${name}`
+export const keyOf = ({ address, name = "", purpose }: Target): string => `${purpose} ${address} ${name}`
 
 const live = (connection: Connection | undefined) => connection?.end === undefined ? connection : undefined
 
@@ -161,7 +164,10 @@ export class ProtocolConnections {
       isBusy: constFalse,
       onRecord: (record: LinkRecord) => {
         if (record.type === RecordType.Request) {
-          return Effect.map(onRequest(remote, record.body), (body) => connection.send(RecordType.Response, body ?? empty))
+          return Effect.map(
+            onRequest(remote, record.body),
+            (body) => connection.send(RecordType.Response, body ?? empty)
+          )
         }
         if (this.#returns.get(key) !== connection && connections.isProven(remote)) this.#returns.set(key, connection)
         return Effect.sync(() => this.#receive(connection, record, false))

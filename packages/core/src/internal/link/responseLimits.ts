@@ -22,7 +22,6 @@ export class ResponseLimits {
   readonly #credits = new RecentMap<Address, number>(maxStrangers)
   readonly #probes = new RateLimit({ limit: 1, period: 60_000, maxKeys: maxStrangers })
   readonly #datagrams = new RateLimit({ limit: mebibyte, period: 1000, maxKeys: 16_384 })
-  readonly #streams = new RateLimit({ limit: 64 * mebibyte, period: 1000, maxKeys: 16_384 })
   /** The member whose datagram the node is handling, and the size of this datagram minus the responses sent so far. */
   #requester: Address | undefined
   #unused = 0
@@ -56,10 +55,5 @@ export class ResponseLimits {
     if (size > this.#unused) return this.#datagrams.take(to, size, now)
     this.#unused -= size
     return true
-  }
-
-  /** Returns whether the node may send a response over a stream. */
-  allowsStream(host: string, requestSize: number, size: number, now: number): boolean {
-    return size <= requestSize || this.#streams.take(host, size, now)
   }
 }

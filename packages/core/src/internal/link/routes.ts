@@ -1,5 +1,5 @@
 /** Finds the protocol that handles a message, and decodes the message with the schema of this protocol. */
-import { type AnyMessage, codecOf, kindAt, kindOf } from "../base/codec.ts"
+import { type AnyMessage, codecOf, kindAt } from "../base/codec.ts"
 import type { Sender, Traffic } from "../base/protocol.ts"
 
 /** A protocol as the link layer sees it. */
@@ -9,7 +9,7 @@ export interface Endpoint {
   readonly isRunning: boolean
   /** Handles a message in a separate step. */
   readonly receive: (sender: Sender, message: AnyMessage, encoded: Uint8Array) => void
-  readonly respond: (sender: Sender, message: AnyMessage, limit: number) => AnyMessage | undefined
+  readonly respond: (sender: Sender, message: AnyMessage) => AnyMessage | undefined
 }
 
 /** Describes how the node handles one kind of message. */
@@ -57,9 +57,5 @@ export class Routes {
   at(bytes: Uint8Array, start = 0): Route | undefined {
     const route = this.#routes.get(kindAt(bytes, start))
     return route?.endpoint.isRunning === true ? route : undefined
-  }
-
-  of(message: AnyMessage): Route | undefined {
-    return this.#routes.get(kindOf(message._tag))
   }
 }

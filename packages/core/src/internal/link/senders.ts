@@ -6,7 +6,7 @@
  * another address, the node records it as the peer's source address. If no node has ever answered at the advertised
  * address, the node sends datagrams to the source address instead. This module calls such a path a detour.
  */
-import { type Address, parts } from "../../Address.ts"
+import type { Address } from "../../Address.ts"
 
 /** Maximum number of addresses in `#heard`. */
 const maxHeard = 16_384
@@ -43,18 +43,6 @@ export class Senders {
     return this.#detours.size > 0 && this.#detours.has(to) ? this.#sources.get(to)! : to
   }
 
-  /**
-   * Returns the address of the sender of a tunnel. The function returns the advertised address if the stream or the
-   * peer's datagrams come from the same host. Otherwise the advertised address may be false, so the function returns
-   * the address of the stream. For a missing peer, the node cannot verify the advertised address, and accepts it.
-   */
-  ofStream(end: Address, advertised: Address): Address {
-    if (this.isMissing(advertised)) return advertised
-    const { host } = parts(end)
-    const source = this.#sources.get(advertised)
-    return parts(advertised).host === host || source !== undefined && parts(source).host === host ? advertised : end
-  }
-
   /** Records that a message has arrived from the address that its sender advertises. */
   heard(from: Address): void {
     if (this.#heard.has(from) || this.#heard.size >= maxHeard) return
@@ -62,7 +50,7 @@ export class Senders {
     this.#missing.delete(from)
   }
 
-  /** Records that a peer answers neither datagrams nor streams at its advertised address. */
+  /** Records that a peer answers neither datagrams nor connections at its advertised address. */
   missed(to: Address): void {
     if (this.#heard.has(to)) return
     this.#forgetSource(to)

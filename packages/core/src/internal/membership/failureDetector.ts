@@ -28,7 +28,7 @@ export interface FailureDetector {
   readonly probeTime: number
   readonly receive: (from: Address, message: Message) => void
   /** Answers a request that came over a stream. */
-  readonly respond: (from: Address, message: Message, limit: number) => Message | undefined
+  readonly respond: (from: Address, message: Message) => Message | undefined
   /**
    * Called after this process was paused for `millis` milliseconds. Returns true if suspicion timeouts should be
    * extended by the length of the pause.

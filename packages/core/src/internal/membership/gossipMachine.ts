@@ -97,10 +97,10 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
     }
   }
 
-  respond({ address: from }: Sender, message: Message, limit: number): Message | undefined {
+  respond({ address: from }: Sender, message: Message): Message | undefined {
     return message._tag === "SyncRequest"
-      ? this.#sync.respond(message, limit)
-      : this.detector.respond(from, message, limit)
+      ? this.#sync.respond(message)
+      : this.detector.respond(from, message)
   }
 
   piggyback(room: number, to: Address): ReadonlyArray<Uint8Array> {

@@ -4,8 +4,7 @@
  * `gossipMachine.ts` extends it for Swim and Heartbeat, and `bus/busMachine.ts` for ClusterBus.
  */
 import type { Address } from "../../Address.ts"
-import type { AnyMessage } from "../base/codec.ts"
-import type { Directory, Machine, ProtocolContext, Sender, Verdict } from "../base/protocol.ts"
+import type { Directory, LinkSigner, Machine, Peer, ProtocolContext, Sender } from "../base/protocol.ts"
 import { Admission } from "./admission.ts"
 import { type ForgetResult, Forgetting } from "./forgetting.ts"
 import type { NodeIdentity } from "./identity/signedContent.ts"
@@ -180,13 +179,16 @@ export abstract class BaseMachine implements MembershipMachine, Directory, Handl
     return this.admission.isStranger(address)
   }
 
-  check(host: string, isTrusted: boolean, request: AnyMessage, decide: (verdict: Verdict) => void): void {
-    // admission treats the requests of all other protocols alike
-    this.admission.check(host, isTrusted, request as Message, decide)
+  get signer(): LinkSigner | undefined {
+    return this.state.identity?.signer
   }
 
-  introduction(cookie: number): Message | undefined {
-    return this.admission.introduction(cookie)
+  describeSelf(): Uint8Array | undefined {
+    return this.admission.describeSelf()
+  }
+
+  admit(host: string, peer: Peer, self: Uint8Array | undefined, decide: (isAdmitted: boolean) => void): void {
+    this.admission.admit(host, peer, self, decide)
   }
 
   get isSeed(): boolean {
@@ -286,7 +288,7 @@ export abstract class BaseMachine implements MembershipMachine, Directory, Handl
    * Returns the table as updates, up to `room` bytes. If not all updates fit, the list starts at a random entry, so
    * that each entry is sent in one of the next syncs.
    */
-  updates(room = this.context.maxExchangeSize, isIncluded?: (entry: Entry) => boolean): Array<MemberUpdate> {
+  updates(room = this.context.maxRequestSize, isIncluded?: (entry: Entry) => boolean): Array<MemberUpdate> {
     const { context, now, settings, table } = this.state
     const entries = [...table.entries()].filter((entry) =>
       !this.state.isUnconfirmed(entry) && isIncluded?.(entry) !== false

@@ -1,7 +1,6 @@
 /** State and operations that the parts of a membership protocol share. */
-import type { Address } from "../../Address.ts"
 import { wireVersion } from "../base/formatVersion.ts"
-import type { ProtocolContext, Recipient } from "../base/protocol.ts"
+import type { ProtocolContext } from "../base/protocol.ts"
 import { type NodeIdentity, signUpdate } from "./identity/signedContent.ts"
 import type { Member } from "./member.ts"
 import type { MembershipEvent } from "./membershipEvent.ts"
@@ -86,8 +85,6 @@ export class MembershipState {
   readonly pauseDetector: PauseDetector
   readonly secret: string
   readonly verifier: Verifier = new Verifier(this)
-  /** Number of requests of the membership protocol that have no result yet. */
-  openRequests = 0
   phase: Phase = "running"
   /** Metadata that this node announces, or will announce when it joins again. */
   metadata: Uint8Array
@@ -195,19 +192,6 @@ export class MembershipState {
     this.context.setTimer(delay, () => {
       if (joins === this.#joins && this.phase === "running") action()
     })
-  }
-
-  request(
-    to: Address,
-    message: Message,
-    onResponse: (response: Message | undefined, problem: string) => void,
-    recipient?: Recipient
-  ): void {
-    this.openRequests++
-    this.context.request(to, message, (response, problem) => {
-      this.openRequests--
-      onResponse(response, problem)
-    }, recipient)
   }
 
   /** Called when this node joins again after it had left. */

@@ -164,9 +164,9 @@ export class TableSync {
     const isContact = reason === "join" || reason === "reconnect"
     const request: typeof SyncRequest.Type = {
       ...this.#header("SyncRequest", isPart),
-      ...(pushed === undefined ? undefined : { updates: this.#updates(pushed, context.requestLimit(to)) })
+      ...(pushed === undefined ? undefined : { updates: this.#updates(pushed) })
     }
-    state.request(
+    state.context.request(
       to,
       request,
       (response, problem) => this.#onResponse(reason, to, pushed !== undefined, query, response, problem),
@@ -174,14 +174,14 @@ export class TableSync {
     )
   }
 
-  respond(request: typeof SyncRequest.Type, limit: number): Message {
+  respond(request: typeof SyncRequest.Type): Message {
     const { admission, rules, state } = this.#parts
     for (const update of request.updates ?? []) admission.receive(request.address, update, "sync")
     const refusal = rules.clock.refusal(ownUpdate(request)?.incarnation)
     if (request.table === state.table.hash) return { ...this.#header("SyncResponse", false), ...refusal }
     const { buckets } = request
     const isIncluded = buckets === undefined ? () => true : state.table.differsIn(buckets)
-    return { ...this.#header("SyncResponse", true), updates: this.#updates(isIncluded, limit), ...refusal }
+    return { ...this.#header("SyncResponse", true), updates: this.#updates(isIncluded), ...refusal }
   }
 
   #onResponse(
@@ -232,11 +232,10 @@ export class TableSync {
     return { _tag: tag, id, address, table: table.hash, ...(hasBuckets ? { buckets: table.buckets } : undefined) }
   }
 
-  /** @param limit maximum size of the message in bytes, which is lower on a slow link */
-  #updates(isIncluded: (entry: Entry) => boolean, limit: number): Array<MemberUpdate> {
-    const { context: { address, id, maxExchangeSize } } = this.#parts.state
+  #updates(isIncluded: (entry: Entry) => boolean): Array<MemberUpdate> {
+    const { context: { address, id, maxRequestSize } } = this.#parts.state
     const overhead = bucketsSize + updateOverhead + 2 * (id.length * 4 + address.length)
-    return this.#parts.updates(Math.min(maxExchangeSize, limit) - overhead, isIncluded)
+    return this.#parts.updates(maxRequestSize - overhead, isIncluded)
   }
 }
 

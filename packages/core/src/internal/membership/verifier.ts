@@ -62,17 +62,16 @@ export class Verifier {
   /**
    * Asks a node whether it runs with this name and address.
    *
-   * @param options.at the address that gets the question. Default: the address of the subject
-   * @param options.isRequester whether the node must also have an open request
+   * @param at the address that gets the question. Default: the address of the subject
    */
   probe(
     subject: Subject,
     onAnswer: () => void,
-    { at = subject.address, ...fields }: { readonly at?: Address; readonly isRequester?: true } = {}
+    at = subject.address
   ): void {
     const { context, now } = this.#state
     const question = { askedAt: now, members: [keyOf(subject)], onKnown: [onAnswer], size: 0 }
-    context.send(at, { ...this.#register(question), ...fields }, subject.id)
+    context.send(at, this.#register(question), subject.id)
   }
 
   /** Asks the member at an address whether it knows the subject. */
@@ -120,9 +119,8 @@ export class Verifier {
     })
   }
 
-  #answer(from: Address, { isRequester, members, nonce }: typeof Verify.Type): void {
-    const { context, openRequests } = this.#state
-    if (isRequester === true && openRequests === 0) return context.count("drops", "Unexpected")
+  #answer(from: Address, { members, nonce }: typeof Verify.Type): void {
+    const { context } = this.#state
     const known = members.reduce((bits, key, index) => this.#knows(key) ? bits | 1 << index : bits, 0)
     context.send(from, { _tag: "Verified", nonce, known })
   }

@@ -8,7 +8,6 @@ import type { Address } from "../../Address.ts"
 import { Broken, GossipError, Stopped } from "../../GossipError.ts"
 import * as GossipMetrics from "../../GossipMetrics.ts"
 import type { AnyMessage } from "../base/codec.ts"
-import { headerSize } from "../base/frame.ts"
 import type {
   Counter,
   Directory,
@@ -25,14 +24,14 @@ import type {
   Timer
 } from "../base/protocol.ts"
 import { Timers } from "../base/timers.ts"
+import type { Remote } from "../link/connection.ts"
 import {
   type Callbacks as LinkCallbacks,
   type Host,
   Link,
-  type Options as LinkOptions,
-  type Request
+  type OnResponse,
+  type Options as LinkOptions
 } from "../link/link.ts"
-import type { Lookup } from "../link/requests.ts"
 import type { Endpoint } from "../link/routes.ts"
 
 /** A command from the application. It runs on a state machine, and calls `complete` to resume its caller. */
@@ -42,17 +41,14 @@ type Action = (machine: Machine, complete: (result: unknown) => void) => void
 export type Mail =
   | { readonly _tag: "Attach"; readonly slot: Slot }
   | { readonly _tag: "Datagram"; readonly from: Address; readonly payload: Uint8Array }
-  /**
-   * A request from a peer. Complete `response` with the encoded response, or with `undefined` to close the stream
-   * without a response.
-   */
+  /** A request from a peer. Complete `response` with the encoded response, or with `undefined` to refuse it. */
   | {
     readonly _tag: "Request"
-    readonly from: Address
+    readonly remote: Remote
     readonly bytes: Uint8Array
     readonly response: Deferred.Deferred<Uint8Array | undefined>
   }
-  /** The result of a request or a lookup. */
+  /** The result of a lookup, or an event of a connection. */
   | { readonly _tag: "Callback"; readonly callback: () => void }
   | {
     readonly _tag: "Command"
@@ -62,6 +58,12 @@ export type Mail =
   }
 
 export type Command = Extract<Mail, { readonly _tag: "Command" }>
+
+/** A lookup of a host name for a state machine. */
+export interface Lookup {
+  readonly name: Address
+  readonly onResolved: (addresses: ReadonlyArray<Address>, problem: string) => void
+}
 
 export interface LogLine {
   readonly level: LogLevel
@@ -77,7 +79,7 @@ export interface Callbacks extends LinkCallbacks {
 }
 
 export interface Options extends LinkOptions {
-  readonly requestLimit: (to: Address) => number
+  readonly maxRequestSize: number
   /** The current time in milliseconds. `wallClock` is Unix time, and `now` comes from a monotonic clock. */
   readonly now: number
   readonly wallClock: number
@@ -132,8 +134,8 @@ export class Slot implements Endpoint {
     this.#actor.step(() => this.enter().receive(sender, message, encoded))
   }
 
-  respond(sender: Sender, message: AnyMessage, limit: number): AnyMessage | undefined {
-    return this.enter().respond?.(sender, message, limit)
+  respond(sender: Sender, message: AnyMessage): AnyMessage | undefined {
+    return this.enter().respond?.(sender, message)
   }
 }
 
@@ -179,8 +181,8 @@ class MachineContext implements ProtocolContext {
     return this.#actor.link.room
   }
 
-  get maxExchangeSize(): number {
-    return this.#actor.options.maxExchangeSize - headerSize
+  get maxRequestSize(): number {
+    return this.#actor.options.maxRequestSize
   }
 
   get now(): number {
@@ -195,10 +197,6 @@ class MachineContext implements ProtocolContext {
     return this.#actor.link.members
   }
 
-  requestLimit(to: Address): number {
-    return this.#actor.options.requestLimit(to)
-  }
-
   isMissing(address: Address): boolean {
     return this.#actor.link.paths.senders.isMissing(address)
   }
@@ -211,7 +209,7 @@ class MachineContext implements ProtocolContext {
     this.#actor.link.gossip(this.#slot.protocol, to)
   }
 
-  request(to: Address, message: AnyMessage, onResponse: Request["onResponse"], recipient?: Recipient): void {
+  request(to: Address, message: AnyMessage, onResponse: OnResponse, recipient?: Recipient): void {
     this.#actor.link.request(this.#slot.protocol, to, message, this.#asStep(onResponse), recipient)
   }
 
@@ -312,8 +310,7 @@ export class Actor implements Host {
         break
       }
       case "Request": {
-        const { bytes, from, response } = mail
-        this.link.receiveRequest(from, bytes, (encoded) => Deferred.doneUnsafe(response, Effect.succeed(encoded)))
+        Deferred.doneUnsafe(mail.response, Effect.succeed(this.link.respond(mail.remote, mail.bytes)))
         break
       }
       case "Callback": {
@@ -437,6 +434,11 @@ export class Actor implements Host {
     return undefined
   }
 
+  /** Returns the directory for a step of the membership protocol. */
+  enterDirectory(): Directory | undefined {
+    return this.#slots.find(({ machine }) => machine.directory !== undefined)?.enter().directory
+  }
+
   readonly piggyback = (room: number, to: Address): ReadonlyArray<Uint8Array> => {
     let messages: ReadonlyArray<Uint8Array> | undefined
     let left = room
@@ -480,6 +482,7 @@ export class Actor implements Host {
     this.#abort()
     if (handling === undefined) return
     this.drop("Defect")
+    if (handling._tag === "Request") Deferred.doneUnsafe(handling.response, Effect.undefined)
     if (handling._tag !== "Command") return
     this.#commands.delete(handling)
     Deferred.doneUnsafe(handling.completion, Effect.fail(new GossipError({ reason: new Broken({ cause }) })))

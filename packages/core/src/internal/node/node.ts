@@ -33,12 +33,12 @@ import { Counters } from "../base/counters.ts"
 import { clusterHash } from "../base/frame.ts"
 import type { LiveMembers, Machine, MemberChange, Protocol } from "../base/protocol.ts"
 import { makeWarn } from "../base/warnings.ts"
-import { ExchangeSizes } from "../link/exchangeSizes.ts"
+import type { Connections } from "../link/connections.ts"
 import type { Request } from "../link/link.ts"
-import * as Requests from "../link/requests.ts"
 import { SendQueue } from "../link/sendQueue.ts"
-import { Actor, type Command, type LogLine } from "./actor.ts"
+import { Actor, type Command, type LogLine, type Lookup } from "./actor.ts"
 import { Mailbox } from "./mailbox.ts"
+import * as Network from "./network.ts"
 
 // -----------------------------------------------------------------------------
 // model
@@ -61,8 +61,8 @@ export interface Options {
    * them.
    */
   readonly sendCapacity: number
-  /** Maximum number of open requests to peers. Further requests wait. */
-  readonly maxExchanges: number
+  /** Maximum size of a request or a response of a protocol, in bytes. */
+  readonly maxRequestSize: number
   /** Decides when, and how often, the node restarts after a defect. */
   readonly defectRetryPolicy: Schedule.Schedule<unknown, unknown>
 }
@@ -71,7 +71,7 @@ export interface Options {
 export const defaults = {
   mailboxCapacity: 4096,
   sendCapacity: 4096,
-  maxExchanges: 32,
+  maxRequestSize: 4 * 1024 * 1024,
   defectRetryPolicy: Schedule.min([Schedule.exponential(500, 1.5), Schedule.spaced("10 seconds")])
 } as const satisfies Partial<Options>
 
@@ -125,6 +125,12 @@ export class Node extends Context.Service<Node, {
     protocol: Protocol<In, M>,
     options?: { readonly onRestart: (before: M, now: M) => void }
   ) => Effect.Effect<Attached<M>, never, Scope.Scope>
+
+  /** The connections of the node. Their bytes do not pass the mailbox. */
+  readonly connections: Connections
+
+  /** Logs a warning, at most one per minute for each subject. */
+  readonly warn: (subject: string, text: string) => void
 
   /** The live members other than this node. */
   readonly members: LiveMembers
@@ -189,7 +195,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   const failed = yield* Deferred.make<never, GossipError>()
   const warn = yield* makeWarn({ node: options.id })
   let requests: Array<Request> = []
-  let lookups: Array<Requests.Lookup> = []
+  let lookups: Array<Lookup> = []
   let ended: GossipError | undefined
 
   const now = (): number => Number(clock.monotonicTimeNanosUnsafe()) / 1_000_000
@@ -211,21 +217,19 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     onDefect: (to, defect) =>
       fork(annotated(Effect.logError(`sending a datagram to ${to} broke the transport`, defect)))
   })
-  const exchangeSizes = new ExchangeSizes(transport.maxExchangeSize)
-  const actor = new Actor({
+  const actor: Actor = new Actor({
     id: options.id,
     address: transport.address,
-    clusterName: options.cluster,
     cluster: clusterHash(options.cluster),
     maxDatagramSize: transport.maxDatagramSize,
-    maxExchangeSize: transport.maxExchangeSize,
-    requestLimit: (to) => exchangeSizes.request(to),
+    maxRequestSize: options.maxRequestSize,
     now: now(),
     wallClock: clock.currentTimeMillisUnsafe(),
     random,
     counters,
     callbacks: {
       send: (to, datagram) => outgoing.send(to, datagram),
+      sendFrame: (target, frame) => network.sendFrame(target, frame),
       request: (request) => requests.push(request),
       resolve: (lookup) => lookups.push(lookup),
       log: (line) => Queue.offerUnsafe(logs, line),
@@ -239,15 +243,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   counters.gauge(GossipMetrics.mailboxPeak, {}, () => mailbox.peak)
   counters.gauge(GossipMetrics.sendQueuePeak, {}, () => outgoing.peak)
 
-  const network = yield* Requests.make({
-    ...options,
-    transport,
-    link,
-    counters,
-    exchangeSizes,
-    warn,
-    callback: (callback) => Effect.sync(() => mailbox.add({ _tag: "Callback", callback }))
-  })
+  const network = yield* annotated(Network.make(actor, mailbox, options.cluster))
+  const { connections } = network
 
   const writeLogs = Effect.gen(function*() {
     while (true) {
@@ -296,7 +293,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
       }
       actor.fire(now())
       actor.flush(now())
-      for (const request of requests.splice(0)) yield* run(network.send(request))
+      for (const request of requests.splice(0)) yield* run(network.request(request))
       for (const lookup of lookups.splice(0)) yield* run(network.resolve(lookup))
       if (actor.timers.next !== armed) arm()
       const isBusy = mailbox.size > 0 || outgoing.size > 0 || unreachable.length > 0
@@ -340,10 +337,10 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     if (ended !== undefined) return
     ended = error
     actor.end(now(), error)
+    connections.close()
     Deferred.doneUnsafe(failed, Effect.fail(error))
     for (let mail = mailbox.takeRest(); mail !== undefined; mail = mailbox.takeRest()) {
       if (mail._tag === "Command") Deferred.doneUnsafe(mail.completion, Effect.fail(error))
-      if (mail._tag === "Request") Deferred.doneUnsafe(mail.response, Effect.succeed(undefined))
     }
   }
 
@@ -354,18 +351,6 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   })
 
   const hasEnded = () => ended !== undefined
-  const respond = Effect.fnUntraced(function*(from: Address, bytes: Uint8Array) {
-    if (ended !== undefined) return yield* Effect.interrupt
-    const response = Deferred.makeUnsafe<Uint8Array | undefined>()
-    if (!mailbox.offer({ _tag: "Request", from, bytes, response })) {
-      actor.drop("MailboxFull")
-      return yield* Effect.interrupt
-    }
-    const encoded = yield* Deferred.await(response)
-    if (encoded === undefined) return yield* Effect.interrupt
-    counters.add(GossipMetrics.exchangeBytes, { direction: "out" }, encoded.length)
-    return encoded
-  })
 
   yield* run(writeLogs)
   // send the last messages of the node
@@ -387,9 +372,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     actor.drop(reason)
     warn(reason, text)
   })
-  yield* transport.serve((from, request) =>
-    Effect.withSpan(annotated(respond(from, request)), "gossip.serve", { attributes: { node: options.id, from } })
-  )
+  yield* transport.accept(connections.accept)
 
   return Node.of({
     id: options.id,
@@ -397,7 +380,12 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     address: transport.address,
     maxMessageSize: link.room,
     members: link.members,
-    updateMember: (change) => actor.updateMember(change),
+    connections,
+    warn,
+    updateMember: (change) => {
+      actor.updateMember(change)
+      if (change.status === "Dead") connections.disconnect(change)
+    },
     failure: Deferred.await(failed),
     gauge: (metric, attributes, read) => counters.gauge(metric, attributes, read),
     counter: (metric, attributes, read) => counters.counter(metric, attributes, read),

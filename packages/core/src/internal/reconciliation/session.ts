@@ -27,7 +27,7 @@ export interface Options {
   /** Maximum size of a request or a response, at least 16 KiB. */
   readonly maxBytes: number
   /** Returns the maximum size of a request on a slow link. Only a single entry may exceed it. */
-  readonly limit?: (() => number) | undefined
+  readonly limit?: number | undefined
   /** Maximum number of coded symbols. If `rateless` needs more, the session compares ranges instead. */
   readonly maxSymbols: number
   /** Maximum number of requests in a session. At this limit the session ends, even if it is incomplete. */
@@ -187,7 +187,7 @@ export class Session<Key> {
     if (wants !== undefined) return { _tag: "TransferEntries", wants }
     const { limit, maxBytes } = this.#options
     const { index, read } = this.#set
-    const entries = new EntryPacker(maxBytes - headSize, maxBytes, limit?.())
+    const entries = new EntryPacker(maxBytes - headSize, maxBytes, limit)
     while (this.#surplus.size > 0) {
       const [high, low] = this.#surplus.peek(1)
       const key = index.get(high!, low!)

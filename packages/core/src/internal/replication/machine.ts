@@ -360,7 +360,7 @@ export class ReplicaMachine implements Machine<Message> {
     }
   }
 
-  respond(sender: Sender, message: Message, limit: number): Message | undefined {
+  respond(sender: Sender, message: Message): Message | undefined {
     const member = this.#memberOf(sender)
     switch (message._tag) {
       case "SessionOpen":
@@ -370,7 +370,7 @@ export class ReplicaMachine implements Machine<Message> {
         const isReady = collection !== undefined &&
           !(message._tag === "SessionOpen" && this.#antiEntropy.isFilling(collection))
         return isReady
-          ? this.#responder.respond(collection, message, member, chunkLimit(this.#context, limit))
+          ? this.#responder.respond(collection, message, member, chunkLimit(this.#context))
           : { _tag: "CollectionNotReady" }
       }
       case "StabilityReport": {

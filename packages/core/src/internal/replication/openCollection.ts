@@ -94,7 +94,7 @@ export class OpenCollection {
     const { node, settings } = context
     if (!isName(name)) return `${JSON.stringify(name)} is not the name of a collection`
     const overhead = entryOverhead + (context.proofs === undefined ? 0 : maxProofSize() + hashSize)
-    const most = maxEntrySize(Math.min(settings.maxChunk, node.maxExchangeSize) - envelopeSize) - overhead
+    const most = maxEntrySize(Math.min(settings.maxChunk, node.maxRequestSize) - envelopeSize) - overhead
     if (limits.maxKeySize + limits.maxValueSize > most) {
       return `a key of ${limits.maxKeySize} bytes and a value of ${limits.maxValueSize} bytes exceed ${most} bytes together: ` +
         `raise \`maxChunk\`, or lower a limit`

@@ -10,6 +10,7 @@
  *    only if it has accepted all entries, and if the other node has not removed any tombstones during the session.
  *    Without these conditions, a node could take over the vector although it still lacks some writes.
  */
+import { chunkSize } from "../base/protocol.ts"
 import { EntryPacker } from "../reconciliation/entryPacker.ts"
 import type { SessionRequest } from "../reconciliation/messages.ts"
 import { defaults, type Report, Session as Reconciliation } from "../reconciliation/session.ts"
@@ -54,14 +55,13 @@ const broken: Outcome = { _tag: "Broken" }
 
 /** Returns the maximum size of a request or response without its envelope. */
 export const maxBytesOf = ({ node, settings }: ReplicaContext): number =>
-  Math.min(settings.maxChunk, node.maxExchangeSize) - envelopeSize
+  Math.min(settings.maxChunk, node.maxRequestSize) - envelopeSize
 
 /** Maximum size of the signed entries in a message. Each entry may need a verification, which blocks the receiver. */
 const maxSignedChunk = 64 * 1024
 
-/** Returns the size at which a message takes no further entries. `limit` is this size for the link to the peer. */
-export const chunkLimit = ({ proofs }: ReplicaContext, limit: number): number =>
-  proofs === undefined ? limit : Math.min(limit, maxSignedChunk)
+/** Returns the size at which a message takes no further entries. */
+export const chunkLimit = ({ proofs }: ReplicaContext): number => proofs === undefined ? chunkSize : maxSignedChunk
 
 export const watermarkField = (watermark: Time): { readonly watermark?: Uint8Array } =>
   isZero(watermark) ? {} : { watermark: packTime(watermark) }
@@ -110,7 +110,7 @@ export class Session {
         strategy,
         mode,
         maxBytes: maxBytesOf(context),
-        limit: () => chunkLimit(context, context.node.requestLimit(member.address))
+        limit: chunkLimit(context)
       }
     )
   }

@@ -3,9 +3,8 @@ import * as Schema from "effect/Schema"
 import { codecOf } from "../base/codec.ts"
 import * as Frame from "../base/frame.ts"
 import * as Broadcast from "../broadcast/messages.ts"
-import * as Channel from "../channel/messages.ts"
 import * as Lease from "../lease/messages.ts"
-import { readRequest } from "../link/incoming.ts"
+import { HandshakeMessage } from "../link/handshakeMessages.ts"
 import * as Link from "../link/messages.ts"
 import * as Bus from "../membership/bus/messages.ts"
 import * as Identity from "../membership/identity/messages.ts"
@@ -14,7 +13,7 @@ import * as Swim from "../membership/swim/messages.ts"
 import * as probeCodec from "../membership/swim/probeCodec.ts"
 import * as Replication from "../replication/messages.ts"
 
-const modules = [Swim, Phi, Bus, Broadcast, Link, Lease, Identity, Replication, Channel]
+const modules = [Swim, Phi, Bus, Broadcast, Link, Lease, Identity, Replication, { Message: HandshakeMessage }]
 
 type Member = typeof modules[number]["Message"]["members"][number]
 
@@ -46,9 +45,3 @@ export const decode = (cluster: number, frame: Uint8Array) => Frame.decode(clust
 
 /** Decodes the messages from `start` to the end of the bytes. */
 export const decodeMessages = (bytes: Uint8Array, start: number) => Frame.decodeMessages(bytes, start, decoder)
-
-/** Decodes a frame with exactly one message. */
-export const decodeSingle = (cluster: number, frame: Uint8Array) => Frame.decodeSingle(cluster, frame, decoder)
-
-/** Decodes a request. */
-export const decodeRequest = (cluster: number, frame: Uint8Array) => readRequest(cluster, frame, decoder)

@@ -80,21 +80,24 @@ export const make = (member: string, endpoint: string) =>
 
     const connect = (address: Address): Session => {
       const requests: Session["requests"] = new Map()
-      const connection: Connection = node.connections.open({ address, name: member, purpose: rpcPrefix + endpoint }, {
-        isBusy: () => requests.size > 0 || connection.remote === undefined,
-        onTick: watchMember(node, () => connection),
-        onRecord: ({ body, type }) => type === RecordType.Data ? receive(session, body) : Effect.void,
-        onEnd: ({ kind, problem }) => {
-          if ((kind === "Silent" || kind === "Unreachable") && addressOf(node, member) === address) {
-            node.warn(
-              `link to ${member}`,
-              `calls from ${node.id} do not reach the member ${member} at ${address}: ${problem}. ` +
-                "If that process is running, check the TCP link between the two nodes"
-            )
+      const connection: Connection = node.connections.open(
+        { address, name: member, purpose: rpcPrefix + endpoint },
+        {
+          isBusy: () => requests.size > 0 || connection.remote === undefined,
+          onTick: watchMember(node, () => connection),
+          onRecord: ({ body, type }) => type === RecordType.Data ? receive(session, body) : Effect.void,
+          onEnd: ({ kind, problem }) => {
+            if ((kind === "Silent" || kind === "Unreachable") && addressOf(node, member) === address) {
+              node.warn(
+                `link to ${member}`,
+                `calls from ${node.id} do not reach the member ${member} at ${address}: ${problem}. ` +
+                  "If that process is running, check the TCP link between the two nodes"
+              )
+            }
+            return failAll(session, lostCall(member, problem))
           }
-          return failAll(session, lostCall(member, problem))
         }
-      })
+      )
       const session = { address, connection, requests, parser: serialization.makeUnsafe() }
       return session
     }

@@ -202,7 +202,7 @@ describe("a node that gets announcements of large rumors", () => {
 
 describe("pull responses", () => {
   it("a pull response contains as many of the requested rumors as fit, and states whether there are more", () => {
-    const lab = new Lab({ maxExchangeSize: 50_000 })
+    const lab = new Lab({ maxRequestSize: 50_000 })
     const ids = [1, 2, 3, 4].map(() => lab.publish(payload(15_000)))
     const fetch = (ids: ReadonlyArray<number>) => {
       const answer = lab.respond({ _tag: "PullRequest", ids: packIds(ids) })
@@ -217,7 +217,7 @@ describe("pull responses", () => {
   })
 
   it("a pull response has enough space for the largest payload that can be published", () => {
-    const lab = new Lab({ maxExchangeSize: 50_000, maxPayloadSize: 1_000_000 })
+    const lab = new Lab({ maxRequestSize: 50_000, maxPayloadSize: 1_000_000 })
     const result = lab.tryPublish(payload(60_000), "topic")
     assert.strictEqual(result?._tag, "TooLarge")
     if (result?._tag !== "TooLarge") return

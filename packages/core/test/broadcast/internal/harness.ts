@@ -105,7 +105,7 @@ export interface LabOptions extends Partial<Omit<Options, "onRumor">> {
   readonly previous?: BroadcastMachine
   readonly kept?: unknown
   readonly maxDatagramSize?: number
-  readonly maxExchangeSize?: number
+  readonly maxRequestSize?: number
 }
 
 export class Lab extends Support.Harness {

@@ -18,11 +18,11 @@ class Network {
   source = peer
   readonly probes: Array<number> = []
   readonly tunneled: Array<Uint8Array> = []
-  readonly context = new Harness({ address: here, maxExchangeSize: 65_536 })
+  readonly context = new Harness({ address: here, maxRequestSize: 65_536 })
   readonly paths = new Paths(this.context, {
     address: here,
     maxDatagramSize: maxSize,
-    maxExchangeSize: 65_536,
+    maxRequestSize: 65_536,
     nameOf: (address) => address
   })
 

@@ -289,7 +289,7 @@ export class BusMachine extends BaseMachine {
   protected contact(to: Address, query: SeedQuery | undefined): void {
     this.#openMeets++
     this.context.count("syncs", query === undefined ? "reconnect" : "join")
-    this.state.request(
+    this.state.context.request(
       to,
       { _tag: "Meet", self: this.state.alive() },
       (response, problem) => this.#onMet(to, query, response, problem),
@@ -376,7 +376,7 @@ export class BusMachine extends BaseMachine {
   }
 
   get #room(): number {
-    return this.context.maxExchangeSize - updateOverhead - sizeOf(this.state.alive())
+    return this.context.maxRequestSize - updateOverhead - sizeOf(this.state.alive())
   }
 
   override updates(): Array<MemberUpdate> {

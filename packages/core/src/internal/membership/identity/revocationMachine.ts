@@ -70,26 +70,26 @@ export class RevocationMachine implements Machine<Message> {
     if (message.hash === this.#hash) return
     if (this.#exchanges.has(from) || this.#exchanges.size === maxExchanges) return
     this.#exchanges.add(from)
-    this.#context.request(from, this.#list(this.#context.requestLimit(from)), (response) => {
+    this.#context.request(from, this.#list(), (response) => {
       this.#exchanges.delete(from)
       this.#merge(response)
     })
   }
 
-  respond(_sender: Sender, message: Message, limit: number): Message | undefined {
+  respond(_sender: Sender, message: Message): Message | undefined {
     if (message._tag !== "Revocations") return undefined
     this.#merge(message)
-    return this.#list(limit)
+    return this.#list()
   }
 
   /**
-   * Lists revocations up to `limit` bytes. Starts at a random one, so that repeated exchanges eventually transfer all
+   * Lists the revocations that fit. Starts at a random one, so that repeated exchanges eventually transfer all
    * of them.
    */
-  #list(limit: number): Message {
+  #list(): Message {
     const all = this.#signer.revocations
     const start = this.#draw(all.length)
-    const count = Math.max(1, (Math.min(limit, this.#context.maxExchangeSize) - messageOverhead) / encodedSize)
+    const count = Math.max(1, (this.#context.maxRequestSize - messageOverhead) / encodedSize)
     return { _tag: "Revocations", revocations: [...all.slice(start), ...all.slice(0, start)].slice(0, count) }
   }
 

@@ -158,7 +158,7 @@ export class AccrualDetector implements FailureDetector {
   /** Sends a request over a stream. */
   probe(entry: Entry): void {
     const examination = this.#examined.get(entry)
-    this.#state.request(entry.state.address, this.#request(), (response) => {
+    this.#state.context.request(entry.state.address, this.#request(), (response) => {
       if (response?._tag !== "HeartbeatResponse") return
       this.#merge(response.digests)
       // this answer must not end a later examination, because the member may have crashed in between
@@ -304,9 +304,9 @@ export class AccrualDetector implements FailureDetector {
     }
   }
 
-  respond(_from: Address, message: Message, limit: number): Message | undefined {
+  respond(_from: Address, message: Message): Message | undefined {
     if (message._tag !== "HeartbeatRequest" || this.#state.phase !== "running") return undefined
-    return this.#respond(message, true, limit)
+    return this.#respond(message, true, this.#state.context.maxRequestSize)
   }
 
   /**

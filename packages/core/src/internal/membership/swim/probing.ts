@@ -236,7 +236,7 @@ export class Probing {
     if (isReserved && [...this.#streams].filter(({ isCheck }) => isCheck).length >= maxCheckStreams) return
     this.#streams.add(probe)
     const { nonce, target, target: { probeName, state: { address } } } = probe
-    this.#state.request(address, { _tag: "Ping", nonce, target: probeName, table: table.hash }, (response) => {
+    this.#state.context.request(address, { _tag: "Ping", nonce, target: probeName, table: table.hash }, (response) => {
       this.#streams.delete(probe)
       if (response?._tag !== "Ack" || response.nonce !== nonce) return
       probe.isAckedByStream = true

@@ -151,8 +151,8 @@ describe("synced updates", () => {
 
 describe("tables that exceed the size of a sync", () => {
   it("a large table is sent in parts: each sync starts at a random entry", () => {
-    const maxExchangeSize = 8000
-    const node = new SwimNode({ maxExchangeSize, peers: 400 })
+    const maxRequestSize = 8000
+    const node = new SwimNode({ maxRequestSize, peers: 400 })
     const seen = new Set<string>()
     for (let i = 0; i < 200; i++) {
       const updates = node.updates
@@ -166,14 +166,14 @@ describe("tables that exceed the size of a sync", () => {
         buckets: new Uint8Array(256),
         updates
       } as const
-      assert.isAtMost(encodeMessage(message).length, maxExchangeSize)
+      assert.isAtMost(encodeMessage(message).length, maxRequestSize)
       for (const update of updates) seen.add(update.id)
     }
     assert.strictEqual(seen.size, 401)
   })
 
   it("a table is also sent in parts if it has more updates than a message may contain [slow]", () => {
-    const node = new SwimNode({ maxExchangeSize: 64 * 1024 * 1024, settings: { maxMembers: 100_000 } })
+    const node = new SwimNode({ maxRequestSize: 64 * 1024 * 1024, settings: { maxMembers: 100_000 } })
     for (let i = 1; i <= 66_000; i++) {
       node.step(() => node.machine.receive(senderAt(addressOf(1)), peer(i).alive, new Uint8Array(8)))
       node.clear()
