@@ -226,14 +226,14 @@ describe("calls to members", () => {
 
   for (const name of ["n0", "n1"]) {
     const role = name === "n0" ? "calling" : "called"
-    it(`a call fails with a SocketCloseError, and is not repeated, when the ${role} node restarts after a defect`, () => {
+    it(`a call succeeds, and is not repeated, when the ${role} node restarts after a defect`, () => {
       cluster((sim, log) =>
         Effect.gen(function*() {
-          const call = yield* start(sim, "n0", (client) => client.to("n1").Wait({ id: 1, seconds: 3600 }))
+          const call = yield* start(sim, "n0", (client) => client.to("n1").Wait({ id: 1, seconds: 15 }))
           yield* sim.advance("20 seconds")
           assert.strictEqual(sim.count(name, GossipMetrics.restarts), 1)
-          assert.strictEqual(reasonOf(yield* Fiber.join(call)), "SocketCloseError")
-          assert.deepStrictEqual([log.started, log.interrupted], [[1], 1])
+          assert.deepStrictEqual(yield* Fiber.join(call), Exit.succeed("n0"))
+          assert.deepStrictEqual([log.started, log.interrupted], [[1], 0])
         }), breaking(10_000, (id) => id === name))
     })
   }
