@@ -81,8 +81,8 @@ export const Options = Schema.Struct({
    */
   batchInterval: duration(machineDefaults.batchInterval, { minimum: 0, maximum: "1 second" }),
   /**
-   * Maximum size of a message between two nodes that compare their data, 16 KiB to 4 MiB. The transport's
-   * `maxRequestSize` limits it too. Default: 512 KiB.
+   * Maximum size of a message between two nodes that compare their data, 16 KiB to 4 MiB. The option
+   * `maxRequestSize` of `Gossip.layer` limits it too. Default: 512 KiB.
    */
   maxChunk: integer(machineDefaults.maxChunk, { minimum: 16 * kibibyte, maximum: 4 * kibibyte * kibibyte })
 })

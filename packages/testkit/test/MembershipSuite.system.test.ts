@@ -72,7 +72,7 @@ const deafSwim = (isAccepted: (update: Update, context: Context) => boolean) => 
           machine.receive(from, message, encoded)
         }
       },
-      respond: (from, message, limit) => machine.respond?.(from, filter(message, context), limit)
+      respond: (from, message) => machine.respond?.(from, filter(message, context))
     }),
     context: (context) => ({
       request: (to, message, onResponse, recipient) =>

@@ -60,7 +60,7 @@ export interface Callbacks {
 /**
  * Requests large rumors over streams, because they do not fit into a datagram.
  *
- * On a slow link, a peer sends a payload in pieces. If a request fails, the node keeps the received pieces, and
+ * A peer sends a very large payload in pieces. If a request fails, the node keeps the received pieces, and
  * continues with the same peer or another one. The id of a large rumor is a hash of its content, so the node can verify
  * a payload assembled from several peers (`contentId.ts`). If that check fails, the node requests the whole payload
  * from a single peer.

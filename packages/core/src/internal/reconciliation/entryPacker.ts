@@ -17,7 +17,7 @@ export class EntryPacker {
 
   /**
    * @param room number of bytes in a message of `maxBytes` bytes that the entries can use
-   * @param limit maximum size of the message on a slow link. Only a single entry may exceed it
+   * @param limit the size at which the message takes no further entries. Only a single entry may exceed it
    */
   constructor(room: number, maxBytes: number, limit = Infinity) {
     this.room = room

@@ -46,7 +46,7 @@ type Request<Tag extends SessionRequest["_tag"]> = Extract<SessionRequest, { rea
  * Merges the entries in a request, and then returns the response. Returns `undefined` if the request is malformed.
  *
  * @param maxBytes maximum size of the response
- * @param limit maximum size of the response on a slow link. Only a single entry may exceed it
+ * @param limit the size at which the response takes no further entries. Only a single entry may exceed it
  */
 export const respond = <Key>(
   set: Reconcilable<Key>,

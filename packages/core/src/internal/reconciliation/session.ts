@@ -26,7 +26,7 @@ export interface Options {
   readonly mode: Mode
   /** Maximum size of a request or a response, at least 16 KiB. */
   readonly maxBytes: number
-  /** Returns the maximum size of a request on a slow link. Only a single entry may exceed it. */
+  /** The size at which a request takes no further entries. Only a single entry may exceed it. */
   readonly limit?: number | undefined
   /** Maximum number of coded symbols. If `rateless` needs more, the session compares ranges instead. */
   readonly maxSymbols: number

@@ -1,5 +1,6 @@
 import { assert, describe, it } from "@effect/vitest"
 import type { Address } from "../../../src/Address.ts"
+import { chunkSize } from "../../../src/internal/base/protocol.ts"
 import { packIds } from "../../../src/internal/broadcast/messages.ts"
 import type { Message } from "../../support/wire.ts"
 import {
@@ -236,13 +237,12 @@ describe("pull responses", () => {
 })
 
 describe("payloads that exceed the size of a response", () => {
-  const limit = 20_000
   const origin = new Lab({ index: 8 })
-  const content = payload(100_000)
+  const content = payload(3 * chunkSize)
   const id = origin.publish(content)
   const fetched = (lab: Lab, change: (message: PullResponse) => Message = (message) => message): Address => {
     const [request] = lab.requests.splice(0) as [Requested]
-    lab.answer(request, change(overTheWire(origin.respond(request.message, lab.address, limit)!) as PullResponse))
+    lab.answer(request, change(overTheWire(origin.respond(request.message, lab.address)!) as PullResponse))
     return request.to
   }
   const wanting = (...from: ReadonlyArray<Address>) => {
@@ -263,11 +263,11 @@ describe("payloads that exceed the size of a response", () => {
     while (lab.requests.length > 0) {
       fetched(lab, (message) => {
         answers++
-        assert.isAtMost(sizeOnTheWire(message), limit)
+        assert.isAtMost(sizeOnTheWire(message), chunkSize)
         return message
       })
     }
-    assert.strictEqual(answers, 6)
+    assert.strictEqual(answers, 4)
     finish(lab)
   })
 
@@ -337,7 +337,7 @@ describe("payloads that exceed the size of a response", () => {
     const lab = new Lab({ retention: 5000, antiEntropy: "off" })
     const [first, next, other] = [1, 2, 3].map((byte) => lab.publish(payload(100_000 + byte)))
     for (let offset = 10_000; offset < 100_000; offset += 10_000) {
-      lab.respond({ _tag: "PullRequest", ids: packIds([first!]), offset, later: packIds([next!]) }, a, limit)
+      lab.respond({ _tag: "PullRequest", ids: packIds([first!]), offset, later: packIds([next!]) }, a)
       lab.advance(2000)
     }
     const holds = (id: number) => {

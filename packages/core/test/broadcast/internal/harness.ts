@@ -148,8 +148,8 @@ export class Lab extends Support.Harness {
     this.step(() => this.machine.receive(Support.senderAt(from), message as BroadcastMessage, new Uint8Array(0)))
   }
 
-  respond(message: Message, from: Address = addressOf(99), limit = Infinity): Message | undefined {
-    return this.step(() => this.machine.respond!(Support.senderAt(from), message as BroadcastMessage, limit))
+  respond(message: Message, from: Address = addressOf(99)): Message | undefined {
+    return this.step(() => this.machine.respond!(Support.senderAt(from), message as BroadcastMessage))
   }
 
   /** Completes a request that the state machine has sent. The request fails if the response is `undefined`. */

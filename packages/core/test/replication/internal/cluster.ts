@@ -332,7 +332,7 @@ export class Node {
 
   respond({ address, id }: Node, message: Message): Message | undefined {
     const member = this.#isStarted ? this.#context.members.get(id) : undefined
-    return member && this.step(() => this.machine.respond({ address, member }, message as ReplicationMessage, Infinity))
+    return member && this.step(() => this.machine.respond({ address, member }, message as ReplicationMessage))
   }
 }
 

@@ -431,7 +431,7 @@ class Builder {
     let nonce: number | undefined
     const parts: Array<readonly [kind: string, text: string, about: number]> = []
     for (const message of messages) {
-      if ("nonce" in message) nonce ??= message.nonce
+      if ("nonce" in message && typeof message.nonce === "number") nonce ??= message.nonce
       const about = subjectOf(message)
       parts.push([message._tag, describeMessage(message), about === undefined ? -1 : this.laneOfName.get(about) ?? -1])
     }
@@ -699,8 +699,6 @@ class Builder {
     }
   }
 }
-
-// outcomes that arrive as a response from the peer
 
 /** Makes the model of a run. Ignores events after the end of the run, when the nodes close. */
 export const make = (timeline: Timeline): Model => {
