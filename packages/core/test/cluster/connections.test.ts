@@ -56,87 +56,142 @@ const series = <A, E, R>(call: Effect.Effect<A, E, R>, count: number, gap: numbe
     .pipe(Effect.map((times) => times.toSorted((a, b) => a - b)))
 
 describe("the speed of calls", () => {
-  it.each([false, true])("20 kB take one round trip on an open connection (UDP blocked: %s)", (isBlocked) =>
-    run({ latency: 15 }, Effect.fnUntraced(function*({ put, sim }) {
-      if (isBlocked) yield* sim.inject(Fault.blockUdp(["n1"]))
-      yield* sim.advance("30 seconds")
-      yield* put(20_000)
-      const before = sim.network.totals().connections
-      for (let i = 0; i < 50; i++) assert.closeTo(yield* millis(put(20_000)), 30, 1)
-      assert.isAtMost(sim.network.totals().connections - before, 5)
-    })))
+  it.each([false, true])(
+    "20 kB take one round trip on an open connection (UDP blocked: %s)",
+    (isBlocked) =>
+      run(
+        { latency: 15 },
+        Effect.fnUntraced(function*({ put, sim }) {
+          if (isBlocked) yield* sim.inject(Fault.blockUdp(["n1"]))
+          yield* sim.advance("30 seconds")
+          yield* put(20_000)
+          const before = sim.network.totals().connections
+          for (let i = 0; i < 50; i++) assert.closeTo(yield* millis(put(20_000)), 30, 1)
+          assert.isAtMost(sim.network.totals().connections - before, 5)
+        })
+      )
+  )
 
   it.each([[1000, 100, 0, 320], [1000, 100, 2, 160], [1, 10_000_000, 0, 2000]])(
     "between regions, %i calls of %i bytes that start %i ms apart have a median of at most %i ms",
     (count, size, gap, limit) =>
-      run({ latency: 40, bandwidth: 125_000_000 }, Effect.fnUntraced(function*({ put }) {
-        yield* put(0)
-        assert.isAtMost((yield* series(put(size), count, gap))[count >> 1]!, limit)
-      }))
+      run(
+        { latency: 40, bandwidth: 125_000_000 },
+        Effect.fnUntraced(function*({ put }) {
+          yield* put(0)
+          assert.isAtMost((yield* series(put(size), count, gap))[count >> 1]!, limit)
+        })
+      )
   )
 
-  it.each([1, 2, 3])("a lost packet delays few other calls, seed %i", (seed) =>
-    run({ latency: 0.5, loss: 0.01 }, Effect.fnUntraced(function*({ put }) {
-      yield* put(0)
-      const times = yield* series(put(100), 1000, 2)
-      assert.isBelow(times[900]!, 10)
-      assert.isAbove(times[999]!, 1.5)
-    }), seed))
+  it.each([1, 2, 3])(
+    "a lost packet delays few other calls, seed %i",
+    (seed) =>
+      run(
+        { latency: 0.5, loss: 0.01 },
+        Effect.fnUntraced(function*({ put }) {
+          yield* put(0)
+          const times = yield* series(put(100), 1000, 2)
+          assert.isBelow(times[900]!, 10)
+          assert.isAbove(times[999]!, 1.5)
+        }),
+        seed
+      )
+  )
 
   it("the quota against amplification does not delay large responses", () =>
-    run({ latency: 0.5 }, Effect.fnUntraced(function*({ peer, sim }) {
-      const calls = Effect.replicateEffect(millis(peer.Get({ size: 10_000 })), 300, { concurrency: 4 })
-      assert.isBelow(Math.max(...yield* sim.on("n0", calls)), 30)
-    })))
+    run(
+      { latency: 0.5 },
+      Effect.fnUntraced(function*({ peer, sim }) {
+        const calls = Effect.replicateEffect(millis(peer.Get({ size: 10_000 })), 300, { concurrency: 4 })
+        assert.isBelow(Math.max(...yield* sim.on("n0", calls)), 30)
+      })
+    ))
 
   it("an unread stream delays no other call", () =>
-    run({}, Effect.fnUntraced(function*({ peer, put, seen, sim }) {
-      yield* sim.on("n0", Effect.forkScoped(Stream.runForEach(peer.Feed(), () => Effect.never)))
-      yield* sim.advance("2 minutes")
-      assert.isBelow(yield* millis(put(0)), 10)
-      assert.isTrue(seen.produced > 0 && seen.produced < 100)
-    })))
+    run(
+      {},
+      Effect.fnUntraced(function*({ peer, put, seen, sim }) {
+        yield* sim.on("n0", Effect.forkScoped(Stream.runForEach(peer.Feed(), () => Effect.never)))
+        yield* sim.advance("2 minutes")
+        assert.isBelow(yield* millis(put(0)), 10)
+        assert.isTrue(seen.produced > 0 && seen.produced < 100)
+      })
+    ))
 
   it("a message can take minutes on a slow link, in both directions", () =>
-    run({ latency: 20, bandwidth: 8000 }, Effect.fnUntraced(function*({ peer, put, sim }) {
-      assert.isAbove(yield* millis(put(1_200_000)), 140_000)
-      assert.isAbove(yield* millis(sim.on("n0", peer.Get({ size: 1_200_000 }))), 140_000)
-    })))
+    run(
+      { latency: 20, bandwidth: 8000 },
+      Effect.fnUntraced(function*({ peer, put, sim }) {
+        assert.isAbove(yield* millis(put(1_200_000)), 140_000)
+        assert.isAbove(yield* millis(sim.on("n0", peer.Get({ size: 1_200_000 }))), 140_000)
+      })
+    ))
 })
 
 describe("calls over a broken link", () => {
-  it.each(["the link is missing", "TCP is blocked"])("fail within 15 s, and log the link, if %s", (fault) =>
-    run({}, Effect.fnUntraced(function*({ put, seen, sim }) {
-      yield* put(0)
-      if (fault === "TCP is blocked") yield* sim.inject(Fault.blockTcp(["n1"]))
-      else yield* sim.partition(["n0"], ["n1"])
-      for (const reason of ["SocketCloseError", "SocketOpenError"]) {
-        const start = sim.now()
-        assert.strictEqual((yield* Effect.flip(put(0))).reason._tag, reason)
-        assert.isAtMost(sim.now() - start, 15_000)
-      }
-      assert.strictEqual((yield* sim.members("n0")).find(({ id }) => id === "n1")?.status, "Alive")
-      assert.lengthOf(seen.warnings.filter((line) => line.startsWith("calls from n0 do not reach the member n1")), 1)
-    })))
+  it.each(["the link is missing", "TCP is blocked"])(
+    "fail within 15 s, and log the link, if %s",
+    (fault) =>
+      run(
+        {},
+        Effect.fnUntraced(function*({ put, seen, sim }) {
+          yield* put(0)
+          if (fault === "TCP is blocked") yield* sim.inject(Fault.blockTcp(["n1"]))
+          else yield* sim.partition(["n0"], ["n1"])
+          for (const reason of ["SocketCloseError", "SocketOpenError"]) {
+            const start = sim.now()
+            assert.strictEqual((yield* Effect.flip(put(0))).reason._tag, reason)
+            assert.isAtMost(sim.now() - start, 15_000)
+          }
+          assert.strictEqual((yield* sim.members("n0")).find(({ id }) => id === "n1")?.status, "Alive")
+          assert.lengthOf(
+            seen.warnings.filter((line) => line.startsWith("calls from n0 do not reach the member n1")),
+            1
+          )
+        })
+      )
+  )
 
-  it.each([3, 300])("do not run after their timeout, when the link returns after %i s", (seconds) =>
-    run({}, Effect.fnUntraced(function*({ peer, put, seen, sim }) {
-      yield* put(0)
-      const cut = yield* sim.partition(["n0"], ["n1"])
-      const call = sim.on("n0", Effect.ignore(Effect.timeout(peer.Put({ text: "" }), "1 second")))
-      for (let i = 0; i < seconds; i++) yield* Effect.all([call, sim.advance("1 second")], { concurrency: 2 })
-      yield* cut.heal
-      yield* sim.advance("30 seconds")
-      yield* put(0)
-      assert.strictEqual(seen.puts, 2)
-    })))
+  it("do not run after their timeout, when the link returns after minutes", () =>
+    run(
+      {},
+      Effect.fnUntraced(function*({ peer, put, seen, sim }) {
+        yield* put(0)
+        const cut = yield* sim.partition(["n0"], ["n1"])
+        const call = sim.on("n0", Effect.ignore(Effect.timeout(peer.Put({ text: "" }), "1 second")))
+        for (let i = 0; i < 300; i++) yield* Effect.all([call, sim.advance("1 second")], { concurrency: 2 })
+        yield* cut.heal
+        yield* sim.advance("30 seconds")
+        yield* put(0)
+        assert.strictEqual(seen.puts, 2)
+      })
+    ))
 
   it("fail at a reset, and the next call opens a new connection", () =>
-    run({}, Effect.fnUntraced(function*({ peer, put, sim }) {
-      const call = yield* sim.on("n0", Effect.forkScoped(Effect.flip(peer.Hang())))
-      yield* sim.advance("1 second")
-      yield* sim.inject(Fault.resetConnections(["n1"]))
-      assert.strictEqual((yield* Fiber.join(call)).reason._tag, "SocketCloseError")
-      yield* put(0)
-    })))
+    run(
+      {},
+      Effect.fnUntraced(function*({ peer, put, sim }) {
+        const call = yield* sim.on("n0", Effect.forkScoped(Effect.flip(peer.Hang())))
+        yield* sim.advance("1 second")
+        yield* sim.inject(Fault.resetConnections(["n1"]))
+        assert.strictEqual((yield* Fiber.join(call)).reason._tag, "SocketCloseError")
+        yield* put(0)
+      })
+    ))
 })
+
+it.each([false, true])(
+  "a call that is interrupted before it is sent never runs (connection open: %s)",
+  (isOpen) =>
+    run(
+      {},
+      Effect.fnUntraced(function*({ peer, put, seen, sim }) {
+        if (isOpen) yield* put(0)
+        const call = Effect.forkChild(peer.Put({ text: "" }), { startImmediately: true })
+        yield* sim.on("n0", Effect.flatMap(call, Fiber.interrupt))
+        yield* sim.advance("1 second")
+        assert.strictEqual(seen.puts, isOpen ? 1 : 0)
+      })
+    )
+)

@@ -107,6 +107,8 @@ describe("when datagrams are lost, messages and keys reach every node over strea
         const after = sim.network.totals()
         assert.isAtLeast(after.datagramsSent - before.datagramsSent, 2 * 5 * nodes.length - 2)
         assert.isAtMost(after.connections - before.connections, 2)
+        // this allows two periodic syncs, but not the 40 probes and acks of this period
+        assert.isAtMost(after.streamBytesSent - before.streamBytesSent, 1200)
       }))
   })
 

@@ -115,7 +115,8 @@ describe("16 nodes", { timeout: 120_000 }, () => {
           for (const name of sim.running()) {
             for (const member of yield* sim.members(name)) assert.notStrictEqual(member.status, "Dead")
           }
-          assert.isAtLeast(sim.count("n5", GossipMetrics.exchanges, { direction: "out", result: "answered" }), 50)
+          // at most 10 acks can have arrived before the block
+          assert.isAtLeast(sim.count("n5", GossipMetrics.messages, { kind: "Ack", direction: "in" }), 60)
           assert.strictEqual(sim.count("n5", GossipMetrics.suspicions, { outcome: "confirmed" }), 0)
         })
     )

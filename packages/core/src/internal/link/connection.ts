@@ -83,6 +83,8 @@ export class Connection {
   #queued = 0
   /** Size of the write that the transport has not accepted yet. */
   #writing = 0
+  /** Whether the queue contains a single record of the type `Data`. */
+  #isOneDataRecord = false
   #isFlushDue = false
   /** Senders that wait for room, the oldest first. */
   readonly #waiting = new Set<(effect: Effect.Effect<void>) => void>()
@@ -202,12 +204,19 @@ export class Connection {
 
   #enqueue(type: number, body: Uint8Array): void {
     if (this.end !== undefined) return
-    this.#queue.push(recordHeader(type, body.length))
+    // extend the queued record, so that the peer parses all its calls at once
+    const isJoined = type === RecordType.Data && this.#isOneDataRecord && this.#queued > 0
+    if (isJoined) this.#queue[0] = recordHeader(type, this.#queued - recordHeaderSize + body.length)
+    else {
+      this.#isOneDataRecord = type === RecordType.Data && this.#queued === 0
+      this.#queue.push(recordHeader(type, body.length))
+    }
     if (body.length > 0) this.#queue.push(body)
-    this.#queued += recordHeaderSize + body.length
+    const size = (isJoined ? 0 : recordHeaderSize) + body.length
+    this.#queued += size
     this.#owesAnswer = false
     this.#flushSoon()
-    this.#runtime.onBytes(this, "out", recordHeaderSize + body.length)
+    this.#runtime.onBytes(this, "out", size)
   }
 
   #flushSoon(): void {

@@ -476,6 +476,10 @@ export class Paths {
       path.isStreamed = false
       path.lost = undefined
       path.arrived = 0
+      // a NAT drops a connection silently, so look for another address before the attempt times out
+      this.#context.setTimer(checkTime, () => {
+        if (path.limit === 0 && !path.isStreamed) this.#missed(path.to)
+      })
       return this.#retryLater(path)
     }
     path.lost = size

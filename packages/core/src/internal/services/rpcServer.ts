@@ -30,7 +30,7 @@ interface Client {
   readonly parser: RpcSerialization.Parser
 }
 
-/** Removes the requests whose callers have already given up, for example while the link was stalled. */
+/** Removes the requests that were interrupted while they waited for their write. */
 const withoutInterrupted = (messages: ReadonlyArray<FromClientEncoded>): ReadonlyArray<FromClientEncoded> => {
   if (!messages.some(({ _tag }) => _tag === "Interrupt")) return messages
   const interrupted = new Set(messages.flatMap((message) => message._tag === "Interrupt" ? [message.requestId] : []))
