@@ -103,8 +103,8 @@ describe("Gossip.layer", () => {
     ["an infinite mailbox", "mailboxCapacity", { mailboxCapacity: Infinity }, /got Infinity, expected a whole number/],
     ["a send queue of 16.5", "sendCapacity", { sendCapacity: 16.5 }, /got 16\.5, expected a whole number/],
     ["a send queue of 0", "sendCapacity", { sendCapacity: 0 }, /got 0, expected a whole number/],
-    ["0 exchanges", "maxExchanges", { maxExchanges: 0 }, /got 0, expected a whole number from 1 to 10000/],
-    ["NaN exchanges", "maxExchanges", { maxExchanges: Number.NaN }, /got NaN, expected a whole number/]
+    ["a request size of 0", "maxRequestSize", { maxRequestSize: 0 }, /got 0, expected a whole number from 16384 to/],
+    ["a request size of NaN", "maxRequestSize", { maxRequestSize: Number.NaN }, /got NaN, expected a whole number/]
   ]
   for (const [what, option, options, message] of wrong) {
     it.effect(`refuses ${what} and names the option`, () =>
@@ -170,7 +170,7 @@ describe("Gossip.config", () => {
         changesCapacity: 1024,
         mailboxCapacity: 4096,
         sendCapacity: 4096,
-        maxExchanges: 32
+        maxRequestSize: 4 * 1024 * 1024
       })
     }))
 
@@ -184,7 +184,7 @@ describe("Gossip.config", () => {
         changesCapacity: "10",
         mailboxCapacity: "20",
         sendCapacity: "30",
-        maxExchanges: "4"
+        maxRequestSize: "40000"
       })
       assert.deepStrictEqual(
         { ...options, leaveTimeout: Duration.toMillis(options.leaveTimeout!) },
@@ -196,7 +196,7 @@ describe("Gossip.config", () => {
           changesCapacity: 10,
           mailboxCapacity: 20,
           sendCapacity: 30,
-          maxExchanges: 4
+          maxRequestSize: 40_000
         }
       )
     }))
@@ -251,7 +251,7 @@ describe("Gossip.layerFromEnv", () => {
         GOSSIP_CHANGES_CAPACITY: "0",
         GOSSIP_MAILBOX_CAPACITY: "1",
         GOSSIP_SEND_CAPACITY: "1",
-        GOSSIP_MAX_EXCHANGES: "0"
+        GOSSIP_MAX_REQUEST_SIZE: "0"
       }
       for (const [name, value] of Object.entries(wrong)) {
         const error = yield* Effect.flip(withEnv({ GOSSIP_NAME: "env", [name]: value }, node()))

@@ -10,9 +10,11 @@ import * as TestClock from "effect/testing/TestClock"
 import * as Address from "../src/Address.ts"
 import * as Gossip from "../src/Gossip.ts"
 import type { GossipError } from "../src/GossipError.ts"
+import { RecordType } from "../src/internal/link/records.ts"
 import * as MemoryTransport from "../src/MemoryTransport.ts"
 import * as Swim from "../src/Swim.ts"
 import { type InvalidOption, Transport, type TransportError } from "../src/Transport.ts"
+import { recordsOf } from "./support/records.ts"
 
 const addressOf = (index: number) => Address.makeUnsafe({ host: "10.0.0.1", port: index })
 
@@ -99,8 +101,8 @@ describe("the metrics of a node", () => {
       // the second node has joined through the first one
       assert.strictEqual(values.get("n2 syncs reason=join"), 1)
       assert.isAtLeast(values.get("n2 exchanges direction=out result=answered") ?? 0, 1)
-      assert.isAbove(values.get("n2 exchange_bytes direction=in") ?? 0, 20)
-      assert.isAbove(values.get("n1 exchange_bytes direction=out") ?? 0, 20)
+      assert.isAbove(values.get("n2 connection_bytes direction=in") ?? 0, 20)
+      assert.isAbove(values.get("n1 connection_bytes direction=out") ?? 0, 20)
       assert.strictEqual(
         values.get("n1 exchanges direction=in result=answered"),
         values.get("n2 exchanges direction=out result=answered")
@@ -117,13 +119,14 @@ describe("the metrics of a node", () => {
       yield* stranger.send(transport.address, Uint8Array.of(0xe6, 2, 0, 0, 0, 0, 0, 0, 0, 0, 1))
       yield* stranger.send(transport.address, Uint8Array.of(0xe6, 1, 0, 0, 0, 0, 0, 0, 0, 0, 1))
       yield* seconds(1)
-      yield* Effect.exit(stranger.exchange(transport.address, Uint8Array.of(1)))
+      const connection = yield* recordsOf(yield* stranger.connect(transport.address))
+      yield* connection.write(RecordType.Handshake, Uint8Array.of(1))
+      yield* Effect.flip(connection.read)
       const values = yield* series
       assert.strictEqual(values.get("n1 drops reason=Malformed"), 2)
       assert.strictEqual(values.get("n1 drops reason=ForeignVersion"), 1)
       assert.strictEqual(values.get("n1 drops reason=ForeignCluster"), 1)
       assert.strictEqual(values.get("n1 datagrams direction=in"), 3)
-      assert.strictEqual(values.get("n1 exchanges direction=in result=refused"), 1)
     }))
 
   test("show that a member has died: failed probes, a suspicion, and a dead member", () =>
@@ -132,7 +135,7 @@ describe("the metrics of a node", () => {
       const network = yield* MemoryTransport.MemoryNetwork
       const scope = yield* Scope.make()
       const silent = yield* Scope.provide(network.open({ address: addressOf(2) }), scope)
-      let exchanges = 0
+      let connections = 0
       let datagrams = 0
       const node = Gossip.layer({ name: "n2", seeds: [addressOf(1)], leaveTimeout: 0 }).pipe(
         Layer.provide(Swim.layer()),
@@ -140,8 +143,8 @@ describe("the metrics of a node", () => {
           ...silent,
           // the node joins and answers the probe of the seed, and then sends nothing more
           send: (to, datagram) => datagrams++ === 0 ? silent.send(to, datagram) : undefined,
-          exchange: (to, request) => exchanges++ === 0 ? silent.exchange(to, request) : Effect.never,
-          serve: () => Effect.void
+          connect: (to) => connections++ === 0 ? silent.connect(to) : Effect.never,
+          accept: () => Effect.void
         }))
       )
       yield* Layer.buildWithScope(node, scope)

@@ -45,7 +45,7 @@ describe("Transport.fromMessages on a faulty channel", () => {
   const address = Address.fromStringUnsafe("channel:1")
 
   /** A transport that talks to itself. The channel delivers the result of `change` in place of each message. */
-  const loopback = Effect.fnUntraced(function*(change = (message: Uint8Array): Array<Uint8Array> => [message]) {
+  const loopback = Effect.fnUntraced(function*(change: (message: Uint8Array) => Array<Uint8Array> = Array.of) {
     const queue = yield* Queue.unbounded<Message>()
     const transport = yield* fromMessages({
       address,

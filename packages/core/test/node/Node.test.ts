@@ -18,11 +18,15 @@ import * as Schema from "effect/Schema"
 import * as Scope from "effect/Scope"
 import * as TestClock from "effect/testing/TestClock"
 import * as Tracer from "effect/Tracer"
+import { RecordType } from "../../src/internal/link/records.ts"
 import * as Node from "../../src/internal/node/node.ts"
+import { recordsOf } from "../support/records.ts"
 
 const here = Address.fromStringUnsafe("10.0.0.1:7946")
 const peer = Address.fromStringUnsafe("10.0.0.2:7946")
 const cluster = Frame.clusterHash("default")
+const hello = { _tag: "Hello", id: "b", address: peer, purpose: "bulk", nonce: new Uint8Array(16) } as const
+const syncRequest = Frame.encodeMessage({ _tag: "SyncRequest", id: "b", address: peer, table: 1 })
 
 /**
  * A state machine that records its inputs and responds to each sync request. An ack with the nonce 13 causes a defect.
@@ -153,6 +157,26 @@ const setup = Effect.fnUntraced(function*(
     settle,
     ...attached,
     send: (message: Message) => Effect.andThen(remote.send(here, Frame.encode(cluster, message)), settle),
+    /** Opens a connection to the node, and reads the answer to the first frame. */
+    connect: Effect.fnUntraced(function*(first: Uint8Array = Frame.encode(cluster, hello)) {
+      const { read, write } = yield* recordsOf(yield* remote.connect(here))
+      yield* write(RecordType.Handshake, first)
+      return {
+        answer: yield* read,
+        ask: (request: Uint8Array) =>
+          write(RecordType.Request, request).pipe(Effect.andThen(settle), Effect.andThen(read))
+      }
+    }),
+    /** Answers the first frame of each connection with `answer`, and the first request with a copy of it. */
+    accept: (answer: Uint8Array) =>
+      remote.accept((_, socket) =>
+        Effect.gen(function*() {
+          const { read, write } = yield* recordsOf(socket)
+          yield* read
+          yield* write(RecordType.Handshake, answer)
+          yield* write(RecordType.Response, yield* read)
+        }).pipe(Effect.scoped, Effect.ignore)
+      ),
     count: (name: string, label?: string) => {
       let total = 0
       for (const metric of Metric.snapshotUnsafe(Context.make(Metric.MetricRegistry, registry))) {
@@ -226,54 +250,51 @@ describe("Node", () => {
   it.effect("responds to requests from peers, and refuses requests that it cannot decode", () =>
     Effect.gen(function*() {
       const fixture = yield* setup()
-      const ask = (bytes: Uint8Array) =>
-        Effect.gen(function*() {
-          const fiber = yield* Effect.forkChild(Effect.result(fixture.remote.exchange(here, bytes)))
-          yield* fixture.settle
-          return yield* Fiber.join(fiber)
-        })
-      const request = { _tag: "SyncRequest", id: "b", address: peer, table: 1 } as const
-      const answer = yield* ask(Frame.encode(cluster, request))
-      assert(answer._tag === "Success")
-      assert.strictEqual(Frame.decode(cluster, answer.success).messages[0]?._tag, "SyncResponse")
+      const { ask } = yield* fixture.connect()
       for (
         const bytes of [
+          new Uint8Array(0),
           new Uint8Array([1, 2, 3]),
-          Frame.assemble(cluster, [Frame.encodeMessage(request)], Frame.recipientHash("a node that was here before")),
-          Frame.encode(cluster, { _tag: "Left", id: "b", address: peer, incarnation: 1 }),
-          Frame.encode(cluster, { _tag: "Ping", nonce: 1, target: "a", table: 1 })
+          syncRequest.subarray(0, -1),
+          Uint8Array.of(...syncRequest, 0),
+          Uint8Array.of(...syncRequest, ...syncRequest),
+          Frame.encodeMessage({ _tag: "Left", id: "b", address: peer, incarnation: 1 }),
+          Frame.encodeMessage({ _tag: "Ping", nonce: 1, target: "a", table: 1 })
         ]
-      ) {
-        const refused = yield* ask(bytes)
-        assert(refused._tag === "Failure")
-        assert.strictEqual(refused.failure.reason._tag, "Refused")
-      }
-      assert.strictEqual(fixture.count("gossip_exchanges", "refused"), 4)
-      // the response to a node of another cluster contains the name of this cluster
-      const other = yield* ask(Frame.encode(Frame.clusterHash("other"), request))
-      assert(other._tag === "Success")
-      assert.deepStrictEqual(Frame.decode(cluster, other.success).messages, [{
-        _tag: "OtherCluster",
-        cluster: "default"
-      }])
-      assert.strictEqual(fixture.count("gossip_exchanges", "refused"), 5)
+      ) assert.lengthOf(yield* ask(bytes), 0)
+      assert.strictEqual(Frame.decodeMessage(yield* ask(syncRequest))?._tag, "SyncResponse")
+      assert.strictEqual(fixture.count("gossip_exchanges", "refused"), 7)
       assert.strictEqual(fixture.count("gossip_exchanges", "answered"), 1)
+    }))
+
+  it.effect("refuses a connection that is meant for another node", () =>
+    Effect.gen(function*() {
+      const fixture = yield* setup()
+      const { answer } = yield* fixture.connect(Frame.encode(cluster, { ...hello, to: "previous" }))
+      assert.deepStrictEqual(Frame.decode(cluster, answer).messages, [{ _tag: "Refusal", reason: "Misdirected" }])
+    }))
+
+  it.effect("refuses a connection from another cluster, and names its own cluster", () =>
+    Effect.gen(function*() {
+      const fixture = yield* setup()
+      const { answer } = yield* fixture.connect(Frame.encode(Frame.clusterHash("other"), hello))
+      assert.deepStrictEqual(Frame.decode(cluster, answer).messages, [
+        { _tag: "Refusal", reason: "ForeignCluster", cluster: "default" }
+      ])
     }))
 
   it.effect("replies with its own version if a peer uses an unsupported version", () =>
     Effect.gen(function*() {
       const fixture = yield* setup()
-      const request = Frame.encode(cluster, { _tag: "SyncRequest", id: "b", address: peer, table: 1 }).with(1, 2)
-      const fiber = yield* Effect.forkChild(fixture.remote.exchange(here, request))
-      yield* fixture.settle
-      assert.deepStrictEqual([...(yield* Fiber.join(fiber)).subarray(0, 2)], [0xe6, 1])
+      const { answer } = yield* fixture.connect(Frame.encode(cluster, hello).with(1, 2))
+      assert.deepStrictEqual([...answer.subarray(0, 2)], [0xe6, 1])
       assert.strictEqual(fixture.count("gossip_drops", "ForeignVersion"), 1)
     }))
 
   it.effect("explains why a peer with a different version does not answer", () =>
     Effect.gen(function*() {
       const fixture = yield* setup()
-      yield* Effect.forkScoped(fixture.remote.serve(() => Effect.succeed(Frame.assemble(cluster, []).with(1, 2))))
+      yield* fixture.accept(Frame.assemble(cluster, []).with(1, 2))
       yield* fixture.send({ _tag: "Ack", nonce: 21 })
       assert.include(
         fixture.events,
@@ -472,14 +493,13 @@ describe("Node", () => {
       assert.strictEqual(yield* Fiber.join(echo), "alive")
     }))
 
-  it.effect("a node that cannot restart any more refuses requests", () =>
+  it.effect("a node that cannot restart any more closes its connections, and refuses new ones", () =>
     Effect.gen(function*() {
       const fixture = yield* setup({ defectRetryPolicy: Schedule.recurs(0) })
+      const { ask } = yield* fixture.connect()
       yield* fixture.send({ _tag: "Ack", nonce: 13 })
-      const request = Frame.encode(cluster, { _tag: "SyncRequest", id: "b", address: peer, table: 1 })
-      const fiber = yield* Effect.forkChild(Effect.flip(fixture.remote.exchange(here, request)))
-      yield* fixture.settle
-      assert.strictEqual((yield* Fiber.join(fiber)).reason._tag, "Refused")
+      yield* Effect.flip(ask(syncRequest))
+      yield* Effect.flip(fixture.connect())
     }))
 
   it.effect("when the scope of a protocol closes, its commands fail", () =>
@@ -525,28 +545,18 @@ describe("Node", () => {
         }
       })
       const fixture = yield* Effect.provideService(setup(), Tracer.Tracer, tracer)
-      const serving = yield* Effect.forkScoped(Effect.scoped(Effect.andThen(
-        fixture.remote.serve((_, request) =>
-          Effect.succeed(Frame.encode(cluster, Frame.decodeRequest(cluster, request).messages[0]!))
-        ),
-        Effect.never
-      )))
-      yield* fixture.settle
+      yield* fixture.accept(Frame.encode(cluster, { _tag: "Welcome", id: "b", address: peer }))
       yield* fixture.send({ _tag: "Ack", nonce: 21 })
       yield* fixture.settle
-      const request = Frame.encode(cluster, { _tag: "SyncRequest", id: "b", address: peer, table: 1 })
-      const asking = yield* Effect.forkChild(fixture.remote.exchange(here, request))
-      yield* fixture.settle
-      yield* Fiber.join(asking)
-      yield* Fiber.interrupt(serving)
+      const { ask } = yield* fixture.connect()
+      yield* ask(syncRequest)
       const begun = spans.find((span) => span.name === "gossip.exchange")!
       assert.strictEqual(begun.attributes.get("to"), peer)
       assert.strictEqual(begun.attributes.get("node"), "a")
       assert.strictEqual(begun.attributes.get("kind"), "SyncRequest")
       assert.strictEqual(begun.status._tag, "Ended")
       const served = spans.find((span) => span.name === "gossip.serve")!
-      // compare only the hosts, because the source port of the stream differs from the peer's advertised port
-      assert.strictEqual(Address.parts(served.attributes.get("from") as Address.Address).host, Address.parts(peer).host)
+      assert.strictEqual(served.attributes.get("from"), peer)
       assert.strictEqual(served.attributes.get("node"), "a")
       // the peer answers with a copy of the request, which also counts as a response
       assert.include(fixture.events, "SyncRequest")

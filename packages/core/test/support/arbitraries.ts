@@ -238,6 +238,9 @@ export const replicationMessage: Arbitrary.Arbitrary<Message.Message> = oneOf<Me
   struct("StabilityRequest", { collection: name })
 ])
 
+const nonce = bytes(Arbitrary.Constant(16))
+const signed = { publicKey: bytes(Arbitrary.Constant(32)), signature: bytes(Arbitrary.Constant(64)) }
+
 export const message: Arbitrary.Arbitrary<Message.Message> = oneOf<Message.Message>([
   ...updates,
   struct("Ping", { nonce: uint32, target: name, table: uint32 }),
@@ -246,7 +249,6 @@ export const message: Arbitrary.Arbitrary<Message.Message> = oneOf<Message.Messa
   struct("Nack", { nonce: uint32 }),
   struct("SyncRequest", sync, told),
   struct("SyncResponse", sync, { ...told, clock: incarnation }),
-  struct("OtherCluster", { cluster: name }),
   struct("HeartbeatRequest", { nonce: uint32, digests, table: uint32 }),
   struct("HeartbeatResponse", { nonce: uint32, digests, table: uint32 }),
   struct("Meet", { self: updates[0]! }),
@@ -255,7 +257,6 @@ export const message: Arbitrary.Arbitrary<Message.Message> = oneOf<Message.Messa
   struct("BusPong", { self: updates[0]!, nonce: uint32, sections, uptime: uint32 }),
   struct("Fail", { update: updates[2]! }),
   broadcastMessage,
-  struct("AnswerLimit", { bytes: uint32 }),
   struct("LeaseRequest", {
     ...{ session: incarnation, sequence: uint32, settings: uint32 },
     ...{ action: Arbitrary.schema(between(0, 2)), token: incarnation, names: some }
@@ -269,15 +270,11 @@ export const message: Arbitrary.Arbitrary<Message.Message> = oneOf<Message.Messa
   struct("RevocationDigest", { hash: uint32 }),
   struct("Revocations", { revocations: Arbitrary.array(Arbitrary.Constant(new Uint8Array(96)), { maxLength: 3 }) }),
   replicationMessage,
-  struct("ChannelOpen", { sender: uint32, member: name, endpoint: name }),
-  struct("ChannelAccept", { channel: uint32, sender: uint32 }),
-  struct("ChannelData", { channel: uint32, sender: uint32, number: uint32, ack: uint32, bytes: some }, { end: yes }),
-  struct("ChannelAck", { channel: uint32, number: uint32 }),
-  struct("ChannelReset", {
-    channel: uint32,
-    sender: uint32,
-    reason: of(["Stranger", "NotServed", "TooMany", "Unknown"])
-  })
+  struct("Hello", { id: name, address, purpose: name, nonce }, { to: name, seed: address }),
+  struct("Challenge", { nonce }),
+  struct("Proof", { nonce }, { self: some, ...signed }),
+  struct("Welcome", { id: name, address }, signed),
+  struct("Refusal", { reason: of(["ForeignCluster", "Stranger", "NotServed"]) }, { cluster: name })
 ])
 
 /**

@@ -79,7 +79,6 @@ export class Harness implements ProtocolContext<Message> {
     return this.wallClockAt0 + this.now
   }
 
-  readonly requestLimit = (): number => this.maxRequestSize
   readonly isMissing = (): boolean => false
   readonly send = (to: Address, message: Message): void => void this.sent.push({ to, message })
   readonly gossip = (to: Address): void => void this.gossiped.push(to)

@@ -312,15 +312,4 @@ describe("hostile frames", () => {
     assert.deepStrictEqual(fewer.messages, [alive])
     assert.strictEqual(fewer.dropped.length, 3)
   })
-
-  it("the frame of a request or response must contain exactly one message", () => {
-    const one = frameOf(alive)
-    assert.deepStrictEqual(Frame.decodeSingle(cluster, one), Frame.decode(cluster, one))
-    for (const frame of [frameOf(), frameOf(alive, ping), one.subarray(0, -1), Uint8Array.from([...one, 0])]) {
-      assert.deepStrictEqual(Frame.decodeSingle(cluster, frame), dropped("Malformed"))
-    }
-    assert.deepStrictEqual(Frame.decodeSingle(cluster + 1, frameOf(alive, ping)), dropped("ForeignCluster"))
-    const unknown = Frame.assemble(cluster, [Uint8Array.of(1, 0)])
-    assert.deepStrictEqual(Frame.decodeSingle(cluster, unknown), dropped("UndecodableMessage"))
-  })
 })

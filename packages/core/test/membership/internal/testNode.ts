@@ -90,7 +90,7 @@ export class TestNode<M extends MembershipMachine> extends Support.Harness {
 
   /** Sends a request to the node, and returns the node's response. */
   ask(message: Message, from: Address = addressOf(99)): Message | undefined {
-    return this.step(() => this.machine.respond?.(Support.senderAt(from), message as MembershipMessage, Infinity))
+    return this.step(() => this.machine.respond?.(Support.senderAt(from), message as MembershipMessage))
   }
 
   /** Responds to a request from the node. */

@@ -8,23 +8,15 @@ const here = Address.fromStringUnsafe("10.0.0.1:7946")
 const peer = Address.fromStringUnsafe("10.0.0.2:7946")
 const elsewhere = Address.fromStringUnsafe("192.0.2.1:40000")
 const maxSize = 1400
-const small = encodeMessage({ _tag: "Ack", nonce: 1 })
 
-/** A network that loses datagrams above `mtu` bytes. Streams work as long as `streams` is true. */
+/** A network that loses datagrams above `mtu` bytes. */
 class Network {
   mtu = maxSize
-  streams = true
   /** The address from which the peer sends its acks. */
   source = peer
   readonly probes: Array<number> = []
-  readonly tunneled: Array<Uint8Array> = []
-  readonly context = new Harness({ address: here, maxRequestSize: 65_536 })
-  readonly paths = new Paths(this.context, {
-    address: here,
-    maxDatagramSize: maxSize,
-    maxRequestSize: 65_536,
-    nameOf: (address) => address
-  })
+  readonly context = new Harness({ address: here })
+  readonly paths = new Paths(this.context, { maxDatagramSize: maxSize, nameOf: (address) => address })
 
   constructor() {
     this.context.onStep = () => this.carry()
@@ -40,20 +32,21 @@ class Network {
 
   carry(): void {
     const { context, paths } = this
-    if (paths.hasTunnels) paths.openTunnels(() => [])
-    while (context.sent.length + context.requests.length > 0) {
+    while (context.sent.length > 0) {
       for (const { message } of context.sent.splice(0)) {
         const size = assemble(0, [encodeMessage(message)]).length
         this.probes.push(size)
         assert(message._tag === "PathProbe")
         if (size <= this.mtu) paths.receive(this.source, { _tag: "PathAck", sender: peer, nonce: message.nonce })
       }
-      for (const { message, onResponse } of context.requests.splice(0)) {
-        assert(message._tag === "Tunnel")
-        if (this.streams) this.tunneled.push(message.messages)
-        onResponse(this.streams ? { ...message, sender: peer } : undefined, "")
-      }
     }
+  }
+
+  /** Simulates a frame that travels over a connection, and the answer of the peer. */
+  bypass(): void {
+    this.paths.bypassed(peer)
+    this.carry()
+    this.paths.peerBypassed(peer, true)
   }
 
   advance(millis: number): void {
@@ -90,21 +83,20 @@ describe("Paths", () => {
     assert.strictEqual(network.paths.limit(peer), Infinity)
   })
 
-  it("if no datagram reaches a peer, logs one warning and uses streams until datagrams arrive again", () => {
+  it("if no datagram reaches a peer, logs one warning and uses connections until datagrams arrive again", () => {
     const network = new Network()
     network.mtu = 0
     network.silence()
     assert.strictEqual(network.paths.limit(peer), 0)
     for (let i = 0; i < 3; i++) {
-      network.paths.tunnel(peer, "swim", small)
+      network.bypass()
       network.advance(1000)
     }
-    assert.deepStrictEqual(network.tunneled, [small, small, small])
     assert.strictEqual(network.logs.length, 1)
     assert.include(network.logs[0], "UDP port 7946")
     network.mtu = maxSize
     network.advance(60_000)
-    network.paths.tunnel(peer, "swim", small)
+    network.bypass()
     network.advance(1000)
     assert.strictEqual(network.paths.limit(peer), Infinity)
     assert.strictEqual(network.logs.length, 2)
@@ -116,7 +108,7 @@ describe("Paths", () => {
     network.silence()
     assert.strictEqual(network.paths.limit(peer), 0)
     network.mtu = maxSize
-    network.paths.tunnel(peer, "swim", small)
+    network.bypass()
     network.advance(1000)
     assert.strictEqual(network.paths.limit(peer), Infinity)
     assert.deepStrictEqual(network.logs, [])
@@ -146,16 +138,16 @@ describe("Paths", () => {
     assert.isUndefined(network.paths.probeFor(peer, 100))
   })
 
-  it("uses datagrams again if streams cannot reach the peer either", () => {
+  it("uses datagrams again if connections cannot reach the peer either", () => {
     const network = new Network()
     network.mtu = 0
-    network.streams = false
     network.silence()
-    network.paths.tunnel(peer, "swim", small)
+    network.paths.bypassed(peer)
+    network.paths.connectionFailed(peer)
     network.advance(100)
     assert.strictEqual(network.paths.limit(peer), Infinity)
     assert.deepStrictEqual(network.logs, [])
-    // the node does not try streams again immediately
+    // the node does not try connections again immediately
     const { length } = network.probes
     network.paths.probed(peer)
     network.advance(400)
@@ -170,24 +162,5 @@ describe("Paths", () => {
     network.source = elsewhere
     network.silence()
     assert.strictEqual(network.paths.senders.advertised(elsewhere), peer)
-    const end = Address.fromStringUnsafe("192.0.2.1:50000")
-    assert.strictEqual(network.paths.senders.ofStream(end, peer), peer)
-    const stranger = Address.fromStringUnsafe("192.0.2.7:50000")
-    assert.strictEqual(network.paths.senders.ofStream(stranger, peer), stranger)
-  })
-
-  it("limits the bytes queued for each peer, and does not let one protocol block another", () => {
-    const network = new Network()
-    network.mtu = 0
-    network.silence()
-    const large = new Uint8Array(1300)
-    for (let i = 0; i < 1000; i++) network.paths.tunnel(peer, "topics", large)
-    network.paths.tunnel(peer, "swim", small)
-    network.carry()
-    assert.isTrue(network.tunneled.some((messages) => messages.length === small.length))
-    network.advance(10_000)
-    const sent = network.tunneled.reduce((sum, messages) => sum + messages.length, 0)
-    assert.isAtMost(sent, 4 * 65_536)
-    assert.isAtLeast(sent, 3 * 65_536)
   })
 })

@@ -16,11 +16,4 @@ describe("the quota of a member", () => {
     limits.end()
     assert.isTrue(limits.allowsMember(member, 1000, 1000))
   })
-
-  it("limits the streams of each host separately", () => {
-    const limits = new ResponseLimits()
-    assert.isTrue(limits.allowsStream("a", 30, 64 * mebibyte, 0))
-    assert.isFalse(limits.allowsStream("a", 30, 31, 0))
-    assert.isTrue(limits.allowsStream("b", 30, 31, 0))
-  })
 })
