@@ -14,6 +14,7 @@ import * as Identity from "../../src/Identity.ts"
 import { binary } from "../../src/internal/base/binary.ts"
 import { toUtf8 } from "../../src/internal/base/bytes.ts"
 import { type Content, hashId } from "../../src/internal/broadcast/contentId.ts"
+import { RecordType } from "../../src/internal/link/records.ts"
 import { packEntries } from "../../src/internal/reconciliation/messages.ts"
 import { packBatch, packEntry, packRecord, type VersionedValue } from "../../src/internal/replication/encoding.ts"
 import { signBatch, signEntries } from "../../src/internal/replication/signedWrites.ts"
@@ -27,7 +28,8 @@ import type { Signatures } from "../../src/Signatures.ts"
 import * as Swim from "../../src/Swim.ts"
 import * as Topic from "../../src/Topic.ts"
 import { Transport } from "../../src/Transport.ts"
-import { assemble, clusterHash, encode, encodeMessage, type Message } from "../support/wire.ts"
+import { clusterHash, encode, encodeMessage, type Message } from "../support/wire.ts"
+import { connectAs } from "./impostor.ts"
 
 const texts = { key: Schema.String, value: Schema.String }
 
@@ -49,7 +51,7 @@ const authority = privateKeyOf("authority")
 export const publicKeyOf = (name: string) => now(Identity.publicKeyOf(privateKeyOf(name)))
 export const revocationOf = (name: string) => now(Identity.revocation({ authority, publicKey: publicKeyOf(name) }))
 
-const identities = {
+export const identities = {
   "no identities": () => Layer.empty,
   "new keys": () => Identity.layer(),
   "fixed keys": (name: string) => Identity.layer({ privateKey: privateKeyOf(name) }),
@@ -97,13 +99,16 @@ const makeTools = (sim: Sim, edges: Edges) => {
   const transfer = Effect.fnUntraced(
     function*(key: Uint8Array, entry: VersionedValue, sender: string = "n3", collection: string = "Flags") {
       const request = { _tag: "TransferEntries", entries: packEntries([packEntry(key, packRecord(entry))]) } as const
-      const claimed = sim.nodes.find(({ id }) => id === sender)!
-      const bytes = assemble(clusterHash("default"), [
-        encodeMessage({ _tag: "AnswerLimit", bytes: 65_536, id: sender, address: claimed.address }),
-        encodeMessage({ _tag: "ReconcileRequest", collection, request })
-      ])
-      for (const { address } of victims()) {
-        yield* sim.on("n3", Effect.ignore(edges.get("n3")!.transport.exchange(address, bytes)))
+      const as = sim.nodes.find(({ id }) => id === sender)!
+      const bytes = encodeMessage({ _tag: "ReconcileRequest", collection, request }).slice()
+      const { identity, transport } = edges.get("n3")!
+      for (const to of victims()) {
+        const exchange = Effect.gen(function*() {
+          const connection = yield* connectAs(transport, { as, to, purpose: "bulk", signer: identity?.signer })
+          connection.send(RecordType.Request, bytes)
+          yield* connection.read(Infinity)
+        })
+        yield* sim.on("n3", Effect.ignore(Effect.scoped(exchange)))
       }
     }
   )
