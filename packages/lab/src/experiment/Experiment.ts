@@ -530,7 +530,7 @@ class Laboratory<M extends Machine> implements Experiment<M> {
     this.#transmit(() => {
       let response: Message | undefined
       this.step(to, (machine) => {
-        response = machine.respond?.(this.#senders[from]!, message, Infinity)
+        response = machine.respond?.(this.#senders[from]!, message)
       })
       respond(response)
     })
