@@ -30,13 +30,6 @@ interface Client {
   readonly parser: RpcSerialization.Parser
 }
 
-/** Removes the requests that were interrupted while they waited for their write. */
-const withoutInterrupted = (messages: ReadonlyArray<FromClientEncoded>): ReadonlyArray<FromClientEncoded> => {
-  if (!messages.some(({ _tag }) => _tag === "Interrupt")) return messages
-  const interrupted = new Set(messages.flatMap((message) => message._tag === "Interrupt" ? [message.requestId] : []))
-  return messages.filter((message) => message._tag !== "Request" || !interrupted.has(message.id))
-}
-
 const withCaller = (message: FromClientEncoded, caller: string): FromClientEncoded => {
   if (message._tag !== "Request") return message
   const others = message.headers.filter(([name]) => name.toLowerCase() !== callerHeader)
@@ -64,7 +57,7 @@ export const make = (endpoint: string) =>
     const receive = (id: number, { connection, parser }: Client, bytes: Uint8Array) => {
       const caller = connection.remote!.id
       try {
-        const messages = withoutInterrupted(parser.decode(bytes) as ReadonlyArray<FromClientEncoded>)
+        const messages = parser.decode(bytes) as ReadonlyArray<FromClientEncoded>
         return Effect.forEach(messages, (message) => onRequest(id, withCaller(message, caller)), { discard: true })
       } catch (cause) {
         connection.reset(ended("it has sent an invalid request"))
