@@ -4,6 +4,8 @@
  *
  * @since 0.1.0
  */
+export { Writer } from "./internal/base/bytes.ts"
+export { codecOf } from "./internal/base/codec.ts"
 export { Incarnation, NodeId } from "./internal/base/fields.ts"
 export {
   addressHash,
@@ -15,6 +17,7 @@ export {
   recipientHash,
   refusalOf
 } from "./internal/base/frame.ts"
+export { HandshakeLimit } from "./internal/base/handshakeLimit.ts"
 export type {
   Counter,
   LiveMembers,
@@ -31,7 +34,7 @@ export { hashId } from "./internal/broadcast/contentId.ts"
 export { packIds, Rumor, rumorIdSize } from "./internal/broadcast/messages.ts"
 export { SignedRumors } from "./internal/broadcast/signedRumors.ts"
 export { combine, type SpreadReport } from "./internal/broadcast/spreadReport.ts"
-export { MemberList } from "./internal/link/memberList.ts"
+export { HandshakeMessage } from "./internal/link/handshakeMessages.ts"
 export { type LinkRecord, recordHeader, RecordReader, RecordType } from "./internal/link/records.ts"
 export { ResponseLimits } from "./internal/link/responseLimits.ts"
 export { Admission } from "./internal/membership/admission.ts"
@@ -62,6 +65,7 @@ export { summarySize, timeSize } from "./internal/replication/messages.ts"
 export { signBatch, signEntries } from "./internal/replication/signedWrites.ts"
 export { replicaId } from "./internal/replication/versionVector.ts"
 export { Proofs } from "./internal/security/proofs.ts"
+export { Signer } from "./internal/security/signer.ts"
 export {
   decode,
   decodeMessage,

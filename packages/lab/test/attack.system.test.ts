@@ -7,6 +7,7 @@ import { publishAs, writeAs } from "../src/attack/forgery.ts"
 import { type Result, type Setting, settings, violations } from "../src/attack/model.ts"
 import { figuresOf } from "../src/attack/report.ts"
 import { run } from "../src/attack/scenario.ts"
+import { withoutSignatureCheck } from "../src/attack/withoutDefences.ts"
 import { runCommand } from "./runCommand.ts"
 
 const isScale = process.env.TEST_SCALE === "true"
@@ -22,13 +23,28 @@ describe("pnpm lab attack", () => {
     }))
 
   const frames = isScale ? 1_000_000 : 2000
-  for (const setting of isScale ? settings.filter((each) => each !== "defencesOff") : ["outsider"] as const) {
+  for (const setting of settings.filter((each) => each !== "defencesOff")) {
     it(`meets the bounds for ${frames} mutated frames in the setting ${setting}`, () => {
       const result = observe("mutated-frames", { setting, seed: "test", frames })
       assert.isAbove(result.bytesSent, 10 * frames)
       assert.deepStrictEqual(violations({ ...claim, failsIn: [] }, setting, result), [])
     })
   }
+
+  it.each([
+    ["metadata", "member"],
+    ["leaves", "member"],
+    ["messages", "rumor"],
+    ["writes", "write accounts"],
+    ["deletes", "write accounts"],
+    ["filled-map", "write accounts"],
+    ["false-answers", "link opener"],
+    ["future-clocks", "link opener"],
+    ["mutated-frames", "member"]
+  ])("reports harm from %s if nodes accept any signature for the purpose '%s'", (name, purpose) => {
+    const trial = { setting: "identities", seed: "test", frames: 5000 } as const
+    assert.isAbove(withoutSignatureCheck(purpose, () => observe(name, trial)).harm, 0)
+  })
 
   it("signs forgeries so that nodes accept them under the attacker's own name", () => {
     const plan = againstMap("", (attacker, now) => {
@@ -39,10 +55,11 @@ describe("pnpm lab attack", () => {
     assert.deepStrictEqual(damage, { members: 0, entries: keys.length, messages: 1 })
   })
 
-  it("does not hold if a bound is missed or an attack is skipped", () => {
-    const harmless = { harm: 0, effect: "none", bytesSent: 10, bytesReturned: 10 }
+  it("does not hold if a bound is missed", () => {
+    const damage = { members: 0, entries: 0, messages: 0 }
+    const harmless = { harm: 0, effect: "none", bytesSent: 10, bytesReturned: 10, damage, viewChanges: 0, defects: 0 }
     const holds = (setting: Setting, result: Partial<Result>) =>
-      figuresOf([{ claim, setting, result: { ...harmless, ...result } }], []).holds
+      figuresOf([{ claim, setting, result: { ...harmless, ...result } }]).holds
     assert.isTrue(holds("outsider", {}))
     assert.isTrue(holds("member", { harm: 1 }))
     assert.isFalse(holds("defencesOff", {}))
@@ -52,6 +69,5 @@ describe("pnpm lab attack", () => {
     assert.isFalse(holds("outsider", { viewChanges: 1 }))
     assert.isFalse(holds("member", { defects: 1 }))
     assert.isFalse(holds("identities", { damage: { members: 0, entries: 1, messages: 0 } }))
-    assert.isFalse(figuresOf([], [{ attack: "slow-streams", reason: "no namespace" }]).holds)
   })
 })

@@ -12,6 +12,7 @@ import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import type * as Scope from "effect/Scope"
+import { connect, connectAs, helloOf, toRecord } from "../src/attack/client.ts"
 import { type Defence, withoutDefences } from "../src/attack/withoutDefences.ts"
 
 const cluster = Wire.clusterHash("default")
@@ -55,11 +56,13 @@ for (const [title, layer] of Object.entries(protocols)) {
         })))
 
   const join = (self: typeof Wire.Alive.Type) =>
-    Wire.encode(
-      cluster,
-      title === "ClusterBus"
-        ? { _tag: "Meet", self }
-        : { _tag: "SyncRequest", id: self.id, address: self.address, table: 0, updates: [self] }
+    toRecord(
+      "Request",
+      Wire.encodeMessage(
+        title === "ClusterBus"
+          ? { _tag: "Meet", self }
+          : { _tag: "SyncRequest", id: self.id, address: self.address, table: 0, updates: [self] }
+      )
     )
 
   describe(`${title} without keys`, () => {
@@ -74,7 +77,8 @@ for (const [title, layer] of Object.entries(protocols)) {
         for (let i = 0; i < 10; i++) {
           const fake = alive(`fake${i}`, addressOf(2))
           for (const { send } of [transport, forger.transport]) send(target, Wire.encode(cluster, fake))
-          yield* Effect.ignore(transport.exchange(target, join(fake)))
+          const { write } = yield* connectAs(transport, fake, { id: "n0", address: target })
+          yield* write(join(fake))
         }
         yield* sim.advance("50 seconds")
         const members = (yield* sim.members("n0")).map(({ id, status }) => `${id} ${status}`)
@@ -109,19 +113,42 @@ for (const [title, layer] of Object.entries(protocols)) {
       assert.isTrue(run(["names"], isStolen))
     })
 
-    it("sends a stranger no more bytes than it has sent, even if it uses the name of a member", () => {
+    it("sends a stranger no more bytes than it has sent", () => {
       const amplification = Effect.fnUntraced(function*(sim: Simulation.Simulation) {
         const { received, transport } = yield* makeHost(sim, addressOf(1))
         const target = sim.nodes[0]!.address
-        const request = join(alive("n1", sim.nodes[1]!.address))
-        const response = yield* transport.exchange(target, request)
         const probe = Wire.encode(cluster, { _tag: "PathProbe", sender: Address.fromStringUnsafe("a:1"), nonce: 0 })
         transport.send(target, probe)
         yield* sim.advance("5 seconds")
-        return [response.length / request.length, received.reduce((sum, size) => sum + size, 0) / probe.length]
+        return received.reduce((sum, size) => sum + size, 0) / probe.length
       })
-      assert.isAtMost(Math.max(...run([], amplification)), 1)
-      assert.isAbove(Math.min(...run(["responses"], amplification)), 1)
+      assert.isAtMost(run([], amplification), 1)
+      assert.isAbove(run(["responses"], amplification), 1)
+    })
+
+    it("answers a request in the name of a member only after the host has repeated the challenge", () => {
+      const amplification = (repeats: boolean) =>
+        run(
+          [],
+          Effect.fnUntraced(function*(sim) {
+            const { transport } = yield* makeHost(sim, addressOf(1))
+            const { address } = sim.nodes[0]!
+            const member = alive("n1", sim.nodes[1]!.address)
+            const { read, write } = yield* repeats
+              ? connectAs(transport, member, { id: "n0", address })
+              : connect(transport, address)
+            if (!repeats) yield* write(toRecord("Handshake", helloOf(member, "n0")))
+            yield* write(join(member))
+            let received = 0
+            yield* Effect.forkScoped(
+              Effect.ignore(Effect.forever(Effect.map(read, ({ length }) => received += length)))
+            )
+            yield* sim.advance("1 second")
+            return received / (helloOf(member, "n0").length + join(member).length)
+          })
+        )
+      assert.isAtMost(amplification(false), 1)
+      assert.isAbove(amplification(true), 1)
     })
 
     it("admits a node that no datagram reaches", () => {

@@ -3,16 +3,17 @@
  * member, it also seals messages with the cluster key, and signs with its own certified key.
  */
 import * as Address from "@effect-gossip/core/Address"
-import { Identity } from "@effect-gossip/core/Identity"
 import * as Wire from "@effect-gossip/core/testing"
-import { Effect, FiberSet } from "effect"
-import { captured, type Cluster } from "./cluster.ts"
-import { attackerTransports, identity } from "./defences.ts"
+import * as Interceptor from "@effect-gossip/testkit/Interceptor"
+import { Effect, FiberSet, type Scope } from "effect"
+import { type Caller, clusterHash, connect, connectAs, toRecord } from "./client.ts"
+import { captured, type Cluster, honest } from "./cluster.ts"
+import { attackerTransports, falseSigner, signerOf } from "./defences.ts"
 import { isMember } from "./model.ts"
-import type { Packet } from "./tap.ts"
+import { bytesOf, type Packet } from "./tap.ts"
 
-export const clusterName = "default"
-export const clusterHash = Wire.clusterHash(clusterName)
+const messagesOf = ({ bytes, kind }: Packet): ReadonlyArray<Wire.Message> =>
+  (kind === "Request" || kind === "Response" ? Wire.decodeMessages(bytes, 0) : Wire.decode(clusterHash, bytes)).messages
 
 const confirmAll = (nonce: number): Wire.Message => ({ _tag: "Verified", nonce, known: 0xffff_ffff })
 
@@ -26,29 +27,60 @@ export const makeAttacker = Effect.fnUntraced(function*(cluster: Cluster) {
   const fork = yield* FiberSet.makeRuntime()
   let bytesSent = 0
   let source = address
-  const plain: typeof socket = {
-    ...socket,
-    send: (to, bytes) => {
-      bytesSent += bytes.length
-      return source === address ? socket.send(to, bytes) : void wire.inject(source, to, bytes)
+  const plain = Interceptor.transport(
+    {
+      ...socket,
+      send: (to, bytes) => source === address ? socket.send(to, bytes) : void wire.inject(source, to, bytes)
     },
-    exchange: (to, bytes) => {
-      bytesSent += bytes.length
-      return socket.exchange(to, bytes)
+    (packet) => {
+      bytesSent += bytesOf({ ...packet, from: source }).length
+      return packet.bytes
+    }
+  )
+  const transports = yield* attackerTransports(setting, plain)
+  const memberAddress = isMember(setting) ? cluster.addressOf(captured) : address
+
+  const signer = setting === "identities" ? yield* signerOf(captured) : undefined
+  const falseSigners = new Map<string, Wire.Signer>()
+  for (const name of signer === undefined ? [] : honest) falseSigners.set(name, yield* falseSigner(captured, name))
+  const signersAs = (name: string) => [signer, falseSigners.get(name)].filter((each) => each !== undefined)
+
+  /** Opens a connection in the background, and closes it after `millis`. */
+  const hold = <A, E>(open: Effect.Effect<A, E, Scope.Scope>, millis = 200): void =>
+    void fork(open.pipe(Effect.andThen(Effect.sleep(millis)), Effect.scoped, Effect.ignore))
+
+  const callersAs = (id: string): ReadonlyArray<Caller> =>
+    id === captured
+      ? [{ id, address: memberAddress, signer }]
+      : [undefined, ...signersAs(id)].map((signer) => ({ id, address: cluster.addressOf(id), signer }))
+
+  /** The records of one instant share their connections, because handshakes are slow. */
+  const batches = new Map<string, { readonly at: number; readonly records: Array<Uint8Array> }>()
+  const sendRecord = (id: string, to: Address.Address, record: Uint8Array): void => {
+    const batch = batches.get(`${id} ${to}`)
+    if (batch?.at === sim.now()) return void batch.records.push(record)
+    const records = [record]
+    batches.set(`${id} ${to}`, { at: sim.now(), records })
+    const peer = { id: sim.nodes.find((node) => node.address === to)!.name, address: to }
+    for (const transport of transports) {
+      for (const caller of callersAs(id)) {
+        hold(Effect.flatMap(connectAs(transport, caller, peer), ({ write }) => Effect.forEach(records, write)))
+      }
     }
   }
-  const transports = yield* attackerTransports(setting, plain)
 
-  const transmit = (transport: typeof socket, { bytes, from, kind, to }: Packet): void => {
-    if (kind !== "datagram") return void fork(Effect.ignore(transport.exchange(to, bytes)))
+  const sendDatagram = (transport: typeof socket, { bytes, from, to }: Packet): void => {
     source = from
     transport.send(to, bytes)
     source = address
   }
-  const sendFrame = (packet: Packet): void => transports.forEach((transport) => transmit(transport, packet))
+  const sendFrame = (packet: Packet): void =>
+    packet.kind === "Datagram"
+      ? transports.forEach((transport) => sendDatagram(transport, packet))
+      : sendRecord(captured, packet.to, bytesOf(packet))
   const send = (from: Address.Address, to: Address.Address, messages: ReadonlyArray<Wire.Message>): void => {
     const bytes = Wire.assemble(clusterHash, messages.map((message) => Wire.encodeMessage(message).slice()))
-    sendFrame({ kind: "datagram", from, to, bytes })
+    sendFrame({ kind: "Datagram", from, to, bytes })
   }
 
   let isActive = true
@@ -60,7 +92,6 @@ export const makeAttacker = Effect.fnUntraced(function*(cluster: Cluster) {
     }
   })
 
-  const memberAddress = isMember(setting) ? cluster.addressOf(captured) : address
   // confirm all fake members on behalf of the captured member, before its unmodified node can deny them
   frames.onReceived = ({ bytes, from, to }) => {
     for (const message of isActive && to === memberAddress ? Wire.decode(clusterHash, bytes).messages : []) {
@@ -74,13 +105,19 @@ export const makeAttacker = Effect.fnUntraced(function*(cluster: Cluster) {
   return {
     address,
     memberAddress,
-    signer: setting === "identities" ? (yield* Effect.provide(Identity, identity(captured))).signer : undefined,
+    signer,
+    /** Returns the ways to sign as a member: with the attacker's own key, and falsely with the key of this member. */
+    signersAs,
     bytesSent: () => bytesSent,
     overheard,
-    overheardMessages: () => overheard().flatMap(({ bytes }) => Wire.decode(clusterHash, bytes).messages),
+    overheardMessages: () => overheard().flatMap(messagesOf),
     /** Sends bytes as they are, without sealing them. */
-    sendRaw: (packet: Packet) => transmit(plain, packet),
-    /** Sends a frame, with a seal if the cluster has keys. */
+    sendRaw: (packet: Packet): void => {
+      if (packet.kind === "Datagram") return sendDatagram(plain, packet)
+      bytesSent += packet.bytes.length
+      hold(Effect.flatMap(connect(socket, packet.to), ({ write }) => write(packet.bytes)))
+    },
+    /** Sends a datagram or a record, with a seal if the cluster has keys. */
     sendFrame,
     send,
     /** Sends a datagram to each honest node, from the address of a member. */
@@ -93,20 +130,14 @@ export const makeAttacker = Effect.fnUntraced(function*(cluster: Cluster) {
     /** Sends a datagram to each honest node, from the attacker's own address. */
     announce: (messages: ReadonlyArray<Wire.Message>): void =>
       cluster.running.forEach((name) => send(address, cluster.addressOf(name), messages)),
-    /** Sends a request over a stream. */
-    ask: (name: string, message: Wire.Message): void =>
-      sendFrame({
-        kind: "request",
-        from: address,
-        to: cluster.addressOf(name),
-        bytes: Wire.encode(clusterHash, message)
-      }),
-    /** Sends a request over a stream, posing as the member `id`. */
-    askAs: (id: string, name: string, message: Wire.Message): void => {
-      const prefix = { _tag: "AnswerLimit", bytes: 65_536, id, address: cluster.addressOf(id) } as const
-      const bytes = Wire.assemble(clusterHash, [prefix, message].map(Wire.encodeMessage))
-      sendFrame({ kind: "request", from: address, to: cluster.addressOf(name), bytes })
-    },
+    /** Sends a request over a connection, posing as the member `id`. */
+    askAs: (id: string, name: string, message: Wire.Message): void =>
+      sendRecord(id, cluster.addressOf(name), toRecord("Request", Wire.encodeMessage(message))),
+    /** Sends a frame over a connection, posing as the member `id`. */
+    tellAs: (id: string, name: string, message: Wire.Message): void =>
+      sendRecord(id, cluster.addressOf(name), toRecord("Frame", Wire.encode(clusterHash, message))),
+    /** Opens a connection, and stays silent for a minute. A member finishes the handshake of the seal first. */
+    stall: (to: Address.Address): void => hold(connect(transports[0]!, to), 60_000),
     /** Stops answering probes. */
     stop: () => void (isActive = false)
   }

@@ -1,14 +1,13 @@
 /** `pnpm lab attack`: checks that each attack succeeds without its defence, and fails with it. */
-import { Effect, Result } from "effect"
+import { Effect } from "effect"
 import { Command } from "effect/cli"
 import { int, json, oneOf, print, seed, several, threads } from "../flags.ts"
 import * as Pool from "../pool.ts"
 import { attacks } from "./attacks.ts"
 import { settings } from "./model.ts"
-import { figuresOf, type Run, type Skipped, textOf } from "./report.ts"
-import { runSlowStreams, slowStreams } from "./slowStreams.ts"
+import { figuresOf, type Run, textOf } from "./report.ts"
 
-const names = [...attacks, slowStreams].map(({ name }) => name)
+const names = attacks.map(({ name }) => name)
 
 const command = Command.make(
   "attack",
@@ -27,18 +26,7 @@ const command = Command.make(
       { threads, unit: "clusters" }
     )
     const runs: Array<Run> = chosen.map((run, index) => ({ ...run, result: results[index]! }))
-    const skipped: Array<Skipped> = []
-    // this attack measures real time, so it runs after the simulations
-    if (only.includes(slowStreams.name)) {
-      const real = yield* Effect.result(runSlowStreams(settings))
-      if (Result.isSuccess(real)) {
-        runs.push(...settings.map((setting, index) => ({ claim: slowStreams, setting, result: real.success[index]! })))
-      } else {
-        const reason = `it needs Linux with user namespaces, \`unshare\` and \`ip\` (${real.failure.problem})`
-        skipped.push({ attack: slowStreams.name, reason })
-      }
-    }
-    const figures = figuresOf(runs, skipped)
+    const figures = figuresOf(runs)
     yield* print(textOf(runs, figures), { seed, frames, ...figures }, json)
   })
 ).pipe(
@@ -51,10 +39,9 @@ const command = Command.make(
     identities, member  the same, but all members have certified identities
 
   The cost is the number of bytes that the attacker sends. With --json, "holds" is
-  true only if all chosen attacks have run and have met their bounds.
+  true only if all chosen attacks have met their bounds.
 
-  slow-streams uses loopback in a network namespace of its own. All other attacks
-  run in the simulator.`),
+  All attacks run in the simulator.`),
   Command.withShortDescription("Attacks against a cluster, with and without its defences"),
   Command.withExamples([
     { command: "lab attack --only takeover", description: "One attack" },

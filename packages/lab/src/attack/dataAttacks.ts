@@ -36,7 +36,7 @@ export const againstMap =
   (cluster, attacker) =>
     Effect.succeed({
       strike: Effect.fnUntraced(function*() {
-        // nodes answer stream requests only from members, so a stranger tries to join first
+        // nodes answer requests only from members, so a stranger tries to join first
         if (!isMember(cluster.setting)) {
           attacker.announce([alive({ id: captured, address: attacker.address, incarnation: yield* wallClock })])
           yield* cluster.sim.advance("100 millis")
@@ -109,6 +109,7 @@ const futureClocks: Attack = {
           for (const to of [writer, honest.at(-1)!]) {
             for (const from of [...honest, captured]) {
               attacker.send(cluster.addressOf(from), cluster.addressOf(to), [summary])
+              attacker.tellAs(from, to, summary)
             }
           }
           writeAs(attacker, captured, clock, keys.slice(-2), "0")

@@ -10,7 +10,7 @@ import { hasKeys, isMember, type Setting } from "./model.ts"
 const keyOf = (owner: string) => Redacted.make(btoa(owner.padEnd(32)))
 
 /** The identity of a node, with a certificate for its name. */
-export const identity = (name: string) =>
+const identity = (name: string) =>
   Layer.unwrap(Effect.gen(function*() {
     const [authority, privateKey] = [keyOf("authority"), keyOf(name)]
     return Identity.layer({
@@ -20,6 +20,15 @@ export const identity = (name: string) =>
       requireCertificates: true
     })
   })).pipe(Layer.provide(NodeSignatures.layer))
+
+export const signerOf = (name: string) =>
+  Effect.map(Effect.provide(Identity.Identity, identity(name)), ({ signer }) => signer)
+
+/** Returns a signer that shows the public key and the certificate of the victim, but signs with the key of the forger. */
+export const falseSigner = Effect.fnUntraced(function*(forger: string, victim: string) {
+  const { certificate, publicKey } = yield* signerOf(victim)
+  return Object.assign(yield* signerOf(forger), { certificate, publicKey })
+})
 
 /** The layers between `Gossip.layer` and the transport. */
 export const defences = (setting: Setting, name: string) =>

@@ -1,12 +1,14 @@
 /**
  * Forges updates, rumors, writes and requests. With identities, each forgery has several forms. One form has no
- * signature, and one has a correct signature made with the attacker's own key.
+ * signature, one has a correct signature made with the attacker's own key, and one has the victim's key with a false
+ * signature.
  */
 import type { Member } from "@effect-gossip/core/Membership"
 import * as Wire from "@effect-gossip/core/testing"
 import { Schema } from "effect"
 import { toCodec } from "effect/encoding/SchemaBinary"
-import { type Attacker, clusterName } from "./attacker.ts"
+import type { Attacker } from "./attacker.ts"
+import { clusterName } from "./client.ts"
 import { Accounts, captured, honest, Orders, writer } from "./cluster.ts"
 
 // -----------------------------------------------------------------------------
@@ -23,14 +25,14 @@ export const subject = ({ address, id, incarnation }: Subject, raise = 0): Subje
 
 export const alive = (member: Subject) => ({ _tag: "Alive", ...subject(member), protocolVersion: 1 } as const)
 
-export const sign = ({ signer }: Attacker, update: Wire.MemberUpdate): Wire.MemberUpdate =>
+export const sign = ({ signer }: Pick<Attacker, "signer">, update: Wire.MemberUpdate): Wire.MemberUpdate =>
   signer === undefined ? update : Wire.signUpdate({ signer, cluster: clusterName }, update)
 
-export const sync = ({ ask, memberAddress }: Attacker, to: string, updates: ReadonlyArray<Wire.MemberUpdate>): void =>
-  ask(to, { _tag: "SyncRequest", id: captured, address: memberAddress, table: 0, updates })
+export const sync = ({ askAs, memberAddress }: Attacker, to: string, updates: ReadonlyArray<Wire.MemberUpdate>): void =>
+  askAs(captured, to, { _tag: "SyncRequest", id: captured, address: memberAddress, table: 0, updates })
 
 /**
- * Returns a function that sends updates by gossip and by a sync. With identities, a third form of each update copies
+ * Returns a function that sends updates by gossip and by a sync. With identities, a further form of each update copies
  * the key and the signature from a genuine record of that member.
  */
 export const forger = (attacker: Attacker) => {
@@ -40,7 +42,7 @@ export const forger = (attacker: Attacker) => {
   return (updates: ReadonlyArray<Wire.MemberUpdate>): void => {
     const forms = attacker.signer === undefined ? updates : updates.flatMap((update) => [
       update,
-      sign(attacker, update),
+      ...attacker.signersAs("from" in update ? update.from : update.id).map((signer) => sign({ signer }, update)),
       { ...genuine.findLast(({ id }) => id === update.id), ...update }
     ])
     // send updates about the attacker's address from that address, because no honest member would confirm them
@@ -62,7 +64,8 @@ const encodeSync = Schema.encodeSync(toCodec(Schema.String))
 
 export const encodeText = (text: string): Uint8Array => encodeSync(text).slice()
 
-const proofsAs = ({ signer }: Attacker, name: string) => signer && new Wire.Proofs(signer, clusterName, name)
+const proofsAs = ({ signersAs }: Attacker, name: string) =>
+  signersAs(name).map((signer) => new Wire.Proofs(signer, clusterName, name))
 
 const rumor = (topic: string, origin: string, publishedAt: number, payload: Uint8Array): Wire.Rumor => {
   const content = { topic, origin, publishedAt, strategy, payload }
@@ -72,11 +75,11 @@ const rumor = (topic: string, origin: string, publishedAt: number, payload: Uint
 export const publishAs = (attacker: Attacker, origin: string, now: number, text: string): void => {
   const plain = rumor(Orders.key, origin, now, encodeText(text))
   attacker.tell([plain])
-  const proofs = proofsAs(attacker, origin)
-  if (proofs === undefined) return
-  const signed = new Wire.SignedRumors(proofs, 1)
-  signed.add(plain)
-  attacker.tell(signed.take().map((content) => ({ ...content, _tag: "Rumor" })))
+  for (const proofs of proofsAs(attacker, origin)) {
+    const signed = new Wire.SignedRumors(proofs, 1)
+    signed.add(plain)
+    attacker.tell(signed.take().map((content) => ({ ...content, _tag: "Rumor" })))
+  }
 }
 
 export interface Entry {
@@ -112,13 +115,13 @@ export const writeAs = (
     attacker.tell([rumor(`replica:${Accounts.key}`, origin, millis, payload)], [to])
   spread(batch)
   transfer(attacker, to, entries)
-  const proofs = proofsAs(attacker, origin)
-  if (proofs === undefined) return
-  const signed = Wire.signEntries(proofs, Accounts.key, entries)
-  spread(Wire.signBatch(proofs, Accounts.key, origin, batch))
-  transfer(
-    attacker,
-    to,
-    entries.map(({ key, versioned }, i) => ({ key, versioned: { ...versioned, proof: signed[i] } }))
-  )
+  for (const proofs of proofsAs(attacker, origin)) {
+    const signed = Wire.signEntries(proofs, Accounts.key, entries)
+    spread(Wire.signBatch(proofs, Accounts.key, origin, batch))
+    transfer(
+      attacker,
+      to,
+      entries.map(({ key, versioned }, i) => ({ key, versioned: { ...versioned, proof: signed[i] } }))
+    )
+  }
 }

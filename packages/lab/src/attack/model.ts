@@ -52,17 +52,16 @@ export interface Result extends Outcome {
   readonly bytesSent: number
   /** Bytes that the nodes have sent to hosts outside of the cluster. */
   readonly bytesReturned: number
-  /** Absent for an attack on real sockets, as are the next two fields. */
-  readonly damage?: Damage
+  readonly damage: Damage
   /** Membership events about nodes that the scenario has not stopped, including suspicions. */
-  readonly viewChanges?: number
+  readonly viewChanges: number
   /** Restarts of honest nodes after a defect. */
-  readonly defects?: number
+  readonly defects: number
 }
 
 /** Returns the expectations that a run has not met. */
 export const violations = (claim: Claim, setting: Setting, result: Result): ReadonlyArray<string> => {
-  const { bytesReturned, bytesSent, damage = {}, defects = 0, harm, viewChanges = 0 } = result
+  const { bytesReturned, bytesSent, damage, defects, harm, viewChanges } = result
   const isOutsider = setting === "outsider"
   const found: Array<string> = []
   if (harm === 0 && (setting === "defencesOff" || claim.succeedsIn?.includes(setting))) {

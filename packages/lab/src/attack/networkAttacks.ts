@@ -2,7 +2,8 @@
 import * as Address from "@effect-gossip/core/Address"
 import * as Wire from "@effect-gossip/core/testing"
 import { Effect, Random } from "effect"
-import { type Attacker, clusterHash } from "./attacker.ts"
+import type { Attacker } from "./attacker.ts"
+import { clusterHash } from "./client.ts"
 import { captured, type Cluster, honest, victim } from "./cluster.ts"
 import { alive, sign, strategy } from "./forgery.ts"
 import { isMember } from "./model.ts"
@@ -53,7 +54,7 @@ const amplification: Attack = {
       { _tag: "PathProbe", nonce: 0, sender: address },
       { _tag: "Verify", nonce: 0, members: [] }
     ]
-    const recorded = wire.sent.filter(({ kind }) => kind === "datagram")
+    const recorded = wire.sent.filter(({ kind }) => kind === "Datagram")
     const attempts = [
       () => attacker.tell([fake], [victim]),
       ...messages.map((message) => () => attacker.send(address, to, [message])),
@@ -69,7 +70,7 @@ const amplification: Attack = {
         const sent = attacker.bytesSent() - bytesBefore
         yield* sim.advance("1 second")
         // the third party accepts no connection, so only datagrams reach it
-        const reflected = wire.sent.slice(packetsBefore).filter(({ kind, to }) => kind === "datagram" && to === address)
+        const reflected = wire.sent.slice(packetsBefore).filter(({ kind, to }) => kind === "Datagram" && to === address)
           .reduce((sum, { bytes }) => sum + bytes.length, 0)
         if (reflected / sent > worst.reflected / worst.sent) worst = { sent, reflected }
       }),
@@ -91,17 +92,20 @@ const isJoin = (frame: Uint8Array): boolean =>
   Wire.refusalOf(clusterHash, frame, Wire.anyone) === undefined &&
   Wire.decode(clusterHash, frame).messages.every(({ _tag }) => joinTags.includes(_tag))
 
-const joinTags: ReadonlyArray<Wire.Tag> = ["AnswerLimit", "SyncRequest", "Verify", "Verified"]
+const joinTags: ReadonlyArray<Wire.Tag> = ["Verify", "Verified"]
+
+/** Counts false members, entries and messages. */
+const falseData = ({ damage }: Cluster): Omit<Plan, "strike"> => ({
+  harm: Effect.sync(() => damage.members + damage.entries + damage.messages),
+  effect: (count) => `${count} false members, entries or messages`,
+  isEvent: true
+})
 
 /**
- * Counts the frames that a node accepts although no member has just sent them to this node. A member can seal any
- * frame, so if the attacker is a member, this function counts only false members, entries and messages.
+ * Counts the datagrams that a node accepts although no member has just sent them to this node. Also counts the records
+ * with which a link layer answers a host outside of the cluster.
  */
-const acceptedFrames = ({ damage, frames, setting, sim }: Cluster, receiver?: Receiver): Omit<Plan, "strike"> => {
-  if (isMember(setting)) {
-    const harm = Effect.sync(() => damage.members + damage.entries + damage.messages)
-    return { harm, effect: (count) => `${count} false members, entries or messages`, isEvent: true }
-  }
+const acceptedFrames = ({ frames, sim }: Cluster, receiver?: Receiver): Omit<Plan, "strike"> => {
   const names = new Map(sim.nodes.map(({ address, name }) => [address, name]))
   let accepted = 0
   frames.onUnexpected = ({ bytes, to }) => {
@@ -111,27 +115,39 @@ const acceptedFrames = ({ damage, frames, setting, sim }: Cluster, receiver?: Re
       accepted++
     }
   }
-  return { harm: Effect.sync(() => accepted), effect: (count) => `${count} frames are accepted`, isEvent: true }
+  const hosts = new Set(sim.nodes.map(({ address }) => Address.parts(address).host))
+  const isAnswer = ({ kind, to }: Packet) => kind !== "Datagram" && !hosts.has(Address.parts(to).host)
+  let read = frames.sent.length
+  const harm = Effect.sync(() => {
+    accepted += frames.sent.slice(read).filter(isAnswer).length
+    read = frames.sent.length
+    return accepted
+  })
+  return { harm, effect: (count) => `${count} frames are accepted or answered`, isEvent: true }
 }
 
-/** Returns the datagrams and requests between honest nodes that the attacker has recorded. */
-const recording = ({ sim }: Cluster, packets: ReadonlyArray<Packet>): ReadonlyArray<Packet> => {
+/** Returns the recorded traffic between honest nodes. A member has single records, and others have whole connections. */
+const recording = ({ frames, setting, sim, wire }: Cluster): ReadonlyArray<Packet> => {
+  const packets = isMember(setting)
+    ? frames.sent.filter(({ kind }) => kind === "Datagram" || kind === "Frame" || kind === "Request")
+    : [...wire.sent.filter(({ kind }) => kind === "Datagram"), ...wire.streams]
   const addresses = new Set(sim.nodes.flatMap(({ address, name }) => name === captured ? [] : address))
-  return packets.filter(({ from, kind, to }) => kind !== "response" && addresses.has(from) && addresses.has(to))
+  return packets.filter(({ from, to }) => addresses.has(from) && addresses.has(to))
 }
 
 /** Sends a recorded packet. A member seals the frame again, which makes it fresh. */
 const resend = ({ setting }: Cluster, attacker: Attacker, packet: Packet): void =>
   isMember(setting) ? attacker.sendFrame(packet) : attacker.sendRaw(packet)
 
-/** Changes the recipient of a plain frame to "any node". Leaves a sealed frame unchanged. */
-const readdress = (bytes: Uint8Array): Uint8Array =>
-  bytes[0] === Wire.magic ? Wire.assemble(clusterHash, [bytes.subarray(Wire.headerSize)]) : bytes
+/** Changes the recipient of a plain datagram to "any node". Leaves other packets unchanged. */
+const readdress = ({ bytes, kind }: Packet): Uint8Array =>
+  kind === "Datagram" && bytes[0] === Wire.magic ? Wire.assemble(clusterHash, [bytes.subarray(Wire.headerSize)]) : bytes
 
 const replay = (name: string, about: string, receiver: Receiver): Attack => ({
   name,
   about,
-  failsIn: ["identities"],
+  failsIn: [],
+  succeedsIn: ["member", "identities"],
   plan: Effect.fnUntraced(function*(cluster, attacker) {
     const { sim } = cluster
     const restart = (name: string) => Effect.andThen(cluster.crash(name), sim.start(name))
@@ -139,7 +155,7 @@ const replay = (name: string, about: string, receiver: Receiver): Attack => ({
     yield* restart(honest.at(-1)!)
     yield* sim.advance("3 seconds")
     const to = cluster.addressOf(victim)
-    const packets = recording(cluster, attacker.overheard())
+    const packets = recording(cluster)
       .filter((packet) => (packet.to === to) === (receiver !== "other"))
     yield* sim.advance("10 millis")
     if (receiver === "restarted") yield* restart(victim)
@@ -151,7 +167,7 @@ const replay = (name: string, about: string, receiver: Receiver): Attack => ({
       strike: (round) =>
         Effect.sync(() => {
           for (const packet of times.includes(round) ? packets : []) {
-            resend(cluster, attacker, { ...packet, to, bytes: readdress(packet.bytes) })
+            resend(cluster, attacker, { ...packet, to, bytes: readdress(packet) })
           }
         })
     }
@@ -184,14 +200,15 @@ const burst = 500
 
 const mutatedFrames: Attack = {
   name: "mutated-frames",
-  about: "sends recorded datagrams and requests with random changes",
+  about: "sends recorded datagrams and connections with random changes",
   failsIn: ["identities"],
   plan: Effect.fnUntraced(function*(cluster, attacker, { frames }) {
     const random = yield* Random.Random
     const draw = (bound: number) => Math.floor(random.nextDoubleUnsafe() * bound)
-    const packets = recording(cluster, attacker.overheard())
+    const packets = recording(cluster)
     const pick = () => packets[draw(packets.length)]!
-    const accepted = acceptedFrames(cluster)
+    // a member can seal any frame, so only the effect of its frames counts
+    const accepted = isMember(cluster.setting) ? falseData(cluster) : acceptedFrames(cluster)
     let left = frames
     let isSending = false
     const sendMutated = (count: number, next: () => Packet): void => {
@@ -204,7 +221,7 @@ const mutatedFrames: Attack = {
     }
     // for the first 2 s, deliver mutated frames before their originals, so that they are not simply refused as replays
     cluster.wire.onReceived = (packet) => {
-      if (cluster.setting === "outsider" && packet.kind === "datagram" && !isSending) sendMutated(20, () => packet)
+      if (cluster.setting === "outsider" && packet.kind === "Datagram" && !isSending) sendMutated(20, () => packet)
     }
     yield* cluster.sim.advance("2 seconds")
     cluster.wire.onReceived = () => {}

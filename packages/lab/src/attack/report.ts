@@ -9,13 +9,7 @@ export interface Run {
   readonly result: Result
 }
 
-/** An attack that could not run. */
-export interface Skipped {
-  readonly attack: string
-  readonly reason: string
-}
-
-export const figuresOf = (runs: ReadonlyArray<Run>, skipped: ReadonlyArray<Skipped>) => {
+export const figuresOf = (runs: ReadonlyArray<Run>) => {
   const attacks: Record<string, Partial<Record<Setting, Result>>> = {}
   const succeeded: Partial<Record<Setting, number>> = {}
   const violated: Array<string> = []
@@ -24,7 +18,7 @@ export const figuresOf = (runs: ReadonlyArray<Run>, skipped: ReadonlyArray<Skipp
     succeeded[setting] = (succeeded[setting] ?? 0) + Math.sign(result.harm)
     violated.push(...violations(claim, setting, result).map((text) => `${claim.name} (${titles[setting]}): ${text}`))
   }
-  return { attacks, succeeded, violations: violated, skipped, holds: violated.length + skipped.length === 0 }
+  return { attacks, succeeded, violations: violated, holds: violated.length === 0 }
 }
 
 const size = (bytes: number): string =>
@@ -60,7 +54,6 @@ export const textOf = (runs: ReadonlyArray<Run>, figures: ReturnType<typeof figu
     ),
     "",
     ...figures.violations.map((text) => `✗ ${text}`),
-    ...figures.skipped.map(({ attack, reason }) => `✗ ${attack} did not run: ${reason}`),
     ...figures.holds ? ["All bounds hold."] : []
   ].join("\n")
 }

@@ -6,7 +6,8 @@ import { Clock, Effect } from "effect"
 import { type Attacker, makeAttacker } from "./attacker.ts"
 import { Cluster } from "./cluster.ts"
 import type { Claim, Outcome, Result, Setting } from "./model.ts"
-import { allDefences, withoutDefences } from "./withoutDefences.ts"
+import { bytesOf } from "./tap.ts"
+import { keylessDefences, withoutDefences } from "./withoutDefences.ts"
 
 type Step<A> = Effect.Effect<A, SimulationError | GossipError>
 
@@ -79,11 +80,11 @@ const simulate = (attack: Attack, trial: Trial): Result => {
       const { damage, defects, viewChanges, wire } = cluster
       const hosts = new Set(wire.sent.map(({ from }) => Address.parts(from).host))
       const bytesReturned = wire.sent.filter(({ to }) => !hosts.has(Address.parts(to).host))
-        .reduce((sum, { bytes }) => sum + bytes.length, 0)
+        .reduce((sum, packet) => sum + bytesOf(packet).length, 0)
       return { ...outcome, bytesSent: attacker.bytesSent(), bytesReturned, damage, viewChanges, defects }
     })
   )
 }
 
 export const run = (attack: Attack, trial: Trial): Result =>
-  withoutDefences(trial.setting === "defencesOff" ? allDefences : [], () => simulate(attack, trial))
+  withoutDefences(trial.setting === "defencesOff" ? keylessDefences : [], () => simulate(attack, trial))

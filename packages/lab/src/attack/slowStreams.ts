@@ -1,33 +1,40 @@
-/** Runs the attack with slow streams, which needs real sockets, in a network namespace of its own. */
-import { Effect, Schema } from "effect"
-import { execFile } from "node:child_process"
-import * as path from "node:path"
-import type { Claim, Result, Setting } from "./model.ts"
+/** An attack on the limit of unfinished handshakes. */
+import * as Address from "@effect-gossip/core/Address"
+import { Effect } from "effect"
+import { victim, writer } from "./cluster.ts"
+import { type Attack, roundMillis } from "./scenario.ts"
 
-export const slowStreams: Claim = {
+/** The number of connections, which is above the limit of a node. */
+const connections = 300
+
+/** The attack succeeds if the node cannot join within this number of milliseconds. */
+const joinMillis = 5000
+
+export const slowStreams: Attack = {
   name: "slow-streams",
-  about: "keeps 135 unfinished requests of one host open at the seed, while a node joins",
-  failsIn: ["member", "identities"]
-}
-
-/** The system cannot run a program in a new network namespace. */
-export class NoNamespace extends Schema.TaggedError<NoNamespace>()("NoNamespace", { problem: Schema.String }) {}
-
-const inNamespace = (...command: ReadonlyArray<string>) =>
-  Effect.callback<string, NoNamespace>((resume, signal) => {
-    execFile(
-      "unshare",
-      ["--map-root-user", "--net", "sh", "-c", "ip link set lo up && exec \"$@\"", "sh", ...command],
-      { signal },
-      (error, stdout, stderr) =>
-        resume(
-          error ? Effect.fail(new NoNamespace({ problem: stderr.trim() || error.message })) : Effect.succeed(stdout)
-        )
-    )
+  about: `keeps ${connections} unfinished handshakes of one host open at the seed, while a node joins`,
+  failsIn: ["noKeys", "member", "identities"],
+  plan: Effect.fnUntraced(function*(cluster, attacker) {
+    const { sim } = cluster
+    const seed = cluster.addressOf(writer)
+    yield* cluster.crash(victim)
+    yield* sim.advance("30 seconds")
+    for (let count = 0; count < connections; count++) {
+      attacker.stall(seed)
+      // let each seal finish, so that the connections of a member reach the handshake of the link layer
+      yield* sim.advance("1 milli")
+    }
+    yield* sim.advance("1 second")
+    // check the events of the crash while the old address is still the true one
+    yield* cluster.inspect
+    // use a new address, so that no peer finds the node by itself
+    yield* sim.start(victim, { address: Address.fromStringUnsafe("10.0.1.1:7946") })
+    const dueAt = sim.now() + joinMillis
+    return {
+      rounds: joinMillis / roundMillis,
+      strike: () => Effect.void,
+      harm: Effect.map(sim.members(victim), ({ length }) => Number(sim.now() >= dueAt && length === 1)),
+      effect: () => `a new node stays out for over ${joinMillis / 1000} s`
+    }
   })
-
-export const runSlowStreams = Effect.fnUntraced(function*(settings: ReadonlyArray<Setting>) {
-  yield* inNamespace("true")
-  const program = path.join(import.meta.dirname, "slowStreamsProcess.ts")
-  return JSON.parse(yield* Effect.orDie(inNamespace(process.execPath, program, ...settings))) as ReadonlyArray<Result>
-})
+}

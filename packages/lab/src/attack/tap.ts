@@ -1,9 +1,11 @@
 import type { Address } from "@effect-gossip/core/Address"
 import { type DatagramReceiver, Transport } from "@effect-gossip/core/Transport"
+import * as Interceptor from "@effect-gossip/testkit/Interceptor"
 import { Effect, Layer } from "effect"
+import { toRecord } from "./client.ts"
 
 export interface Packet {
-  readonly kind: "datagram" | "request" | "response"
+  readonly kind: Interceptor.Packet["kind"]
   readonly from: Address
   readonly to: Address
   readonly bytes: Uint8Array
@@ -11,19 +13,31 @@ export interface Packet {
 
 export const toText = (bytes: Uint8Array): string => Buffer.from(bytes).toString("latin1")
 
+/** Returns the bytes of a packet, with the header if the packet is a record. */
+export const bytesOf = ({ bytes, kind }: Packet): Uint8Array =>
+  kind === "Opaque" || kind === "Datagram" ? bytes : toRecord(kind, bytes)
+
 const keyOf = (to: Address, bytes: Uint8Array): string => `${to} ${toText(bytes)}`
 
 /** Records the traffic of several transports, and delivers datagrams with forged source addresses to them. */
 export class Tap {
   readonly sent: Array<Packet> = []
   onReceived: (packet: Packet) => void = () => {}
-  /** Called when a packet arrives more often than the transports have sent it to this receiver. */
+  /** Called when a datagram arrives more often than the transports have sent it to this receiver. */
   onUnexpected: (packet: Packet) => void = () => {}
+  readonly #opened: Array<ReadonlyArray<Packet>> = []
   readonly #inTransit = new Map<string, number>()
   readonly #receivers = new Map<Address, DatagramReceiver>()
 
   /** Wraps the transport of a node. */
   readonly layer = Layer.effect(Transport, Transport.useSync((inner) => this.#wrap(inner)))
+
+  /** For each connection, all bytes that its opener has sent. */
+  get streams(): ReadonlyArray<Packet> {
+    return this.#opened.filter(({ length }) => length > 0).map((packets) => {
+      return { ...packets[0]!, kind: "Opaque", bytes: new Uint8Array(Buffer.concat(packets.map(bytesOf))) }
+    })
+  }
 
   inject(from: Address, to: Address, bytes: Uint8Array): void {
     this.#receivers.get(to)?.(from, bytes.slice())
@@ -40,31 +54,33 @@ export class Tap {
 
   #wrap(inner: Transport["Service"]): Transport["Service"] {
     const { address } = inner
-    const record = (kind: Packet["kind"], to: Address, bytes: Uint8Array) => {
-      this.sent.push({ kind, from: address, to, bytes: bytes.slice() })
-      const key = keyOf(to, bytes)
-      if (kind !== "response") this.#inTransit.set(key, (this.#inTransit.get(key) ?? 0) + 1)
-      return bytes
-    }
+    const recorded = (stream?: Array<Packet>) =>
+      Interceptor.transport(inner, ({ bytes, kind, to }) => {
+        const packet = { kind, from: address, to, bytes: new Uint8Array(bytes) }
+        this.sent.push(packet)
+        stream?.push(packet)
+        const key = keyOf(to, bytes)
+        if (kind === "Datagram") this.#inTransit.set(key, (this.#inTransit.get(key) ?? 0) + 1)
+        return bytes
+      })
     return {
-      ...inner,
-      send: (to, bytes) => inner.send(to, record("datagram", to, bytes)),
-      exchange: (to, bytes) => Effect.suspend(() => inner.exchange(to, record("request", to, bytes))),
+      ...recorded(),
+      connect: (to) =>
+        Effect.suspend(() => {
+          const stream: Array<Packet> = []
+          this.#opened.push(stream)
+          return recorded(stream).connect(to)
+        }),
       listen: (receive, onRefusal) => {
         const receiver: DatagramReceiver = (from, bytes) => {
-          this.#received({ kind: "datagram", from, to: address, bytes })
+          this.#received({ kind: "Datagram", from, to: address, bytes })
           receive(from, bytes)
         }
         return Effect.acquireRelease(
           Effect.map(inner.listen(receiver, onRefusal), () => void this.#receivers.set(address, receiver)),
           () => Effect.sync(() => this.#receivers.delete(address))
         )
-      },
-      serve: (handler, guard) =>
-        inner.serve((from, bytes) => {
-          this.#received({ kind: "request", from, to: address, bytes })
-          return Effect.map(handler(from, bytes), (response) => record("response", from, response))
-        }, guard)
+      }
     }
   }
 }

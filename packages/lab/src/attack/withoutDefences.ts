@@ -2,7 +2,8 @@
  * Turns defences off, to show that an attack succeeds without them. A node has no such setting, so this module replaces
  * methods of its classes.
  */
-import { Admission, MemberList, MemberTable, ResponseLimits } from "@effect-gossip/core/testing"
+import { Admission, HandshakeLimit, MemberTable, ResponseLimits, Signer } from "@effect-gossip/core/testing"
+import * as Effect from "effect/Effect"
 import { constTrue } from "effect/Function"
 
 /** Returns a function that replaces a method. Its result restores the method. */
@@ -12,14 +13,17 @@ const replace = <T, K extends keyof T>(prototype: T, name: K, method: T[K]) => (
   return () => void (prototype[name] = original)
 }
 
-const trustAllHosts = replace(MemberList.prototype, "hasHost", constTrue)
-
 const { apply } = MemberTable.prototype
+
+const { run: runHandshake } = HandshakeLimit.prototype
+
+/** The number of unfinished handshakes of each limit. */
+const unfinished = new WeakMap<HandshakeLimit, number>()
 
 /** The defences that protect a node even without cluster keys. `docs/security.md` describes each one. */
 const changes = {
   /** A node becomes a member only after it has answered. */
-  admission: [trustAllHosts, replace(Admission.prototype, "isAdmitted", constTrue)],
+  admission: [replace(Admission.prototype, "isAdmitted", constTrue)],
   /** A name moves to another address only if the old address does not answer. */
   names: [
     replace(MemberTable.prototype, "claimOf", () => 0),
@@ -31,23 +35,46 @@ const changes = {
   ],
   /** Only members get responses that are larger than their requests, and only up to a quota. */
   responses: [
-    trustAllHosts,
     replace(ResponseLimits.prototype, "allowsStranger", constTrue),
-    replace(ResponseLimits.prototype, "allowsMember", constTrue),
-    replace(ResponseLimits.prototype, "allowsStream", constTrue)
+    replace(ResponseLimits.prototype, "allowsMember", constTrue)
+  ],
+  /** At the limit, a new handshake displaces one of the busiest host. Without this rule, the node refuses the new one. */
+  handshakes: [
+    replace(HandshakeLimit.prototype, "run", function(this: HandshakeLimit, from, handshake) {
+      const run: HandshakeLimit["run"] = runHandshake.bind(this)
+      const add = (change: number) =>
+        Effect.sync(() => unfinished.set(this, (unfinished.get(this) ?? 0) + change).get(this)!)
+      return Effect.acquireUseRelease(
+        add(1),
+        (count) => count > 256 ? Effect.succeedNone : run(from, handshake),
+        () => add(-1)
+      )
+    })
   ]
 }
 
 export type Defence = keyof typeof changes
 
-export const allDefences = Object.keys(changes) as ReadonlyArray<Defence>
+export const keylessDefences = Object.keys(changes) as ReadonlyArray<Defence>
 
-/** Turns defences off for all nodes of this process while `run` is executed. `run` must be synchronous. */
-export const withoutDefences = <A>(defences: ReadonlyArray<Defence>, run: () => A): A => {
-  const restores = defences.flatMap((defence) => changes[defence]).map((change) => change())
+const withChanges = <A>(chosen: ReadonlyArray<() => () => void>, run: () => A): A => {
+  const restores = chosen.map((change) => change())
   try {
     return run()
   } finally {
     for (const restore of restores.toReversed()) restore()
   }
+}
+
+/** Turns defences off for all nodes of this process while `run` is executed. `run` must be synchronous. */
+export const withoutDefences = <A>(defences: ReadonlyArray<Defence>, run: () => A): A =>
+  withChanges(defences.flatMap((defence) => changes[defence]), run)
+
+/** Like {@link withoutDefences}, but all nodes accept any signature for one purpose, such as `rumor`. */
+export const withoutSignatureCheck = <A>(purpose: string, run: () => A): A => {
+  const { verify } = Signer.prototype
+  const change = replace(Signer.prototype, "verify", function(this: Signer, ...args) {
+    return args[1] === purpose || verify.call(this, ...args)
+  })
+  return withChanges([change], run)
 }

@@ -1,0 +1,55 @@
+/** A client for the handshake of the link layer. It can claim any name and any key, and checks nothing. */
+import type { Address } from "@effect-gossip/core/Address"
+import * as Wire from "@effect-gossip/core/testing"
+import type { Transport } from "@effect-gossip/core/Transport"
+import { Effect } from "effect"
+import * as Socket from "effect/socket/Socket"
+
+export const clusterName = "default"
+export const clusterHash = Wire.clusterHash(clusterName)
+
+/** The node that the client claims to be. */
+export interface Caller extends Wire.Peer {
+  readonly signer?: Wire.Signer | undefined
+}
+
+const codec = Wire.codecOf(Wire.HandshakeMessage)
+
+const frameOf = (message: Wire.HandshakeMessage) => Wire.assemble(clusterHash, [codec.encode(message)])
+
+export const toRecord = (kind: keyof typeof Wire.RecordType, body: Uint8Array): Uint8Array =>
+  new Wire.Writer().raw(Wire.recordHeader(Wire.RecordType[kind], body.length)).raw(body).done()
+
+export const helloOf = ({ address, id }: Caller, to: string): Uint8Array =>
+  frameOf({ _tag: "Hello", id, address, to, purpose: "bulk", nonce: new Uint8Array(16) })
+
+/** Opens a connection without the handshake of the link layer. */
+export const connect = Effect.fnUntraced(function*(transport: Transport["Service"], to: Address) {
+  const socket = yield* transport.connect(to)
+  const pull = yield* Socket.readerBytes(socket)
+  const { write } = yield* socket.writer
+  const records = new Wire.RecordReader()
+  const read = Effect.gen(function*() {
+    while (true) {
+      const record = records.next(Infinity)
+      if (typeof record === "object") return record.body
+      for (const chunk of yield* pull) records.push(chunk)
+    }
+  })
+  return { read, write, handshakeHash: socket.handshakeHash ?? new Uint8Array() }
+})
+
+/** Opens a connection, and answers the challenge. The client sends no update about itself, so it does not join. */
+export const connectAs = Effect.fnUntraced(function*(transport: Transport["Service"], caller: Caller, to: Wire.Peer) {
+  const connection = yield* connect(transport, to.address)
+  const hello = helloOf(caller, to.id)
+  yield* connection.write(toRecord("Handshake", hello))
+  const frame = yield* connection.read
+  const answer = codec.decode(frame.subarray(Wire.headerSize))
+  if (answer?._tag !== "Challenge") return connection
+  const { signer } = caller
+  const transcript = new Wire.Writer().bytes(connection.handshakeHash).bytes(hello).bytes(frame).done()
+  const signed = signer && { publicKey: signer.publicKey, signature: signer.sign("link opener", transcript) }
+  yield* connection.write(toRecord("Handshake", frameOf({ _tag: "Proof", nonce: answer.nonce, ...signed })))
+  return connection
+})
