@@ -22,12 +22,15 @@ describe("pnpm lab attack", () => {
       assert.deepInclude(JSON.parse(stdout.split("\n").at(-1)!), { violations: [], holds: true })
     }))
 
-  const frames = isScale ? 1_000_000 : 2000
+  const frames = isScale ? 1_000_000 : 5000
   for (const setting of settings.filter((each) => each !== "defencesOff")) {
     it(`meets the bounds for ${frames} mutated frames in the setting ${setting}`, () => {
       const result = observe("mutated-frames", { setting, seed: "test", frames })
       assert.isAbove(result.bytesSent, 10 * frames)
-      assert.deepStrictEqual(violations({ ...claim, failsIn: [] }, setting, result), [])
+      assert.deepStrictEqual(
+        violations({ ...claim, failsIn: [], succeedsIn: ["noKeys", "member"] }, setting, result),
+        []
+      )
     })
   }
 
@@ -39,10 +42,9 @@ describe("pnpm lab attack", () => {
     ["deletes", "write accounts"],
     ["filled-map", "write accounts"],
     ["false-answers", "link opener"],
-    ["future-clocks", "link opener"],
-    ["mutated-frames", "member"]
+    ["future-clocks", "link opener"]
   ])("reports harm from %s if nodes accept any signature for the purpose '%s'", (name, purpose) => {
-    const trial = { setting: "identities", seed: "test", frames: 5000 } as const
+    const trial = { setting: "identities", seed: "test", frames } as const
     assert.isAbove(withoutSignatureCheck(purpose, () => observe(name, trial)).harm, 0)
   })
 

@@ -66,7 +66,7 @@ for (const [title, layer] of Object.entries(protocols)) {
     )
 
   describe(`${title} without keys`, () => {
-    it("admits no node that does not answer, sends it one small probe, and still detects a crash", () => {
+    it("admits no node that does not answer, sends it at most one small probe, and still detects a crash", () => {
       const attack = Effect.fnUntraced(function*(sim: Simulation.Simulation) {
         const { transport } = yield* makeHost(sim, addressOf(1))
         const victim = yield* makeHost(sim, addressOf(2))
@@ -86,9 +86,27 @@ for (const [title, layer] of Object.entries(protocols)) {
       })
       const { members, received } = run([], attack)
       assert.sameMembers(members, ["n0 Alive", "n1 Alive", "n2 Alive", "n3 Dead"])
-      assert.lengthOf(received, 1)
-      assert.isBelow(received[0]!, 64)
+      // ClusterBus probes only a node that describes itself in the handshake
+      assert.lengthOf(received, title === "ClusterBus" ? 0 : 1)
+      for (const size of received) assert.isBelow(size, 64)
       assert.lengthOf(run(["admission"], attack).members, 14)
+    })
+
+    it("admits at most 8 nodes of one host that answer only on their own connections", () => {
+      const members = run(
+        [],
+        Effect.fnUntraced(function*(sim) {
+          const { transport } = yield* makeHost(sim, addressOf(1))
+          for (let i = 0; i < 10; i++) {
+            const fake = alive(`fake${i}`, addressOf(2 + i))
+            const self = Wire.encodeMessage(fake).slice()
+            yield* connectAs(transport, { ...fake, self }, { id: "n0", address: sim.nodes[0]!.address })
+          }
+          yield* sim.advance("1 second")
+          return yield* sim.members("n0")
+        })
+      )
+      assert.lengthOf(members, honest.length + 8)
     })
 
     it("keeps a name at its address after a forged leave, also at a node that joins later", () => {

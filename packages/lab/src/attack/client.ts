@@ -11,6 +11,8 @@ export const clusterHash = Wire.clusterHash(clusterName)
 /** The node that the client claims to be. */
 export interface Caller extends Wire.Peer {
   readonly signer?: Wire.Signer | undefined
+  /** The encoded update about the caller. Without it, the caller does not join. */
+  readonly self?: Uint8Array
 }
 
 const codec = Wire.codecOf(Wire.HandshakeMessage)
@@ -39,7 +41,7 @@ export const connect = Effect.fnUntraced(function*(transport: Transport["Service
   return { read, write, handshakeHash: socket.handshakeHash ?? new Uint8Array() }
 })
 
-/** Opens a connection, and answers the challenge. The client sends no update about itself, so it does not join. */
+/** Opens a connection, and answers the challenge. */
 export const connectAs = Effect.fnUntraced(function*(transport: Transport["Service"], caller: Caller, to: Wire.Peer) {
   const connection = yield* connect(transport, to.address)
   const hello = helloOf(caller, to.id)
@@ -47,9 +49,11 @@ export const connectAs = Effect.fnUntraced(function*(transport: Transport["Servi
   const frame = yield* connection.read
   const answer = codec.decode(frame.subarray(Wire.headerSize))
   if (answer?._tag !== "Challenge") return connection
-  const { signer } = caller
+  const { self, signer } = caller
   const transcript = new Wire.Writer().bytes(connection.handshakeHash).bytes(hello).bytes(frame).done()
   const signed = signer && { publicKey: signer.publicKey, signature: signer.sign("link opener", transcript) }
-  yield* connection.write(toRecord("Handshake", frameOf({ _tag: "Proof", nonce: answer.nonce, ...signed })))
+  yield* connection.write(
+    toRecord("Handshake", frameOf({ _tag: "Proof", nonce: answer.nonce, ...self && { self }, ...signed }))
+  )
   return connection
 })

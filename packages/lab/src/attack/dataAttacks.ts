@@ -107,7 +107,7 @@ const futureClocks: Attack = {
           // attack only some nodes: a node that adjusts its time sends its true clock to its peers, which would undo an
           // attack on all nodes
           for (const to of [writer, honest.at(-1)!]) {
-            for (const from of [...honest, captured]) {
+            for (const from of cluster.sim.running()) {
               attacker.send(cluster.addressOf(from), cluster.addressOf(to), [summary])
               attacker.tellAs(from, to, summary)
             }

@@ -112,7 +112,10 @@ const fakeMembers: Attack = {
     return {
       strike: () =>
         Effect.sync(() => {
-          sync(attacker, writer, fakes.slice(10))
+          const updates = fakes.slice(10)
+          sync(attacker, writer, updates)
+          const id = honest.at(-1)!
+          attacker.askAs(id, writer, { _tag: "SyncRequest", id, address: cluster.addressOf(id), table: 0, updates })
           attacker.tell(fakes.slice(0, 10))
         }),
       harm: Effect.flatMap(sim.members(writer), (members) => {
