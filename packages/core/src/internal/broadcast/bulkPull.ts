@@ -165,7 +165,7 @@ export class BulkPull {
     for (const { transfer } of rumors) transfer!.isOpen = true
     const first = rumors[0]!.transfer!
     if (first.isSingleSource && !first.senders.has(peer)) this.#discard(first)
-    const later = first.received === 0 ? [] : this.#laterFrom(peer)
+    const later = this.#laterFrom(peer)
     this.#environment.sender.request(
       peer,
       {

@@ -43,10 +43,10 @@ const idsPerRumor = 4
 const slack = 2000
 
 /**
- * Minimum time that the store keeps a rumor after a peer has requested it over a stream, in milliseconds. Every request
- * ends within this time.
+ * Minimum time that the store keeps a rumor after a peer has requested it over a stream, in milliseconds. A link of
+ * 35 kbit/s needs this time for one response, and only then can the peer request the next piece.
  */
-const pullTime = 15_000
+const pullTime = 60_000
 
 /**
  * Stores the rumors of a node with their payloads, the ids of recent rumors, and a filter that recognizes duplicates.

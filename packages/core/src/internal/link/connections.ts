@@ -59,7 +59,10 @@ export interface Connections {
   readonly open: (target: Target, handlers: Handlers) => Connection
   /** See {@link isProven}. */
   readonly isProven: (remote: Remote) => boolean
-  /** Resets the connections of a member that has died. */
+  /**
+   * Resets the connections of a member that has died, except for `bulk` connections on which bytes still arrive. A
+   * transfer on a slow link can delay probes until the member counts as dead. With a reset, it would never finish.
+   */
   readonly disconnect: (member: Peer) => void
   /** Closes all connections, and opens no further ones. */
   readonly close: () => void
@@ -81,6 +84,8 @@ interface Entry {
   readonly side: "opened" | "accepted"
   readonly group: "protocols" | "calls"
   usedAt: number
+  /** The time at which bytes last arrived. Only `bulk` connections record it. */
+  heardAt: number
 }
 
 /** Returns whether a peer has proved that it has the key of its name. Without identities, no proof is necessary. */
@@ -124,6 +129,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
       bytes[direction] += size
       active.openUnsafe()
       const entry = entries.get(connection)
+      if (direction === "in" && entry?.target.purpose === "bulk") entry.heardAt = now()
       if (entry === undefined || !isServingProtocols(entry)) return
       // any byte counts, because only the opener knows whether a request is still open
       connection.wasUsed = true
@@ -153,7 +159,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
       const idle = others.filter((entry) => !entry.handlers.isBusy()).sort((a, b) => a.usedAt - b.usedAt)
       for (const entry of idle.slice(0, Math.max(0, others.length + 1 - capacity))) entry.connection.close(unused)
     }
-    const entry: Entry = { connection, side, group, target, handlers, usedAt: now() }
+    const entry: Entry = { connection, side, group, target, handlers, usedAt: now(), heardAt: -Infinity }
     entries.set(connection, entry)
     if (isClosed) connection.close(stopped)
     return entry
@@ -266,8 +272,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
       return connection
     },
     disconnect: ({ address, id }) => {
-      for (const { connection } of select(({ target }) => target.name === id && target.address === address)) {
-        connection.reset(ended("it has died"))
+      for (const { connection, heardAt } of select(({ target }) => target.name === id && target.address === address)) {
+        if (now() - heardAt >= 2 * tickInterval) connection.reset(ended("it has died"))
       }
     },
     close: () => {
