@@ -36,7 +36,7 @@ export const againstMap =
   (cluster, attacker) =>
     Effect.succeed({
       strike: Effect.fnUntraced(function*() {
-        // nodes answer stream requests only from members, so a stranger tries to join first
+        // nodes answer requests only from members, so a stranger tries to join first
         if (!isMember(cluster.setting)) {
           attacker.announce([alive({ id: captured, address: attacker.address, incarnation: yield* wallClock })])
           yield* cluster.sim.advance("100 millis")
@@ -107,8 +107,9 @@ const futureClocks: Attack = {
           // attack only some nodes: a node that adjusts its time sends its true clock to its peers, which would undo an
           // attack on all nodes
           for (const to of [writer, honest.at(-1)!]) {
-            for (const from of [...honest, captured]) {
+            for (const from of cluster.sim.running()) {
               attacker.send(cluster.addressOf(from), cluster.addressOf(to), [summary])
+              attacker.tellAs(from, to, summary)
             }
           }
           writeAs(attacker, captured, clock, keys.slice(-2), "0")
