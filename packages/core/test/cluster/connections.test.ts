@@ -181,17 +181,17 @@ describe("calls over a broken link", () => {
     ))
 })
 
-it.each([false, true])(
-  "a call that is interrupted before it is sent never runs (connection open: %s)",
-  (isOpen) =>
+it.each([["the connection", 0], ["a large call", 1]])(
+  "a call never runs if it is interrupted while it waits for %s",
+  (_, earlier) =>
     run(
-      {},
+      { latency: 100, bandwidth: 1_000_000 },
       Effect.fnUntraced(function*({ peer, put, seen, sim }) {
-        if (isOpen) yield* put(0)
-        const call = Effect.forkChild(peer.Put({ text: "" }), { startImmediately: true })
-        yield* sim.on("n0", Effect.flatMap(call, Fiber.interrupt))
+        if (earlier > 0) yield* Effect.forkScoped(put(15_000_000))
         yield* sim.advance("1 second")
-        assert.strictEqual(seen.puts, isOpen ? 1 : 0)
+        yield* sim.on("n0", Effect.timeoutOption(peer.Put({ text: "" }), 100))
+        yield* sim.advance("30 seconds")
+        assert.strictEqual(seen.puts, earlier)
       })
     )
 )

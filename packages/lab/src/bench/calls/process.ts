@@ -22,8 +22,11 @@ import { Rpc, RpcClient, type RpcClientError, RpcGroup, RpcSerialization, RpcSer
 import { Socket } from "effect/socket"
 import * as Assert from "node:assert"
 import { randomFillSync } from "node:crypto"
-import { on } from "node:events"
+import { on, setMaxListeners } from "node:events"
 import { type Order, type Report, setups } from "./cases.ts"
+
+// Effect's own sockets add listeners for each of the 64 waiting writers, and Node warns above 10
+setMaxListeners(256)
 
 const env = Effect.runSync(Config.all({
   setup: Config.Literals(setups, "SETUP"),
