@@ -178,7 +178,8 @@ describe.each(Object.keys(protocols))("identities with %s", { timeout: 60_000 },
       yield* sim.join("late")
       yield* sim.crash("n1")
       yield* sim.start("n1")
-      yield* sim.on("n1", Membership.use(({ join }) => join([sim.nodes.at(-1)!.address])))
+      // the join fails if the revocation arrives during it, because the seed then closes the connection
+      yield* sim.on("n1", Membership.use(({ join }) => Effect.ignore(join([sim.nodes.at(-1)!.address]))))
       yield* sim.advance("4 seconds")
       for (const name of ["n0", "n2", "late"]) assert.oneOf((yield* seen(name, "n1"))?.status, ["Dead", undefined])
       yield* sim.crash("n1")

@@ -2,13 +2,14 @@
 import { Fault, Simulation } from "@effect-gossip/testkit"
 import * as Interceptor from "@effect-gossip/testkit/Interceptor"
 import * as SimulatedSignatures from "@effect-gossip/testkit/SimulatedSignatures"
-import { assert, describe, it } from "@effect/vitest"
+import { assert, describe, it, vi } from "@effect/vitest"
 import { Effect, Layer, Schema, type Scope } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import * as GossipMetrics from "../../src/GossipMetrics.ts"
 import { Identity } from "../../src/Identity.ts"
 import type { LeaseRequest } from "../../src/internal/lease/messages.ts"
 import { RecordType } from "../../src/internal/link/records.ts"
+import { Actor } from "../../src/internal/node/actor.ts"
 import type { Signer } from "../../src/internal/security/signer.ts"
 import * as Lease from "../../src/Lease.ts"
 import * as MemberRpc from "../../src/MemberRpc.ts"
@@ -65,7 +66,7 @@ const test = (
   program: (
     sim: Sim,
     tools: ReturnType<typeof makeTools>
-  ) => Generator<Effect.Effect<unknown, object | string | void, Scope.Scope>, void>
+  ) => Generator<Effect.Effect<unknown, object, Scope.Scope>, void>
 ) =>
   it(title, () => {
     const edges: Record<string, Edge> = {}
@@ -141,6 +142,14 @@ describe("a caller", () => {
     }
     assert.isFalse(yield* isAccepted("n0", { signer, handshakeHash: new Uint8Array(32) }))
     assert.strictEqual(sim.count("n3", GossipMetrics.drops, { reason: "BadSignature" }), 1)
+  })
+})
+
+describe("an opener", () => {
+  test("refuses a member that does not sign, as a starting node does", function*(sim, { connect }) {
+    const directory = vi.spyOn(Actor.prototype, "directory", "get").mockReturnValue(undefined)
+    yield* Effect.addFinalizer(() => Effect.sync(() => directory.mockRestore()))
+    assert.include((yield* sim.on("n2", Effect.flip(connect("n2")))).problem, "has not signed")
   })
 })
 

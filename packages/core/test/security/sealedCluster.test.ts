@@ -2,7 +2,7 @@ import { GossipMetrics, ReplicatedMap, Topic } from "@effect-gossip/core"
 import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import { Fault, Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
-import { Effect, Layer, Option, Schema, type Scope, Stream } from "effect"
+import { Effect, Layer, Logger, Option, Schema, type Scope, Stream } from "effect"
 import { Rpc, RpcGroup } from "effect/rpc"
 import { layerKeyFile, type Mode, newKey, oldKey } from "./sealing.ts"
 
@@ -112,6 +112,19 @@ describe("a sealed cluster", () => {
     assert.deepStrictEqual(yield* readersOf(sim, "a"), names)
     assert.lengthOf(yield* sim.members("late"), 1)
     assert.isAbove(drops(sim, "n0", "PlainPeer"), 0)
+  })
+
+  it("makes both sides warn about the cluster key if the seed has none", () => {
+    let log = ""
+    const logger = Logger.layer([Logger.make(({ message }) => log += String(message))])
+    Simulation.runUnsafe({
+      nodes: 2,
+      gossip: { seeds: ["n0"] },
+      minimumLogLevel: "Warn",
+      protocol: ({ name }) => name === "n0" ? logger : Layer.merge(logger, layerKeyFile(() => oldKey))
+    }, (sim) => sim.advance("1 second"))
+    assert.include(log, "this node has no cluster key")
+    assert.include(log, "Check that the peer is a node with the cluster key")
   })
 
   test("does not take over the wrong key of one node, and heals", function*(sim, { files }) {

@@ -27,6 +27,9 @@ import { fnv1a } from "./hash.ts"
 /** The first byte of each frame. */
 export const magic = 0xe6
 
+/** The first byte in each direction of a sealed connection. */
+export const sealedMagic = 0xe7
+
 /** Size of the header, in bytes. */
 export const headerSize = 10
 

@@ -454,13 +454,14 @@ export class LeaseMachine implements Machine<Message> {
     const ballot = seat === -1 ? undefined : this.state.voter.vote(sender.id, request, names, now)
     if (ballot === undefined) return
     const { holder, refused, token } = ballot
+    // name the requester, because it may have claimed the address of another member, which would then count this vote
     this.#context.send(sender.address, {
       _tag: "LeaseResponse",
       ...{ seat, session: request.session, sequence: request.sequence },
       ...(refused.length === 0 ? undefined : { refused: packLeaseNames(refused) }),
       ...(holder === undefined ? undefined : { holder }),
       ...(token === undefined ? undefined : { token })
-    })
+    }, sender.id)
   }
 
   #receiveResponse(sender: string, { holder, refused, seat, sequence, session, token }: LeaseResponse): void {

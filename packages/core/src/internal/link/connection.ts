@@ -72,6 +72,8 @@ export class Connection {
   remote: Remote | undefined
   /** Defined when the connection has ended. */
   end: End | undefined
+  /** The first byte that the peer has sent. */
+  firstByte: number | undefined
   /** Set by each record except `Ping` and `Pong`. */
   wasUsed = true
   readonly #runtime: Runtime
@@ -159,6 +161,7 @@ export class Connection {
       onSuccess: (chunks) => {
         const before = this.unread
         for (const chunk of chunks) this.#reader.push(chunk)
+        this.firstByte ??= chunks[0]?.[0]
         this.#hasHeard = true
         this.#awaitsAnswer = false
         // also answer a part of a record, because the whole record can take minutes

@@ -13,7 +13,15 @@ import * as Effect from "effect/Effect"
 import { type Address, parts } from "../../Address.ts"
 import { toText, Writer } from "../base/bytes.ts"
 import { codecOf } from "../base/codec.ts"
-import { assemble, clusterOf, describeForeignVersion, headerSize, refusalOf, versionOf } from "../base/frame.ts"
+import {
+  assemble,
+  clusterOf,
+  describeForeignVersion,
+  headerSize,
+  refusalOf,
+  sealedMagic,
+  versionOf
+} from "../base/frame.ts"
 import type { Directory, Peer } from "../base/protocol.ts"
 import { secretBytes } from "../security/secretBytes.ts"
 import { type Connection, empty, type End, type Remote } from "./connection.ts"
@@ -98,6 +106,10 @@ export class Handshake {
       }
       if (answer._tag !== "Welcome" || name !== undefined && answer.id !== name) return yield* Effect.fail(malformed)
       if (name === undefined) return { id: answer.id, address: to, publicKey: undefined }
+      // an unsigned connection would stay in use, although it can carry neither votes nor replication
+      if (directory()?.signer !== undefined && answer.publicKey === undefined) {
+        return yield* Effect.fail(refused("it has not signed the handshake. It is starting, or has no identity"))
+      }
       if (this.#isValid("acceptor", answer)) return { id: name, address: to, publicKey: answer.publicKey }
       this.#local.drop("BadSignature")
       return yield* Effect.fail(refused("its key is revoked, or its signature is false"))
@@ -138,7 +150,7 @@ export class Handshake {
     return Effect.gen({ self: this }, function*() {
       const { address, admit, id } = this.#local
       const { host } = parts(from)
-      const hello = yield* this.#readHello(host)
+      const hello = yield* Effect.tapError(this.#readHello(host), () => this.#refuseIfSealed(host))
       const directory = this.#local.directory()
       const isOtherSeed = hello.seed !== undefined && (hello.seed !== address || directory?.isSeed !== true)
       if (isOtherSeed || hello.to !== undefined && hello.to !== id) return yield* this.#refuse("Misdirected")
@@ -177,6 +189,16 @@ export class Handshake {
       drop("Malformed")
       return Effect.fail(malformed)
     })
+  }
+
+  /** The opener cannot read the refusal, but the plain bytes make it log a warning too. */
+  #refuseIfSealed(host: string): Effect.Effect<void, End> {
+    if (this.#connection.firstByte !== sealedMagic) return Effect.void
+    this.#local.warn(
+      "sealed connection",
+      `refused a sealed connection from ${host}: this node has no cluster key. Give all nodes the same \`keys\``
+    )
+    return this.#refuse("Unverified")
   }
 
   #challenge(): Effect.Effect<typeof Proof.Type, End> {
@@ -224,7 +246,7 @@ export class Handshake {
     return signer && { publicKey: signer.publicKey, signature: signer.sign(`link ${role}`, this.#transcript) }
   }
 
-  /** A peer may state no key. It is then never `Proven`, and the membership protocol reports its missing identity. */
+  /** An opener may state no key. It is then never `Proven`, and the membership protocol reports its missing identity. */
   #isValid(role: Role, { publicKey, signature }: Signed): boolean {
     const signer = this.#local.directory()?.signer
     if (signer === undefined || publicKey === undefined) return true

@@ -8,6 +8,7 @@ import type { Address } from "../../Address.ts"
 import { tagSize } from "../../Cipher.ts"
 import type { Connection, Handler, Transport } from "../../Transport.ts"
 import { toUtf8 } from "../base/bytes.ts"
+import { sealedMagic as marker } from "../base/frame.ts"
 import { HandshakeLimit } from "../base/handshakeLimit.ts"
 import { NotAuthenticated, Refused, TransportError } from "../base/transportError.ts"
 import { derive, describeKey, type Key, keyIdSize } from "./clusterKeys.ts"
@@ -15,9 +16,6 @@ import { Handshake, keySize } from "./noise.ts"
 import { open, type OpenConnection, read, unread } from "./openConnection.ts"
 import * as SealedSocket from "./sealedSocket.ts"
 import { refuse, type Sealing } from "./sealing.ts"
-
-/** The first byte in each direction. */
-const marker = 0xe7
 
 const version = 1
 

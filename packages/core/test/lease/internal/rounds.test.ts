@@ -1,4 +1,4 @@
-import { assert, describe, it } from "@effect/vitest"
+import { assert, describe, it, vi } from "@effect/vitest"
 import { type Acquired, makeProtocol } from "../../../src/internal/lease/leaseMachine.ts"
 import type { LeaseResponse } from "../../../src/internal/lease/messages.ts"
 import { clockFactor } from "../../../src/internal/lease/voter.ts"
@@ -38,6 +38,13 @@ describe("a vote", () => {
     cluster.restart(a)
     ask(a, "x")
     assert.isFalse(grants())
+  })
+
+  it("goes to the name of the requester, who may have claimed the address of another member", () => {
+    const { a, cluster, v0 } = start(["v0"])
+    const { mock } = vi.spyOn(v0.harness, "send")
+    cluster.acquire(a, "x")
+    assert.deepStrictEqual<unknown>(mock.calls.map((call) => call.at(2)), ["a"])
   })
 
   it("counts only if it comes from a voter", () => {

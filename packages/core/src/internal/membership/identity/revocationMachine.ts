@@ -18,6 +18,9 @@ const maxInterval = 3000
 /** Maximum number of members to which this node directly sends a new revocation. */
 const maxTold = 256
 
+/** A new member gets this many of the latest revocations without asking, in one small datagram. */
+const maxPushed = 4
+
 /** Maximum number of open exchanges. */
 const maxExchanges = 4
 
@@ -60,6 +63,8 @@ export class RevocationMachine implements Machine<Message> {
 
   onMember({ address, status }: MemberChange): void {
     if (status !== "Alive" || this.#hash === undefined) return
+    // a digest needs several round trips, in which a joining node would already accept the entries of a revoked key
+    this.#context.send(address, { _tag: "Revocations", revocations: this.#signer.revocations.slice(-maxPushed) })
     this.#sendDigest(address)
     // repeat the digest later, because the new member ignores it until it knows this node
     if (this.#newMembers.size < maxTold) this.#newMembers.add(address)
