@@ -28,6 +28,10 @@ const eavesdropping: Attack = {
     })
 }
 
+/** Returns whether a plain datagram only asks its receiver for the address that it advertises. */
+const isAddressQuestion = ({ bytes }: Packet): boolean =>
+  bytes.length <= 40 && Wire.decode(clusterHash, bytes).messages[0]?._tag === "PathProbe"
+
 const amplification: Attack = {
   name: "amplification",
   about: "sends small requests with the source address of a third party",
@@ -70,7 +74,10 @@ const amplification: Attack = {
         const sent = attacker.bytesSent() - bytesBefore
         yield* sim.advance("1 second")
         // the third party accepts no connection, so only datagrams reach it
-        const reflected = wire.sent.slice(packetsBefore).filter(({ kind, to }) => kind === "Datagram" && to === address)
+        const arrives = ({ kind, to }: Packet) => kind === "Datagram" && to === address
+        // `docs/security.md` allows one such question per minute, and the attack is shorter than that
+        const allowed = wire.sent.filter(arrives).find(isAddressQuestion)
+        const reflected = wire.sent.slice(packetsBefore).filter((packet) => arrives(packet) && packet !== allowed)
           .reduce((sum, { bytes }) => sum + bytes.length, 0)
         if (reflected / sent > worst.reflected / worst.sent) worst = { sent, reflected }
       }),

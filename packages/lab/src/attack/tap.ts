@@ -78,7 +78,8 @@ export class Tap {
         }
         return Effect.acquireRelease(
           Effect.map(inner.listen(receiver, onRefusal), () => void this.#receivers.set(address, receiver)),
-          () => Effect.sync(() => this.#receivers.delete(address))
+          // the next process may already listen at this address
+          () => Effect.sync(() => this.#receivers.get(address) === receiver && this.#receivers.delete(address))
         )
       }
     }
