@@ -65,6 +65,7 @@ const amplification: Attack = {
       // replaying an old datagram makes the node send a challenge
       ...[recorded[0]!, recorded.at(-1)!].map((packet) => () => attacker.sendRaw({ ...packet, from: address, to }))
     ]
+    let allowed: Packet | undefined
     let worst = { sent: 1, reflected: 0 }
     return {
       rounds: attempts.length,
@@ -74,10 +75,10 @@ const amplification: Attack = {
         const sent = attacker.bytesSent() - bytesBefore
         yield* sim.advance("1 second")
         // the third party accepts no connection, so only datagrams reach it
-        const arrives = ({ kind, to }: Packet) => kind === "Datagram" && to === address
-        // `docs/security.md` allows one such question per minute, and the attack is shorter than that
-        const allowed = wire.sent.filter(arrives).find(isAddressQuestion)
-        const reflected = wire.sent.slice(packetsBefore).filter((packet) => arrives(packet) && packet !== allowed)
+        const arrived = wire.sent.slice(packetsBefore).filter(({ kind, to }) => kind === "Datagram" && to === address)
+        // `docs/security.md` allows one question per minute to be larger than its cause. The attack takes less time
+        allowed ??= arrived.find((packet) => packet.bytes.length > sent && isAddressQuestion(packet))
+        const reflected = arrived.filter((packet) => packet !== allowed)
           .reduce((sum, { bytes }) => sum + bytes.length, 0)
         if (reflected / sent > worst.reflected / worst.sent) worst = { sent, reflected }
       }),

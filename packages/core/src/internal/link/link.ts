@@ -172,7 +172,7 @@ export class Link {
     const { from: source, remote } = incoming.origin
     if (remote !== undefined || !this.isStranger(source)) return
     this.#unidentified.set(source, incoming)
-    this.paths.identify(source, (size) => this.#limits.allowsStranger(source, size, true, this.#host.now))
+    this.paths.identify(source, (size) => this.#limits.allowsQuestion(source, size, this.#host.now))
   }
 
   /** Returns whether the node knows no member at an address. */

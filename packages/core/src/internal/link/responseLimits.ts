@@ -46,6 +46,11 @@ export class ResponseLimits {
     return true
   }
 
+  /** Returns whether the node may ask the sender of the current datagram who it is. Saved credit does not count. */
+  allowsQuestion(to: Address, size: number, now: number): boolean {
+    return size <= this.#unused ? this.allowsStranger(to, size, true, now) : this.#probes.take(to, 1, now)
+  }
+
   /**
    * Returns whether the node may send a message to a member. Responses up to the size of the request need no quota, so
    * an attacker that uses up the quota cannot suppress acks.
