@@ -119,9 +119,9 @@ describe("the metrics of a node", () => {
       yield* stranger.send(transport.address, Uint8Array.of(0xe6, 2, 0, 0, 0, 0, 0, 0, 0, 0, 1))
       yield* stranger.send(transport.address, Uint8Array.of(0xe6, 1, 0, 0, 0, 0, 0, 0, 0, 0, 1))
       yield* seconds(1)
-      const connection = yield* recordsOf(yield* stranger.connect(transport.address))
-      yield* connection.write(RecordType.Handshake, Uint8Array.of(1))
-      yield* Effect.flip(connection.read)
+      const connection = yield* Effect.orDie(recordsOf(yield* stranger.connect(transport.address)))
+      yield* Effect.orDie(connection.write(RecordType.Handshake, Uint8Array.of(1)))
+      assert.isTrue(Exit.isFailure(yield* Effect.exit(connection.read)))
       const values = yield* series
       assert.strictEqual(values.get("n1 drops reason=Malformed"), 2)
       assert.strictEqual(values.get("n1 drops reason=ForeignVersion"), 1)
