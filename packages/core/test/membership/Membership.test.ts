@@ -353,8 +353,9 @@ describe("Membership", () => {
     (sim) =>
       Effect.gen(function*() {
         yield* sim.start("n0")
-        const wait = (count: number) =>
-          Effect.forkScoped(sim.on("n0", Membership.use((membership) => membership.awaitMembers(count))))
+        const { awaitMembers } = yield* sim.on("n0", Membership.useSync((membership) => membership))
+        // wait outside `sim.on`, which would advance the clock at the same time as this test
+        const wait = (count: number) => Effect.forkScoped(awaitMembers(count))
         const [one, three] = [yield* wait(1), yield* wait(3)]
         yield* sim.start("n1")
         yield* sim.advance("5 seconds")
