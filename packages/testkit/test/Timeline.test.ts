@@ -79,7 +79,7 @@ describe("Timeline.svg", () => {
       const text of [
         "a run",
         "seed 1",
-        "1 request over streams<",
+        "1 connection<",
         "after 9 s: all agree: a and b do not",
         ">Suspect 1<"
       ]

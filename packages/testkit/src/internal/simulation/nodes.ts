@@ -133,7 +133,7 @@ export interface Nodes<R> {
   /** Crashes all nodes. */
   readonly crashAll: Effect.Effect<void>
   /** Ended processes whose finalizers are still running. */
-  readonly closing: ReadonlySet<Fiber.Fiber<void>>
+  readonly closing: ReadonlySet<Fiber.Fiber<unknown, unknown>>
 }
 
 // -----------------------------------------------------------------------------
@@ -434,7 +434,11 @@ export const make = Effect.fnUntraced(function*<R, E>(
 
   // The finalizers of ended processes run in separate fibers, because they may need virtual time, which only the caller
   // can advance.
-  const closing = new Set<Fiber.Fiber<void>>()
+  const closing = new Set<Fiber.Fiber<unknown, unknown>>()
+  const addClosing = (fiber: Fiber.Fiber<unknown, unknown>) => {
+    closing.add(fiber)
+    fiber.addObserver(() => closing.delete(fiber))
+  }
 
   const close = Effect.fnUntraced(function*(
     process: { readonly scope: Scope.Closeable; readonly context: Context.Context<never> }
@@ -443,8 +447,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
       Effect.provideContext(Scope.close(process.scope, Exit.void), process.context),
       { startImmediately: true }
     )
-    closing.add(fiber)
-    fiber.addObserver(() => closing.delete(fiber))
+    addClosing(fiber)
     return fiber
   })
 
@@ -479,6 +482,8 @@ export const make = Effect.fnUntraced(function*<R, E>(
     if (starting !== undefined) {
       starting.isAborted = true
       starting.fiber.interruptUnsafe()
+      // the interrupted fiber runs the finalizers of the layers that it has built
+      addClosing(starting.fiber)
       yield* close({ scope: starting.scope, context: Context.empty() })
     }
     nodes.onEnd(node)
