@@ -45,13 +45,13 @@ export const connectionBytes = Metric.counter("gossip_connection_bytes", {
 })
 
 /**
- * Requests over streams, by `direction` (`in` for requests from peers, `out` for requests of this node) and `result`
+ * Requests over connections, by `direction` (`in` for requests from peers, `out` for requests of this node) and `result`
  * (`answered`, `refused`, `failed`).
  *
  * @category metrics
  * @since 0.1.0
  */
-export const exchanges = Metric.counter("gossip_exchanges", { description: "Requests over streams" })
+export const exchanges = Metric.counter("gossip_exchanges", { description: "Requests over connections" })
 
 /**
  * Dropped messages, rumors and entries, by `reason`:
@@ -103,7 +103,7 @@ export const duplicates = Metric.counter("gossip_duplicates", {
 
 /**
  * Probes of the failure detector, by `result`. `direct`: the member acked a direct probe.
- * `indirect`: it acked an indirect probe. `stream`: it acked only over a stream. `failed`: no ack arrived.
+ * `indirect`: it acked an indirect probe. `stream`: it acked only over a connection. `failed`: no ack arrived.
  *
  * @category metrics
  * @since 0.1.0
@@ -180,7 +180,7 @@ export const sendQueuePeak = Metric.gauge("gossip_send_queue_peak", {
 })
 
 /**
- * Number of peers to which this node sends all messages over streams, because datagrams do not reach them.
+ * Number of peers to which this node sends all messages over connections, because datagrams do not reach them.
  *
  * @category metrics
  * @since 0.1.0

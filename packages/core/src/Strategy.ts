@@ -5,7 +5,7 @@
  * strategies:
  *
  * - it stores each rumor before it relays it, and delivers it once;
- * - it requests announced rumors that it lacks, over a stream if they do not fit into a datagram;
+ * - it requests announced rumors that it lacks, over a connection if they do not fit into a datagram;
  * - it repairs losses by anti-entropy, and counts messages.
  *
  * @since 0.1.0

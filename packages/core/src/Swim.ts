@@ -2,7 +2,7 @@
  * SWIM (Das, Gupta, Motivala 2002), as hashicorp/memberlist implements it, with all of Lifeguard (Dadgar, Phillips,
  * Currey 2017).
  *
- * Each node probes one member in each period: directly, then through other members and over a stream. A member that
+ * Each node probes one member in each period: directly, then through other members and over a connection. A member that
  * does not answer is suspected, and declared dead if it does not refute the suspicion in time. Gossip spreads updates,
  * and nodes sync their tables from time to time.
  *
@@ -59,7 +59,7 @@ export const Options = Schema.Struct({
   /** Number of members that the node asks for an indirect probe, 0 to 100. Default: 3. */
   indirectProbes: integer(3, { minimum: 0, maximum: 100 }),
   /**
-   * Whether the node also probes a member over a stream if the member acks no datagram. A member that answers over the
+   * Whether the node also probes a member over a connection if the member acks no datagram. A member that answers over the
    * stream is not suspected. Default: true.
    */
   streamProbe: boolean(true),

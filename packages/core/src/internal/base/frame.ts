@@ -13,7 +13,7 @@
  * it drops the frame. This check keeps two clusters with the same name from merging when an address moves from one
  * cluster to the other. An answer to a member has the hash of its address instead, because the name may be outdated.
  *
- * Datagrams, requests and responses have the same form. A node drops the whole frame if it belongs to another cluster
+ * A frame travels in a datagram or over a connection. A node drops the whole frame if it belongs to another cluster
  * or another protocol version. If a node cannot decode a message, it drops only this message.
  *
  * All protocol versions begin with the magic byte and the version, so that a node can report the version of a frame

@@ -58,7 +58,7 @@ export interface Callbacks {
 }
 
 /**
- * Requests large rumors over streams, because they do not fit into a datagram.
+ * Requests large rumors over connections, because they do not fit into a datagram.
  *
  * A peer sends a very large payload in pieces. If a request fails, the node keeps the received pieces, and
  * continues with the same peer or another one. The id of a large rumor is a hash of its content, so the node can verify

@@ -197,7 +197,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
       }
       case "RumorDigest":
         return this.#antiEntropy?.receive(message, from)
-      // other messages are only valid over a stream
+      // other messages are only valid over a connection
       default:
         return this.#drop("Unexpected")
     }

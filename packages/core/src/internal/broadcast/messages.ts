@@ -169,7 +169,7 @@ export const RumorDigest = Schema.TaggedStruct("RumorDigest", {
   offers: Schema.Boolean.pipe(fieldId(5))
 })
 
-/** Requests rumors over a stream. */
+/** Requests rumors over a connection. */
 export const PullRequest = Schema.TaggedStruct("PullRequest", {
   ids: RumorIds.pipe(fieldId(1)),
   /**

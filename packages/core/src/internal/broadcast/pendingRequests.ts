@@ -47,7 +47,7 @@ const shareOfAnnouncer = 1 / 4
 /**
  * Requests announced rumors, and repeats requests that time out. For each rumor, the node asks only one peer at a time.
  *
- * The node uses `IWant` for rumors that fit into a datagram. {@link BulkPull} requests larger rumors over streams.
+ * The node uses `IWant` for rumors that fit into a datagram. {@link BulkPull} requests larger rumors over connections.
  */
 export class PendingRequests {
   readonly #environment: Environment
@@ -59,7 +59,7 @@ export class PendingRequests {
   readonly #bulkPull: BulkPull
   #isTimerSet = false
 
-  /** @param onRumor called with a rumor that has arrived over a stream */
+  /** @param onRumor called with a rumor that has arrived over a connection */
   constructor(environment: Environment, counts: Counts, onRumor: (rumor: Wire.Rumor, from: Address) => void) {
     this.#environment = environment
     this.#counts = counts

@@ -9,7 +9,7 @@ import { countControl, countPayload, type Counts } from "./spreadCounts.ts"
 
 /**
  * Maximum number of payload bytes that a node sends to one peer in response datagrams per `burstInterval`. Beyond this
- * limit, the peer must request rumors over a stream. The limit exists because an attacker can forge the sender address
+ * limit, the peer must request rumors over a connection. The limit exists because an attacker can forge the sender address
  * of a datagram, but not of a stream.
  */
 const maxBurst = 64 * 1024
@@ -53,7 +53,7 @@ export class RumorSender {
     this.#context.send(to, message)
   }
 
-  /** Sends a request over a stream. */
+  /** Sends a request over a connection. */
   request(to: Address, message: Message, counts: Counts, onResponse: (response: Message | undefined) => void): void {
     countControl(counts, message)
     this.#context.request(to, message, onResponse)

@@ -20,7 +20,7 @@ export interface HeldRumor {
   readonly rumor: Rumor
   /** The strategy with which this node spreads the rumor. `undefined` if this node does not know the strategy. */
   readonly strategy: ActiveStrategy | undefined
-  /** The last time that a peer requested the rumor over a stream, or said that it would request it later. */
+  /** The last time that a peer requested the rumor over a connection, or said that it would request it later. */
   pulledAt?: number
 }
 
@@ -43,7 +43,7 @@ const idsPerRumor = 4
 const slack = 2000
 
 /**
- * Minimum time that the store keeps a rumor after a peer has requested it over a stream, in milliseconds. A link of
+ * Minimum time that the store keeps a rumor after a peer has requested it over a connection, in milliseconds. A link of
  * 35 kbit/s needs this time for one response, and only then can the peer request the next piece.
  */
 const pullTime = 60_000

@@ -27,7 +27,7 @@ export interface FailureDetector {
   /** Time that a member has to answer {@link FailureDetector.probe}, in milliseconds. */
   readonly probeTime: number
   readonly receive: (from: Address, message: Message) => void
-  /** Answers a request that came over a stream. */
+  /** Answers a request that came over a connection. */
   readonly respond: (from: Address, message: Message) => Message | undefined
   /**
    * Called after this process was paused for `millis` milliseconds. Returns true if suspicion timeouts should be

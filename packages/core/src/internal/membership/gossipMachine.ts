@@ -88,7 +88,7 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
       case "Verify":
       case "Verified":
         return this.state.verifier.receive(from, message)
-      // these messages are only valid over a stream
+      // these messages are only valid over a connection
       case "SyncRequest":
       case "SyncResponse":
         return this.context.count("drops", "Unexpected")

@@ -1,5 +1,5 @@
 /**
- * Push-pull sync: two nodes exchange their member tables over a stream, as in memberlist.
+ * Push-pull sync: two nodes exchange their member tables over a connection, as in memberlist.
  *
  * Nodes compare hashes first, so that a sync transfers only the parts of the table that differ. In addition to the
  * periodic sync, two nodes sync when their tables stay different for longer than an update needs to spread.

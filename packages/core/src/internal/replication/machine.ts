@@ -354,7 +354,7 @@ export class ReplicaMachine implements Machine<Message> {
         this.#open.get(message.collection)?.stability.receiveAnswer(member, message)
         return
       }
-      // all other messages are only valid over a stream
+      // all other messages are only valid over a connection
       default:
         return this.#context.drop("Unexpected")
     }

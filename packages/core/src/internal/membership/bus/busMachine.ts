@@ -207,7 +207,7 @@ export class BusMachine extends BaseMachine {
       case "Verify":
       case "Verified":
         return this.state.verifier.receive(from, message)
-      // these messages are only valid over a stream
+      // these messages are only valid over a connection
       default:
         return this.context.count("drops", "Unexpected")
     }

@@ -155,7 +155,7 @@ export class AccrualDetector implements FailureDetector {
     else this.probe(entry)
   }
 
-  /** Sends a request over a stream. */
+  /** Sends a request over a connection. */
   probe(entry: Entry): void {
     const examination = this.#examined.get(entry)
     this.#state.context.request(entry.state.address, this.#request(), (response) => {
@@ -178,7 +178,7 @@ export class AccrualDetector implements FailureDetector {
   }
 
   /**
-   * Sends a request both in a datagram and over a stream, and suspects the member if no answer arrives. The suspect is
+   * Sends a request both in a datagram and over a connection, and suspects the member if no answer arrives. The suspect is
    * declared dead only if no new heartbeats arrive through other members either.
    */
   examine(entry: Entry): void {

@@ -15,7 +15,7 @@ import type { LocalHealth } from "./localHealth.ts"
 import type { Ack, Nack } from "./messages.ts"
 import type { SwimSettings } from "./settings.ts"
 
-/** Maximum number of open probes over streams. A stream to a dead member stays open until it times out. */
+/** Maximum number of open probes over connections. A stream to a dead member stays open until it times out. */
 const maxStreams = 8
 
 /**
@@ -71,7 +71,7 @@ export class Probing {
   /** The peer that last forwarded an ack from any member. */
   #lastRelay: Entry | undefined
   #periodEndsAt = Infinity
-  /** Open probes over streams. */
+  /** Open probes over connections. */
   readonly #streams = new Set<Probe>()
 
   constructor(state: MembershipState, settings: SwimSettings, verdicts: Verdicts, health: LocalHealth) {
