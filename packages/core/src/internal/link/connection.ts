@@ -129,6 +129,17 @@ export class Connection {
     )
   }
 
+  /** Discards the frames that wait for the handshake, and keeps all other records. */
+  discardFrames(): void {
+    const records = new RecordReader()
+    for (const chunk of this.#queue.splice(0)) records.push(chunk)
+    for (let record = records.next(Infinity); typeof record === "object"; record = records.next(Infinity)) {
+      const { body, type } = record
+      if (type === RecordType.Frame) this.#queued -= recordHeaderSize + body.length
+      else this.#queue.push(recordHeader(type, body.length), body)
+    }
+  }
+
   /** Called after the handshake. Sends the records that have waited for it. */
   open(remote: Remote): void {
     this.remote = remote

@@ -36,6 +36,12 @@ const mebibyte = 1024 * 1024
 /** The opener closes a connection that was unused for this many milliseconds. The acceptor waits twice as long. */
 const idleTimeout = 60_000
 
+/**
+ * TCP repeats an attempt to connect after this many milliseconds, and may then reach a new process of the peer. That
+ * process must not get the rumors that have waited, because their age does not include the waiting time.
+ */
+const connectRetryDelay = 1000
+
 /** At these numbers, a new connection closes the least recently used one of its group that has no open request. */
 const capacities = { opened: { protocols: 64, calls: 1024 }, accepted: { protocols: 1024, calls: Infinity } }
 
@@ -245,10 +251,12 @@ export const make = Effect.fnUntraced(function*(options: Options) {
 
   const connect = Effect.fnUntraced(function*(connection: Connection, target: Target) {
     const isSelf = target.name === options.id && target.address === options.address
+    const startedAt = now()
     const socket = yield* isSelf ? connectToSelf : Effect.mapError(
       transport.connect(options.route(target.address)),
       ({ message }): End => ({ kind: "Unreachable", problem: message })
     )
+    if (target.purpose === "bulk" && now() - startedAt >= connectRetryDelay) connection.discardFrames()
     yield* connection.attach(socket)
     const remote = yield* Effect.mapError(
       new Handshake(options, connection, socket.handshakeHash).open(target),
