@@ -336,10 +336,6 @@ class Context implements ProtocolContext {
     return epoch + this.#laboratory.now
   }
 
-  requestLimit(): number {
-    return this.#laboratory.maxRequestSize
-  }
-
   isMissing(): boolean {
     return false
   }
