@@ -1,6 +1,6 @@
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
-import { describe, it } from "@effect/vitest"
+import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import * as Stream from "effect/Stream"
@@ -24,6 +24,7 @@ describe("a link with 64 kbit/s", () => {
           yield* sim.on("n0", Reports.use((reports) => reports.publish(`${i}`.padEnd(size, "x"))))
         }
         yield* sim.until(Effect.sync(() => received === count), { atMost: "5 minutes" })
+        for (const name of sim.running()) assert.notInclude((yield* sim.events(name)).map(({ _tag }) => _tag), "Died")
       }))
   })
 

@@ -11,7 +11,13 @@ const twoTo32 = 0x1_0000_0000
 /** Returns a key for a `Map` or `Set` that identifies two 32-bit numbers. */
 export const keyOf = (high: number, low: number): string => String.fromCharCode(high >>> 16, high, low >>> 16, low)
 
-const toKey = (id: number): string => keyOf(id / twoTo32, id)
+// a step looks up one id in several tables, and V8 hashes each string only once
+let last = { id: -1, key: "" }
+
+const toKey = (id: number): string => {
+  if (id !== last.id) last = { id, key: keyOf(id / twoTo32, id) }
+  return last.key
+}
 
 const wordAt = (key: string, at: number): number => key.charCodeAt(at) * twoTo16 + key.charCodeAt(at + 1)
 

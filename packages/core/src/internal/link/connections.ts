@@ -70,6 +70,8 @@ export interface Connections {
    * transfer on a slow link can delay probes until the member counts as dead. With a reset, it would never finish.
    */
   readonly disconnect: (member: Peer) => void
+  /** Returns whether a member has sent bytes on an open `bulk` connection after a time. */
+  readonly isHeardSince: (member: Peer, time: number) => boolean
   /** Closes all connections, and opens no further ones. */
   readonly close: () => void
   /** Handles a connection from the transport. */
@@ -149,6 +151,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
 
   const select = (predicate: (entry: Entry) => boolean): Array<Entry> =>
     [...entries.values()].filter((entry) => entry.connection.end === undefined && predicate(entry))
+
+  const entriesOf = ({ address, id }: Peer) => select(({ target }) => target.name === id && target.address === address)
 
   const limitMemory = () => {
     const accepted = select(isServingProtocols)
@@ -279,8 +283,12 @@ export const make = Effect.fnUntraced(function*(options: Options) {
       runtime.schedule(() => track(fork(life)))
       return connection
     },
-    disconnect: ({ address, id }) => {
-      for (const { connection, heardAt } of select(({ target }) => target.name === id && target.address === address)) {
+    isHeardSince: (member, time) =>
+      entriesOf(member).some(({ connection: { remote }, heardAt }) =>
+        heardAt > time && remote !== undefined && isProven(directory(), remote)
+      ),
+    disconnect: (member) => {
+      for (const { connection, heardAt } of entriesOf(member)) {
         if (now() - heardAt >= 2 * tickInterval) connection.reset(ended("it has died"))
       }
     },

@@ -40,6 +40,9 @@ export const confirmedTimeout = (confirmations: number, expected: number, min: n
     ? min
     : Math.max(min, Math.floor(max - ln(confirmations + 1) / ln(expected + 1) * (max - min)))
 
+/** A suspect counts as alive while its transfer has no gap longer than this, in milliseconds. */
+const maxTransferGap = 10_000
+
 interface Suspicion {
   readonly min: number
   readonly max: number
@@ -189,6 +192,11 @@ export class Suspicions {
 
   #declareDead(entry: Entry, suspicion: Suspicion): void {
     const { context, now } = this.#state
+    // on a slow link, acks and refutations can wait for many seconds behind a transfer
+    if (context.isHeardSince?.(entry.state, Math.max(suspicion.since, now - maxTransferGap)) === true) {
+      suspicion.isExpired = true
+      return this.responds(entry)
+    }
     if (this.rules.authentication?.accusers.areEnough(entry) === false) {
       // repeat the accusation, because other members may have missed it and may be waiting for a second accuser too
       const { address, id, incarnation } = entry.state

@@ -16,6 +16,7 @@ import type {
   LogLevel,
   Machine,
   MemberChange,
+  Peer,
   Protocol,
   ProtocolContext,
   RandomSource,
@@ -74,6 +75,7 @@ export interface LogLine {
 /** The functions through which the actor calls the asynchronous part of the node. */
 export interface Callbacks extends LinkCallbacks {
   readonly resolve: (lookup: Lookup) => void
+  readonly isHeardSince: (member: Peer, time: number) => boolean
   /** Returns false if the queue of log lines is full. */
   readonly log: (line: LogLine) => boolean
 }
@@ -199,6 +201,10 @@ class MachineContext implements ProtocolContext {
 
   isMissing(address: Address): boolean {
     return this.#actor.link.paths.senders.isMissing(address)
+  }
+
+  isHeardSince(member: Peer, time: number): boolean {
+    return this.#actor.options.callbacks.isHeardSince(member, time)
   }
 
   send(to: Address, message: AnyMessage, name?: string): void {

@@ -230,6 +230,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     callbacks: {
       send: (to, datagram) => outgoing.send(to, datagram),
       sendFrame: (target, frame) => network.sendFrame(target, frame),
+      isHeardSince: (member, time) => connections.isHeardSince(member, time),
       request: (request) => requests.push(request),
       resolve: (lookup) => lookups.push(lookup),
       log: (line) => Queue.offerUnsafe(logs, line),
