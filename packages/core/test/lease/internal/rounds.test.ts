@@ -1,6 +1,6 @@
 import { assert, describe, it, vi } from "@effect/vitest"
 import { type Acquired, makeProtocol } from "../../../src/internal/lease/leaseMachine.ts"
-import type { LeaseResponse } from "../../../src/internal/lease/messages.ts"
+import { type LeaseResponse, packLeaseNames, unpackLeaseNames } from "../../../src/internal/lease/messages.ts"
 import { clockFactor } from "../../../src/internal/lease/voter.ts"
 import { Cluster, duration, type Node, senderOf } from "./cluster.ts"
 
@@ -23,14 +23,17 @@ const withheldVote = () => {
   const { a, b, cluster, v0 } = start(["v0"])
   const votes: Array<LeaseResponse> = []
   cluster.loses = (_from, _to, message) => message._tag === "LeaseResponse" && votes.push(message) > 0
-  ask(a, "x")
+  const results = ask(a, "x")
   cluster.advance(5)
   const grants = (changes: Partial<LeaseResponse> = {}, from = v0): boolean => {
     a.harness.step(() => a.machine.receive(senderOf(from), { ...votes[0]!, ...changes }))
     return cluster.tokenOf(a, "x") !== undefined
   }
-  return { a, b, cluster, grants }
+  return { a, b, cluster, grants, results }
 }
+
+/** These names do not fit into one message. */
+const longNames = Array.from({ length: 10 }, (_, index) => `${index}-`.padEnd(128, "x"))
 
 describe("a vote", () => {
   it("does not count for a later process with the same name", () => {
@@ -90,6 +93,90 @@ describe("a round", () => {
     const results = ask(b, "x", "y")
     cluster.advance(duration / 10)
     assert.deepStrictEqual(results, [{ granted: ["y"], holder: "a" }])
+  })
+
+  it("ends as soon as all voters have refused", () => {
+    const { a, b, cluster } = start()
+    cluster.acquire(a, "x")
+    const results = ask(b, "x")
+    cluster.advance(3)
+    assert.deepStrictEqual(results, [{ granted: [], holder: "a" }])
+  })
+
+  it("asks a silent voter again while one of the leases depends on its vote", () => {
+    const { a, b, cluster } = start()
+    cluster.acquire(b, "x")
+    cluster.loses = (_from, to) => to === "v0"
+    cluster.release(b, "x")
+    cluster.loses = (_from, to) => to === "v2"
+    const results = ask(a, "x", "y")
+    cluster.advance(10)
+    cluster.loses = () => false
+    cluster.advance(duration / 10)
+    assert.deepStrictEqual(results[0]?.granted, ["x", "y"])
+  })
+
+  it("releases the votes whose answers were lost", () => {
+    const { a, b, cluster } = start()
+    cluster.loses = (_from, to) => to === "a"
+    assert.isEmpty(cluster.acquire(a, "x"))
+    assert.deepStrictEqual(cluster.acquire(b, "x"), ["x"])
+  })
+
+  it("releases the vote of a minority after all other voters have refused", () => {
+    const { a, b, cluster } = start()
+    cluster.loses = (_from, to) => to === "v0"
+    cluster.acquire(a, "x")
+    cluster.loses = () => false
+    assert.isEmpty(cluster.acquire(b, "x"))
+    cluster.loses = (_from, to) => to === "v1"
+    assert.deepStrictEqual(cluster.refresh(a, "x"), { _tag: "Refreshed", names: ["x"] })
+  })
+
+  it("repeats a refresh that all voters have refused", () => {
+    const { a, cluster, grants } = withheldVote()
+    assert.isTrue(grants())
+    const complete = vi.fn()
+    a.harness.step(() => a.machine.refresh(["x"], complete))
+    cluster.advance(5)
+    grants({ sequence: a.machine.state.sequence, refused: packLeaseNames(["x"]) })
+    cluster.loses = () => false
+    cluster.advance(duration / 10)
+    assert.deepStrictEqual(complete.mock.calls, [[{ _tag: "Refreshed", names: ["x"] }]])
+  })
+
+  it("asks again for only those leases whose token was too low", () => {
+    const { a, b, cluster } = start()
+    b.harness.setClock(b.harness.wallClock + 60_000)
+    cluster.acquire(b, "x")
+    cluster.release(b, "x")
+    assert.deepStrictEqual(cluster.acquire(a, ...longNames, "x"), [...longNames, "x"])
+  })
+
+  it("gives up if the second token is also too low", () => {
+    const { a, grants, results } = withheldVote()
+    for (const sequence of [1, 2]) grants({ sequence, refused: packLeaseNames(["x"]), token: a.machine.state.token })
+    assert.deepStrictEqual(results, [{ granted: [], holder: undefined }])
+  })
+
+  it("does not count the node's own vote during the waiting period after its start", () => {
+    const { cluster, v0 } = start(["v0"])
+    cluster.restart(v0)
+    assert.isEmpty(cluster.acquire(v0, "x"))
+  })
+
+  it("succeeds although one voter is not a member", () => {
+    const cluster = new Cluster(["v1", "v2"], ["v0", "v1", "v2"])
+    cluster.advance(duration * clockFactor)
+    assert.deepStrictEqual(cluster.acquire(cluster.nodes[0]!, "x"), ["x"])
+  })
+
+  it("splits its request to fit into small datagrams", () => {
+    const { a } = start(["v0"])
+    Object.assign(a.harness, { maxDatagramSize: 600 })
+    ask(a, ...longNames.slice(0, 4))
+    const names = a.harness.messages("LeaseRequest").map(({ message }) => unpackLeaseNames(message.names))
+    assert.deepStrictEqual(names, [longNames.slice(0, 2), longNames.slice(2, 4)])
   })
 
   it("grants a lease to only one of two simultaneous calls", () => {
@@ -170,6 +257,23 @@ describe("a holder", () => {
     cluster.acquire(a, "x")
     cluster.release(a, "x", "y")
     assert.deepStrictEqual(a.changes.slice(1), [{ _tag: "Released", names: ["x"] }])
+  })
+
+  it("releases a held lease and a requested lease in one call", () => {
+    const { a, b, cluster } = start()
+    cluster.acquire(a, "x")
+    ask(a, "y")
+    cluster.release(a, "x", "y")
+    assert.deepStrictEqual(cluster.acquire(b, "x", "y"), ["x", "y"])
+  })
+
+  it("reports the loss of a lease on time after a defect", () => {
+    const { a, cluster } = start()
+    cluster.acquire(a, "x")
+    cluster.restart(a, undefined, a.machine)
+    assert.isEmpty(a.changes.slice(1))
+    cluster.advance(duration)
+    assert.deepStrictEqual(a.changes.slice(1), [{ _tag: "Lost", names: ["x"] }])
   })
 
   it("reports its leases as lost if it restarts without its state", () => {
