@@ -247,7 +247,8 @@ export class LeaseMachine implements Machine<Message> {
     for (const name of wanted) this.#acquiring.add(name)
     this.#acquire(wanted, maxAttempts, ({ granted, holder }) => {
       for (const name of wanted) this.#acquiring.delete(name)
-      complete({ granted: [...held, ...granted], holder })
+      // a lease can have ended while the node waited for the votes on the others
+      complete({ granted: [...held, ...granted].filter((name) => holdings.has(name)), holder })
     })
   }
 

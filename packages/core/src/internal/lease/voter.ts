@@ -111,7 +111,7 @@ export class Voter {
   #makeRoom(now: number): boolean {
     if (this.#votes.size < maxLeases) return true
     if (now < this.#nextEndAt) return false
-    this.#nextEndAt = Infinity
+    this.#nextEndAt = now + this.#promise
     for (const [name, { expiresAt, token }] of this.#votes) {
       if (now < expiresAt) {
         this.#nextEndAt = Math.min(this.#nextEndAt, expiresAt)

@@ -298,3 +298,16 @@ describe("a holder", () => {
     assert.deepStrictEqual(a.harness.logs.slice(20), ["Info: this node got the lease y"])
   })
 })
+
+it("acquire does not report a held lease that has expired during the call", () => {
+  const { a, b, cluster } = start(["v0"])
+  cluster.acquire(a, "x")
+  cluster.advance(duration - 100)
+  cluster.loses = (from) => from === "a"
+  const results = ask(a, "x", "y")
+  cluster.advance(500)
+  cluster.acquire(b, "x")
+  cluster.advance(600)
+  assert.isDefined(cluster.tokenOf(b, "x"))
+  assert.deepStrictEqual(results.map(({ granted }) => granted), [[]])
+})

@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { leaseActions } from "../../../src/internal/lease/messages.ts"
+import { leaseActions, type LeaseRequest } from "../../../src/internal/lease/messages.ts"
 import { clockFactor, maxLeases, Voter } from "../../../src/internal/lease/voter.ts"
 
 const reserved = 1000 * clockFactor
@@ -74,4 +74,13 @@ describe("Voter", () => {
     const names = ["kept", "s:0"]
     assert.deepStrictEqual(ask("b", "acquire", { names, now: reserved }), { refused: names, holder: "a", token: 10 })
   })
+})
+
+it("a full voter makes room each time that all its votes have expired", () => {
+  const voter = new Voter(1000, 0, 0)
+  for (const round of [1, 2, 3]) {
+    const names = Array.from({ length: maxLeases }, (_, index) => `${round}:${index}`)
+    const request = { action: leaseActions.acquire, sequence: round, session: 1, token: round } as LeaseRequest
+    assert.strictEqual(voter.vote("a", request, names, round * 10_000)?.refused.length, 0)
+  }
 })
