@@ -1,7 +1,7 @@
 /**
  * One connection of the link layer, from the first attempt to open it until its end.
  *
- * A connection joins the records of one turn of the event loop into one write. It also notices a silent peer: each side
+ * A connection joins the records of one turn of the event loop into few writes. It also notices a silent peer: each side
  * answers received bytes within a tick, with a `Pong` if it has nothing else to send. So a large message on a slow link
  * keeps both sides alive, and an unused connection sends nothing.
  */
@@ -22,6 +22,9 @@ const maxSilentTicks = 5
 
 /** Senders wait while more bytes than this are queued. */
 const batchSize = 64 * 1024
+
+/** The number of queued RPC messages that starts a write before the turn ends. */
+const maxBatchedCalls = 16
 
 export const empty = new Uint8Array(0)
 
@@ -191,7 +194,10 @@ export class Connection {
   send(type: number, body: Uint8Array): void {
     this.wasUsed = true
     this.#awaitsAnswer = true
+    const isFirstOfTurn = !this.#isFlushDue
     this.#enqueue(type, body)
+    // write a single call without delay, and let the peer work on a batch while this node fills the next one
+    if (type === RecordType.Data && (isFirstOfTurn || this.#queue.length > maxBatchedCalls)) this.#flush()
   }
 
   /**
