@@ -13,7 +13,7 @@ import { ByteQueue } from "./byteQueue.ts"
 export interface Wire {
   /** Transfers bytes, which then belong to the receiver. */
   data(bytes: Uint8Array): void
-  /** Reports that `count` more bytes were read, so that the receiver of this signal can send as many again. */
+  /** Reports that `count` more bytes were read, so that the other end can send `count` more. */
   credit(count: number): void
   /** Ends the connection after all earlier bytes. */
   close(): void

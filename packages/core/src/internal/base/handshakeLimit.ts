@@ -1,4 +1,4 @@
-/** Limits the time and the number of handshakes on incoming connections, whose peers are still unknown. */
+/** Limits the time and the number of handshakes on incoming connections from unknown peers. */
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"

@@ -33,7 +33,7 @@ import type { RefusalReason } from "./handshakeMessages.ts"
 
 const mebibyte = 1024 * 1024
 
-/** The opener closes a connection that was unused for this many milliseconds. The acceptor waits twice as long. */
+/** The opener closes a connection that was unused for this many milliseconds. The acceptor doubles this time. */
 const idleTimeout = 60_000
 
 /**
