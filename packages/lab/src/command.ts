@@ -2,6 +2,7 @@
 import { Command } from "effect/cli"
 import * as Attack from "./attack/commands.ts"
 import * as Epidemics from "./epidemics/commands.ts"
+import * as Growth from "./growth/commands.ts"
 import * as Membership from "./membership.ts"
 import * as Reconcile from "./reconcile/commands.ts"
 
@@ -10,8 +11,15 @@ export const command = Command.make("lab").pipe(
     `Experiments on the protocols, in simulation, with the code that runs in production. One seed, one result.
 
   detection, loss, lifeguard and load simulate whole nodes, on virtual time and a network with 1 ms links: see
-  docs/membership.md. reconcile has two replicas agree. attack checks the defences: see docs/security.md. The others
+  docs/membership.md. reconcile has two replicas agree. growth measures costs in old and large clusters.
+  attack checks the defences: see docs/security.md. The others
   spread one rumor by the state machines alone, among up to 100,000 nodes: see docs/epidemics.md.`
   ),
-  Command.withSubcommands([...Membership.commands, ...Epidemics.commands, ...Reconcile.commands, ...Attack.commands])
+  Command.withSubcommands([
+    ...Membership.commands,
+    ...Epidemics.commands,
+    ...Reconcile.commands,
+    ...Growth.commands,
+    ...Attack.commands
+  ])
 )

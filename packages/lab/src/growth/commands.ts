@@ -1,0 +1,79 @@
+/** `pnpm lab growth`: checks that costs stay flat while a cluster gets older and larger. */
+import { Command, Flag } from "effect/cli"
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import { BadArguments, json, oneOf, plot, print, seed, several, write } from "../flags.ts"
+import { rate, table } from "../table.ts"
+import * as Membership from "./membership.ts"
+import * as Plots from "./plots.ts"
+import type { Result } from "./row.ts"
+import * as Stability from "./stability.ts"
+import * as Writers from "./writers.ts"
+
+const allRows = [...Writers.rows, ...Stability.rows, ...Membership.rows]
+const allCurves = [...Writers.curves]
+const names = [...allRows, ...allCurves].map(({ name }) => name)
+
+const formatRows = (rows: ReadonlyArray<Result>) =>
+  table(
+    ["work", "measured", "target", "holds"],
+    rows.map(({ holds, measured, target, work }) => [work, measured, target, holds ? "yes" : "NO"])
+  )
+
+const formatCurve = ({ axis, points, title }: Plots.Measured) =>
+  table(
+    [title, axis, "B/s per node"],
+    points.map(({ bytesPerSecond, series, x }) => [series, String(x), rate(bytesPerSecond)])
+  )
+
+const command = Command.make(
+  "growth",
+  {
+    only: several("only", "The rows and curves to measure", `of ${names.join(", ")}`, oneOf(names), ["all", names]),
+    quick: Flag.Boolean("quick").pipe(
+      Flag.withDescription("Use small sizes. The targets apply to the full sizes"),
+      Flag.withDefault(false)
+    ),
+    seed,
+    plot,
+    json
+  },
+  Effect.fnUntraced(function*({ json, only, plot, ...options }) {
+    const isChosen = ({ name }: { readonly name: string }) => only.includes(name)
+    if (Option.isSome(plot) && !allCurves.some(isChosen)) {
+      const choices = allCurves.map(({ name }) => name).join(", ")
+      return yield* new BadArguments({ problem: `--plot needs a curve. Add one of these to --only: ${choices}` })
+    }
+    const rows = yield* Effect.forEach(
+      allRows.filter(isChosen),
+      ({ measure, name }) => Effect.map(measure(options), (result) => ({ name, ...result }))
+    )
+    const curves = yield* Effect.forEach(
+      allCurves.filter(isChosen),
+      (curve) => Effect.map(curve.measure(options), (points) => ({ ...curve, points }))
+    )
+    yield* write(plot, Plots.growth(curves))
+    const tables = [...rows.length > 0 ? [formatRows(rows)] : [], ...curves.map(formatCurve)]
+    yield* print(tables.join("\n\n"), {
+      ...options,
+      rows: Object.fromEntries(rows.map(({ figures, name, ...row }) => [name, { ...row, ...figures }])),
+      curves: Object.fromEntries(curves.map(({ name, points }) => [name, points])),
+      holds: rows.every(({ holds }) => holds)
+    }, json)
+  })
+).pipe(
+  Command.withDescription(`Checks that costs stay flat while a cluster gets older and larger.
+
+  A row compares one cost with its target. A curve shows the traffic of one node
+  against the age or the size of the cluster, and --plot draws the curves.
+  With --json, "holds" is true if all measured rows meet their targets.`),
+  Command.withShortDescription("Costs against the age and the size of a cluster"),
+  Command.withExamples([
+    { command: "lab growth --quick", description: "Everything, at small sizes" },
+    { command: "lab growth --only leave,suspect --json", description: "Two rows, for a script" },
+    { command: "lab growth --only age,size --plot growth.svg", description: "The plots" }
+  ])
+)
+
+/** The commands that measure growth. */
+export const commands = [command] as const
