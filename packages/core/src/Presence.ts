@@ -46,6 +46,7 @@ import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
+import type * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 import { EntryTooLarge, fail, type GossipError, InvalidKey, InvalidValue, UnreadableEntry } from "./GossipError.ts"
 import { binary } from "./internal/base/binary.ts"
@@ -113,6 +114,12 @@ export type Change<K, V> =
  * @since 0.1.0
  */
 export interface Presence<K, V> {
+  /**
+   * Publishes an entry until the scope closes. Calls with the same key are counted: the entry stays until the last of
+   * their scopes has closed. Fails with the same errors as `set`.
+   */
+  readonly track: (key: K, value: V) => Effect.Effect<void, GossipError, Scope.Scope>
+
   /**
    * Publishes an entry owned by this node, or replaces its value. Completes when this node can read the entry. Fails
    * with `InvalidKey`, `InvalidValue`, `EntryTooLarge` or `ReplicaFull`, or if the node has ended.
@@ -503,8 +510,21 @@ const make = Effect.fnUntraced(function*<K, V>(
   yield* Effect.forkScoped(Effect.ignore(Effect.raceFirst(Effect.forever(repair), replica.failure)))
   yield* Effect.forkScoped(Effect.ignore(Effect.raceFirst(Effect.forever(clean), replica.failure)))
 
+  const counts = new Map<string, number>()
+  const track = Effect.fnUntraced(function*(key: K, value: V) {
+    const entry = toText(yield* encodeKey(key))
+    const count = (change: number) => counts.set(entry, (counts.get(entry) ?? 0) + change).get(entry)!
+    yield* Effect.acquireRelease(Effect.sync(() => count(1)), () => {
+      if (count(-1) > 0) return Effect.void
+      counts.delete(entry)
+      return Effect.ignore(deleteAll([key]))
+    })
+    yield* setAll([[key, value]])
+  })
+
   const attributes = { presence: id }
   return {
+    track,
     // single writes are not traced, because a tracing span would take a quarter of the write's time
     set: (key, value) => setAll([[key, value]]),
     setAll: (entries) => Effect.withSpan(setAll(entries), "Presence.setAll", { attributes }),
