@@ -36,8 +36,10 @@ import { KeyTexts } from "./internal/security/clusterKeys.ts"
 import { modes } from "./internal/security/sealing.ts"
 import * as Broadcast from "./internal/services/broadcast.ts"
 import * as Replica from "./internal/services/replica.ts"
+import * as Startup from "./internal/services/startup.ts"
 import * as Membership from "./Membership.ts"
 import type { MembershipProtocol } from "./MembershipProtocol.ts"
+import type { Readiness } from "./Readiness.ts"
 import * as SealedTransport from "./SealedTransport.ts"
 import type { Transport, TransportError } from "./Transport.ts"
 
@@ -91,6 +93,11 @@ export const Options = Schema.Struct({
    */
   metadata: withDefault(Schema.Record(Schema.String, Schema.Uint8Array), {}),
   /**
+   * Time after which a node goes on alone if no seed has answered, 0 to 1 h. Default: 30 s. Without this limit, the last
+   * remaining node of a cluster would never be ready after a restart.
+   */
+  joinTimeout: duration("30 seconds", { minimum: 0, maximum: "1 hour" }),
+  /**
    * Time limit for leaving the cluster when the layer closes, 0 to 1 h. Default: 5 s. With `TestClock`, the node does
    * not wait.
    */
@@ -142,6 +149,7 @@ export type { Replica } from "./internal/services/replica.ts"
 export type Services =
   | Node.Node
   | Membership.Membership
+  | Readiness
   | Broadcast.Broadcast
   | Replica.Replica
 
@@ -172,6 +180,7 @@ export const layer = (
         leaving(leaveTimeout).pipe(
           Layer.provideMerge(Replica.layer),
           Layer.provideMerge(Broadcast.layer),
+          Layer.provideMerge(Startup.layer(settings.joinTimeout)),
           Layer.provideMerge(
             Layer.effect(Membership.Membership, Membership.make(settings))
           ),

@@ -5,7 +5,7 @@
  * | route          | response                                                                                                 |
  * | -------------- | -------------------------------------------------------------------------------------------------------- |
  * | `GET /live`    | 200 while the node runs, 503 after it has given up. The process must then be restarted                    |
- * | `GET /ready`   | 200 while the node takes part in the cluster, 503 until it has joined and after it has left               |
+ * | `GET /ready`   | 200 if a deploy may go on, otherwise 503 with one line for each missing condition of `Readiness`         |
  * | `GET /members` | the members as this node sees them: a JSON array of `Membership.Member`, with the metadata by section      |
  * | `GET /metrics` | all metrics of the process in the text format of Prometheus                                              |
  *
@@ -37,7 +37,6 @@
  *
  * @since 0.1.0
  */
-import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as HttpRouter from "effect/http/HttpRouter"
 import * as HttpServerResponse from "effect/http/HttpServerResponse"
@@ -45,9 +44,10 @@ import * as Layer from "effect/Layer"
 import * as PrometheusMetrics from "effect/observability/PrometheusMetrics"
 import * as Schema from "effect/Schema"
 import type { GossipError } from "./GossipError.ts"
-import { decode, duration, withDefault } from "./internal/base/optionSchema.ts"
+import { decode, withDefault } from "./internal/base/optionSchema.ts"
 import { Member, Membership } from "./Membership.ts"
 import * as Metadata from "./Metadata.ts"
+import { Readiness } from "./Readiness.ts"
 
 /**
  * Options of {@link layer}.
@@ -60,12 +60,7 @@ export const Options = Schema.Struct({
   prefix: withDefault(
     Schema.String.check(Schema.isPattern(/^(\/[^/?#*:]+)*$/, { expected: "a path such as /gossip" })),
     ""
-  ),
-  /**
-   * Time after which a node counts as ready even if no seed has answered, 0 to 1 h. Default: 30 s. Without this limit,
-   * the last remaining node of a cluster would never be ready after a restart.
-   */
-  joinTimeout: duration("30 seconds", { minimum: 0, maximum: "1 hour" })
+  )
 })
 
 /**
@@ -86,11 +81,11 @@ const membersJson = HttpServerResponse.schemaJson(
  */
 export const layer = (
   options: Options = {}
-): Layer.Layer<never, GossipError, HttpRouter.HttpRouter | Membership> =>
+): Layer.Layer<never, GossipError, HttpRouter.HttpRouter | Membership | Readiness> =>
   Layer.unwrap(Effect.gen(function*() {
-    const { joinTimeout, prefix } = yield* decode(Options, options)
+    const { prefix } = yield* decode(Options, options)
     const membership = yield* Membership
-    const startedAt = yield* Clock.currentTimeMillis
+    const readiness = yield* Readiness
     let problem: string | undefined
     yield* Effect.forkScoped(Effect.catch(membership.failure, ({ message }) => Effect.sync(() => (problem = message))))
 
@@ -106,12 +101,9 @@ export const layer = (
 
     const live = Effect.sync(() => status(problem === undefined, problem ?? "live"))
 
-    const ready = Effect.gen(function*() {
-      if (problem !== undefined) return status(false, problem)
-      if (yield* membership.hasJoined) return status(true, "ready")
-      if ((yield* membership.self).status === "Left") return status(false, "this node has left the cluster")
-      const isLate = (yield* Clock.currentTimeMillis) - startedAt >= joinTimeout
-      return status(isLate, isLate ? "ready, but no seed has answered yet" : "no seed has answered yet")
+    const ready = Effect.map(readiness.check, (missing) => {
+      const lines = missing.map(({ name, reason }) => `${name}: ${reason}`)
+      return status(lines.length === 0, lines.join("\n") || "ready")
     })
 
     return Layer.mergeAll(

@@ -23,29 +23,31 @@ const addressOf = (index: number) => Address.fromStringUnsafe(`10.0.0.${index}:7
  * Returns a function that starts a node. All nodes use the same network. Each node has a `get` function that sends a
  * request to its HTTP router.
  */
-const start = Effect.fnUntraced(function*(options?: GossipHttp.Options) {
-  const network = yield* Layer.build(MemoryTransport.layerNetwork)
-  return Effect.fnUntraced(function*(index: number, seeds: ReadonlyArray<number> = []) {
-    const scope = yield* Scope.fork(yield* Effect.scope)
-    const node = yield* Layer.buildWithScope(
-      Gossip.layer({ name: `n${index}`, seeds: seeds.map(addressOf) }).pipe(
-        Layer.provide(Swim.layer()),
-        Layer.provide(Layer.fresh(MemoryTransport.layer({ address: addressOf(index) }))),
-        Layer.provide(Layer.succeedContext(network))
-      ),
-      scope
-    )
-    const handler = yield* Effect.provideContext(HttpRouter.toHttpEffect(GossipHttp.layer(options)), node)
-    const get = Effect.fnUntraced(function*(path: string) {
-      const request = HttpServerRequest.fromWeb(new Request(`http://localhost${path}`))
-      const response = HttpServerResponse.toWeb(
-        yield* Effect.scoped(Effect.provideService(handler, HttpServerRequest.HttpServerRequest, request))
+const start = Effect.fnUntraced(
+  function*({ joinTimeout, ...options }: GossipHttp.Options & Pick<Gossip.Options, "joinTimeout"> = {}) {
+    const network = yield* Layer.build(MemoryTransport.layerNetwork)
+    return Effect.fnUntraced(function*(index: number, seeds: ReadonlyArray<number> = []) {
+      const scope = yield* Scope.fork(yield* Effect.scope)
+      const node = yield* Layer.buildWithScope(
+        Gossip.layer({ name: `n${index}`, seeds: seeds.map(addressOf), joinTimeout }).pipe(
+          Layer.provide(Swim.layer()),
+          Layer.provide(Layer.fresh(MemoryTransport.layer({ address: addressOf(index) }))),
+          Layer.provide(Layer.succeedContext(network))
+        ),
+        scope
       )
-      return { status: response.status, body: yield* Effect.promise(() => response.text()) }
+      const handler = yield* Effect.provideContext(HttpRouter.toHttpEffect(GossipHttp.layer(options)), node)
+      const get = Effect.fnUntraced(function*(path: string) {
+        const request = HttpServerRequest.fromWeb(new Request(`http://localhost${path}`))
+        const response = HttpServerResponse.toWeb(
+          yield* Effect.scoped(Effect.provideService(handler, HttpServerRequest.HttpServerRequest, request))
+        )
+        return { status: response.status, body: yield* Effect.promise(() => response.text()) }
+      })
+      return { get, membership: Context.get(node, Membership), close: Scope.close(scope, Exit.void) }
     })
-    return { get, membership: Context.get(node, Membership), close: Scope.close(scope, Exit.void) }
-  })
-})
+  }
+)
 
 describe("GossipHttp", () => {
   it.effect("`/members` shows the members as JSON", () =>
@@ -76,14 +78,14 @@ describe("GossipHttp", () => {
     Effect.gen(function*() {
       const node = yield* start()
       const { get, membership } = yield* node(2, [1])
-      assert.deepStrictEqual(yield* get("/ready"), { status: 503, body: "no seed has answered yet\n" })
+      assert.deepStrictEqual(yield* get("/ready"), { status: 503, body: "joined: no seed has answered yet\n" })
       yield* node(1)
       yield* TestClock.adjust("5 seconds")
       assert.deepStrictEqual(yield* get("/ready"), { status: 200, body: "ready\n" })
       const leaving = yield* Effect.forkChild(membership.leave)
       yield* TestClock.adjust("5 seconds")
       assert.isDefined(leaving.pollUnsafe())
-      assert.deepStrictEqual(yield* get("/ready"), { status: 503, body: "this node has left the cluster\n" })
+      assert.deepStrictEqual(yield* get("/ready"), { status: 503, body: "joined: this node has left the cluster\n" })
       assert.strictEqual((yield* get("/live")).status, 200)
     }))
 
