@@ -4,22 +4,12 @@ import { fnv1a } from "../base/hash.ts"
 import type { Machine, MemberChange, Protocol, ProtocolContext, Sender, Timer } from "../base/protocol.ts"
 import { AntiEntropy } from "./antiEntropy.ts"
 import type { ReplicatedCollection } from "./collection.ts"
+import type { CollectionHandle } from "./collectionHandle.ts"
 import { type Options, ReplicaContext } from "./context.ts"
-import { entryOf } from "./entries.ts"
 import type { Member, Members } from "./members.ts"
 import { Message } from "./messages.ts"
-import type {
-  CollectionSize,
-  DroppedEntry,
-  Entry,
-  OpenOptions,
-  OpenResult,
-  Progress,
-  Version,
-  Write,
-  WriteResult
-} from "./model.ts"
-import { type Mutate, OpenCollection } from "./openCollection.ts"
+import type { OpenOptions, OpenResult } from "./model.ts"
+import { OpenCollection } from "./openCollection.ts"
 import { Responder } from "./responder.ts"
 import { chunkLimit } from "./session.ts"
 import { reportNotOpen } from "./stability.ts"
@@ -52,25 +42,23 @@ const none: ReadonlyArray<never> = []
 export interface Kept {
   readonly clock: Time
   readonly members: Members
-  /** The incarnation of this node's replica in each collection. Closed collections are included. */
-  readonly incarnations: ReadonlyMap<string, number>
+  /** The handle that was last opened under each name. Closed handles are included. */
+  readonly handles: ReadonlyMap<string, CollectionHandle>
+}
+
+/** A collection whose entries are being restored. */
+interface Opening {
+  readonly handle: CollectionHandle
+  readonly open: OpenCollection
+  readonly complete: (result: OpenResult) => void
 }
 
 export class ReplicaMachine implements Machine<Message> {
   readonly #context: ReplicaContext
   readonly #open = new Map<string, OpenCollection>()
   readonly #collections = new Map<string, ReplicatedCollection>()
-  /** The collections whose entries are being restored. */
-  readonly #opening = new Map<
-    string,
-    { readonly open: OpenCollection; readonly complete: (result: OpenResult) => void }
-  >()
-  /**
-   * The collections from before a restart. The new state machine takes over each of them when the application opens it
-   * again.
-   */
-  readonly #inherited: Map<string, ReplicatedCollection>
-  readonly #incarnations: Map<string, number>
+  readonly #opening = new Map<string, Opening>()
+  readonly #handles: Map<string, CollectionHandle>
   readonly #antiEntropy: AntiEntropy
   readonly #responder: Responder
   /** The timer that sends the next summary, unless the summary has already been piggybacked on another datagram. */
@@ -91,76 +79,33 @@ export class ReplicaMachine implements Machine<Message> {
   ) {
     this.#context = new ReplicaContext(node, options, kept)
     this.#startedAt = node.now
-    this.#inherited = new Map(previous?.collections)
-    this.#incarnations = new Map(kept?.incarnations)
+    this.#handles = new Map(kept?.handles)
+    for (const handle of this.#handles.values()) handle.detach(previous !== undefined)
     this.#antiEntropy = new AntiEntropy(this.#context, this.#collections)
     this.#responder = new Responder(this.#context, (collection, peer) => this.#antiEntropy.open(collection, peer))
   }
 
-  /** All collections, including those from before a restart that the application has not opened again. */
-  get collections(): ReadonlyMap<string, ReplicatedCollection> {
-    return new Map([...this.#inherited, ...this.#collections])
-  }
-
   get kept(): Kept {
-    return {
-      clock: this.#context.clock.last,
-      members: this.#context.members,
-      incarnations: new Map([
-        ...this.#incarnations,
-        ...[...this.collections].map(([name, { replica }]) => [name, replica.incarnation] as const)
-      ])
-    }
+    return { clock: this.#context.clock.last, members: this.#context.members, handles: this.#handles }
   }
 
   // ---------------------------------------------------------------------------
-  // reading
+  // opening and closing
   // ---------------------------------------------------------------------------
 
-  /** Returns the entry for a key, or its tombstone. */
-  read(name: string, key: Uint8Array): Entry | undefined {
-    return this.#collections.get(name)?.read(key)
-  }
-
-  /** Returns all entries except tombstones. The iterator is valid only until the next step. */
-  *entries(name: string): Iterable<Entry> {
-    const entries = this.#collections.get(name)?.entries
-    if (entries === undefined) return
-    for (const entry of entries.all()) if (!entries.isMap || !entry.isTombstone) yield entryOf(entry)
-  }
-
-  /** Returns the dropped entries that can be restored. */
-  *dropped(name: string): Iterable<DroppedEntry> {
-    const collection = this.#collections.get(name)
-    if (collection === undefined) return
-    for (const { entry: { counter, lifetime, millis, replica, value }, key } of collection.tombstones.dropped.all()) {
-      const timeToLive = lifetime === undefined ? undefined : Math.floor(lifetime.expiresAt - this.#context.now)
-      if (timeToLive !== undefined && timeToLive <= 0) continue
-      const { incarnation, node } = replica
-      const version = { timestamp: { millis, counter, node }, incarnation }
-      yield { key, value, state: undefined, version, timeToLive }
-    }
-  }
-
-  /** Returns `undefined` for a collection that is not open. */
-  size(name: string): CollectionSize | undefined {
-    return this.#collections.get(name)?.entries.size
-  }
-
-  // ---------------------------------------------------------------------------
-  // operations of the application
-  // ---------------------------------------------------------------------------
-
-  /** Opens a collection. Opening takes several steps if the collection has many entries. */
-  open(name: string, options: OpenOptions, complete: (result: OpenResult) => void): void {
-    const problem = this.#conflict(name)
-    if (problem !== undefined) return complete({ _tag: "Refused", problem })
-    const minIncarnation = (this.kept.incarnations.get(name) ?? -1) + 1
-    const open = OpenCollection.open(this.#context, name, options, minIncarnation, this.#inherited.get(name))
+  /**
+   * Opens the collection of a handle, for the first time or after a restart. Opening takes several steps if the
+   * collection has many entries.
+   */
+  open(handle: CollectionHandle, options: OpenOptions, complete: (result: OpenResult) => void): void {
+    const { inherited, isClosed, name } = handle
+    if (isClosed) return complete({ _tag: "NotOpen" })
+    const minIncarnation = (this.#handles.get(name)?.incarnation ?? -1) + 1
+    const open = this.#conflict(name) ?? OpenCollection.open(this.#context, name, options, minIncarnation, inherited)
     if (typeof open === "string") return complete({ _tag: "Refused", problem: open })
-    const opening = { open, complete }
+    const opening = { handle, open, complete }
     this.#opening.set(name, opening)
-    this.#restore(name, opening)
+    this.#restore(opening)
   }
 
   #conflict(name: string): string | undefined {
@@ -174,67 +119,38 @@ export class ReplicaMachine implements Machine<Message> {
   }
 
   /** Restores some entries, and sets a timer to restore the others in later steps. */
-  #restore(name: string, opening: { readonly open: OpenCollection; readonly complete: (result: OpenResult) => void }) {
-    // the application may have closed the collection in the meantime
-    if (this.#opening.get(name) !== opening) return
-    const { complete, open } = opening
+  #restore(opening: Opening): void {
+    const { complete, handle, handle: { name }, open } = opening
+    if (handle.isClosed) return
     const result = open.restore()
     if (result === undefined) {
-      this.#context.node.setTimer(1, () => this.#restore(name, opening))
+      this.#context.node.setTimer(1, () => this.#restore(opening))
       return
     }
     this.#opening.delete(name)
-    this.#inherited.delete(name)
     if (result._tag === "Opened") {
       this.#open.set(name, open)
       this.#collections.set(name, open.collection)
+      this.#handles.set(name, handle)
+      handle.attach(open)
       // other nodes may already have entries of the collection
       this.#antiEntropy.greet(1)
     }
     complete(result)
   }
 
-  close(name: string): void {
+  /** Closes a handle for good. */
+  close(handle: CollectionHandle): void {
+    const { isOpen, name } = handle
     const opening = this.#opening.get(name)
-    const open = opening?.open ?? this.#open.get(name)
-    if (open === undefined) return
-    this.#incarnations.set(name, open.collection.replica.incarnation)
-    this.#opening.delete(name)
-    this.#inherited.delete(name)
-    this.#open.delete(name)
-    this.#collections.delete(name)
-    if (opening === undefined) open.close()
-    else opening.complete({ _tag: "NotOpen" })
-  }
-
-  /** Writes to a map. See {@link Write}. */
-  write(name: string, writes: ReadonlyArray<Write>, complete: (result: WriteResult) => void): void {
-    const open = this.#open.get(name)
-    if (open === undefined) complete({ _tag: "NotOpen" })
-    else open.write(writes, complete)
-  }
-
-  /** Updates a CRDT. `mutate` gets the current state, and returns a delta or `undefined`. */
-  update(name: string, key: Uint8Array, mutate: Mutate, complete: (result: WriteResult) => void): void {
-    const open = this.#open.get(name)
-    if (open === undefined) complete({ _tag: "NotOpen" })
-    else open.update(key, mutate, complete)
-  }
-
-  /** Receives a rumor with writes from another node. The function copies the bytes that it keeps. */
-  receiveRumor(name: string, batch: Uint8Array, origin: string, publishedAt: number): void {
-    this.#collections.get(name)?.receiveRumor(batch, origin, publishedAt)
-  }
-
-  /** Reports the progress of a write until it is stable. Returns `false` if the collection is not open. */
-  watch(name: string, version: Version, onProgress: (progress: Progress) => void): boolean {
-    const open = this.#open.get(name)
-    open?.stability.watch(version, onProgress)
-    return open !== undefined
-  }
-
-  unwatch(name: string, onProgress: (progress: Progress) => void): void {
-    this.#open.get(name)?.stability.unwatch(onProgress)
+    if (opening?.handle === handle) {
+      this.#opening.delete(name)
+      opening.complete({ _tag: "NotOpen" })
+    } else if (isOpen) {
+      this.#open.delete(name)
+      this.#collections.delete(name)
+    }
+    handle.close()
   }
 
   // ---------------------------------------------------------------------------

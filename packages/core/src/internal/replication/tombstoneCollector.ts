@@ -40,7 +40,7 @@ import type { ReplicaContext } from "./context.ts"
 import { DroppedEntries } from "./droppedEntries.ts"
 import { packEntry, packRecord, unpackEntry, unpackRecord, type VersionedValue } from "./encoding.ts"
 import { type Entries, idOf, isNewer, type StoredEntry } from "./entries.ts"
-import type { CollectionLimits } from "./model.ts"
+import type { CollectionLimits, DroppedEntry } from "./model.ts"
 import type { ObservedWrites } from "./observedWrites.ts"
 import type { Persistence } from "./persistence.ts"
 import { atMillis, isAfter, isZero, later, type Time, timeOf, zero } from "./timestamp.ts"
@@ -227,6 +227,16 @@ export class TombstoneCollector {
     this.raiseWatermark(entry)
     this.#drops.set(reporter, (this.#drops.get(reporter) ?? 0) + 1)
     this.#parts.onDropped(key)
+  }
+
+  /** Returns the dropped entries that have not expired. */
+  *restorable(): Iterable<DroppedEntry> {
+    for (const { entry: { counter, lifetime, millis, replica, value }, key } of this.dropped.all()) {
+      const timeToLive = lifetime === undefined ? undefined : Math.floor(lifetime.expiresAt - this.#context.now)
+      if (timeToLive !== undefined && timeToLive <= 0) continue
+      const version = { timestamp: { millis, counter, node: replica.node }, incarnation: replica.incarnation }
+      yield { key, value, state: undefined, version, timeToLive }
+    }
   }
 
   /** Returns the number of entries dropped in this step, grouped by the member whose report caused the drop. */

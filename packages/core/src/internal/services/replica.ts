@@ -42,6 +42,7 @@ import { decode } from "../base/optionSchema.ts"
 import { makeWarn } from "../base/warnings.ts"
 import { replicaTopicPrefix } from "../broadcast/rumorStore.ts"
 import { Node } from "../node/node.ts"
+import { CollectionHandle } from "../replication/collectionHandle.ts"
 import { makeProtocol, type ReplicaMachine } from "../replication/machine.ts"
 import type {
   Change,
@@ -240,7 +241,7 @@ export const make: Effect.Effect<
   const fork = Effect.runForkWith(context)
   const runSync = Effect.runSyncWith(context)
   /** For each open collection: the function that opens it again after a restart of the node. */
-  const collections = new Map<string, (before: ReplicaMachine) => void>()
+  const collections = new Map<string, () => void>()
   const counts = { received: 0, sent: 0, dropped: 0, tombstones: 0, rewritten: 0 }
   /** Number of milliseconds by which this node's clock is ahead of the clocks of the members. */
   let clockSkew = 0
@@ -286,11 +287,7 @@ export const make: Effect.Effect<
       proofs,
       onEvent
     }),
-    {
-      onRestart: (before) => {
-        for (const reopen of collections.values()) reopen(before)
-      }
-    }
+    { onRestart: () => collections.forEach((reopen) => reopen()) }
   )
 
   node.counter(GossipMetrics.replicaEntries, { direction: "in" }, () => counts.received)
@@ -304,7 +301,7 @@ export const make: Effect.Effect<
     if (measured.has(name)) return
     measured.add(name)
     for (const [field, metric] of sizes) {
-      node.gauge(metric, { collection: name }, () => machine().size(name)?.[field] ?? 0)
+      node.gauge(metric, { collection: name }, () => machine().kept.handles.get(name)?.size()[field] ?? 0)
     }
   }
 
@@ -343,27 +340,15 @@ export const make: Effect.Effect<
     const store = options.store ?? nodeStore
     const isReady = yield* Latch.make(false)
     const closed = Deferred.makeUnsafe<never, GossipError>()
-    /**
-     * Effects that watch the progress of writes. After a restart of the node these effects run again, because the new
-     * state machine does not know these writes.
-     */
-    const watches = new Set<Effect.Effect<boolean, GossipError>>()
-    let isClosed = false
-    let incarnation = 0
-    /** The state machine from before a restart. It serves reads until the new state machine has loaded the entries. */
-    let before: ReplicaMachine | undefined
+    const handle = new CollectionHandle(name)
     /** The reason for the most recent commit failure. */
     let problem: GossipError["reason"] | undefined
-    const close = Effect.sync(() => {
-      isClosed = true
-      Deferred.doneUnsafe(closed, fail(new CollectionClosed({ collection: name })))
-    })
+    const close = Deferred.complete(closed, fail(new CollectionClosed({ collection: name })))
 
     yield* Effect.acquireRelease(
       Effect.suspend(() => {
         if (collections.has(name)) return fail(new CollectionTaken({ collection: name }))
-        collections.set(name, (broken) => {
-          before ??= broken
+        collections.set(name, () => {
           isReady.closeUnsafe()
           fork(reopen)
         })
@@ -399,7 +384,7 @@ export const make: Effect.Effect<
         )
         : undefined
       const result = yield* run((machine, complete: (result: OpenResult) => void) =>
-        machine.open(name, {
+        machine.open(handle, {
           kind: options.kind,
           limits: options.limits,
           recovered: store.isDurable ? { entries, metadata, isWhole: isConsistent } : undefined,
@@ -408,41 +393,27 @@ export const make: Effect.Effect<
           commit
         }, complete)
       )
-      if (result._tag !== "Opened") {
-        return yield* fail(
-          new CollectionRefused({
-            collection: name,
-            problem: result._tag === "Refused" ? result.problem : "it was closed"
-          })
-        )
+      if (result._tag === "NotOpen") return yield* Deferred.await(closed)
+      if (result._tag === "Refused") {
+        return yield* fail(new CollectionRefused({ collection: name, problem: result.problem }))
       }
-      // the collection was closed while the state machine was opening it
-      if (isClosed) return yield* Effect.andThen(runStep((machine) => machine.close(name)), Deferred.await(closed))
       if (result.damaged > 0) {
         yield* Effect.logWarning(`${result.damaged} stored entries of ${name} are damaged, and were left out`)
       }
-      incarnation = result.incarnation
-      before = undefined
       isReady.openUnsafe()
     })
     const reopen = Effect.suspend(() => {
-      if (isClosed) return Effect.void
+      if (Deferred.isDoneUnsafe(closed)) return Effect.void
       // the collection may already be open, because a restart repeats unfinished commands
-      if (machine().size(name) === undefined) return openInMachine
-      before = undefined
-      isReady.openUnsafe()
-      return Effect.void
+      return handle.isOpen ? Effect.asVoid(isReady.open) : openInMachine
     }).pipe(
-      Effect.andThen(Effect.sync(() => {
-        for (const watch of watches) fork(Effect.ignore(watch))
-        options.onRestart()
-      })),
+      Effect.andThen(Effect.sync(options.onRestart)),
       lock.withPermits(1),
       // if this fails because of another defect, the next restart tries again
       Effect.catchCause((cause) => Effect.logWarning(`${name} could not be opened after a restart`, cause))
     )
     yield* Effect.addFinalizer(() =>
-      Effect.andThen(close, Effect.timeoutOption(runStep((machine) => machine.close(name)), "1 second"))
+      Effect.andThen(close, Effect.timeoutOption(runStep((machine) => machine.close(handle)), "1 second"))
     )
     yield* lock.withPermits(1)(openInMachine)
     measure(name)
@@ -451,7 +422,7 @@ export const make: Effect.Effect<
         strategy: options.strategy,
         onRumor: ({ bornAt, hops, origin, payload }) => {
           // ignore the node's own rumors, which it receives as well
-          if (hops > 0) tell((machine) => machine.receiveRumor(name, payload, origin, bornAt))
+          if (hops > 0) tell(() => handle.receiveRumor(payload, origin, bornAt))
         }
       }),
       (error) =>
@@ -464,9 +435,9 @@ export const make: Effect.Effect<
     const reopened = Effect.raceAllFirst([Deferred.await(closed), isReady.await, node.failure])
 
     const write = Effect.fnUntraced(function*(
-      action: (machine: ReplicaMachine, complete: (result: WriteResult) => void) => void
+      action: (complete: (result: WriteResult) => void) => void
     ): Effect.fn.Return<Version | "Outdated" | undefined, GossipError> {
-      const result = yield* run(action)
+      const result = yield* run<WriteResult>((_, complete) => action(complete))
       // Yield, because this fiber resumes within the node's main loop. An application that writes continuously would
       // otherwise block the node.
       yield* Effect.yieldNow
@@ -498,35 +469,24 @@ export const make: Effect.Effect<
       Stream.unwrap(Effect.gen(function*() {
         const latest = yield* Queue.sliding<Progress>(1)
         const onProgress = (progress: Progress) => void Queue.offerUnsafe(latest, progress)
-        const watch = run((machine, complete: (isOpen: boolean) => void) =>
-          complete(machine.watch(name, version, onProgress))
-        )
-        yield* Effect.acquireRelease(Effect.sync(() => watches.add(watch)), () =>
-          Effect.andThen(
-            Effect.sync(() => watches.delete(watch)),
-            Effect.timeoutOption(runStep((machine) => machine.unwatch(name, onProgress)), "1 second")
-          ))
-        while (!(yield* watch)) yield* reopened
+        yield* Effect.addFinalizer(() => Effect.timeoutOption(runStep(() => handle.unwatch(onProgress)), "1 second"))
+        yield* runStep(() => handle.watch(version, onProgress))
         return Stream.fromQueue(latest).pipe(
           Stream.takeUntil(({ isStable }) => isStable),
           Stream.interruptWhen(Effect.raceFirst(Deferred.await(closed), node.failure))
         )
       }))
 
-    const reading = () => before ?? machine()
     return {
-      incarnation: () => incarnation,
-      read: (key) => reading().read(name, key),
-      entries: () => reading().entries(name),
-      dropped: () => reading().dropped(name),
-      size: () => reading().size(name) ?? { keys: 0, tombstones: 0, bytes: 0 },
-      write: (writes) => write((machine, complete) => machine.write(name, writes, complete)),
+      incarnation: () => handle.incarnation,
+      read: (key) => handle.read(key),
+      entries: () => handle.entries(),
+      dropped: () => handle.dropped(),
+      size: () => handle.size(),
+      write: (writes) => write((complete) => handle.write(writes, complete)),
       // the cast is safe, because an update has no `expects`, and is never outdated
       update: (key, mutate) =>
-        write((machine, complete) => machine.update(name, key, mutate, complete)) as Effect.Effect<
-          Version | undefined,
-          GossipError
-        >,
+        write((complete) => handle.update(key, mutate, complete)) as ReturnType<Collection["update"]>,
       progress
     } satisfies Collection
   })

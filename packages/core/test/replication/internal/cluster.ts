@@ -6,6 +6,7 @@ import type { Address } from "../../../src/Address.ts"
 import * as Addresses from "../../../src/Address.ts"
 import type { MemberChange, Timer } from "../../../src/internal/base/protocol.ts"
 import { Timers } from "../../../src/internal/base/timers.ts"
+import { CollectionHandle } from "../../../src/internal/replication/collectionHandle.ts"
 import { makeProtocol, type ReplicaMachine } from "../../../src/internal/replication/machine.ts"
 import type { Message as ReplicationMessage } from "../../../src/internal/replication/messages.ts"
 import {
@@ -100,6 +101,7 @@ export class Node {
   readonly id: string
   readonly address: Address
   readonly machine: ReplicaMachine
+  handle: CollectionHandle
   /** The current incarnation of the member. `incarnations` contains all incarnations of this process. */
   incarnation: number
   readonly incarnations = new Set<number>()
@@ -122,6 +124,7 @@ export class Node {
     this.incarnation = incarnation
     this.incarnations.add(incarnation)
     this.stored = stored
+    this.handle = previous?.kept.handles.get(collection) ?? new CollectionHandle(collection)
     const { now, options, random } = cluster
     const context = new Context({
       id: this.id,
@@ -225,8 +228,9 @@ export class Node {
   ): OpenResult | undefined {
     const { isDurable = false, kind = { _tag: "lww" }, limits } = this.cluster.options
     const entries = isDurable ? [...this.stored.records.values()] : []
+    if (this.handle.isClosed) this.handle = new CollectionHandle(collection)
     return this.#run<OpenResult>((complete) =>
-      this.machine.open(collection, {
+      this.machine.open(this.handle, {
         kind,
         limits: { ...defaultLimits, ...limits, ...given },
         recovered: isDurable || metadata !== undefined
@@ -248,7 +252,7 @@ export class Node {
   }
 
   close(): void {
-    this.step(() => this.machine.close(collection))
+    this.step(() => this.machine.close(this.handle))
   }
 
   /**
@@ -259,7 +263,7 @@ export class Node {
     onResult: (result: WriteResult) => void = () => {}
   ): WriteResult | undefined {
     return this.#run<WriteResult>((complete) =>
-      this.machine.write(collection, writes, (result) => {
+      this.handle.write(writes, (result) => {
         onResult(result)
         complete(result)
       })
@@ -276,22 +280,16 @@ export class Node {
     return result.version!
   }
 
-  update(key: Uint8Array, mutate: Parameters<ReplicaMachine["update"]>[2]): WriteResult | undefined {
-    return this.#run<WriteResult>((complete) => this.machine.update(collection, key, mutate, complete))
+  update(key: Uint8Array, mutate: Parameters<CollectionHandle["update"]>[1]): WriteResult | undefined {
+    return this.#run<WriteResult>((complete) => this.handle.update(key, mutate, complete))
   }
 
   receiveRumor(batch: Uint8Array, origin: string, publishedAt = this.cluster.now): void {
-    this.step(() => this.machine.receiveRumor(collection, batch, origin, publishedAt))
+    this.step(() => this.handle.receiveRumor(batch, origin, publishedAt))
   }
 
   watch(version: Version, watch = 1): void {
-    this.step(() =>
-      this.machine.watch(
-        collection,
-        version,
-        (progress) => this.#happened({ _tag: "Progress", watch, ...progress })
-      )
-    )
+    this.step(() => this.handle.watch(version, (progress) => this.#happened({ _tag: "Progress", watch, ...progress })))
   }
 
   /** Returns the last reported progress of a watched write. */
@@ -300,24 +298,24 @@ export class Node {
   }
 
   get(key: string): string | undefined {
-    const value = this.machine.read(collection, bytesOf(key))?.value
+    const value = this.handle.read(bytesOf(key))?.value
     return value === undefined ? undefined : textOf(value)
   }
 
   /** All entries as sorted text, so that two nodes can be compared. */
   get content(): string {
-    return [...this.machine.entries(collection)]
+    return [...this.handle.entries()]
       .map(({ key, value }) => `${textOf(key)}=${value === undefined ? "" : textOf(value)}`)
       .sort()
       .join()
   }
 
   get tombstones(): number {
-    return this.machine.size(collection)!.tombstones
+    return this.handle.size().tombstones
   }
 
   get collection() {
-    return this.machine.collections.get(collection)!
+    return this.handle.collection!
   }
 
   // ---------------------------------------------------------------------------

@@ -4,7 +4,7 @@ import * as Schema from "effect/Schema"
 import { livesBelow } from "../../../src/internal/crdt/causalContext.ts"
 import type { CollectionKind } from "../../../src/internal/replication/model.ts"
 import { ORSet, PNCounter } from "../throwing.ts"
-import { Cluster, type ClusterOptions, collection, type Node } from "./cluster.ts"
+import { Cluster, type ClusterOptions, type Node } from "./cluster.ts"
 
 type State = typeof PNCounter.empty
 
@@ -31,7 +31,7 @@ const add = (node: Node, by: number) =>
   )
 
 const valueOf = (node: Node) => {
-  const entry = node.machine.read(collection, key)
+  const entry = node.handle.read(key)
   return entry === undefined ? 0 : PNCounter.value(entry.state as State)
 }
 
@@ -60,7 +60,7 @@ describe("a replica of a CRDT", () => {
   })
 
   const livesOf = (node: Node, id: string) =>
-    livesBelow((node.machine.read(collection, key)!.state as State).context, id, Infinity).length
+    livesBelow((node.handle.read(key)!.state as State).context, id, Infinity).length
 
   /** Starts a new process of a node. The process knows only the nodes in `known`. */
   const restart = (cluster: Cluster, index: number, isDurable: boolean, known = cluster.nodes) => {
@@ -134,7 +134,7 @@ describe("a replica of a CRDT", () => {
     const addNames = (node: Node, text: string, count: number) => {
       for (let i = 0; i < count; i++) update(node, (state, replica) => Names.add(state, replica, name(text, i)))
     }
-    const countOf = (node: Node) => Names.value(node.machine.read(collection, key)!.state as Set).length
+    const countOf = (node: Node) => Names.value(node.handle.read(key)!.state as Set).length
 
     it("all nodes agree after a partition, even if two states together are too large for a message", () => {
       const cluster = open(3, { kind: sets, limits })
@@ -192,7 +192,7 @@ describe("a replica of a CRDT", () => {
     }
     const result = node.update(key, mutate)
     assert.strictEqual(result?._tag, "Failed")
-    assert.strictEqual(node.machine.size(collection)!.keys, 0)
+    assert.strictEqual(node.handle.size().keys, 0)
   })
 
   it("refuses the operation `write`, which is only for maps", () => {

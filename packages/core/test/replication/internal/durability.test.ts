@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { Cluster, collection } from "./cluster.ts"
+import { Cluster } from "./cluster.ts"
 
 describe("durable replicas", () => {
   it("a write completes when it is stored", () => {
@@ -53,7 +53,7 @@ describe("durable replicas", () => {
     cluster.advance(50)
     before.write("b", undefined)
     cluster.advance(50)
-    const { timestamp } = before.machine.read(collection, new TextEncoder().encode("a"))!.version!
+    const { timestamp } = before.handle.read(new TextEncoder().encode("a"))!.version!
     cluster.skews = [-1_000_000]
     const after = cluster.restart(0, true)
     const opened = after.open()
@@ -61,7 +61,7 @@ describe("durable replicas", () => {
     assert.strictEqual(opened?._tag, "Opened")
     cluster.advance(1)
     after.write("a", "3")
-    const again = after.machine.read(collection, new TextEncoder().encode("a"))!.version!
+    const again = after.handle.read(new TextEncoder().encode("a"))!.version!
     assert.isAtLeast(again.timestamp.millis, timestamp.millis)
   })
 
@@ -80,11 +80,11 @@ describe("durable replicas", () => {
       assert.isUndefined(node.open())
       assert.deepStrictEqual(node.write("k0", "w"), { _tag: "NotOpen" })
       assert.strictEqual(node.open()?._tag, "Refused")
-      assert.isUndefined(node.machine.size(collection))
+      assert.isFalse(node.handle.isOpen)
       cluster.advance(10)
       const opened = [...node.results].find((result) => result._tag === "Opened")
       assert.strictEqual(opened?._tag === "Opened" && opened.recovered, count)
-      assert.strictEqual(node.machine.size(collection)!.keys, count)
+      assert.strictEqual(node.handle.size().keys, count)
       // the entries are restored, and not written again
       assert.strictEqual(node.happened("Changed").length, 0)
     })
@@ -96,7 +96,7 @@ describe("durable replicas", () => {
       node.start()
       assert.isUndefined(node.open())
       cluster.advance(10)
-      assert.strictEqual(node.machine.size(collection)!.keys, count)
+      assert.strictEqual(node.handle.size().keys, count)
     })
 
     it("a replica can be closed and opened again while it restores its entries", () => {
@@ -108,10 +108,10 @@ describe("durable replicas", () => {
       node.close()
       assert.deepStrictEqual([...node.results].map(({ _tag }) => _tag), ["NotOpen"])
       cluster.advance(2)
-      assert.isUndefined(node.machine.size(collection))
+      assert.isFalse(node.handle.isOpen)
       node.open()
       cluster.advance(10)
-      assert.strictEqual(node.machine.size(collection)!.keys, count)
+      assert.strictEqual(node.handle.size().keys, count)
     })
   })
 

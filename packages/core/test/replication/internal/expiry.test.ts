@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { Cluster, collection, type Node } from "./cluster.ts"
+import { Cluster, type Node } from "./cluster.ts"
 
 const changesOf = (node: Node) =>
   node.happened("Changed").flatMap(({ changes }) => changes.map(({ value }) => value === undefined ? "gone" : "set"))
@@ -18,7 +18,7 @@ describe("entries with a time to live", () => {
     assert.deepStrictEqual(contents(cluster), ["b=2", "b=2", "b=2", "b=2"])
     for (const node of cluster.nodes) {
       assert.deepStrictEqual(changesOf(node), ["set", "set", "gone"])
-      assert.deepStrictEqual(node.machine.size(collection)!.keys, 1)
+      assert.deepStrictEqual(node.handle.size().keys, 1)
     }
     // in the end, no node has a tombstone of the entry, even if its clock is behind
     assert.isTrue(cluster.until(() => cluster.nodes.every(({ tombstones }) => tombstones === 0), 90_000))
@@ -86,7 +86,7 @@ describe("entries with a time to live", () => {
     for (const other of cluster.nodes) if (other !== after) cluster.present(after, other)
     after.start()
     after.open()
-    assert.strictEqual(after.machine.size(collection)!.keys, 20)
+    assert.strictEqual(after.handle.size().keys, 20)
     cluster.advance(30_000)
     assert.deepStrictEqual(cluster.nodes.map(({ tombstones }) => tombstones), [0, 0, 0])
     // all replicas are equal, so no node starts a session
@@ -122,7 +122,7 @@ describe("entries with a time to live", () => {
     assert.isBelow(sent() - before, 20_000)
     fill(2)
     cluster.advance(1000)
-    assert.deepStrictEqual(cluster.nodes.map(({ machine }) => machine.size(collection)!.keys), [2500, 2500, 2500])
+    assert.deepStrictEqual(cluster.nodes.map(({ handle }) => handle.size().keys), [2500, 2500, 2500])
   })
 
   for (const isDurable of [false, true]) {
@@ -157,6 +157,6 @@ describe("entries with a time to live", () => {
     cluster.advance(3000)
     cluster.nodes[0]!.set("a", "1", 5000)
     cluster.advance(300_000)
-    assert.deepStrictEqual(cluster.nodes.map(({ machine }) => machine.size(collection)!.keys), [1, 1, 0])
+    assert.deepStrictEqual(cluster.nodes.map(({ handle }) => handle.size().keys), [1, 1, 0])
   })
 })

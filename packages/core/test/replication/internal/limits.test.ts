@@ -2,7 +2,7 @@ import { assert, describe, it } from "@effect/vitest"
 import { idOf } from "../../../src/internal/replication/entries.ts"
 import type { Write } from "../../../src/internal/replication/model.ts"
 import { replicaId } from "../../../src/internal/replication/versionVector.ts"
-import { bytesOf, Cluster, collection } from "./cluster.ts"
+import { bytesOf, Cluster } from "./cluster.ts"
 
 const small = { maxKeySize: 8, maxValueSize: 16, maxKeys: 4, maxBytes: 64 }
 
@@ -63,7 +63,7 @@ describe("the limits of a collection", () => {
     for (let i = 0; i < 10; i++) version = first!.set(`k${i}`, "v")
     first!.watch(version!)
     cluster.advance(5000)
-    assert.strictEqual(second!.machine.size(collection)!.keys, 4)
+    assert.strictEqual(second!.handle.size().keys, 4)
     assert.isAtLeast(second!.happened("Refused").filter(({ reason }) => reason === "Full").length, 1)
     assert.deepStrictEqual(first!.progress()!.lacking.map(({ node }) => node), ["n001"])
   })

@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { Cluster, collection } from "./cluster.ts"
+import { Cluster } from "./cluster.ts"
 
 describe("a replica of a map", () => {
   it("sends a write to all nodes at once", () => {
@@ -21,7 +21,7 @@ describe("a replica of a map", () => {
         }).open()
         for (let i = 0; i < 40; i++) cluster.nodes[i % 4]!.set(`k${i % 17}`, `${i}`)
         assert.isTrue(cluster.until(() => cluster.isConverged, 20_000))
-        assert.strictEqual(cluster.nodes[0]!.machine.size(collection)!.keys, 17)
+        assert.strictEqual(cluster.nodes[0]!.handle.size().keys, 17)
       })
     }
   }

@@ -8,7 +8,7 @@
  */
 import { Liar } from "@effect-gossip/testkit/Lying"
 import type { Version } from "../../../src/internal/replication/model.ts"
-import { Cluster, type ClusterOptions, collection, type Event, type Node, textOf } from "./cluster.ts"
+import { Cluster, type ClusterOptions, type Event, type Node, textOf } from "./cluster.ts"
 
 const keys = ["a", "b", "c"]
 
@@ -222,7 +222,7 @@ export class Search {
       return other === name || isLater(at, version) || former !== undefined && isAsLate(former)
     }
     if ([...this.#seenBy(node, key).names].some(isAsLate)) return true
-    const held = node.machine.read(collection, new TextEncoder().encode(key))
+    const held = node.handle.read(new TextEncoder().encode(key))
     // a write from a node that was away for a long time survives, even if other nodes have deleted the key in the
     // meantime
     if (held?.value !== undefined) {
@@ -262,7 +262,7 @@ export class Search {
       if (isAcknowledged && write !== undefined) this.#acknowledged.set(write.name, write)
     })
     this.#isWriting = false
-    const { version } = node.machine.read(collection, encoded.key)!
+    const { version } = node.handle.read(encoded.key)!
     write = this.#writes.get(nameOfVersion(version!))!
     if (isAcknowledged) this.#acknowledged.set(write.name, write)
     if (random.int(3) === 0) this.#watch(node, write)
@@ -404,7 +404,7 @@ export class Search {
   #checkEnd(): void {
     const nodes = this.cluster.nodes.filter(({ index }) => index !== this.#liar)
     for (const key of keys) {
-      const entry = nodes[0]!.machine.read(collection, new TextEncoder().encode(key))
+      const entry = nodes[0]!.handle.read(new TextEncoder().encode(key))
       const held = entry?.version === undefined ? undefined : this.#writes.get(nameOfVersion(entry.version))
       const seen = new Set(nodes.flatMap((node) => [...this.#seenBy(node, key).names]))
       for (const name of seen) {

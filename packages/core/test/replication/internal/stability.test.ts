@@ -88,7 +88,7 @@ describe("stability", () => {
     const cluster = new Cluster(3).open()
     const first = watch(cluster, 1)
     assert.isTrue(cluster.until(() => first()?.isStable === true, 5000))
-    const version = cluster.nodes[1]!.machine.read(collection, bytesOf("a"))!.version!
+    const version = cluster.nodes[1]!.handle.read(bytesOf("a"))!.version!
     cluster.advance(10_000)
     // a stability tracker removes the third member, as after a long pause of that member
     const [tracker, , third] = cluster.nodes

@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { bytesOf, Cluster, type ClusterOptions, collection, type Node, textOf } from "./cluster.ts"
+import { bytesOf, Cluster, type ClusterOptions, type Node, textOf } from "./cluster.ts"
 
 /** Makes a cluster with a few keys, in which all other nodes see the last node as dead. */
 const withOneDead = (count: number, options: ClusterOptions = {}) => {
@@ -29,7 +29,7 @@ const churn = (cluster: Cluster, node: Node, seconds: number) => {
   }
 }
 
-const dropped = (node: Node) => [...node.machine.dropped(collection)].map(({ key }) => textOf(key)).sort()
+const dropped = (node: Node) => [...node.handle.dropped()].map(({ key }) => textOf(key)).sort()
 
 describe("tombstones", () => {
   it("a dead member delays the removal of tombstones by about a minute, and later tombstones are removed at once", () => {
@@ -146,7 +146,7 @@ describe("entries that others report as deleted", () => {
     restarted.start()
     restarted.open()
     assert.deepStrictEqual([restarted.get("a"), dropped(restarted)], [undefined, ["a"]])
-    for (const { key, value } of [...restarted.machine.dropped(collection)]) {
+    for (const { key, value } of [...restarted.handle.dropped()]) {
       restarted.writeAll([{ key, value }])
     }
     assert.deepStrictEqual(dropped(restarted), [])
@@ -161,7 +161,7 @@ describe("entries that others report as deleted", () => {
     reunite(cluster)
     assert.isTrue(cluster.until(() => dropped(dead).length === 2, 20_000))
     cluster.nodes[0]!.write("a", "2")
-    assert.isTrue(cluster.until(() => dead.machine.read(collection, bytesOf("a"))?.value !== undefined, 5000))
+    assert.isTrue(cluster.until(() => dead.handle.read(bytesOf("a"))?.value !== undefined, 5000))
     assert.deepStrictEqual(dropped(dead), ["b"])
     cluster.advance(120_000)
     assert.deepStrictEqual(dropped(dead), [])
