@@ -32,9 +32,11 @@
 import type * as Arbitrary from "effect/Arbitrary"
 import * as Duration from "effect/Duration"
 import * as Schema from "effect/Schema"
+import { at, defined, Millis, millis, start, year } from "./internal/simulation/faultFields.ts"
 import * as FaultGenerator from "./internal/simulation/faultGenerator.ts"
 import * as FaultText from "./internal/simulation/faultText.ts"
 import * as Latency from "./Latency.ts"
+import * as Operation from "./Operation.ts"
 import type * as SimulatedNetwork from "./SimulatedNetwork.ts"
 
 // -----------------------------------------------------------------------------
@@ -57,13 +59,8 @@ export const Group = Schema.Array(Name).check(Schema.isMinLength(1), Schema.isUn
  */
 export type Group = typeof Group.Type
 
-/** Upper limit of all durations, in milliseconds. The limit keeps sums of durations exact. */
-const year = 365 * 24 * 60 * 60 * 1000
-const Millis = Schema.Finite.check(Schema.isBetween({ minimum: 0, maximum: year }))
 const Probability = Schema.Finite.check(Schema.isBetween({ minimum: 0, maximum: 1 }))
 
-/** Start of a fault, in milliseconds after the start of the schedule. */
-const at = { at: Millis }
 /** Start and duration of a fault, in milliseconds. */
 const lasting = { ...at, for: Schema.optionalKey(Millis.check(Schema.isGreaterThan(0))) }
 
@@ -280,13 +277,7 @@ export const Disk = Schema.TaggedStruct("Disk", {
  */
 export const Lying = Schema.TaggedStruct("Lying", { ...lasting, node: Name })
 
-/**
- * A fault.
- *
- * @category schemas
- * @since 0.1.0
- */
-export const Fault = Schema.Union([
+const faults = [
   Crash,
   Join,
   Pause,
@@ -302,7 +293,15 @@ export const Fault = Schema.Union([
   Lookups,
   Disk,
   Lying
-])
+] as const
+
+/**
+ * An element of a schedule: a fault, or an `Operation` such as a deploy.
+ *
+ * @category schemas
+ * @since 0.1.0
+ */
+export const Fault = Schema.Union([...faults, ...Operation.Operation.members])
 
 /**
  * @category schemas
@@ -316,7 +315,7 @@ export type Fault = typeof Fault.Type
  * @category schemas
  * @since 0.1.0
  */
-export type Kind = Fault["_tag"]
+export type Kind = Exclude<Fault["_tag"], Operation.Kind>
 
 /**
  * All kinds of faults.
@@ -324,10 +323,10 @@ export type Kind = Fault["_tag"]
  * @category schemas
  * @since 0.1.0
  */
-export const kinds: ReadonlyArray<Kind> = Fault.members.map((member) => member.fields._tag.schema.literal)
+export const kinds: ReadonlyArray<Kind> = faults.map((member) => member.fields._tag.schema.literal)
 
 /**
- * A list of at most 1000 faults, in any order.
+ * A list of at most 1000 faults and operations, in any order.
  *
  * @category schemas
  * @since 0.1.0
@@ -379,22 +378,10 @@ export interface OnLinks extends Lasting {
   readonly oneWay?: boolean | undefined
 }
 
-const millis = (input: Duration.Input): number => Duration.toMillis(Duration.fromInputUnsafe(input))
-
-const start = (options: At | undefined): { readonly at: number } => ({ at: millis(options?.at ?? 0) })
-
 const span = (options: Lasting | undefined): { readonly at: number; readonly for?: number } => ({
   ...start(options),
   ...(options?.for === undefined ? undefined : { for: millis(options.for) })
 })
-
-/** Removes properties that are `undefined`, because JSON cannot represent them. */
-const defined = <A extends object>(
-  options: A | undefined
-): { readonly [K in keyof A]?: Exclude<A[K], undefined> } =>
-  Object.fromEntries(Object.entries(options ?? {}).filter(([, value]) => value !== undefined)) as {
-    readonly [K in keyof A]?: Exclude<A[K], undefined>
-  }
 
 /**
  * Crashes a node as if it had lost power. After `for`, a new process starts with the same id, address and disk.
@@ -492,6 +479,15 @@ export const partition: {
   isGroup(from)
     ? { _tag: "Partition", group, from, ...span(options) }
     : { _tag: "Partition", group, ...span(from ?? options) }
+
+/**
+ * Cuts the link between two nodes. Both still reach all other nodes.
+ *
+ * @category constructors
+ * @since 0.1.0
+ */
+export const missingLink = (node: string, other: string, options?: Lasting): Fault =>
+  partition([node], [other], options)
 
 /**
  * Drops all messages from a group to another group, or to all other nodes. Messages in the opposite direction arrive.
@@ -648,8 +644,15 @@ export const lying = (node: string, options?: Lasting): Fault => ({ _tag: "Lying
  * @since 0.1.0
  */
 export interface Bounds {
-  /** Kinds of faults. Default: all kinds. */
-  readonly kinds?: ReadonlyArray<Kind> | undefined
+  /** Kinds of faults. `MissingLink` draws a {@link missingLink}. Default: all kinds. */
+  readonly kinds?: ReadonlyArray<Kind | "MissingLink"> | undefined
+  /**
+   * Kinds of operations, such as `Operation.kinds`. Each schedule then also has operations, which affect all nodes. They
+   * install version 1 or 2, and scale from one node to twice the first size. Default: none.
+   */
+  readonly operations?: ReadonlyArray<Operation.Kind> | undefined
+  /** Maximum number of operations, 1 to 100. */
+  readonly maxOperations?: number | undefined
   /** Minimum number of faults, 0 to 1000. */
   readonly minFaults?: number | undefined
   /** Maximum number of faults, 1 to 1000. */
@@ -660,7 +663,7 @@ export interface Bounds {
   readonly within?: Duration.Input | undefined
   /** Shortest duration of a fault. */
   readonly shortest?: Duration.Input | undefined
-  /** Longest duration of a fault. */
+  /** Longest duration of a fault. Without this bound, a quarter of the faults last 61 s to 3 minutes. */
   readonly longest?: Duration.Input | undefined
   /** Whether a crashed node may stay down. */
   readonly stayAway?: boolean | undefined
@@ -683,7 +686,7 @@ export interface Bounds {
 }
 
 /**
- * Default bounds: 1 to 5 faults that start between 5 and 60 s and last 100 ms to 30 s.
+ * Default bounds: 1 to 5 faults that start between 5 and 60 s and last 100 ms to 30 s, apart from the long ones.
  *
  * Nodes may stay down, lose their disks, and change their addresses. Clocks jump by a second, a minute or an hour, and
  * run at 0.5 to 2 times their normal speed.
@@ -694,6 +697,7 @@ export interface Bounds {
 export const defaultBounds = {
   minFaults: 1,
   maxFaults: 5,
+  maxOperations: 3,
   from: Duration.seconds(5),
   within: Duration.seconds(60),
   shortest: Duration.millis(100),
@@ -720,13 +724,19 @@ export const arbitraryUnsafe = (nodes: Group, bounds?: Bounds): Arbitrary.Arbitr
   check("spare", names.length > 0, "it contains all nodes")
   check("spare", unknown === undefined, `there is no node ${unknown}`)
   const moves = bounds?.moves ?? defaultBounds.moves
-  const drawn = bounds?.kinds ?? kinds.filter((kind) => moves || kind !== "Join")
+  const drawn = bounds?.kinds ?? [...kinds, "MissingLink" as const].filter((kind) => moves || kind !== "Join")
   check("kinds", drawn.length > 0, "expected at least one")
   const minFaults = bounds?.minFaults ?? defaultBounds.minFaults
   const maxFaults = bounds?.maxFaults ?? Math.max(minFaults, defaultBounds.maxFaults)
   check("minFaults", isCount(minFaults, 0), `expected a whole number from 0 to 1000, received ${minFaults}`)
   check("maxFaults", isCount(maxFaults, 1), `expected a whole number from 1 to 1000, received ${maxFaults}`)
   check("minFaults", minFaults <= maxFaults, `${minFaults} is above maxFaults, ${maxFaults}`)
+  const maxOperations = bounds?.maxOperations ?? defaultBounds.maxOperations
+  check(
+    "maxOperations",
+    isCount(maxOperations, 1) && maxOperations <= 100,
+    `expected a whole number from 1 to 100, received ${maxOperations}`
+  )
   const from = wholeMillis("from", bounds?.from ?? defaultBounds.from)
   const within = wholeMillis("within", bounds?.within ?? Math.max(from, millis(defaultBounds.within)))
   check("from", from <= within, `${from} ms is above within, ${within} ms`)
@@ -744,7 +754,10 @@ export const arbitraryUnsafe = (nodes: Group, bounds?: Bounds): Arbitrary.Arbitr
   )
   return FaultGenerator.arbitrary({
     nodes: names,
-    isAlone: nodes.length < 2,
+    size: nodes.length,
+    operations: bounds?.operations ?? [],
+    maxOperations,
+    hasLongFaults: bounds?.longest === undefined,
     kinds: drawn,
     minFaults,
     maxFaults,
@@ -766,13 +779,15 @@ export const arbitraryUnsafe = (nodes: Group, bounds?: Bounds): Arbitrary.Arbitr
 
 /**
  * Returns the duration of a fault in milliseconds: 0 for a fault without a duration, and `Infinity` for a fault without
- * an end.
+ * an end. An operation gives 0, because its duration is not known in advance.
  *
  * @category accessors
  * @since 0.1.0
  */
 export const durationOf = (fault: Fault): number =>
-  fault._tag === "ClockJump" || fault._tag === "ResetConnections" ? 0 : fault.for ?? Infinity
+  fault._tag === "ClockJump" || fault._tag === "ResetConnections" || Operation.isOperation(fault)
+    ? 0
+    : fault.for ?? Infinity
 
 /**
  * Returns the time at which the last fault starts or ends, in milliseconds. For a fault that never ends, its start time
@@ -797,6 +812,7 @@ export const endOf = (schedule: Schedule): number => {
  * @since 0.1.0
  */
 export const nodes = (fault: Fault): ReadonlyArray<string> => {
+  if (Operation.isOperation(fault)) return []
   switch (fault._tag) {
     case "Partition":
     case "ResetConnections":

@@ -300,7 +300,7 @@ const touchedBy = (fault: Fault.Fault, all: ReadonlyArray<string>): ReadonlySet<
     case "Lookups":
       return new Set()
     default:
-      return new Set([fault.node])
+      return new Set(Fault.nodes(fault))
   }
 }
 

@@ -62,6 +62,7 @@ import * as Search from "./internal/simulation/search.ts"
 import { Trace } from "./internal/simulation/trace.ts"
 import * as Timing from "./internal/timing.ts"
 import type { Invariant } from "./Invariant.ts"
+import * as Operation from "./Operation.ts"
 import type { SimulatedDisk } from "./SimulatedDisk.ts"
 import * as SimulatedNetwork from "./SimulatedNetwork.ts"
 import type { SimulationEvent } from "./SimulationEvent.ts"
@@ -87,7 +88,7 @@ export interface Options<R = never, E = never> {
   readonly link?: Partial<SimulatedNetwork.Link> | undefined
   /**
    * Options of `Gossip.layer`. `seeds` may name nodes, hosts or addresses. By default all nodes join through the first
-   * node.
+   * node, and after the first `Operation` through the current nodes.
    */
   readonly gossip?:
     | Partial<Gossip.Options>
@@ -134,7 +135,7 @@ export type ProtocolLayer = Layer.Layer<never, GossipError | TransportError, Tra
  * @since 0.1.0
  */
 export interface RunOptions<R = never, E = never> extends Options<R, E> {
-  /** Faults to inject. Their times are relative to the start of the run. Default: none. */
+  /** Faults and operations. Their times are relative to the start of the run. Default: none. */
   readonly faults?: Fault.Schedule | undefined
   /** Invariants to check. The first violation ends the run with `Violated`. Default: none. */
   readonly invariants?: ReadonlyArray<Invariant<R>> | undefined
@@ -189,7 +190,7 @@ export type Host = ReadonlyArray<string> | ((lookup: Lookup) => ReadonlyArray<st
 export interface Lookup {
   /** Name of the node that performs the lookup. */
   readonly node: string
-  /** Names of the running nodes. Return this list to simulate the DNS name of a Kubernetes service. */
+  /** Names of the starting and running nodes. Return this list to simulate the DNS name of a Kubernetes service. */
   readonly running: ReadonlyArray<string>
   /** Milliseconds since the start of the simulation. */
   readonly now: number
@@ -226,6 +227,8 @@ export interface SimulatedNode {
   /** The address that the node advertises, which is the first of `addresses`. */
   readonly address: Address.Address
   readonly addresses: Arr.NonEmptyReadonlyArray<Address.Address>
+  /** Version of the application on this node. It is 1 until an `Operation` installs another version. */
+  readonly version: number
 }
 
 /**
@@ -321,10 +324,16 @@ export interface Simulation<in R = never> {
   /** Returns how many times the node has been started. Compare two results to find out whether a node was restarted. */
   readonly lifeOf: (name: string) => number
 
+  /**
+   * Performs an operation, such as a deploy, and advances time until it is complete. Fails with `NotReady` if a node
+   * does not become ready, and with `InvalidFault`.
+   */
+  readonly perform: (operation: Operation.Operation) => Effect.Effect<void, SimulationError>
+
   // faults
 
   /**
-   * Schedules faults. Their times are relative to the current time.
+   * Schedules faults and operations. Their times are relative to the current time.
    *
    * Fails with `InvalidFault` if a fault cannot have an effect.
    */
@@ -335,7 +344,7 @@ export interface Simulation<in R = never> {
 
   /**
    * Ends all faults, cancels the scheduled ones, and heals the network. Crashed nodes without a scheduled restart stay
-   * down.
+   * down. Operations whose time has come still run to their end.
    */
   readonly heal: Effect.Effect<void, SimulationError>
 
@@ -581,6 +590,7 @@ const build = Effect.fnUntraced(function*<R, E>(
     crash: (name) => disturbing(nodes.crash(name)),
     disk: (name) => Effect.map(nodes.get(name), ({ disk }) => disk),
     lifeOf: (name) => nodes.all.find(({ info }) => info.name === name)?.starts ?? 0,
+    perform: (operation) => Effect.scoped(Effect.flatMap(Effect.forkScoped(faults.perform(operation)), join)),
     inject: faults.inject,
     partition: (group, from) =>
       Effect.map(
@@ -616,6 +626,7 @@ const build = Effect.fnUntraced(function*<R, E>(
 
   yield* Effect.addFinalizer(() =>
     Effect.gen(function*() {
+      yield* faults.abortOperations
       yield* nodes.crashAll
       for (let waited = 0; nodes.closing.size > 0 && waited < closeTimeout; waited += 100) yield* advance("100 millis")
       // a finalizer that never ends must not hide the result of the run
@@ -703,7 +714,7 @@ export const runEffect = Effect.fnUntraced(function*<A, E, R = never, E2 = never
     if (options.atMost === undefined) yield* Effect.forkScoped(watchdog, { startImmediately: true })
     const checks = yield* Checks.start(simulation, invariants, interval, trace)
     // inject the faults scheduled for time 0 before the nodes start, except for faults that need a running process
-    const needProcesses: ReadonlySet<Fault.Kind> = new Set(["Crash", "Join", "Pause", "ResetConnections"])
+    const needProcesses = new Set(["Crash", "Join", "Pause", "ResetConnections", ...Operation.kinds])
     const isInitial = (fault: Fault.Fault) => fault.at === 0 && !needProcesses.has(fault._tag)
     const done = Effect.gen(function*() {
       yield* simulation.inject(faults.filter(isInitial))
@@ -712,6 +723,7 @@ export const runEffect = Effect.fnUntraced(function*<A, E, R = never, E2 = never
       const value = yield* Effect.scoped(program(simulation))
       yield* simulation.advance(Math.max(0, injection.endsAt() - injection.now()))
       yield* simulation.heal
+      while (injection.isOperating()) yield* simulation.advance(interval)
       yield* simulation.advance(options.settle ?? settleTime(faults, invariants, interval))
       yield* checks.final
       return value

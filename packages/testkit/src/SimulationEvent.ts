@@ -31,7 +31,7 @@ export type NodeEvent =
   | { readonly _tag: "NodeCrashed"; readonly node: string }
   | { readonly _tag: "NodePaused"; readonly node: string }
   | { readonly _tag: "NodeResumed"; readonly node: string }
-  /** A fault starts. Ids count from 0. Faults without a duration, such as a clock jump, have no `FaultEnded`. */
+  /** A fault or an operation starts. Ids count from 0. Faults without a duration have no `FaultEnded`. */
   | { readonly _tag: "FaultBegan"; readonly id: number; readonly fault: Fault }
   | { readonly _tag: "FaultEnded"; readonly id: number; readonly fault: Fault }
   /** `node` changed its view of `member`. */

@@ -53,6 +53,21 @@ export class NotStarted extends Schema.TaggedError<NotStarted>()("NotStarted", {
 }
 
 /**
+ * An operation has stopped, because a node did not become ready in time.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export class NotReady extends Schema.TaggedError<NotReady>()("NotReady", {
+  name: Schema.String,
+  problems: Schema.Array(Schema.String)
+}) {
+  override get message() {
+    return `an operation has stopped, because node ${this.name} does not become ready: ${this.problems.join("; ")}`
+  }
+}
+
+/**
  * The condition of `until` did not hold in time.
  *
  * @category errors
@@ -130,6 +145,7 @@ export const SimulationErrorReason = Schema.Union([
   NotRunning,
   AlreadyRunning,
   NotStarted,
+  NotReady,
   NotReached,
   InvalidOption,
   InvalidFault,

@@ -2,13 +2,17 @@
 import * as Arbitrary from "effect/Arbitrary"
 import * as Schema from "effect/Schema"
 import type { Fault, Group, Kind, Schedule } from "../../Fault.ts"
+import * as Operation from "../../Operation.ts"
+import * as OperationGenerator from "./operationGenerator.ts"
 
 /** Bounds of the generated schedules. Times are in milliseconds. */
 export interface Bounds {
   readonly nodes: ReadonlyArray<string>
-  /** Whether the simulation has only one node, so that no partition is possible. */
-  readonly isAlone: boolean
-  readonly kinds: ReadonlyArray<Kind>
+  /** Number of all nodes, including those that no fault may target. */
+  readonly size: number
+  readonly kinds: ReadonlyArray<Kind | "MissingLink">
+  readonly operations: ReadonlyArray<Operation.Kind>
+  readonly maxOperations: number
   readonly minFaults: number
   readonly maxFaults: number
   /** Earliest start of a fault. */
@@ -18,6 +22,8 @@ export interface Bounds {
   /** Shortest and longest duration of a fault. */
   readonly shortest: number
   readonly longest: number
+  /** Whether some faults last for minutes, in spite of `longest`. */
+  readonly hasLongFaults: boolean
   /** Whether a crashed node may stay down. */
   readonly stayAway: boolean
   readonly loseDisks: boolean
@@ -29,10 +35,31 @@ export interface Bounds {
 
 const between = (minimum: number, maximum: number) => Schema.Int.check(Schema.isBetween({ minimum, maximum }))
 
+/** Generates schedules of faults and operations. */
 export const arbitrary = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
+  if (bounds.operations.length === 0) return faults(bounds)
+  const operation: Schema.Codec<Fault> = OperationGenerator.schema(
+    bounds.operations,
+    between(bounds.from, bounds.within),
+    bounds.size
+  )
+  const operations = Arbitrary.schema(Schema.Array(operation).check(Schema.isBetweenLength(1, bounds.maxOperations)), {
+    shrink: (value) => shrink(value, bounds.from)
+  })
+  return Arbitrary.map(Arbitrary.all([operations, faults(bounds)]), (parts) => parts.flat())
+}
+
+/** Durations of faults. Long faults outlast the timeouts and retention periods of one minute. */
+const spans = ({ hasLongFaults, longest, shortest }: Bounds): Schema.Codec<number> => {
+  const short = between(shortest, longest)
+  if (!hasLongFaults) return short
+  return Schema.Union([short, short, short, between(Math.max(shortest, 61_000), Math.max(shortest, 180_000))])
+}
+
+const faults = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
   const node = Schema.Literals(bounds.nodes)
   const at = between(bounds.from, bounds.within)
-  const span = between(bounds.shortest, bounds.longest)
+  const span = spans(bounds)
   const lasting = { at, for: span, node }
   // a group never contains all nodes, because a partition needs a second group
   const group = Schema.Array(node).check(
@@ -109,8 +136,23 @@ export const arbitrary = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
     }),
     Lying: Schema.TaggedStruct("Lying", lasting)
   }
-  const drawn = bounds.kinds.filter((kind) => !bounds.isAlone || kind !== "Partition" && kind !== "OneWayPartition")
-  const fault = Schema.Union(drawn.map((kind): Schema.Codec<Fault> => kinds[kind]))
+  const missingLink = () =>
+    Schema.Union(
+      bounds.nodes.slice(0, -1).map((name, index) =>
+        Schema.TaggedStruct("Partition", {
+          at,
+          for: span,
+          group: Schema.Tuple([Schema.Literal(name)]),
+          from: Schema.Tuple([Schema.Literals(bounds.nodes.slice(index + 1))])
+        })
+      )
+    )
+  const drawn = bounds.kinds
+    .filter((kind) => bounds.size > 1 || kind !== "Partition" && kind !== "OneWayPartition")
+    .filter((kind) => bounds.nodes.length > 1 || kind !== "MissingLink")
+  const fault = Schema.Union(
+    drawn.map((kind): Schema.Codec<Fault> => kind === "MissingLink" ? missingLink() : kinds[kind])
+  )
   const schedule = Schema.Array(fault).check(
     Schema.isMinLength(bounds.minFaults),
     Schema.isMaxLength(bounds.maxFaults)
@@ -192,7 +234,7 @@ export const shrink = (schedule: Schedule, from = 0): ReadonlyArray<Schedule> =>
 }
 
 const simplerFaults = (fault: Fault, from: number): ReadonlyArray<Fault> => {
-  const variants: Array<Fault> = []
+  const variants: Array<Fault> = Operation.isOperation(fault) ? [...OperationGenerator.simpler(fault)] : []
   if (fault._tag === "Crash") {
     for (const key of ["disk", "address", "id"] as const) {
       if (fault[key] === undefined) continue

@@ -3,13 +3,17 @@ import * as Addresses from "@effect-gossip/core/Address"
 import type * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as FiberSet from "effect/FiberSet"
+import * as Latch from "effect/Latch"
 import * as Schema from "effect/Schema"
+import * as Semaphore from "effect/Semaphore"
 import * as Fault from "../../Fault.ts"
+import { isOperation, type Operation } from "../../Operation.ts"
 import type { SimulatedNetwork, SimulatedNetworkError } from "../../SimulatedNetwork.ts"
 import type { Injected } from "../../Simulation.ts"
 import type { Timing } from "../timing.ts"
 import { InvalidFault, type SimulationError } from "./errors.ts"
-import { fail, type Node, type Nodes } from "./nodes.ts"
+import { fail, isUp, type Node, type Nodes } from "./nodes.ts"
+import * as Orchestrator from "./orchestrator.ts"
 import type { Trace } from "./trace.ts"
 
 type Address = Addresses.Address
@@ -27,7 +31,7 @@ const withoutEnd: Started = { end: undefined }
 /** A fault that was injected. */
 interface Entry {
   readonly id: number
-  readonly fault: Fault.Fault
+  fault: Fault.Fault
   /** Ends the fault. Set while the fault is active. */
   end: Step | undefined
   /** The timer that starts the fault or, once the fault is active, the timer that ends it. */
@@ -36,6 +40,12 @@ interface Entry {
 
 export interface FaultInjection {
   readonly inject: (faults: Fault.Fault | Fault.Schedule) => Effect.Effect<Injected, SimulationError>
+  /** Performs an operation at its time. The caller must advance time. */
+  readonly perform: (operation: Operation) => Step
+  /** Whether an operation is running, or is waiting for another one. */
+  readonly isOperating: () => boolean
+  /** Interrupts the scheduled operations, so that they start no more nodes. */
+  readonly abortOperations: Effect.Effect<void>
   /** Ends all active faults, cancels all pending ones, and heals the network. */
   readonly heal: Step
   /** Milliseconds since the last fault. 0 while a fault is active, or while a process is starting or leaving. */
@@ -64,6 +74,9 @@ const withoutEffect = (fault: Fault.Fault, names: ReadonlyArray<string>): string
     const rest = others ?? names.filter((name) => !group.includes(name))
     if (rest.length === 0) return `a partition needs another group, but ${group.join(", ")} are all nodes`
     if (new Set([...group, ...rest]).size < 2) return `${group.join()} cannot be partitioned from itself`
+  }
+  if (fault._tag === "RollingDeploy" && fault.names === "same" && fault.surge) {
+    return "a surge needs new names, because the old and the new process run at the same time"
   }
   if (fault._tag === "Link" && isEmpty(fault.link)) return "the link fault changes no property of the link"
   if (fault._tag === "Lookups" && isEmpty(fault.lookups)) return "the lookup fault changes no property of lookups"
@@ -134,8 +147,6 @@ export const make = Effect.fnUntraced(function*<R>(
     disturb()
   }
 
-  const isUp = ({ process, starting }: Node<R>): boolean => process !== undefined || starting !== undefined
-
   /**
    * Crashes a node. If crashes overlap, the node restarts when the last of them ends. A node that was already down
    * before the crash stays down.
@@ -144,12 +155,14 @@ export const make = Effect.fnUntraced(function*<R>(
     const node = yield* nodes.get(fault.node)
     const crashes = stackOf(fault, node)
     if (!isUp(node) && crashes.size === 0) return withoutEnd
+    // earlier crashes are over if the node has been started in another way
+    if (isUp(node)) crashes.clear()
     crashes.add(entry)
     if (isUp(node)) yield* nodes.crash(fault.node)
     if (fault.disk === "lost") node.disk.wipeUnsafe()
     const end = Effect.suspend(() => {
       crashes.delete(entry)
-      if (crashes.size > 0 || isUp(node)) return Effect.void
+      if (crashes.size > 0 || isUp(node) || !node.isWanted) return Effect.void
       const id = fault.id === undefined ? undefined : `${fault.node}-${node.starts + 1}`
       return Effect.ensuring(nodes.start(fault.node, { address: fault.address, id }), Effect.sync(disturb))
     })
@@ -224,62 +237,86 @@ export const make = Effect.fnUntraced(function*<R>(
     })
 
   /** Starts a fault. */
-  const apply = Effect.fnUntraced(function*(entry: Entry): Effect.fn.Return<Started, SimulationError> {
-    const { fault } = entry
-    switch (fault._tag) {
-      case "Crash":
-        return yield* crash(entry, fault)
-      case "Join":
-        return yield* join(fault.node)
-      case "Partition":
-        return yield* onNetwork(fault.group, fault.from, "others", network.partition)
-      case "OneWayPartition":
-        return yield* onNetwork(fault.from, fault.to, "others", network.partitionOneWay)
-      case "Block":
-      case "Link": {
-        const link = fault._tag === "Link" ? fault.link : blocking[fault.protocol]
-        const setLink = fault.oneWay === true ? network.setLinkOneWay : network.setLink
-        return yield* onNetwork(fault.group, fault.to, "all", (group, to) => setLink(group, to, link))
+  const apply = Effect.fnUntraced(
+    function*(entry: Entry, fault: Exclude<Fault.Fault, Operation>): Effect.fn.Return<Started, SimulationError> {
+      switch (fault._tag) {
+        case "Crash":
+          return yield* crash(entry, fault)
+        case "Join":
+          return yield* join(fault.node)
+        case "Partition":
+          return yield* onNetwork(fault.group, fault.from, "others", network.partition)
+        case "OneWayPartition":
+          return yield* onNetwork(fault.from, fault.to, "others", network.partitionOneWay)
+        case "Block":
+        case "Link": {
+          const link = fault._tag === "Link" ? fault.link : blocking[fault.protocol]
+          const setLink = fault.oneWay === true ? network.setLinkOneWay : network.setLink
+          return yield* onNetwork(fault.group, fault.to, "all", (group, to) => setLink(group, to, link))
+        }
+        case "ResetConnections":
+          return yield* onNetwork(fault.group, fault.from, "all", network.resetConnections)
+        case "Lookups": {
+          const group = yield* addresses(fault.group, "all")
+          const { reset } = yield* orInvalid(withoutNotes(network.setLookups(group, fault.lookups)))
+          return { end: withoutNotes(reset) }
+        }
       }
-      case "ResetConnections":
-        return yield* onNetwork(fault.group, fault.from, "all", network.resetConnections)
-      case "Lookups": {
-        const group = yield* addresses(fault.group, "all")
-        const { reset } = yield* orInvalid(withoutNotes(network.setLookups(group, fault.lookups)))
-        return { end: withoutNotes(reset) }
+      const node = yield* nodes.get(fault.node)
+      switch (fault._tag) {
+        case "Pause":
+          return pause(entry, fault, node)
+        case "Slow":
+          return stacked(entry, fault, node, (latest) => node.time.setStepTime(latest?.step ?? 0))
+        case "ClockJump":
+          node.time.jump(fault.by)
+          return withoutEnd
+        case "ClockDrift":
+          return stacked(entry, fault, node, (latest) => node.time.setRate(latest?.rate ?? 1))
+        case "Nat": {
+          const outside = natAddress(node.machine, node.info.address)
+          const { reset } = yield* withoutNotes(network.setNat(node.machine, { outside, reachable: fault.reachable }))
+          return { end: withoutNotes(reset) }
+        }
+        case "Disk":
+          return stacked(entry, fault, node, (latest) =>
+            node.disk.setFaultsUnsafe(
+              latest === undefined ? {} : {
+                // if the fault sets no probability, all writes fail
+                writeFailures: latest.writes ?? (latest.reads === undefined ? 1 : 0),
+                readFailures: latest.reads ?? 0
+              }
+            ))
+        case "Lying":
+          return stacked(entry, fault, node, (latest) => {
+            node.isLying = latest !== undefined
+          })
       }
     }
-    const node = yield* nodes.get(fault.node)
-    switch (fault._tag) {
-      case "Pause":
-        return pause(entry, fault, node)
-      case "Slow":
-        return stacked(entry, fault, node, (latest) => node.time.setStepTime(latest?.step ?? 0))
-      case "ClockJump":
-        node.time.jump(fault.by)
-        return withoutEnd
-      case "ClockDrift":
-        return stacked(entry, fault, node, (latest) => node.time.setRate(latest?.rate ?? 1))
-      case "Nat": {
-        const outside = natAddress(node.machine, node.info.address)
-        const { reset } = yield* withoutNotes(network.setNat(node.machine, { outside, reachable: fault.reachable }))
-        return { end: withoutNotes(reset) }
-      }
-      case "Disk":
-        return stacked(entry, fault, node, (latest) =>
-          node.disk.setFaultsUnsafe(
-            latest === undefined ? {} : {
-              // if the fault sets no probability, all writes fail
-              writeFailures: latest.writes ?? (latest.reads === undefined ? 1 : 0),
-              readFailures: latest.reads ?? 0
-            }
-          ))
-      case "Lying":
-        return stacked(entry, fault, node, (latest) => {
-          node.isLying = latest !== undefined
+  )
+
+  // ---------------------------------------------------------------------------
+  // operations
+  // ---------------------------------------------------------------------------
+
+  const orchestrator = Orchestrator.make(nodes)
+  const turn = Semaphore.makeUnsafe(1)
+  const aborted = Latch.makeUnsafe()
+  let operations = 0
+
+  const operate = Effect.fnUntraced(function*(id: number, operation: Operation) {
+    yield* Effect.acquireRelease(Effect.sync(() => operations++), () => Effect.sync(() => operations--))
+    yield* turn.withPermit(Effect.suspend(() => {
+      trace.record({ _tag: "FaultBegan", id, fault: operation })
+      return Effect.ensuring(
+        orchestrator.perform(operation),
+        Effect.sync(() => {
+          disturb()
+          trace.record({ _tag: "FaultEnded", id, fault: operation })
         })
-    }
-  })
+      )
+    }))
+  }, Effect.scoped)
 
   // ---------------------------------------------------------------------------
   // start and end
@@ -303,16 +340,17 @@ export const make = Effect.fnUntraced(function*<R>(
       return end ?? Effect.void
     })
 
-  const schedule = (delay: number, step: Step) =>
-    timing.schedule(delay, () => run(Effect.catchCause(step, (cause) => Effect.sync(() => onError(cause)))))
+  const fork = (step: Step) => run(Effect.catchCause(step, (cause) => Effect.sync(() => onError(cause))))
+  const schedule = (delay: number, step: Step) => timing.schedule(delay, () => fork(step))
 
   const begin = (entry: Entry): Step =>
     Effect.gen(function*() {
-      const { fault } = entry
       if (!pending.delete(entry)) return
+      const fault = entry.fault = orchestrator.retarget(entry.fault)
+      if (isOperation(fault)) return void fork(Effect.raceFirst(aborted.await, operate(entry.id, fault)))
       disturb()
       trace.record({ _tag: "FaultBegan", id: entry.id, fault })
-      const { end } = yield* apply(entry)
+      const { end } = yield* apply(entry, fault)
       const lasts = Fault.durationOf(fault)
       // a crash or join without an end is a permanent change, and does not count as an active fault
       if (end === undefined || (fault._tag === "Crash" || fault._tag === "Join") && lasts === Infinity) return
@@ -321,7 +359,7 @@ export const make = Effect.fnUntraced(function*<R>(
       if (lasts !== Infinity) entry.timer = schedule(lasts, finish(entry))
     })
 
-  const inject = Effect.fnUntraced(function*(faults: Fault.Fault | Fault.Schedule) {
+  const validate = Effect.fnUntraced(function*(faults: Fault.Fault | Fault.Schedule) {
     const faultSchedule = yield* Effect.mapError(
       decode(Array.isArray(faults) ? faults : [faults]),
       (error) => new InvalidFault({ problem: error.message })
@@ -332,6 +370,11 @@ export const make = Effect.fnUntraced(function*<R>(
       const problem = withoutEffect(fault, nodes.all.map(({ info }) => info.name))
       if (problem !== undefined) return yield* fail(new InvalidFault({ problem }))
     }
+    return faultSchedule
+  })
+
+  const inject = Effect.fnUntraced(function*(faults: Fault.Fault | Fault.Schedule) {
+    const faultSchedule = yield* validate(faults)
     const entries = faultSchedule.map((fault): Entry => ({ id: ids++, fault, end: undefined, timer: undefined }))
     endsAt = Math.max(endsAt, timing.now() + Fault.endOf(faultSchedule))
     for (const entry of entries) {
@@ -344,10 +387,14 @@ export const make = Effect.fnUntraced(function*<R>(
 
   const injection: FaultInjection = {
     inject,
+    abortOperations: Effect.asVoid(aborted.open),
+    perform: (operation) =>
+      Effect.flatMap(validate(operation), () => Effect.delay(operate(ids++, operation), operation.at)),
+    isOperating: () => operations > 0,
     heal: Effect.suspend(() => Effect.forEach([...active, ...pending], finish, { discard: true })).pipe(
       Effect.andThen(withoutNotes(network.heal))
     ),
-    quietFor: () => active.size > 0 || nodes.isChanging() ? 0 : timing.now() - disturbedAt,
+    quietFor: () => active.size > 0 || operations > 0 || nodes.isChanging() ? 0 : timing.now() - disturbedAt,
     endsAt: () => endsAt,
     now: timing.now,
     disturb

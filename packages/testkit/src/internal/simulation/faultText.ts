@@ -1,7 +1,7 @@
 /** Descriptions of faults, for reports and timelines. */
 import type { Fault, Group, LinkOptions, LookupOptions, Schedule } from "../../Fault.ts"
 import type { Encoded as Latency } from "../../Latency.ts"
-import { seconds } from "../timeline/text.ts"
+import { many, seconds } from "../timeline/text.ts"
 
 export const describe = (schedule: Schedule): string => {
   const lines = schedule
@@ -59,8 +59,24 @@ export const format = (fault: Fault): string => {
     }
     case "Lying":
       return `${fault.node} reports false versions of its replicas ${during(fault)}`
+    case "RollingDeploy": {
+      const surge = fault.surge ? ` and a surge of ${fault.surge}` : ""
+      return `rolling deploy${toVersion(fault)} with ${fault.names === "new" ? "new" : "the same"} names${surge}`
+    }
+    case "BlueGreen":
+      return `blue/green deploy${toVersion(fault)}${withTime("an overlap", fault.overlap)}`
+    case "Scale":
+      return `scaling to ${many(fault.nodes, "node")}`
+    case "FullRestart":
+      return `full restart${toVersion(fault)}${withTime("a downtime", fault.downtime)}`
   }
 }
+
+const toVersion = ({ version }: { readonly version?: number }): string =>
+  version === undefined ? "" : ` to version ${version}`
+
+const withTime = (name: string, millis: number | undefined): string =>
+  millis ? ` with ${name} of ${seconds(millis)}` : ""
 
 const percent = (probability: number): string => `${Number((probability * 100).toFixed(1))}%`
 

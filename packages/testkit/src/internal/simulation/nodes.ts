@@ -99,6 +99,8 @@ export interface Node<R> {
   id: string
   /** Number of times the node has been started. */
   starts: number
+  /** Whether the node should run. A crashed node is still wanted, and a stopped node is not. */
+  isWanted: boolean
   /** Whether the node reports false versions of its replicas. */
   isLying: boolean
   /** Membership events that the node's processes saw, oldest first. */
@@ -108,9 +110,18 @@ export interface Node<R> {
   leaving: LeavingProcess | undefined
 }
 
+/** Whether the node has a process that is starting or running. */
+export const isUp = <R>({ process, starting }: Node<R>): boolean => process !== undefined || starting !== undefined
+
 /** Operations on the nodes of a simulation. */
 export interface Nodes<R> {
   readonly all: ReadonlyArray<Node<R>>
+  /** The version that added nodes get. */
+  version: number
+  /** Whether an operation has begun. The first node may then go away, so all wanted nodes are the default seeds. */
+  isOrchestrated: boolean
+  /** Adds a node without starting it. */
+  readonly add: (name: string) => Effect.Effect<Node<R>>
   /** Metrics of all nodes. A node removes its metrics when its process ends. */
   readonly registry: Metric.MetricRegistry
   /** Returns the number of running fibers of all nodes. */
@@ -143,6 +154,8 @@ export interface Nodes<R> {
 export const fail = (reason: SimulationErrorReason) => Effect.fail(new SimulationError({ reason }))
 
 const port = 7946
+const firstVersion = 1
+const maxSeeds = 16
 const maxNodes = 100_000
 
 const machineAddress = (index: number): Address.Address =>
@@ -239,18 +252,19 @@ export const make = Effect.fnUntraced(function*<R, E>(
   const familiesOf = (name: string, index: number): Families =>
     typeof options.addresses === "function" ? options.addresses(name, index) : options.addresses ?? ["IPv4"]
 
-  const add = Effect.fnUntraced(function*(name: string) {
+  const add = Effect.fnUntraced(function*(name: string, version: number) {
     const index = all.length
     const machine = machineAddress(index + 1)
     const addresses = newAddresses(familiesOf(name, index), machine)
     const node: Node<R> = {
-      info: { name, id: name, address: addresses[0], addresses },
+      info: { name, id: name, address: addresses[0], addresses, version },
       machine,
       index,
       time: new NodeTime(timing, clock, scheduler),
       disk: yield* Scope.provide(SimulatedDisk.make({ seed: `${seed}/${name}/disk` }), simulationScope),
       id: name,
       starts: 0,
+      isWanted: false,
       isLying: false,
       events: [],
       starting: undefined,
@@ -259,8 +273,9 @@ export const make = Effect.fnUntraced(function*<R, E>(
     }
     all.push(node)
     byName.set(name, node)
+    return node
   })
-  for (const { name } of nodesOf(options.nodes)) yield* add(name)
+  for (const { name } of nodesOf(options.nodes)) yield* add(name, firstVersion)
 
   const get = (name: string) => {
     const node = byName.get(name)
@@ -283,7 +298,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
       names.flatMap((name) => byName.get(name)?.info.addresses ?? [Address.fromStringUnsafe(name)])
     const resolve = (from: Address.Address) => {
       const node = all.find(({ info }) => info.address === from)?.info.name ?? from
-      const running = all.flatMap(({ info, process }) => process === undefined ? [] : [info.name])
+      const running = all.filter(isUp).map(({ info }) => info.name)
       try {
         return addressesOf(typeof host === "function" ? host({ node, running, now: network.now() }) : host)
       } catch (defect) {
@@ -317,6 +332,12 @@ export const make = Effect.fnUntraced(function*<R, E>(
   // start
   // ---------------------------------------------------------------------------
 
+  const defaultSeeds = (): ReadonlyArray<string> | undefined => {
+    if (all.length === 1) return undefined
+    const seeds = nodes.isOrchestrated ? all.filter(({ isWanted }) => isWanted).slice(0, maxSeeds) : all.slice(0, 1)
+    return seeds.map(({ info }) => info.name)
+  }
+
   const layerOf = ({ id, index, info }: Node<R>) => {
     const chosen = typeof options.protocol === "function" ? options.protocol(info, index) : options.protocol
     // The default protocol is Swim. Services such as `PhiDetector` exist only if `options.protocol` provides them.
@@ -326,7 +347,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
       Transport
     >
     const given = typeof options.gossip === "function" ? options.gossip(info, index) : options.gossip ?? {}
-    const seeds = given.seeds ?? (all.length > 1 ? [all[0]!.info.name] : undefined)
+    const seeds = given.seeds ?? defaultSeeds()
     const gossip = Gossip.layer({
       name: id,
       ...given,
@@ -356,11 +377,11 @@ export const make = Effect.fnUntraced(function*<R, E>(
 
   const start = Effect.fnUntraced(function*(name: string, { address, id }: StartOptions = {}) {
     const node = yield* get(name)
-    const isUp = () => node.process !== undefined || node.starting !== undefined
-    if (isUp()) return yield* fail(new AlreadyRunning({ name }))
+    if (isUp(node)) return yield* fail(new AlreadyRunning({ name }))
     // the previous process uses the address until it has left
     while (node.leaving !== undefined) yield* Effect.exit(join(node.leaving.fiber))
-    if (isUp()) return yield* fail(new AlreadyRunning({ name }))
+    if (isUp(node)) return yield* fail(new AlreadyRunning({ name }))
+    node.isWanted = true
     if (id !== undefined) node.id = id
     if (address !== undefined) {
       const addresses = address === "new" ? newAddresses(familiesOf(name, node.index)) : Arr.of(address)
@@ -454,6 +475,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
   const stop = Effect.fnUntraced(function*(name: string) {
     const { node, process } = yield* running(name)
     node.process = undefined
+    node.isWanted = false
     trace.record({ _tag: "NodeStopped", node: name })
     const fiber = yield* close(process)
     const leaving = { fiber, socket: process.socket }
@@ -491,13 +513,16 @@ export const make = Effect.fnUntraced(function*<R, E>(
 
   const crash = Effect.fnUntraced(function*(name: string) {
     const node = yield* get(name)
-    if (node.process === undefined && node.starting === undefined) return yield* fail(new NotRunning({ name }))
+    if (!isUp(node) && node.leaving === undefined) return yield* fail(new NotRunning({ name }))
     trace.record({ _tag: "NodeCrashed", node: name })
     yield* crashNode(node)
   })
 
   const nodes: Nodes<R> = {
     all,
+    version: firstVersion,
+    isOrchestrated: false,
+    add: (name) => add(name, nodes.version),
     registry,
     activeFibers: () => fibers,
     traceChanges: Effect.sync(() => {
@@ -514,7 +539,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
     running,
     setHost,
     start,
-    join: (name) => Effect.andThen(byName.has(name) ? Effect.void : add(name), start(name)),
+    join: (name) => Effect.andThen(byName.has(name) ? Effect.void : nodes.add(name), start(name)),
     stop,
     crash,
     isChanging: () => all.some(({ leaving, starting }) => leaving !== undefined || starting !== undefined),

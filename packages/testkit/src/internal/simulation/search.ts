@@ -7,6 +7,7 @@ import * as Option from "effect/Option"
 import * as Predicate from "effect/Predicate"
 import * as Schema from "effect/Schema"
 import * as Fault from "../../Fault.ts"
+import { isOperation } from "../../Operation.ts"
 import type { Attempt, Broken, Exploration } from "../../Simulation.ts"
 import type { SimulationEvent } from "../../SimulationEvent.ts"
 import * as Timeline from "../../Timeline.ts"
@@ -153,12 +154,22 @@ export const explore = Effect.fnUntraced(function*(options: Options, labels: Lab
     if (result._tag !== "Falsified") {
       return yield* invalid("faults", `the generator made no schedule for seed ${JSON.stringify(seed)}: ${result._tag}`)
     }
-    // check whether the run also fails without faults, because the generator never tries that if `minFaults` is above 0
-    const smallest = (yield* holds([])) ? result.shrunkInput : []
+    let smallest = result.shrunkInput
+    for (const part of partsOf(smallest)) {
+      if (yield* holds(part)) continue
+      smallest = part
+      break
+    }
     return broken({ seed, faults: smallest }, result.initialInput, { runs, shrinking }, first!, labels, run)
   }
   return { _tag: "Held", runs, faults } as Exploration
 })
+
+/** Returns schedules that the generator's lower bounds exclude: nothing, only the operations, and only the faults. */
+const partsOf = (schedule: Fault.Schedule): ReadonlyArray<Fault.Schedule> => {
+  const parts = [schedule.filter(isOperation), schedule.filter((fault) => !isOperation(fault))]
+  return parts.every((part) => part.length > 0) ? [[], ...parts] : [[]]
+}
 
 const broken = (
   attempt: Attempt,

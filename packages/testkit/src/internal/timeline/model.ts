@@ -7,6 +7,7 @@
 import type { Address } from "@effect-gossip/core/Address"
 import * as Wire from "@effect-gossip/core/testing"
 import * as Fault from "../../Fault.ts"
+import { isOperation } from "../../Operation.ts"
 import type { SimulationEvent } from "../../SimulationEvent.ts"
 import type { Timeline } from "../../Timeline.ts"
 import { type Colour, faultColour, type Glyph, kindColour, lookOf } from "./palette.ts"
@@ -688,7 +689,7 @@ class Builder {
         kind: fault._tag,
         colour: faultColour(fault._tag),
         at: round(at),
-        end: round(Fault.durationOf(fault) === 0 ? at : end ?? this.end),
+        end: round(Fault.durationOf(fault) === 0 && !isOperation(fault) ? at : end ?? this.end),
         words: shorten(Fault.format(fault)),
         lanes: this.concerned(fault)
       })).sort((a, b) => a.at - b.at),

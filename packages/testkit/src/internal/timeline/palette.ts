@@ -47,7 +47,11 @@ const faults: Readonly<Record<string, Colour>> = {
   ClockDrift: "faultClock",
   Disk: "faultDisk",
   Crash: "faultCrash",
-  Join: "alive"
+  Join: "alive",
+  RollingDeploy: "alive",
+  BlueGreen: "alive",
+  Scale: "alive",
+  FullRestart: "alive"
 }
 
 /** Returns the colour of a kind of fault. */

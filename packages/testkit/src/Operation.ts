@@ -1,0 +1,205 @@
+/**
+ * Operations that people perform on a cluster: deploys, scaling and restarts.
+ *
+ * An operation is plain data, and has its place in a `Fault.Schedule`. A search can therefore draw it, simplify it and
+ * replay it together with faults.
+ *
+ * **When to use**
+ *
+ * Run one operation with `Simulation.perform`, or schedule it like a fault. Let a search draw operations with
+ * `faults: { operations: Operation.kinds }`.
+ *
+ * **Details**
+ *
+ * The simulation acts as an orchestrator such as Kubernetes does:
+ *
+ * - It runs one operation at a time. Later operations wait.
+ * - It waits for the `Readiness` of each node that it starts. If that node crashes first, it restarts after 10 s.
+ *   After 10 minutes the operation fails with `NotReady`, and the remaining old nodes keep running.
+ * - It kills a process that has not ended 30 s after the request to stop.
+ *
+ * The successors of `n0` are named `n0.1`, `n0.2` and so on. A later fault of `n0` affects its current successor.
+ *
+ * **Example** (Deploying a new version)
+ *
+ * ```ts import.meta.vitest
+ * import { Operation, Simulation } from "@effect-gossip/testkit"
+ * import { Effect } from "effect"
+ *
+ * const deploy = Operation.rollingDeploy({ names: "new", surge: 1, version: 2 })
+ * const running = Simulation.runUnsafe({ nodes: 2 }, (sim) => Effect.map(sim.perform(deploy), sim.running))
+ *
+ * running // => ["n0.1", "n1.1"]
+ * ```
+ *
+ * @since 0.1.0
+ */
+import type * as Duration from "effect/Duration"
+import * as Schema from "effect/Schema"
+import type { At } from "./Fault.ts"
+import { at, defined, Millis, millis, start } from "./internal/simulation/faultFields.ts"
+
+// -----------------------------------------------------------------------------
+// schemas
+// -----------------------------------------------------------------------------
+
+const count = (minimum: number) => Schema.Int.check(Schema.isBetween({ minimum, maximum: 1000 }))
+const version = Schema.optionalKey(Schema.Int)
+
+/**
+ * The nodes are replaced one after another. See {@link rollingDeploy}.
+ *
+ * @category schemas
+ * @since 0.1.0
+ */
+export const RollingDeploy = Schema.TaggedStruct("RollingDeploy", {
+  ...at,
+  names: Schema.Literals(["same", "new"]),
+  surge: Schema.optionalKey(count(0)),
+  version
+})
+
+/**
+ * A second set of nodes replaces the first. See {@link blueGreen}.
+ *
+ * @category schemas
+ * @since 0.1.0
+ */
+export const BlueGreen = Schema.TaggedStruct("BlueGreen", { ...at, overlap: Schema.optionalKey(Millis), version })
+
+/**
+ * The number of nodes changes. See {@link scale}.
+ *
+ * @category schemas
+ * @since 0.1.0
+ */
+export const Scale = Schema.TaggedStruct("Scale", { ...at, nodes: count(1) })
+
+/**
+ * All nodes stop, and start again. See {@link fullRestart}.
+ *
+ * @category schemas
+ * @since 0.1.0
+ */
+export const FullRestart = Schema.TaggedStruct("FullRestart", { ...at, downtime: Schema.optionalKey(Millis), version })
+
+/**
+ * An operation. Its durations are in milliseconds.
+ *
+ * @category schemas
+ * @since 0.1.0
+ */
+export const Operation = Schema.Union([RollingDeploy, BlueGreen, Scale, FullRestart])
+
+/**
+ * @category schemas
+ * @since 0.1.0
+ */
+export type Operation = typeof Operation.Type
+
+/**
+ * The kind of an operation.
+ *
+ * @category schemas
+ * @since 0.1.0
+ */
+export type Kind = Operation["_tag"]
+
+/**
+ * All kinds of operations.
+ *
+ * @category schemas
+ * @since 0.1.0
+ */
+export const kinds: ReadonlyArray<Kind> = Operation.members.map((member) => member.fields._tag.schema.literal)
+
+/**
+ * Returns whether an element of a schedule is an operation.
+ *
+ * @category guards
+ * @since 0.1.0
+ */
+export const isOperation = (element: { readonly _tag: string }): element is Operation =>
+  kinds.some((kind) => kind === element._tag)
+
+// -----------------------------------------------------------------------------
+// constructors
+// -----------------------------------------------------------------------------
+
+/**
+ * Start of a deploy, and the version that it installs.
+ *
+ * @category options
+ * @since 0.1.0
+ */
+export interface DeployOptions extends At {
+  /**
+   * Version of the new processes, a whole number. The options `layer`, `gossip` and `protocol` of the simulation get it
+   * as `node.version`. Default: the version of the last deploy, or 1.
+   */
+  readonly version?: number | undefined
+}
+
+/**
+ * Replaces the nodes one after another. Each step waits until the new node is ready.
+ *
+ * @category constructors
+ * @since 0.1.0
+ */
+export const rollingDeploy = (
+  options?: DeployOptions & {
+    /**
+     * With `"same"`, each node keeps its name, address and disk, as in a `StatefulSet`. With `"new"`, a new node with
+     * an empty disk replaces it, as in a `Deployment`. Default: `"new"`.
+     */
+    readonly names?: "same" | "new" | undefined
+    /**
+     * Number of new nodes that become ready before as many old nodes stop, 0 to 1000. A surge needs new names.
+     * Default: 0, so each old node stops first.
+     */
+    readonly surge?: number | undefined
+  }
+): Operation => ({
+  _tag: "RollingDeploy",
+  ...start(options),
+  names: options?.names ?? "new",
+  ...defined({ surge: options?.surge, version: options?.version })
+})
+
+/**
+ * Starts a new node for each node. When all new nodes have been ready for `overlap` (default: 0), all old nodes stop at
+ * the same time.
+ *
+ * @category constructors
+ * @since 0.1.0
+ */
+export const blueGreen = (options?: DeployOptions & { readonly overlap?: Duration.Input | undefined }): Operation => ({
+  _tag: "BlueGreen",
+  ...start(options),
+  ...defined({ overlap: optionalMillis(options?.overlap), version: options?.version })
+})
+
+/**
+ * Changes the number of nodes to 1 to 1000. New nodes start at the same time. To scale down, the newest nodes stop at
+ * the same time, as soon as the remaining nodes are ready.
+ *
+ * @category constructors
+ * @since 0.1.0
+ */
+export const scale = (nodes: number, options?: At): Operation => ({ _tag: "Scale", ...start(options), nodes })
+
+/**
+ * Stops all nodes at the same time. After `downtime` (default: 0), they start with their names, addresses and disks.
+ *
+ * @category constructors
+ * @since 0.1.0
+ */
+export const fullRestart = (
+  options?: DeployOptions & { readonly downtime?: Duration.Input | undefined }
+): Operation => ({
+  _tag: "FullRestart",
+  ...start(options),
+  ...defined({ downtime: optionalMillis(options?.downtime), version: options?.version })
+})
+
+const optionalMillis = (input: Duration.Input | undefined) => input === undefined ? undefined : millis(input)

@@ -1,0 +1,23 @@
+/** Fields that faults and operations have in common. */
+import * as Duration from "effect/Duration"
+import * as Schema from "effect/Schema"
+import type { At } from "../../Fault.ts"
+
+/** Upper limit of all durations, in milliseconds. The limit keeps sums of durations exact. */
+export const year = 365 * 24 * 60 * 60 * 1000
+export const Millis = Schema.Finite.check(Schema.isBetween({ minimum: 0, maximum: year }))
+
+/** Start of a fault, in milliseconds after the start of the schedule. */
+export const at = { at: Millis }
+
+export const millis = (input: Duration.Input): number => Duration.toMillis(Duration.fromInputUnsafe(input))
+
+export const start = (options: At | undefined): { readonly at: number } => ({ at: millis(options?.at ?? 0) })
+
+/** Removes properties that are `undefined`, because JSON cannot represent them. */
+export const defined = <A extends object>(
+  options: A | undefined
+): { readonly [K in keyof A]?: Exclude<A[K], undefined> } =>
+  Object.fromEntries(Object.entries(options ?? {}).filter(([, value]) => value !== undefined)) as {
+    readonly [K in keyof A]?: Exclude<A[K], undefined>
+  }

@@ -1,0 +1,141 @@
+/** Performs operations on the nodes of a simulation. The module `Operation` states the rules. */
+import { Readiness } from "@effect-gossip/core/Readiness"
+import * as Arr from "effect/Array"
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import type { Fault } from "../../Fault.ts"
+import type { Operation } from "../../Operation.ts"
+import { NotReady, type SimulationError } from "./errors.ts"
+import { fail, isUp, type Node, type Nodes } from "./nodes.ts"
+
+type Step = Effect.Effect<void, SimulationError>
+
+const probeInterval = "100 millis"
+// the defaults of Kubernetes
+const restartDelay = "10 seconds"
+const gracePeriod = "30 seconds"
+const progressDeadline = "10 minutes"
+
+export interface Orchestrator {
+  /** Performs an operation. The caller runs only one at a time. */
+  readonly perform: (operation: Operation) => Step
+  /** Replaces each node in a fault with its current successor. */
+  readonly retarget: (fault: Fault) => Fault
+}
+
+const together = <A>(items: ReadonlyArray<A>, step: (item: A) => Step): Step =>
+  Effect.forEach(items, step, { concurrency: "unbounded", discard: true })
+
+/** Returns the reasons why a node is not ready. */
+const probe = Effect.fnUntraced(function*<R>({ process, time }: Node<R>) {
+  if (process === undefined || time.isPaused) return ["its process does not answer"]
+  const missing = yield* Context.getUnsafe(process.services, Readiness).check
+  return missing.map(({ name, reason }) => `${name}: ${reason}`)
+})
+
+export const make = <R>(nodes: Nodes<R>): Orchestrator => {
+  const successors = new Map<string, string>()
+
+  /** Starts a node if it is down, and waits until it is ready. */
+  const bringUp = (node: Node<R>): Step => {
+    const { name } = node.info
+    let problems = ["its layers are still being built"]
+    const attempt = Effect.gen(function*() {
+      if (!isUp(node)) yield* nodes.start(name)
+      while (isUp(node)) {
+        yield* Effect.sleep(probeInterval)
+        problems = yield* probe(node)
+        if (problems.length === 0) return
+      }
+    }).pipe(Effect.catch(({ message }) => Effect.sync(() => void (problems = [message]))))
+    return Effect.gen(function*() {
+      yield* attempt
+      while (problems.length > 0) yield* Effect.delay(attempt, restartDelay)
+    }).pipe(Effect.timeoutOrElse({ duration: progressDeadline, orElse: () => fail(new NotReady({ name, problems })) }))
+  }
+
+  const shutDown = Effect.fnUntraced(function*(node: Node<R>) {
+    const { name } = node.info
+    node.isWanted = false
+    if (node.starting !== undefined) return yield* nodes.crash(name)
+    if (node.process === undefined) return
+    yield* Effect.forkScoped(Effect.delay(nodes.crash(name), gracePeriod))
+    yield* nodes.stop(name)
+  }, Effect.scoped)
+
+  /** Adds a node whose name is the prefix and the first unused number. */
+  const add = (prefix: string, first: number) =>
+    Effect.suspend(() => {
+      const taken = new Set(nodes.all.map(({ info }) => info.name))
+      let number = first
+      while (taken.has(`${prefix}${number}`)) number++
+      return nodes.add(`${prefix}${number}`)
+    })
+
+  const startSuccessors = Effect.fnUntraced(function*(old: ReadonlyArray<Node<R>>) {
+    const added = yield* Effect.forEach(old, ({ info }) => add(`${info.name.replace(/\.\d+$/, "")}.`, 1))
+    for (const [from, to] of Arr.zip(old, added)) successors.set(from.info.name, to.info.name)
+    yield* together(added, bringUp)
+  })
+
+  const restart = Effect.fnUntraced(function*(group: ReadonlyArray<Node<R>>, downtime: number) {
+    yield* together(group, shutDown)
+    yield* Effect.sleep(downtime)
+    for (const node of group) {
+      node.info = { ...node.info, version: nodes.version }
+      node.isWanted = true
+    }
+    yield* together(group, bringUp)
+  })
+
+  const replace = (group: ReadonlyArray<Node<R>>, overlap: number): Step =>
+    Effect.andThen(startSuccessors(group), Effect.delay(together(group, shutDown), overlap))
+
+  const roll = Effect.fnUntraced(function*(fleet: ReadonlyArray<Node<R>>, names: "same" | "new", surge: number) {
+    for (const group of Arr.chunksOf(fleet, Math.max(1, surge))) {
+      if (names === "same") yield* restart(group, 0)
+      else if (surge > 0) yield* replace(group, 0)
+      else yield* Effect.andThen(together(group, shutDown), startSuccessors(group))
+    }
+  })
+
+  const scale = Effect.fnUntraced(function*(fleet: ReadonlyArray<Node<R>>, size: number) {
+    const kept = fleet.slice(0, size)
+    while (kept.length < size) kept.push(yield* add("n", 0))
+    yield* together(kept, bringUp)
+    yield* together(fleet.slice(size), shutDown)
+  })
+
+  const perform = (operation: Operation): Step =>
+    Effect.suspend(() => {
+      const fleet = nodes.all.filter(({ isWanted }) => isWanted)
+      nodes.isOrchestrated = true
+      if (operation._tag !== "Scale") nodes.version = operation.version ?? nodes.version
+      switch (operation._tag) {
+        case "RollingDeploy":
+          return roll(fleet, operation.names, operation.surge ?? 0)
+        case "BlueGreen":
+          return replace(fleet, operation.overlap ?? 0)
+        case "Scale":
+          return scale(fleet, operation.nodes)
+        case "FullRestart":
+          return restart(fleet, operation.downtime ?? 0)
+      }
+    })
+
+  const current = (name: string): string => {
+    const successor = successors.get(name)
+    const isReplaced = successor !== undefined && !nodes.all.some((node) => node.info.name === name && node.isWanted)
+    return isReplaced ? current(successor) : name
+  }
+
+  const retarget = (fault: Fault): Fault => ({
+    ...fault,
+    ...("node" in fault && { node: current(fault.node) }),
+    ...("group" in fault && { group: fault.group.map(current) }),
+    ...("from" in fault && { from: fault.from.map(current) }),
+    ...("to" in fault && { to: fault.to.map(current) })
+  })
+
+  return { perform, retarget }
+}

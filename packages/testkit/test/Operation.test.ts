@@ -1,0 +1,131 @@
+import { Readiness } from "@effect-gossip/core/Readiness"
+import { assert, describe } from "@effect/vitest"
+import * as Arbitrary from "effect/Arbitrary"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Fault from "../src/Fault.ts"
+import * as Invariant from "../src/Invariant.ts"
+import * as Operation from "../src/Operation.ts"
+import * as Simulation from "../src/Simulation.ts"
+import * as Timeline from "../src/Timeline.ts"
+import { it } from "../src/Vitest.ts"
+
+/** Performs an operation, and returns the starts (+), stops (-) and crashes (!) in their order. */
+const stepsOf = Effect.fnUntraced(function*(sim: Simulation.Simulation, operation: Operation.Operation) {
+  const steps: Array<string> = []
+  yield* sim.observe((event) => {
+    if (event._tag === "NodeStarted") steps.push(`+${event.node}`)
+    if (event._tag === "NodeStopped") steps.push(`-${event.node}`)
+    if (event._tag === "NodeCrashed") steps.push(`!${event.node}`)
+  })
+  yield* sim.perform(operation)
+  return steps.join(" ")
+})
+
+const NeverReady = Layer.effectDiscard(Readiness.use(({ add }) => add("cache", "it is cold")))
+
+describe("an operation", () => {
+  const cases = [
+    [Operation.rollingDeploy({ names: "same" }), "-n0 +n0 -n1 +n1 -n2 +n2"],
+    [Operation.rollingDeploy(), "-n0 +n0.1 -n1 +n1.1 -n2 +n2.1"],
+    [Operation.rollingDeploy({ surge: 2 }), "+n0.1 +n1.1 -n0 -n1 +n2.1 -n2"],
+    [Operation.blueGreen({ overlap: "1 second" }), "+n0.1 +n1.1 +n2.1 -n0 -n1 -n2"],
+    [Operation.scale(5), "+n3 +n4"],
+    [Operation.scale(1), "-n1 -n2"],
+    [Operation.fullRestart({ downtime: "1 second" }), "-n0 -n1 -n2 +n0 +n1 +n2"]
+  ] as const
+  for (const [operation, steps] of cases) {
+    it.simulation(
+      `${Fault.format(operation)} ends with one cluster`,
+      { nodes: 3, invariants: [Invariant.noLeaks] },
+      (sim) =>
+        Effect.gen(function*() {
+          yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
+          assert.strictEqual(yield* stepsOf(sim, operation), steps)
+          yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
+        })
+    )
+  }
+
+  it.simulation("runs on the test clock", { nodes: 2, clock: "TestClock" }, (sim) =>
+    Effect.gen(function*() {
+      assert.strictEqual(yield* stepsOf(sim, Operation.rollingDeploy({ surge: 1 })), "+n0.1 -n0 +n1.1 -n1")
+    }))
+
+  it.simulation("keeps the old nodes if the new version does not become ready", {
+    nodes: 2,
+    layer: ({ version }) => version === 2 ? NeverReady : Layer.empty
+  }, (sim) =>
+    Effect.gen(function*() {
+      const error = yield* Effect.flip(sim.perform(Operation.rollingDeploy({ surge: 1, version: 2 })))
+      assert.include(error.message, "n0.1 does not become ready: cache: it is cold")
+      assert.deepStrictEqual(sim.running(), ["n0", "n1", "n0.1"])
+    }))
+
+  it.simulation(
+    "kills a process that does not stop",
+    { nodes: 2, faults: [Fault.pause("n1")] },
+    (sim) =>
+      Effect.gen(function*() {
+        assert.strictEqual(yield* stepsOf(sim, Operation.scale(1)), "-n1 !n1")
+      })
+  )
+
+  it.simulation(
+    "removes a crashed node for good",
+    { nodes: 2, faults: [Fault.crash("n1", { for: "1 minute" })] },
+    (sim) =>
+      Effect.gen(function*() {
+        yield* sim.perform(Operation.scale(1))
+        yield* sim.advance("2 minutes")
+        assert.deepStrictEqual(sim.running(), ["n0"])
+      })
+  )
+
+  it.simulation(
+    "waits for the previous one, and passes later faults on to the successors",
+    { nodes: 2 },
+    (sim) =>
+      Effect.gen(function*() {
+        yield* sim.inject([Operation.blueGreen(), Operation.blueGreen(), Fault.crash("n0", { at: "50 seconds" })])
+        yield* sim.advance("1 minute")
+        assert.deepStrictEqual(sim.running(), ["n1.2"])
+      })
+  )
+
+  it.simulation("refuses a surge with the same names", { nodes: 1 }, (sim) =>
+    Effect.gen(function*() {
+      const error = yield* Effect.flip(sim.perform(Operation.rollingDeploy({ names: "same", surge: 1 })))
+      assert.strictEqual(error.reason._tag, "InvalidFault")
+    }))
+})
+
+describe("a search", () => {
+  it("shrinks, prints and replays the operation that breaks an invariant", () => {
+    const small = Invariant.always(
+      "at most three nodes run",
+      (sim) => sim.running().length > 3 ? Effect.fail("too many") : Effect.void
+    )
+    const options = { nodes: 2, invariants: [small] }
+    const found = Simulation.explore({
+      ...options,
+      faults: { kinds: ["ClockJump"], operations: ["BlueGreen", "FullRestart"], within: "10 seconds" }
+    })
+    assert(found._tag === "Broken")
+    assert.deepStrictEqual(found.faults, [Operation.blueGreen({ at: "5 seconds" })])
+    assert.include(Simulation.format(found), "at 5 s  blue/green deploy")
+    assert.include(Timeline.svg(found.timeline), "blue/green deploy")
+    assert.strictEqual(Simulation.replay(options, found.replay)._tag, "Failure")
+  })
+
+  it.effect("draws all operations, long faults and single missing links", () =>
+    Effect.gen(function*() {
+      const schedules = Fault.arbitraryUnsafe([..."abcdefgh"], { operations: Operation.kinds })
+      const drawn = (yield* Arbitrary.sampleEffect(schedules, { count: 300, seed: 1, size: 100 })).flat()
+      assert.includeMembers(drawn.map(({ _tag }) => _tag), [...Operation.kinds])
+      const partitions = drawn.filter((fault) => fault._tag === "Partition")
+      const share = (part: ReadonlyArray<unknown>) => part.length / partitions.length
+      assert.closeTo(share(partitions.filter((fault) => Fault.durationOf(fault) > 60_000)), 0.25, 0.1)
+      assert.isAbove(share(partitions.filter(({ from, group }) => group.length === 1 && from?.length === 1)), 0.4)
+    }))
+})
