@@ -46,10 +46,7 @@ export class Voter {
    * this voter.
    */
   #forgottenToken: number
-  /**
-   * The earliest expiry time of any vote, as of the last clean-up. Another clean-up before this time would remove
-   * nothing.
-   */
+  /** No vote ends before this time, so an earlier clean-up would remove nothing. */
   #nextEndAt = -Infinity
   /** How long the voter reserves a lease for its holder, in milliseconds on the voter's clock. */
   readonly #promise: number
@@ -104,6 +101,8 @@ export class Voter {
         this.#votes.set(name, { holder: sender, session, sequence, token: Math.max(last, token), expiresAt })
       }
     }
+    // do this after the loop, so that one request cannot cause a clean-up for each name
+    if (action === leaseActions.release) this.#nextEndAt = -Infinity
     return { refused, holder, token: highest }
   }
 

@@ -84,3 +84,11 @@ it("a full voter makes room each time that all its votes have expired", () => {
     assert.strictEqual(voter.vote("a", request, names, round * 10_000)?.refused.length, 0)
   }
 })
+
+it("a full voter has room as soon as a lease is released", () => {
+  const ask = start()
+  ask("a", "acquire", { names: Array.from({ length: maxLeases }, (_, index) => `n:${index}`) })
+  assert.deepStrictEqual(ask("b", "acquire"), refused)
+  ask("a", "release", { names: ["n:0"], sequence: 2 })
+  assert.deepStrictEqual(ask("b", "acquire", { sequence: 2, token: 11 }), accepted)
+})
