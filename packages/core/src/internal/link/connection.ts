@@ -202,16 +202,20 @@ export class Connection {
 
   /**
    * Runs `send` as soon as the transport can take more bytes, or the connection has ended. If the effect is interrupted
-   * before that, `send` never runs.
+   * before that, `send` never runs. Senders run in the order of their arrival.
    */
   whenWritable<E>(send: () => Effect.Effect<void, E>): Effect.Effect<void, E> {
-    if (this.#isWritable) return send()
+    if (this.#isFree) return send()
     const turn = Effect.callback<void>((resume) => {
-      if (this.#isWritable) return resume(Effect.void)
+      if (this.#isFree) return resume(Effect.void)
       this.#waiting.add(resume)
       return Effect.sync(() => this.#waiting.delete(resume))
     })
     return Effect.flatMap(turn, send)
+  }
+
+  get #isFree(): boolean {
+    return this.#waiting.size === 0 && this.#isWritable
   }
 
   get #isWritable(): boolean {
@@ -245,12 +249,19 @@ export class Connection {
     this.#runtime.schedule(() => {
       this.#isFlushDue = false
       this.#flush()
-      for (const resume of this.#waiting) {
-        if (!this.#isWritable) break
-        this.#waiting.delete(resume)
-        resume(Effect.void)
-      }
+      this.#resumeSenders()
     })
+  }
+
+  #resumeSenders(): void {
+    let count = this.#waiting.size
+    for (const resume of this.#waiting) {
+      if (!this.#isWritable) return
+      // a resumed sender can wait again immediately, so leave it for the next turn
+      if (count-- === 0) return this.#flushSoon()
+      this.#waiting.delete(resume)
+      resume(Effect.void)
+    }
   }
 
   #flush(): void {
