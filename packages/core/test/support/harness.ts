@@ -79,6 +79,9 @@ export class Harness implements ProtocolContext<Message> {
     return this.wallClockAt0 + this.now
   }
 
+  /** The time at which bytes of each member last arrived on a bulk connection. */
+  readonly heardAt = new Map<string, number>()
+  readonly isHeardSince: ProtocolContext["isHeardSince"] = ({ id }, time) => (this.heardAt.get(id) ?? -Infinity) > time
   readonly isMissing = (): boolean => false
   readonly send = (to: Address, message: Message): void => void this.sent.push({ to, message })
   readonly gossip = (to: Address): void => void this.gossiped.push(to)

@@ -336,6 +336,10 @@ class Context implements ProtocolContext {
     return epoch + this.#laboratory.now
   }
 
+  isHeardSince(): boolean {
+    return false
+  }
+
   isMissing(): boolean {
     return false
   }

@@ -107,8 +107,8 @@ export interface ProtocolContext<In = AnyMessage> {
 
   /** Returns whether this node has tried to reach an address, but has never received an answer from it. */
   readonly isMissing: (address: Address) => boolean
-  /** Returns whether bytes of a member have arrived on its bulk connection after a time. Absent without a link layer. */
-  readonly isHeardSince?: (member: Peer, time: number) => boolean
+  /** Returns whether bytes of a member have arrived on its bulk connection after a time. */
+  readonly isHeardSince: (member: Peer, time: number) => boolean
 
   /**
    * Sends a message in a datagram, together with updates from {@link Machine.piggyback}.

@@ -192,8 +192,7 @@ export class Suspicions {
 
   #declareDead(entry: Entry, suspicion: Suspicion): void {
     const { context, now } = this.#state
-    // on a slow link, acks and refutations can wait for many seconds behind a transfer
-    if (context.isHeardSince?.(entry.state, Math.max(suspicion.since, now - maxTransferGap)) === true) {
+    if (this.#isTransferring(entry, suspicion)) {
       suspicion.isExpired = true
       return this.responds(entry)
     }
@@ -213,9 +212,16 @@ export class Suspicions {
     this.rules.declareDead(entry)
   }
 
-  /** Returns whether a member is suspected and has not answered this node. */
+  /** On a slow link, acks and refutations can wait for many seconds behind a transfer. */
+  #isTransferring(entry: Entry, { since }: Suspicion): boolean {
+    const { context, now } = this.#state
+    return context.isHeardSince(entry.state, Math.max(since, now - maxTransferGap))
+  }
+
+  /** Returns whether a member is suspected, has not answered this node, and has no running transfer. */
   isSilent(entry: Entry): boolean {
-    return this.#suspicions.get(entry)?.isSilent === true
+    const suspicion = this.#suspicions.get(entry)
+    return suspicion?.isSilent === true && !this.#isTransferring(entry, suspicion)
   }
 
   /** Called when a member has not answered this node. */

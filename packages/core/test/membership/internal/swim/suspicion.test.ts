@@ -260,6 +260,36 @@ describe("members that answer this node", () => {
   })
 })
 
+describe("a suspect that answers no probes", () => {
+  it("stays alive during its transfer, even if another node reports its death", () => {
+    const node = new SwimNode({ peers: 9 })
+    node.receive(peer(1).suspect)
+    node.live(3900)
+    node.heardAt.set("n1", node.now)
+    node.receive(peer(1).dead)
+    assert.strictEqual(node.statusOf(1), "Suspect")
+  })
+
+  it("is declared dead after its transfer has stalled", () => {
+    const node = new SwimNode({ peers: 2 })
+    node.receive(peer(1).suspect)
+    node.live(1000)
+    node.heardAt.set("n1", node.now)
+    node.live(9900)
+    assert.strictEqual(node.statusOf(1), "Suspect")
+    node.live(10_000)
+    assert.strictEqual(node.statusOf(1), "Dead")
+  })
+
+  it("gets no more time for bytes that arrived before the suspicion", () => {
+    const node = new SwimNode({ peers: 2 })
+    node.heardAt.set("n1", node.now)
+    node.receive(peer(1).suspect)
+    node.live(4000)
+    assert.strictEqual(node.statusOf(1), "Dead")
+  })
+})
+
 describe("indirect probes", () => {
   it("an indirect probe first asks the relay that has reached the target before", () => {
     const node = new SwimNode({ peers: 40 })
