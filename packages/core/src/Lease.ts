@@ -51,6 +51,7 @@ import { fail, type GossipError, LeaseLost, NoMajority } from "./GossipError.ts"
 import * as GossipMetrics from "./GossipMetrics.ts"
 import { NodeId } from "./internal/base/fields.ts"
 import { KeyLocks } from "./internal/base/keyLocks.ts"
+import { monotonicMillis } from "./internal/base/monotonicTime.ts"
 import { decode, duration, Texts, toConfig } from "./internal/base/optionSchema.ts"
 import { KeepNewest, Subscriptions } from "./internal/base/subscription.ts"
 import {
@@ -218,7 +219,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   const { machine, run } = yield* node.attach(
     makeProtocol({ ...settings, unixTime: () => clock.currentTimeMillisUnsafe(), onChange })
   )
-  const now = (): number => Number(clock.monotonicTimeNanosUnsafe()) / 1_000_000
+  const now = (): number => monotonicMillis(clock)
   // the lease ends earlier than `expiresAtUnix` if the wall clock was set back
   const toHeldLease = ({ expiresAt, expiresAtUnix, name, token }: Holding, at = wallClockAt0()): HeldLease => ({
     name,

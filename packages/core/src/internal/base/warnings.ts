@@ -1,6 +1,7 @@
 /** Logs warnings with a rate limit. */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
+import { monotonicMillis } from "./monotonicTime.ts"
 import { RecentMap } from "./recentMap.ts"
 
 /** Milliseconds between two warnings about the same subject. */
@@ -15,7 +16,7 @@ export const makeWarn = Effect.fnUntraced(function*(annotations: Record<string, 
   const fork = Effect.runForkWith(yield* Effect.context<never>())
   const warnedAt = new RecentMap<string, number>(maxSubjects)
   return (subject: string, text: string): void => {
-    const now = Number(clock.monotonicTimeNanosUnsafe()) / 1_000_000
+    const now = monotonicMillis(clock)
     if (now < (warnedAt.get(subject) ?? -Infinity) + interval) return
     warnedAt.set(subject, now)
     fork(Effect.annotateLogs(Effect.logWarning(text), annotations))

@@ -17,6 +17,7 @@ import { toText } from "../base/bytes.ts"
 import { ConnectionEnd } from "../base/connectionEnd.ts"
 import type { Counters } from "../base/counters.ts"
 import { HandshakeLimit, handshakeTimeout } from "../base/handshakeLimit.ts"
+import { monotonicMillis } from "../base/monotonicTime.ts"
 import type { Directory, Peer } from "../base/protocol.ts"
 import {
   Connection,
@@ -116,7 +117,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   const fork = Effect.runForkWith(yield* Effect.context<never>())
   const track = Fiber.runIn(yield* Effect.scope)
   const dispatcher = yield* Effect.withFiber((fiber) => Effect.succeed(fiber.currentDispatcher))
-  const now = (): number => Number(clock.monotonicTimeNanosUnsafe()) / 1_000_000
+  const now = (): number => monotonicMillis(clock)
   const entries = new Map<Connection, Entry>()
   const servers = new Map<string, Server>()
   const handshakes = new HandshakeLimit()

@@ -31,6 +31,7 @@ import { Transport, type TransportError } from "../../Transport.ts"
 import type { AnyMessage } from "../base/codec.ts"
 import { Counters } from "../base/counters.ts"
 import { clusterHash } from "../base/frame.ts"
+import { monotonicMillis } from "../base/monotonicTime.ts"
 import type { LiveMembers, Machine, MemberChange, Protocol } from "../base/protocol.ts"
 import { makeWarn } from "../base/warnings.ts"
 import type { Connections } from "../link/connections.ts"
@@ -198,7 +199,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   let lookups: Array<Lookup> = []
   let ended: GossipError | undefined
 
-  const now = (): number => Number(clock.monotonicTimeNanosUnsafe()) / 1_000_000
+  const now = (): number => monotonicMillis(clock)
   const annotated = Effect.annotateLogs({ node: options.id })
   const fork = Effect.runForkWith(context)
   const run = <A, E, R>(effect: Effect.Effect<A, E, R>) => Effect.forkIn(annotated(effect), scope)

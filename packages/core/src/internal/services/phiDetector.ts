@@ -3,15 +3,15 @@ import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Stream from "effect/Stream"
 import { PhiDetector, type Phis } from "../../PhiDetector.ts"
+import { monotonicMillis } from "../base/monotonicTime.ts"
 import type { GossipMachine } from "../membership/gossipMachine.ts"
 import type { AccrualDetector } from "../membership/phi/detector.ts"
 import type { RunningMachine } from "./runningMachine.ts"
 
 /** Makes the `PhiDetector` service of a node. */
 export const makePhiDetector = (running: RunningMachine<GossipMachine<AccrualDetector>>, interval: number) => {
-  const phis: Effect.Effect<Phis> = Effect.map(
-    Clock.monotonicTimeNanos,
-    (nanos) => running.current?.detector.phis(Number(nanos) / 1_000_000) ?? new Map()
+  const phis: Effect.Effect<Phis> = Clock.clockWith((clock) =>
+    Effect.succeed(running.current?.detector.phis(monotonicMillis(clock)) ?? new Map())
   )
   return PhiDetector.of({
     phi: (id) => Effect.map(phis, (phis) => Option.fromUndefinedOr(phis.get(id))),
