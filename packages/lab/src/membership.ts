@@ -75,7 +75,7 @@ const detection = Command.make(
     nodes: int("nodes", "Nodes of the cluster", 2, 1000, Detection.defaults.nodes),
     loss: Flag.Finite("loss").pipe(
       Flag.filter((loss) => loss >= 0 && loss <= 0.95, () => "a share from 0 to 0.95"),
-      Flag.withDescription("Share of datagrams that are lost: 0 to 0.95, 0 by default; streams lose nothing"),
+      Flag.withDescription("Share of packets that are lost: 0 to 0.95, 0 by default"),
       Flag.withDefault(0)
     ),
     paused: int("paused", "Nodes that stall now and then", 0, 999, Detection.defaults.paused),

@@ -18,6 +18,7 @@ import { packBatch } from "../../src/internal/replication/encoding.ts"
 import { packDots, replicaId } from "../../src/internal/replication/versionVector.ts"
 import { filled } from "../reconciliation/replicas.ts"
 import { decodeMessage, encode, encodeMessage, Message } from "../support/wire.ts"
+import { messageReference } from "./messageReference.ts"
 
 /** Returns possible values of a field. They depend on its name, so that two fields cannot swap numbers unnoticed. */
 const candidates = (ast: SchemaAST.AST, name: string): ReadonlyArray<unknown> => {
@@ -69,6 +70,10 @@ const lineOf = (message: Message): string => {
 it("each message has the committed bytes", async () => {
   const messages = samples(Schema.toType(Message).ast, "message") as ReadonlyArray<Message>
   await expect(messages.map(lineOf).toSorted().join("\n")).toMatchFileSnapshot("messageBytes.txt")
+})
+
+it("the message reference matches the schemas", async () => {
+  await expect(messageReference(Schema.toType(Message).ast)).toMatchFileSnapshot("../../../../docs/messages.md")
 })
 
 it("a frame and the packed fields have the committed bytes", () => {
