@@ -40,7 +40,7 @@ const hour = 3_600_000
 /** Valid values of each option. Times are in milliseconds. */
 export const limits = {
   nodes: int(2, 1000),
-  /** Share of datagrams that are lost. Streams lose nothing. */
+  /** Share of packets that are lost. */
   loss: number(0, 0.95),
   /** Latency of a datagram, a request or a response. */
   latency: number(0, 10_000),

@@ -65,7 +65,7 @@ const numberOf = ({ name, type }: SchemaAST.PropertySignature): number => {
 
 const lineOf = (field: SchemaAST.PropertySignature): string => {
   const name = String(field.name) + (SchemaAST.isOptional(field.type) ? "?" : "")
-  return `${String(numberOf(field)).padStart(4)} ${name.padEnd(18)} ${typeOf(field.type)}`
+  return `${String(numberOf(field)).padEnd(4)} ${name.padEnd(18)} ${typeOf(field.type)}`
 }
 
 const sectionOf = (struct: SchemaAST.Objects): string => {
