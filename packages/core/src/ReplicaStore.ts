@@ -26,7 +26,8 @@
  *
  * A durable store writes a log: each commit is one record with a checksum. From time to time a snapshot replaces the
  * log. Commits continue while the snapshot is being written. The store also keeps a copy of each record in memory. If
- * another program removes or changes the stored data while the node runs, the store writes all records again.
+ * another program removes or changes the stored data while the node runs, the store writes all records again. The
+ * store also reads its data back when it closes, and repairs them.
  *
  * **Damage**
  *
@@ -71,6 +72,7 @@ import type { Batch } from "./internal/store/batches.ts"
 import { isFull, isInUse } from "./internal/store/failures.ts"
 import * as FileStorage from "./internal/store/fileStorage.ts"
 import * as KeyValueStorage from "./internal/store/keyValueStorage.ts"
+import { directoryMode, restrict } from "./internal/store/permissions.ts"
 import { type Compaction, type LogStorage, open as openLog } from "./internal/store/writeAheadLog.ts"
 
 export type {
@@ -245,7 +247,8 @@ export const layerMemory: Layer.Layer<never> = Layer.succeed(ReplicaStore, memor
 
 /**
  * Stores a log and a snapshot of each collection as files in a directory, using Effect's `FileSystem`. A commit needs
- * one write and one flush.
+ * one write and one flush. Only the owner can read the files (mode 0600). The directory gets the mode 0700, unless it
+ * also has other files.
  *
  * @category layers
  * @since 0.1.0
@@ -259,7 +262,12 @@ export const layerFileSystem = (
       const fs = yield* FileSystem.FileSystem
       const path = yield* Path.Path
       const { directory, isFlushed = true } = options
-      yield* Effect.catchIf(fs.makeDirectory(directory, { recursive: true }), isFull, () => Effect.void)
+      yield* Effect.catchIf(
+        fs.makeDirectory(directory, { recursive: true, mode: directoryMode }),
+        isFull,
+        () => Effect.void
+      )
+      yield* restrict(fs, path, directory)
       return make(
         options,
         { minSize: 1024 * 1024, commitOverhead: 0 },

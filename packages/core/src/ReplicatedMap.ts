@@ -200,8 +200,8 @@ export interface ReplicatedMap<K, V> {
    * waits until the value is stored.
    *
    * Fails with `InvalidKey`, `InvalidValue`, `UnreadableEntry`, `EntryTooLarge`, `ReplicaFull` or `NotWriter`, or if
-   * the node has ended. Also fails with `StoreFull` or `StoreFailed`. After these store errors, the value is only in
-   * memory, and the node stores it when the store works again.
+   * the node has ended. Also fails with `StoreFull` or `StoreFailed`. These store errors do not undo the write: all
+   * nodes may read the value, and this node stores it when the store works again.
    */
   readonly set: (key: K, value: V, options?: SetOptions) => Effect.Effect<Version, GossipError>
 

@@ -7,6 +7,7 @@ import * as Layer from "effect/Layer"
 import { KeyValueStore, layerMemory, make } from "effect/persistence/KeyValueStore"
 import * as References from "effect/References"
 import * as Schema from "effect/Schema"
+import * as TestClock from "effect/testing/TestClock"
 import { encode as encodeBatch } from "../../src/internal/store/batches.ts"
 import { collectionId, encode, Kind } from "../../src/internal/store/frames.ts"
 import { recover } from "../../src/internal/store/recovery.ts"
@@ -162,6 +163,36 @@ describe("ReplicaStore", () => {
         const { entries, losses } = yield* recovered(layer())
         assert.deepStrictEqual({ entries, losses }, { entries: { a: "1", b: "2", c: "3" }, losses: [] })
       }
+    }))
+
+  const changes: Record<string, (values: Map<string, Uint8Array>, keys: ReadonlyArray<string>) => unknown> = {
+    "all keys are removed": (values) => values.clear(),
+    "an old key is removed": (values, keys) => values.delete(keys[1]!),
+    "an old value is replaced": (values, keys) => values.set(keys[0]!, bytes("other")),
+    "the last value is replaced": (values, keys) => values.set(keys.at(-1)!, bytes("other"))
+  }
+  for (const [title, change] of Object.entries(changes)) {
+    it.effect(`keeps the commits of an earlier process if ${title} just before the stop`, () =>
+      Effect.gen(function*() {
+        const { layer, values } = makeKeyValues()
+        yield* commit(layer(), batch("a", "1"), batch("b", "2"), batch("c", "3"))
+        yield* open(layer(), () => Effect.sync(() => change(values, [...values.keys()])))
+        assert.deepStrictEqual((yield* recovered(layer())).entries, { a: "1", b: "2", c: "3" })
+      }))
+  }
+
+  it.effect("finds a removed old key while it runs", () =>
+    Effect.gen(function*() {
+      const { layer, values } = makeKeyValues()
+      const afterCrash = makeKeyValues()
+      yield* commit(layer(), batch("a", "1"), batch("b", "2"), batch("c", "3"))
+      yield* open(layer(), () =>
+        Effect.gen(function*() {
+          values.delete([...values.keys()][1]!)
+          yield* TestClock.adjust("4 seconds")
+          for (const [key, value] of values) afterCrash.values.set(key, value)
+        }))
+      assert.deepStrictEqual((yield* recovered(afterCrash.layer())).entries, { a: "1", b: "2", c: "3" })
     }))
 
   it.effect("if a key is damaged, opening fails and changes nothing, unless `onDamage` is `recover`, which recovers the rest", () =>

@@ -16,6 +16,7 @@ import * as Random from "effect/Random"
 import * as Schedule from "effect/Schedule"
 import type * as Scope from "effect/Scope"
 import { isFull } from "./failures.ts"
+import { fileMode } from "./permissions.ts"
 
 /** How often the holder updates the modification time of the lock file, in milliseconds. */
 const touchInterval = 1000
@@ -75,7 +76,7 @@ export const make = Effect.fnUntraced(
     const info = Effect.map(Effect.option(fs.stat(path)), Option.getOrUndefined)
 
     const create = Effect.scoped(Effect.gen(function*() {
-      const file = yield* fs.open(path, { flag: "wx" })
+      const file = yield* fs.open(path, { flag: "wx", mode: fileMode })
       const content = [id, inodeOf(yield* file.stat), ...holder].join("\n")
       yield* file.writeAll(new TextEncoder().encode(content))
       return content

@@ -12,6 +12,7 @@ import * as Scope from "effect/Scope"
 import { isFull, isMissing } from "./failures.ts"
 import * as FileLock from "./fileLock.ts"
 import { collectionId, encode, headerSize, Kind } from "./frames.ts"
+import { directoryMode, fileMode, restrict } from "./permissions.ts"
 import type { LogStorage } from "./writeAheadLog.ts"
 
 /** The log to which commits are appended. */
@@ -70,13 +71,14 @@ export const make = Effect.fnUntraced(function*(
     readonly isFlushed: boolean
   }
 ): Effect.fn.Return<LogStorage<PlatformError>, never, Scope.Scope> {
-  const scope = yield* Effect.scope
   const id = collectionId(collection)
   const prefix = `${stemOf(collection)}@`
   const pathOf = (name: string) => path.join(directory, name)
   const logName = (number: number) => `${prefix}${digits(number)}.log`
   const snapshotName = (number: number) => `${prefix}${digits(number)}.snapshot`
   const lock = yield* FileLock.make(fs, pathOf(`${prefix}lock`))
+  // the logs stay open until the write-ahead log has made its last check
+  const scope = yield* Scope.fork(yield* Effect.scope)
   let log: OpenLog | undefined
 
   const infoOf = (name: string) =>
@@ -102,7 +104,7 @@ export const make = Effect.fnUntraced(function*(
   const openLog = Effect.fnUntraced(
     function*(name: string, flag: "r+" | "wx+", size: number, next: number): Effect.fn.Return<OpenLog, PlatformError> {
       const own = yield* Scope.fork(scope)
-      const file = yield* Scope.provide(fs.open(pathOf(name), { flag }), own)
+      const file = yield* Scope.provide(fs.open(pathOf(name), { flag, mode: fileMode }), own)
       return { name, file, scope: own, identity: identityOf(yield* file.stat), size, next, hasRemains: false }
     }
   )
@@ -125,7 +127,7 @@ export const make = Effect.fnUntraced(function*(
     log.hasRemains = false
   })
 
-  const prepare = Effect.andThen(fs.makeDirectory(directory, { recursive: true }), lock.acquire)
+  const prepare = Effect.andThen(fs.makeDirectory(directory, { recursive: true, mode: directoryMode }), lock.acquire)
 
   const listed = Effect.map(
     Effect.catchIf(fs.readDirectory(directory), isMissing, () => Effect.succeed([])),
@@ -198,7 +200,7 @@ export const make = Effect.fnUntraced(function*(
       const temporary = pathOf(`${prefix}${digits(number)}.tmp`)
       let size = 0
       yield* Effect.scoped(Effect.gen(function*() {
-        const file = yield* fs.open(temporary, { flag: "w" })
+        const file = yield* fs.open(temporary, { flag: "w", mode: fileMode })
         for (const frame of frames) {
           // do not interrupt the write: it would continue after the file was closed, and could write into another file
           // that has the same descriptor by then
@@ -250,6 +252,7 @@ export const make = Effect.fnUntraced(function*(
       log = undefined
       finished.clear()
       yield* prepare
+      yield* restrict(fs, path, directory)
       return Math.max(0, ...(yield* listed).map(({ number }) => number))
     })
   }

@@ -27,11 +27,21 @@ export const make = (
 
   /** The highest commit number that this process has found in the store, or has tried to write. */
   let last = 0
-  /**
-   * The last key that this process has written. If the store no longer has this key, another program has changed the
-   * store.
-   */
+  let hasRead = false
+  /** The keys that the store must have. Each inspection checks the first one, and moves it to the end. */
+  const expected = new Set<string>()
+  /** The last key that was written. An older copy of the store lacks this key, so each inspection checks it. */
   let latest: { readonly number: number; readonly key: string } | undefined
+
+  const expect = (number: number, key: string) => {
+    expected.add(key)
+    if (latest === undefined || latest.number <= number) latest = { number, key }
+  }
+
+  const remove = (key: string) => {
+    expected.delete(key)
+    return store.remove(key)
+  }
 
   const inUse = (key: string) =>
     Effect.fail(systemError({
@@ -48,7 +58,11 @@ export const make = (
     marksEnd: false,
     read: Effect.gen(function*() {
       const keys = yield* listed
-      last = Math.max(last, ...keys.map(({ number }) => number))
+      if (!hasRead) {
+        for (const { key, number } of keys) expect(number, key)
+        last = latest?.number ?? 0
+        hasRead = true
+      }
       const logs = yield* Effect.forEach(
         keys.filter(({ part }) => part === undefined),
         ({ key, number }) => Effect.map(bytesOf(key), (bytes) => ({ name: key, number, bytes }))
@@ -72,7 +86,7 @@ export const make = (
       if (number > last && (yield* Effect.orElseSucceed(store.has(key), () => false))) return yield* inUse(key)
       last = number
       yield* store.set(key, encode(id, { kind: Kind.batch, number, payload }))
-      latest = { number, key }
+      expect(number, key)
     }),
     writeSnapshot: Effect.fnUntraced(function*(number, frames) {
       last = Math.max(last, number)
@@ -82,37 +96,41 @@ export const make = (
         yield* store.set(partKey(number, part++), frame)
         size += frame.length
       }
-      if (latest === undefined || latest.number <= number) latest = { number, key: partKey(number, 0) }
+      for (let at = 0; at < part; at++) expect(number, partKey(number, at))
       return size
     }),
     removeBefore: Effect.fnUntraced(function*(number) {
       // remove the oldest keys first, so that the remaining keys have no gap after an interruption
       const keys = (yield* listed).toSorted((a, b) => a.number - b.number)
       for (const { key, number: of, part } of keys) {
-        if (part === undefined ? of <= number : of < number) yield* store.remove(key)
+        if (part === undefined ? of <= number : of < number) yield* remove(key)
       }
     }),
     setAside: Effect.fnUntraced(function*(name) {
       for (const { key } of yield* listed) {
         if (key !== name && !key.startsWith(`${name}.`)) continue
         yield* store.set(`${key}.damaged`, yield* bytesOf(key))
-        yield* store.remove(key)
+        yield* remove(key)
       }
     }),
-    inspect: Effect.suspend(() => {
-      if (latest === undefined) return Effect.undefined
-      const { key } = latest
-      return Effect.map(
+    inspect: Effect.gen(function*() {
+      const [first] = expected
+      if (first === undefined || latest === undefined) return undefined
+      expected.delete(first)
+      expected.add(first)
+      for (const key of new Set([latest.key, first])) {
         // if the read fails, assume that the key exists
-        Effect.orElseSucceed(store.has(key), () => true),
-        (exists) => exists || latest?.key !== key ? undefined : `${key} is missing`
-      )
+        const exists = yield* Effect.orElseSucceed(store.has(key), () => true)
+        if (!exists && expected.has(key)) return `${key} is missing`
+      }
+      return undefined
     }),
     abandon: Effect.gen(function*() {
       const keys = yield* listed
       const newer = keys.find(({ number }) => number > last)
       if (newer !== undefined) return yield* inUse(newer.key)
       latest = undefined
+      expected.clear()
       return Math.max(0, ...keys.map(({ number }) => number))
     })
   }

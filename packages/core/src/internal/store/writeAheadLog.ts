@@ -76,12 +76,23 @@ const partSize = 256 * 1024
 /** Milliseconds between two inspections of the storage while there are no commits. */
 const inspectionInterval = 1000
 
+/** How often a repair starts again if another program removes a piece meanwhile. */
+const maxRepeats = 3
+
+const recoverFrom = Effect.fnUntraced(function*(collection: number, found: Found, marksEnd: boolean) {
+  const recovering = recover(collection, found, marksEnd)
+  for (let step = recovering.next();; step = recovering.next()) {
+    if (step.done === true) return step.value
+    yield* Effect.yieldNow
+  }
+})
+
 /**
  * Opens the log of a collection.
  *
  * The log inspects its storage before each commit, and once per `inspectionInterval`. If another program has removed or
  * changed a piece, the log writes all contents again from memory. The log opens even if the disk is full, and can write
- * as soon as there is space.
+ * as soon as there is space. When the log closes, it reads all pieces back, and repairs them a last time.
  */
 export const open = Effect.fnUntraced(function*<E>(
   name: string,
@@ -95,13 +106,8 @@ export const open = Effect.fnUntraced(function*<E>(
   const found = yield* storage.read
   const foreign = findForeign(found)
   if (foreign !== undefined) return yield* onForeignVersion(foreign)
-  const recovering = recover(collection, found, storage.marksEnd)
-  let recovered = recovering.next()
-  while (recovered.done !== true) {
-    yield* Effect.yieldNow
-    recovered = recovering.next()
-  }
-  const { contents, log, losses, snapshot } = recovered.value
+  const recovered = yield* recoverFrom(collection, found, storage.marksEnd)
+  const { contents, log, losses, snapshot } = recovered
   const damage = losses.filter(({ isTail }) => !isTail)
   if (damage.length > 0) {
     yield* onDamage(losses)
@@ -110,7 +116,7 @@ export const open = Effect.fnUntraced(function*<E>(
   }
 
   /** The number of the last commit. */
-  let { number } = recovered.value
+  let { number } = recovered
   let snapshotSize = snapshot.bytes
   let logSize = found.logs.reduce((size, { bytes }) => size + bytes.length + compaction.commitOverhead, 0)
   let isCompacting = false
@@ -155,6 +161,18 @@ export const open = Effect.fnUntraced(function*<E>(
     yield* rewrite
     if (changed !== undefined) yield* onRewritten(changed)
     changed = undefined
+  }).pipe(Effect.retry({ times: maxRepeats, while: isMissing }))
+
+  /** Checks that the next process will get all commits. An inspection does not see each change within a piece. */
+  const verify = Effect.gen(function*() {
+    yield* repair
+    const stored = yield* recoverFrom(collection, yield* storage.read, storage.marksEnd)
+    const [loss] = stored.losses
+    if (loss !== undefined || stored.number < number) {
+      changed = loss === undefined ? "the last commits are missing" : `${loss.piece}: ${loss.problem}`
+      isIncomplete = true
+    }
+    yield* repair
   })
 
   const resume = Effect.gen(function*() {
@@ -170,6 +188,14 @@ export const open = Effect.fnUntraced(function*<E>(
       isIncomplete = true
       return Effect.logWarning(`the disk is full: ${name} can be read, but writes fail until there is space`)
     })
+  )
+
+  // this finalizer runs after the compaction and the inspections have stopped
+  yield* Effect.addFinalizer(() =>
+    Effect.catchCause(
+      mutex.withPermits(1)(verify),
+      (cause) => Effect.logError(`could not check the stored data of ${name}, so the next start may lack writes`, cause)
+    )
   )
 
   const compact = Effect.gen(function*() {
