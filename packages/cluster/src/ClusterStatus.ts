@@ -74,7 +74,8 @@ export class ClusterStatus extends Context.Service<ClusterStatus, {
 
 class Published extends Presence.Service<Published>()("@effect-gossip/cluster/Status", {
   key: Schema.Literal("runner"),
-  value: Holdings
+  value: Holdings,
+  waitForSync: false
 }) {}
 
 /** Changes within this time are published together. */
@@ -126,7 +127,10 @@ const make = Effect.gen(function*() {
   )
 
   const runners = Effect.gen(function*() {
-    const holdings = new Map((yield* published.entries).map(({ owner, value }) => [owner, value] as const))
+    // the read cannot fail, because it does not wait for the first sync
+    const holdings = new Map(
+      (yield* Effect.orDie(published.entries)).map(({ owner, value }) => [owner, value] as const)
+    )
     return (yield* membership.members).flatMap((member): Array<Runner> => {
       const runner = runnerOf(info, member)
       if (runner === undefined) return []

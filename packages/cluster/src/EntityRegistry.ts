@@ -44,10 +44,10 @@ import * as Presence from "@effect-gossip/core/Presence"
 import * as Entity from "effect/cluster/Entity"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
-import * as Latch from "effect/Latch"
+import * as Exit from "effect/Exit"
 import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
-import type * as Scope from "effect/Scope"
+import * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 
 // -----------------------------------------------------------------------------
@@ -94,8 +94,8 @@ export interface EntityRegistry<V> {
     Entity.CurrentAddress | Scope.Scope
   >
 
-  /** All entities, in no particular order. */
-  readonly entities: Effect.Effect<ReadonlyArray<Registered<V>>>
+  /** All entities, in no particular order. Waits and fails as `entries` of `Presence` does. */
+  readonly entities: Effect.Effect<ReadonlyArray<Registered<V>>, GossipError>
 
   /** Starts with `Started` for each entity, and continues with each change. */
   readonly changes: Stream.Stream<Change<V>, GossipError>
@@ -147,44 +147,6 @@ export const Service =
 const make = <I, V>(Entries: Context.Key<I, Presence.Presence<string, V>>) =>
   Effect.gen(function*() {
     const presence = yield* Entries
-    /** Changes that are not published yet. A value of `undefined` removes an entity. */
-    let waiting = new Map<string, { readonly value: V } | undefined>()
-    const hasWaiting = yield* Latch.make(false)
-
-    /** Writes all changes together. If that fails, writes them one by one, so that only invalid changes are lost. */
-    const write = <A>(
-      changes: ReadonlyArray<A>,
-      writeAll: (changes: ReadonlyArray<A>) => Effect.Effect<void, GossipError>
-    ) =>
-      Effect.catch(writeAll(changes), (error) =>
-        Effect.andThen(
-          Effect.logWarning(`could not list an entity: ${error.message}`),
-          Effect.forEach(changes, (change) => Effect.ignore(writeAll([change])), { discard: true })
-        ))
-
-    // thousands of entities can start at once, so publish all changes from one turn of the event loop together
-    yield* Effect.gen(function*() {
-      yield* hasWaiting.await
-      yield* Effect.yieldNow
-      yield* hasWaiting.close
-      const changes = [...waiting]
-      waiting = new Map()
-      yield* write(
-        changes.flatMap(([key, set]) => set === undefined ? [] : [[key, set.value] as const]),
-        presence.setAll
-      )
-      yield* write(changes.flatMap(([key, set]) => set === undefined ? [key] : []), presence.deleteAll)
-    }).pipe(
-      Effect.forever,
-      Effect.forkScoped
-    )
-
-    const publish = (key: string, set: { readonly value: V } | undefined) =>
-      Effect.suspend(() => {
-        waiting.set(key, set)
-        return hasWaiting.open
-      })
-
     const toRegistered = ({ key, owner, value }: Presence.Entry<string, V>): Registered<V> => ({
       id: key,
       runner: owner,
@@ -195,15 +157,21 @@ const make = <I, V>(Entries: Context.Key<I, Presence.Presence<string, V>>) =>
       register: (value) =>
         Effect.gen(function*() {
           const { entityId } = yield* Entity.CurrentAddress
-          yield* publish(entityId, { value })
-          let isRunning = true
-          yield* Effect.addFinalizer(() => {
-            isRunning = false
-            return publish(entityId, undefined)
-          })
-          return {
-            set: (value) => Effect.suspend(() => isRunning ? Effect.asVoid(publish(entityId, { value })) : Effect.void)
-          }
+          const scope = yield* Effect.scope
+          let current: Scope.Closeable | undefined
+          // each value has its own scope, so an entity is listed with its last valid value, and never after it stops
+          const set = Effect.fnUntraced(function*(value: V) {
+            const next = yield* Scope.fork(scope)
+            yield* Effect.onError(
+              Scope.provide(presence.track(entityId, value), next),
+              () => Scope.close(next, Exit.void)
+            )
+            const previous = current
+            current = next
+            if (previous !== undefined) yield* Scope.close(previous, Exit.void)
+          }, Effect.catch(({ message }) => Effect.logWarning(`could not list an entity: ${message}`)))
+          yield* set(value)
+          return { set }
         }),
       entities: Effect.map(presence.entries, (entries) => entries.map(toRegistered)),
       changes: Stream.map(presence.changes, (change): Change<V> =>

@@ -71,7 +71,7 @@ export interface EntityTopic<A> {
 
   /**
    * Sends a message to all subscribers of a channel. Returns the number of runners that have received it. A runner that
-   * dies, or does not answer within 10 s, may miss the message. Fails with `InvalidPayload`.
+   * dies, or does not answer within 10 s, may miss the message. Fails with `InvalidPayload` or `NotSynced`.
    */
   readonly publish: (channel: string, payload: A) => Effect.Effect<number, GossipError>
 }
@@ -151,10 +151,8 @@ const make = Effect.fnUntraced(function*<I, A>(
   })
 
   const leave = (channel: string, local: Local<A>) =>
-    Effect.suspend(() => {
-      if (--local.count > 0) return Effect.void
-      subscribers.delete(channel)
-      return Effect.ignore(channels.delete(channel))
+    Effect.sync(() => {
+      if (--local.count === 0) subscribers.delete(channel)
     })
 
   yield* Layer.build(
@@ -170,7 +168,7 @@ const make = Effect.fnUntraced(function*<I, A>(
     subscribe: Effect.fnUntraced(function*(channel) {
       const local = yield* Effect.acquireRelease(join(channel), (local) => leave(channel, local))
       const subscription = yield* PubSub.subscribe(local.messages)
-      yield* Effect.orDie(channels.set(channel, {}))
+      yield* Effect.orDie(channels.track(channel, {}))
       return Stream.fromSubscription(subscription)
     }),
     publish: Effect.fnUntraced(function*(channel, payload) {

@@ -35,6 +35,7 @@ import * as Node from "./internal/node/node.ts"
 import { KeyTexts } from "./internal/security/clusterKeys.ts"
 import { modes } from "./internal/security/sealing.ts"
 import * as Broadcast from "./internal/services/broadcast.ts"
+import * as PresenceLists from "./internal/services/presenceLists.ts"
 import * as Replica from "./internal/services/replica.ts"
 import * as Startup from "./internal/services/startup.ts"
 import * as Membership from "./Membership.ts"
@@ -138,6 +139,7 @@ export type Options = typeof Options.Encoded
 // The types of layers mention these services. TypeScript needs a public path to name them in declaration files.
 export type { Node } from "./internal/node/node.ts"
 export type { Broadcast } from "./internal/services/broadcast.ts"
+export type { PresenceLists } from "./internal/services/presenceLists.ts"
 export type { Replica } from "./internal/services/replica.ts"
 
 /**
@@ -152,6 +154,7 @@ export type Services =
   | Readiness
   | Broadcast.Broadcast
   | Replica.Replica
+  | PresenceLists.PresenceLists
 
 /**
  * Starts a node. The node leaves the cluster when the scope closes. Fails with `InvalidOption` or `MetadataTooLarge`.
@@ -178,6 +181,7 @@ export const layer = (
       decode(Options, options),
       ({ keys, leaveTimeout, name, sealing, ...settings }) =>
         leaving(leaveTimeout).pipe(
+          Layer.provideMerge(PresenceLists.layer),
           Layer.provideMerge(Replica.layer),
           Layer.provideMerge(Broadcast.layer),
           Layer.provideMerge(Startup.layer(settings.joinTimeout)),

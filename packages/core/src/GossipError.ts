@@ -280,7 +280,9 @@ export class CollectionTaken extends Schema.TaggedError<CollectionTaken>()("Coll
   collection: Schema.String
 }) {
   override get message() {
-    return `this node already replicates ${JSON.stringify(this.collection)}: give each map and CRDT its own name`
+    return `this node already replicates ${
+      JSON.stringify(this.collection)
+    }: give each map, CRDT and presence service its own name`
   }
 }
 

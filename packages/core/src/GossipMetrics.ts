@@ -80,6 +80,7 @@ export const exchanges = Metric.counter("gossip_exchanges", { description: "Requ
  * - with identities, a write has no valid signature (`ReplicaForged`), or a write comes from
  *   a revoked key (`ReplicaRevoked`) or from a member that is not in `writers` (`ReplicaNotWriter`);
  * - the schema rejects a payload or an entry: `InvalidPayload`, `InvalidEntry`;
+ * - presence entries are malformed or forged (`InvalidPresence`), or exceed the limits (`PresenceFull`);
  * - an entry from a peer was refused: `ReplicaClockAhead`, `ReplicaFull`, `ReplicaTooLarge`, `ReplicaMalformed`; or
  *   anti-entropy must transfer it later: `ReplicaBehind`;
  * - a subscriber of a map was too slow, and starts again with all current entries: `ReplicaFeedLagged`;
@@ -355,6 +356,14 @@ export const rumorsWanted = Metric.gauge("gossip_rumors_wanted", {
  * @since 0.1.0
  */
 export const replicaKeys = Metric.gauge("gossip_replica_keys", { description: "Keys in a replicated map or CRDT" })
+
+/**
+ * Number of entries that this node holds for all presence services of the cluster.
+ *
+ * @category metrics
+ * @since 0.1.0
+ */
+export const presenceEntries = Metric.gauge("gossip_presence_entries", { description: "Presence entries at this node" })
 
 /**
  * Number of tombstones in a replicated map or CRDT, by `collection`.

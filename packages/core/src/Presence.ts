@@ -17,7 +17,7 @@
  *
  * const program = Effect.gen(function*() {
  *   const players = yield* Players
- *   yield* players.set("alice", { room: "lobby" })
+ *   yield* players.track("alice", { room: "lobby" }) // until the scope closes
  *   const [alice] = yield* players.get("alice") // { owner: "a", key: "alice", value: { room: "lobby" } }
  *   yield* players.changes.pipe(Stream.runForEach((change) => Effect.log(change)))
  * })
@@ -38,40 +38,37 @@
  *
  * @since 0.1.0
  */
-import * as Arr from "effect/Array"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Formatter from "effect/Formatter"
-import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
-import { EntryTooLarge, fail, type GossipError, InvalidKey, InvalidValue, UnreadableEntry } from "./GossipError.ts"
-import { binary } from "./internal/base/binary.ts"
-import { fromText, toText } from "./internal/base/bytes.ts"
-import { KeyLocks } from "./internal/base/keyLocks.ts"
-import { decode, integer } from "./internal/base/optionSchema.ts"
-import { Subscriptions } from "./internal/base/subscription.ts"
-import { defaultLimits, type Write } from "./internal/replication/model.ts"
 import {
-  ChangedEntries,
-  isSame,
-  keyOverhead,
-  type OwnedEntry,
-  packKey,
-  packProcess,
-  packValue,
-  PresenceIndex,
-  unpackProcess,
-  valueOverhead
-} from "./internal/services/presenceIndex.ts"
-import { Replica } from "./internal/services/replica.ts"
-import { isLive, type Member, Membership } from "./Membership.ts"
-import * as Metadata from "./Metadata.ts"
-import { memory } from "./ReplicaStore.ts"
-import { Strategy } from "./Strategy.ts"
+  CollectionClosed,
+  CollectionRefused,
+  CollectionTaken,
+  EntryTooLarge,
+  fail,
+  type GossipError,
+  InvalidKey,
+  InvalidValue,
+  ReplicaFull,
+  UnreadableEntry
+} from "./GossipError.ts"
+import { type Binary, binary } from "./internal/base/binary.ts"
+import { fromText, toText } from "./internal/base/bytes.ts"
+import { ClusterName } from "./internal/base/fields.ts"
+import { decode, integer, withDefault } from "./internal/base/optionSchema.ts"
+import { Subscriptions } from "./internal/base/subscription.ts"
+import { Node } from "./internal/node/node.ts"
+import { OwnEntries } from "./internal/presence/ownEntries.ts"
+import { serviceId, type Slot } from "./internal/presence/slot.ts"
+import { defaultLimits } from "./internal/presence/table.ts"
+import { ChangedEntries, type SlotChange } from "./internal/services/presenceChanges.ts"
+import { PresenceLists, type Running } from "./internal/services/presenceLists.ts"
 
 // -----------------------------------------------------------------------------
 // model
@@ -105,7 +102,8 @@ export type Change<K, V> =
   | { readonly _tag: "Left"; readonly owner: string; readonly key: K }
 
 /**
- * A presence service. Reads use this node's local copy, and send no messages.
+ * A presence service. Reads use this node's local copy, and send no messages. At a new node they wait for
+ * `awaitSynced`, and fail with its errors. Writes never wait.
  *
  * The schemas of this node may reject entries written by another version of the application. `entries`, `of` and
  * `changes` leave out such entries, and `get` fails. The node logs and counts rejected entries.
@@ -116,7 +114,9 @@ export type Change<K, V> =
 export interface Presence<K, V> {
   /**
    * Publishes an entry until the scope closes. Calls with the same key are counted: the entry stays until the last of
-   * their scopes has closed. Fails with the same errors as `set`.
+   * their scopes has closed, and has the value of the newest open scope. Fails with the same errors as `set`.
+   *
+   * `set` replaces the value for all open scopes. `delete` ends the entry, and these scopes no longer count.
    */
   readonly track: (key: K, value: V) => Effect.Effect<void, GossipError, Scope.Scope>
 
@@ -139,10 +139,10 @@ export interface Presence<K, V> {
   readonly deleteAll: (keys: Iterable<K>) => Effect.Effect<void, GossipError>
 
   /** The entries of all live members, in no particular order. */
-  readonly entries: Effect.Effect<ReadonlyArray<Entry<K, V>>>
+  readonly entries: Effect.Effect<ReadonlyArray<Entry<K, V>>, GossipError>
 
   /** Returns the entries of one member. */
-  readonly of: (memberId: string) => Effect.Effect<ReadonlyArray<Entry<K, V>>>
+  readonly of: (memberId: string) => Effect.Effect<ReadonlyArray<Entry<K, V>>, GossipError>
 
   /**
    * Returns the entries with this key, one for each member that has published it. Fails with `InvalidKey`, and with
@@ -155,6 +155,12 @@ export interface Presence<K, V> {
    * state of each entry. The stream ends when the node stops, and fails when the node gives up.
    */
   readonly changes: Stream.Stream<Change<K, V>, GossipError>
+
+  /**
+   * Waits until this node has joined, and has fetched the entries of the members. The node does not wait for an owner
+   * whose entries no peer can deliver. Fails with `NotSynced` while the cluster refuses this node.
+   */
+  readonly awaitSynced: Effect.Effect<void, GossipError>
 }
 
 /**
@@ -176,16 +182,15 @@ const kibibyte = 1024
  */
 export const Settings = Schema.Struct({
   /** Maximum size of an encoded key, 1 B to 64 KiB. Default: 1 KiB. */
-  maxKeySize: integer(defaultLimits.maxKeySize, { minimum: 1, maximum: 64 * kibibyte }),
+  maxKeySize: integer(kibibyte, { minimum: 1, maximum: 64 * kibibyte }),
   /** Maximum size of an encoded value, 1 B to 256 KiB. Default: 16 KiB. */
   maxValueSize: integer(16 * kibibyte, { minimum: 1, maximum: 256 * kibibyte }),
-  /**
-   * Maximum number of entries across all nodes, 1 to 16,777,216. Entries of dead members still count towards the limit
-   * for a few minutes. Default: 1,000,000.
-   */
-  maxEntries: integer(defaultLimits.maxKeys, { minimum: 1, maximum: 2 ** 24 }),
+  /** Maximum number of entries of all live members together, 1 to 16,777,216. Default: 1,000,000. */
+  maxEntries: integer(defaultLimits.maxEntries, { minimum: 1, maximum: 2 ** 24 }),
   /** Maximum total size of all entries, 1 KiB to 64 GiB. Default: 256 MiB. */
-  maxBytes: integer(defaultLimits.maxBytes, { minimum: kibibyte, maximum: 64 * kibibyte * kibibyte * kibibyte })
+  maxBytes: integer(defaultLimits.maxBytes, { minimum: kibibyte, maximum: 64 * kibibyte * kibibyte * kibibyte }),
+  /** Whether reads wait for `awaitSynced`. Default: true. */
+  waitForSync: withDefault(Schema.Boolean, true)
 })
 
 /**
@@ -219,10 +224,10 @@ export interface Definition<Self, K extends Codec, V extends Codec>
   /**
    * Connects this node to the presence service. When the layer closes, the entries of this node disappear.
    *
-   * Fails with `CollectionTaken` if the node already has a map, CRDT or presence service with this name. Also fails
+   * Fails with `CollectionTaken` if the node already has a presence service with this name. Also fails
    * with `InvalidOption`, `CollectionRefused` and `MetadataTooLarge`.
    */
-  readonly layer: Layer.Layer<Self, GossipError, Replica | Membership>
+  readonly layer: Layer.Layer<Self, GossipError, Node | PresenceLists>
 }
 
 // -----------------------------------------------------------------------------
@@ -230,8 +235,7 @@ export interface Definition<Self, K extends Codec, V extends Codec>
 // -----------------------------------------------------------------------------
 
 /**
- * Defines a presence service. All nodes must use the same service name: 1 to 120 bytes without white space. Each node
- * also publishes this name in a section of its metadata, so keep it short.
+ * Defines a presence service. All nodes must use the same service name: 1 to 128 bytes without white space.
  *
  * Keys and values are encoded with `SchemaBinary` in its evolvable mode.
  *
@@ -259,293 +263,170 @@ export const Service =
 /** Number of entries to decode before yielding to other fibers. Such a batch takes a few milliseconds. */
 const yieldAfter = 256
 
-/**
- * Minimum time between two repairs of this node's entries. If two nodes have the same name by mistake, each overwrites
- * the entries of the other, but at most once per interval.
- */
-const repairInterval = "1 second"
+const Names = Schema.Struct({ name: ClusterName })
 
-/** Interval between scans for entries whose owner is no longer a live member. */
-const cleanInterval = "1 minute"
-
-/** An owner's entries are deleted once the owner has been absent in this many consecutive scans. */
-const searchesBeforeCleaning = 5
-
-/** Maximum number of entries that one write deletes when it cleans up after absent owners. */
-const maxDeletes = 1024
+/** The parts that the reads and the writes of a service share. */
+interface Parts<K, V> extends Running {
+  readonly name: string
+  readonly service: string
+  readonly node: Node["Service"]
+  readonly settings: typeof Settings.Type
+  readonly keys: Binary<K>
+  readonly values: Binary<V>
+}
 
 const make = Effect.fnUntraced(function*<K, V>(
   id: string,
   options: Options<Schema.Codec<K, unknown, never, never>, Schema.Codec<V, unknown, never, never>>
 ) {
-  const replica = yield* Replica
-  const membership = yield* Membership
+  const node = yield* Node
+  const { name } = yield* decode(Names, { name: id })
   const settings = yield* decode(Settings, options)
-  const keys = binary(options.key)
-  const values = binary(options.value)
-  const locks = new KeyLocks()
-  const self = (yield* membership.self).id
-
-  const subscriptions = new Subscriptions<string, GossipError>()
-  yield* subscriptions.endWith(replica.failure)
-  const index = new PresenceIndex((entry) => subscriptions.publish(entry), replica.keyOf)
-
-  /** The entries that this node publishes. Repairs keep the replicated collection in line with this map. */
-  const own = new Map<string, Uint8Array>()
-  /** Entries of this node that another node has changed, or that this node may have lost. */
-  const doubtful = new Set<string>()
-  const needsRepair = yield* Latch.make(false)
-  const ownPrefix = toText(packKey(self, new Uint8Array(0)))
-
-  const collection = yield* replica.open(id, {
-    kind: { _tag: "lww", accepts: (key, writer, isDelete) => index.accepts(key, writer, isDelete, self) },
-    limits: {
-      maxKeySize: settings.maxKeySize + keyOverhead,
-      maxValueSize: settings.maxValueSize + valueOverhead,
-      maxKeys: settings.maxEntries,
-      maxBytes: settings.maxBytes
-    },
-    store: memory,
-    strategy: yield* Strategy,
-    onChanges: (changes) => {
-      for (const change of changes) {
-        index.apply(change)
-        if (!change.isLocal && toText(change.key).startsWith(ownPrefix)) doubtful.add(toText(change.key))
-      }
-      if (doubtful.size > 0) needsRepair.openUnsafe()
-    },
-    onRestart: () => {
-      index.replace(collection.entries())
-      for (const entry of own.keys()) doubtful.add(entry)
-      needsRepair.openUnsafe()
-    }
-  })
-
-  // ---------------------------------------------------------------------------
-  // owners
-  // ---------------------------------------------------------------------------
-
-  const process = collection.incarnation()
-  yield* Effect.acquireRelease(
-    membership.setMetadata(id, packProcess(process)),
-    () => Effect.ignore(Effect.timeoutOption(membership.setMetadata(id, undefined), "1 second"))
-  )
-
-  const follow = (member: Member) => {
-    const section = isLive(member) ? Metadata.sections(member) : undefined
-    const published = section?._tag === "Some" ? section.value.get(id) : undefined
-    index.setProcess(member.id, published === undefined ? undefined : unpackProcess(published))
+  const running = yield* (yield* PresenceLists).open
+  const { awaitSynced, maxEntrySize, table } = running
+  if (settings.maxKeySize + settings.maxValueSize > maxEntrySize) {
+    const problem = `a key and a value can exceed ${maxEntrySize} bytes: raise \`maxRequestSize\`, or lower a limit`
+    return yield* fail(new CollectionRefused({ collection: name, problem }))
   }
-  for (const member of yield* membership.members) follow(member)
-  yield* membership.changes.pipe(
-    Stream.runForEach((event) =>
-      Effect.sync(() => {
-        if (event._tag !== "Conflict") follow(event.member)
-      })
-    ),
-    Effect.ignore,
-    Effect.forkScoped
+
+  const service = serviceId(name)
+  const subscriptions = new Subscriptions<SlotChange, GossipError>()
+  yield* subscriptions.endWith(node.failure)
+  const open = Effect.suspend(() =>
+    table.open(service, { ...settings, onChange: (before, after) => subscriptions.publish({ before, after }) })
+      ? Effect.void
+      : fail(new CollectionTaken({ collection: name }))
+  )
+  yield* Effect.acquireRelease(open, () => Effect.sync(() => table.close(service)))
+
+  const parts = { ...running, name, service, node, settings, keys: binary(options.key), values: binary(options.value) }
+  return { ...makeReads(parts, subscriptions), ...yield* makeWrites(parts), awaitSynced } satisfies Presence<K, V>
+})
+
+const encoder = <A>(name: string, what: "key" | "value", codec: Binary<A>, limit: number) => (input: A) =>
+  Effect.suspend(() =>
+    Result.match(codec.encode(input), {
+      onFailure: (problem) => fail(new (what === "key" ? InvalidKey : InvalidValue)({ map: name, problem })),
+      onSuccess: (bytes) =>
+        bytes.length <= limit
+          ? Effect.succeed(toText(bytes))
+          : fail(new EntryTooLarge({ collection: name, what, size: bytes.length, limit }))
+    })
   )
 
-  // ---------------------------------------------------------------------------
-  // reading
-  // ---------------------------------------------------------------------------
-
-  /** Each entry is decoded only once. */
-  const decoded = new WeakMap<OwnedEntry, Result.Result<Entry<K, V>, string>>()
-  const read = (owned: OwnedEntry): Result.Result<Entry<K, V>, string> => {
-    const known = decoded.get(owned)
+/** Returns a function that decodes each entry only once, and reports unreadable entries. */
+const decoder = <K, V>({ keys, name, node, values }: Parts<K, V>) => {
+  const decoded = new WeakMap<Slot, Result.Result<Entry<K, V>, string>>()
+  return (slot: Slot): Result.Result<Entry<K, V>, string> => {
+    const known = decoded.get(slot)
     if (known !== undefined) return known
-    const { owner } = owned
+    const { owner } = slot
     const entry = Result.andThen(
-      keys.decode(owned.key),
-      (key) => Result.map(values.decode(owned.value), (value): Entry<K, V> => ({ owner, key, value }))
+      keys.decode(fromText(slot.key)),
+      (key) => Result.map(values.decode(fromText(slot.value)), (value): Entry<K, V> => ({ owner, key, value }))
     )
-    decoded.set(owned, entry)
+    decoded.set(slot, entry)
     if (Result.isFailure(entry)) {
-      replica.drop("InvalidEntry")
-      replica.warn(`UnreadableEntry ${id}`, `an entry of ${owner} in ${id} cannot be read: ${entry.failure}`)
+      node.drop("InvalidEntry")
+      node.warn(`UnreadableEntry ${name}`, `an entry of ${owner} in ${name} cannot be read: ${entry.failure}`)
     }
     return entry
   }
+}
 
-  const readAll = Effect.fnUntraced(function*(entries: Iterable<OwnedEntry>) {
-    const all: Array<Entry<K, V>> = []
-    let count = 0
-    for (const owned of entries) {
-      if (++count % yieldAfter === 0) yield* Effect.yieldNow
-      const entry = read(owned)
-      if (Result.isSuccess(entry)) all.push(entry.success)
+const makeReads = <K, V>(parts: Parts<K, V>, subscriptions: Subscriptions<SlotChange, GossipError>) => {
+  const { keys, name, service, settings, table: { lists } } = parts
+  const encodeKey = encoder(name, "key", keys, settings.maxKeySize)
+  const read = decoder(parts)
+  const readable = (slot: Slot | undefined) => slot && Result.getOrUndefined(read(slot))
+  const synced = settings.waitForSync ? parts.awaitSynced : Effect.void
+  const present = () => [...lists.values()].flatMap((list) => list.entries(service))
+
+  const readAll = Effect.fnUntraced(function*(slots: () => ReadonlyArray<Slot>) {
+    yield* synced
+    const entries: Array<Entry<K, V>> = []
+    for (const [index, slot] of slots().entries()) {
+      if ((index + 1) % yieldAfter === 0) yield* Effect.yieldNow
+      const entry = readable(slot)
+      if (entry !== undefined) entries.push(entry)
     }
-    return all
+    return entries
   })
 
-  const changes = Stream.suspend(() => {
-    /** The entries that have already been reported to the subscriber. */
-    const reported = new Map<string, OwnedEntry>()
-    const toChange = (id: string): ReadonlyArray<Change<K, V>> => {
-      const before = reported.get(id)
-      const owned = index.find(id)
-      if (owned === before) return []
-      const entry = owned === undefined ? undefined : Result.getOrUndefined(read(owned))
-      if (entry !== undefined) {
-        reported.set(id, owned!)
-        return [{ _tag: before === undefined ? "Joined" : "Updated", ...entry }]
-      }
-      reported.delete(id)
-      const key = before === undefined ? undefined : Result.getOrUndefined(keys.decode(before.key))
-      return key === undefined ? [] : [{ _tag: "Left", owner: before!.owner, key }]
-    }
-    return subscriptions.stream(
-      () => new ChangedEntries(index, reported),
-      (ids) => Effect.sync(() => ids.flatMap(toChange))
-    )
+  const get = Effect.fnUntraced(function*(key: K) {
+    const encoded = yield* encodeKey(key)
+    yield* synced
+    const found = Result.all([...lists.values()].flatMap((list) => list.find(service, encoded) ?? []).map(read))
+    if (Result.isSuccess(found)) return found.success
+    return yield* fail(new UnreadableEntry({ map: name, key: Formatter.format(key), problem: found.failure }))
   })
 
-  // ---------------------------------------------------------------------------
-  // writing
-  // ---------------------------------------------------------------------------
-
-  const check = (what: "key" | "value", bytes: Uint8Array) => {
-    const limit = what === "key" ? settings.maxKeySize : settings.maxValueSize
-    return bytes.length <= limit
-      ? Effect.succeed(bytes)
-      : fail(new EntryTooLarge({ collection: id, what, size: bytes.length, limit }))
+  const toChange = (change: SlotChange): ReadonlyArray<Change<K, V>> => {
+    const [before, after] = [readable(change.before), readable(change.after)]
+    if (after !== undefined) return [{ _tag: before === undefined ? "Joined" : "Updated", ...after }]
+    return before === undefined ? [] : [{ _tag: "Left", owner: before.owner, key: before.key }]
   }
-  const encodeKey = (key: K) =>
-    Effect.suspend(() =>
-      Result.match(keys.encode(key), {
-        onFailure: (problem) => fail(new InvalidKey({ map: id, problem })),
-        onSuccess: (bytes) => check("key", bytes)
-      })
-    )
-  const encodeValue = (value: V) =>
-    Effect.suspend(() =>
-      Result.match(values.encode(value), {
-        onFailure: (problem) => fail(new InvalidValue({ map: id, problem })),
-        onSuccess: (bytes) => check("value", bytes)
-      })
-    )
+  const changes = subscriptions.stream(
+    () => new ChangedEntries(present()),
+    (changes) => Effect.sync(() => changes.flatMap(toChange))
+  )
 
-  const record = (entry: string, value: Uint8Array | undefined) =>
-    value === undefined ? own.delete(entry) : own.set(entry, value)
+  return {
+    entries: readAll(present),
+    of: (owner: string) => readAll(() => lists.get(owner)?.entries(service) ?? []),
+    get,
+    changes: Stream.unwrap(Effect.as(synced, changes))
+  }
+}
 
-  /** Writes the entries of this node that differ from `wanted`. */
-  const write = (wanted: ReadonlyMap<string, Uint8Array | undefined>): Effect.Effect<void, GossipError> =>
-    locks.holdAll(wanted.keys())(Effect.suspend(() => {
-      const changed = [...wanted].filter(([entry, value]) => !isSame(own.get(entry), value))
-      if (changed.length === 0) return Effect.void
-      const before = changed.map(([entry]) => [entry, own.get(entry)] as const)
-      // record the entries first, because a repair may run before the write has completed
-      for (const [entry, value] of changed) record(entry, value)
-      return collection.write(changed.map(([entry, value]): Write => ({ key: fromText(entry), value }))).pipe(
-        Effect.tapError(() => Effect.sync(() => before.forEach(([entry, value]) => record(entry, value)))),
-        Effect.asVoid
-      )
-    }))
+const makeWrites = Effect.fnUntraced(function*<K, V>(parts: Parts<K, V>) {
+  const { changed, keys, name, node, service, settings, table, values } = parts
+  const encodeKey = encoder(name, "key", keys, settings.maxKeySize)
+  const encodeValue = encoder(name, "value", values, settings.maxValueSize)
+  const own = new OwnEntries(table, service, settings)
+
+  let ended: GossipError["reason"] | undefined
+  yield* Effect.forkScoped(Effect.catch(node.failure, ({ reason }) => Effect.sync(() => (ended = reason))))
+  yield* Effect.addFinalizer(() => {
+    ended ??= new CollectionClosed({ collection: name })
+    own.clear()
+    return changed
+  })
+
+  /** Checks the limits and writes in one step, so that no other fiber comes between. */
+  const write = <A>(added: ReadonlyMap<string, string>, apply: () => A): Effect.Effect<A, GossipError> =>
+    Effect.suspend(() => {
+      if (ended !== undefined) return fail(ended)
+      const overflow = own.overflow(added)
+      return overflow ? fail(new ReplicaFull({ collection: name, ...overflow })) : Effect.as(changed, apply())
+    })
 
   const setAll = Effect.fnUntraced(function*(entries: Iterable<readonly [K, V]>) {
-    const wanted = new Map<string, Uint8Array>()
-    for (const [key, value] of entries) {
-      const bytes = packValue(process, yield* encodeValue(value))
-      wanted.set(toText(packKey(self, yield* encodeKey(key))), bytes)
-    }
-    yield* write(wanted)
+    const added = new Map<string, string>()
+    for (const [key, value] of entries) added.set(yield* encodeKey(key), yield* encodeValue(value))
+    yield* write(added, () => added.forEach((value, key) => own.set(key, value)))
   })
 
   const deleteAll = Effect.fnUntraced(function*(keys: Iterable<K>) {
-    const wanted = new Map<string, undefined>()
-    for (const key of keys) wanted.set(toText(packKey(self, yield* encodeKey(key))), undefined)
-    yield* write(wanted)
+    const deleted = yield* Effect.forEach(keys, encodeKey)
+    yield* write(new Map(), () => deleted.forEach((key) => own.delete(key)))
   })
 
-  // ---------------------------------------------------------------------------
-  // repairs
-  // ---------------------------------------------------------------------------
-
-  /**
-   * Restores this node's entries if other nodes deleted them during a partition. Also deletes entries that this node
-   * published before its process restarted.
-   */
-  const repair = Effect.gen(function*() {
-    yield* needsRepair.await
-    needsRepair.closeUnsafe()
-    const entries = [...doubtful]
-    doubtful.clear()
-    const writeWrong = Effect.suspend(() => {
-      const writes: Array<Write> = []
-      for (const entry of entries) {
-        const key = fromText(entry)
-        const value = own.get(entry)
-        const stored = collection.read(key)
-        const isRight = stored === undefined
-          ? value === undefined
-          : stored.version?.timestamp.node === self && isSame(stored.value, value)
-        if (!isRight) writes.push({ key, value })
-      }
-      return writes.length === 0 ? Effect.void : Effect.asVoid(collection.write(writes))
-    })
-    yield* Effect.catch(locks.holdAll(entries)(writeWrong), () =>
-      Effect.sync(() => {
-        for (const entry of entries) doubtful.add(entry)
-        needsRepair.openUnsafe()
-      }))
-    yield* Effect.sleep(repairInterval)
-  })
-
-  /** Maps the name of each absent owner to the number of consecutive scans in which it was absent. */
-  let absences = new Map<string, number>()
-  /** Deletes the entries of owners that have been absent for a few minutes. Only one live node does this. */
-  const clean = Effect.gen(function*() {
-    yield* Effect.sleep(cleanInterval)
-    absences = new Map(index.absentOwners().map((owner) => [owner, (absences.get(owner) ?? 0) + 1]))
-    if (index.owners().sort()[0] !== self) return
-    for (const [owner, searches] of absences) {
-      if (searches < searchesBeforeCleaning) continue
-      for (const keys of Arr.chunksOf(index.storedKeys(owner), maxDeletes)) {
-        yield* Effect.ignore(collection.write(keys.map((key): Write => ({ key, value: undefined }))))
-      }
-    }
-  })
-  yield* Effect.forkScoped(Effect.ignore(Effect.raceFirst(Effect.forever(repair), replica.failure)))
-  yield* Effect.forkScoped(Effect.ignore(Effect.raceFirst(Effect.forever(clean), replica.failure)))
-
-  const counts = new Map<string, number>()
   const track = Effect.fnUntraced(function*(key: K, value: V) {
-    const entry = toText(yield* encodeKey(key))
-    const count = (change: number) => counts.set(entry, (counts.get(entry) ?? 0) + change).get(entry)!
-    yield* Effect.acquireRelease(Effect.sync(() => count(1)), () => {
-      if (count(-1) > 0) return Effect.void
-      counts.delete(entry)
-      return Effect.ignore(deleteAll([key]))
-    })
-    yield* setAll([[key, value]])
+    const entry = [yield* encodeKey(key), yield* encodeValue(value)] as const
+    yield* Effect.acquireRelease(
+      write(new Map([entry]), () => own.track(...entry)),
+      (release) => Effect.andThen(Effect.sync(release), changed)
+    )
   })
 
-  const attributes = { presence: id }
+  const attributes = { presence: name }
   return {
+    // single writes are not traced, because a tracing span would take much of the write's time
     track,
-    // single writes are not traced, because a tracing span would take a quarter of the write's time
-    set: (key, value) => setAll([[key, value]]),
-    setAll: (entries) => Effect.withSpan(setAll(entries), "Presence.setAll", { attributes }),
-    delete: (key) => deleteAll([key]),
-    deleteAll: (keys) => Effect.withSpan(deleteAll(keys), "Presence.deleteAll", { attributes }),
-    entries: Effect.suspend(() => readAll(index.owners().flatMap((owner) => index.of(owner)))),
-    of: (owner) => Effect.suspend(() => readAll(index.of(owner))),
-    get: Effect.fnUntraced(function*(key: K) {
-      const bytes = yield* encodeKey(key)
-      const found: Array<Entry<K, V>> = []
-      for (const owner of index.owners()) {
-        const owned = index.find(toText(packKey(owner, bytes)))
-        if (owned === undefined) continue
-        const entry = read(owned)
-        if (Result.isFailure(entry)) {
-          return yield* fail(new UnreadableEntry({ map: id, key: Formatter.format(key), problem: entry.failure }))
-        }
-        found.push(entry.success)
-      }
-      return found
-    }),
-    changes
-  } satisfies Presence<K, V>
+    set: (key: K, value: V) => setAll([[key, value]]),
+    setAll: (entries: Iterable<readonly [K, V]>) => Effect.withSpan(setAll(entries), "Presence.setAll", { attributes }),
+    delete: (key: K) => deleteAll([key]),
+    deleteAll: (keys: Iterable<K>) => Effect.withSpan(deleteAll(keys), "Presence.deleteAll", { attributes })
+  }
 })

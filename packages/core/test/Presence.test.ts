@@ -1,14 +1,14 @@
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
 import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
-import type * as Scope from "effect/Scope"
+import * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 import type { GossipError } from "../src/GossipError.ts"
 import * as GossipMetrics from "../src/GossipMetrics.ts"
 import * as Presence from "../src/Presence.ts"
-import * as ReplicatedMap from "../src/ReplicatedMap.ts"
 import * as Breaking from "./replication/breaking.ts"
 
 class Documents extends Presence.Service<Documents>()("test/Documents", {
@@ -36,6 +36,50 @@ const run = <E>(nodes: number, program: (sim: Sim) => Effect.Effect<void, E, Sco
 const reasonOf = <A>(effect: Effect.Effect<A, GossipError>) => Effect.map(Effect.flip(effect), ({ reason }) => reason)
 
 const at = (line: number) => ({ line })
+
+describe("Presence.track", () => {
+  /** Tracks the key `a`. Returns the effect that closes the scope. */
+  const openTab = Effect.fnUntraced(function*(line: number) {
+    const scope = yield* Scope.make()
+    yield* Scope.provide((yield* Documents).track("a", at(line)), scope)
+    return Scope.close(scope, Exit.void)
+  })
+  const lines = Effect.map(Documents.use(({ entries }) => entries), (all) => all.map(({ value }) => value.line))
+  const alone = (program: () => Generator<Effect.Effect<unknown, unknown, Documents>, void>) => () =>
+    run(1, (sim) => sim.on("n0", Effect.gen(program)))
+
+  it(
+    "keeps an entry until its last scope closes, with the value of the newest open scope",
+    alone(function*() {
+      const [first, second, third] = [yield* openTab(1), yield* openTab(2), yield* openTab(3)]
+      assert.deepStrictEqual(yield* Effect.andThen(second, lines), [3])
+      assert.deepStrictEqual(yield* Effect.andThen(third, lines), [1])
+      assert.deepStrictEqual(yield* Effect.andThen(first, lines), [])
+    })
+  )
+
+  it(
+    "keeps the value of a later set when one scope closes",
+    alone(function*() {
+      const [first, second] = [yield* openTab(1), yield* openTab(2)]
+      yield* (yield* Documents).set("a", at(7))
+      assert.deepStrictEqual(yield* Effect.andThen(second, lines), [7])
+      assert.deepStrictEqual(yield* Effect.andThen(first, lines), [])
+    })
+  )
+
+  it(
+    "counts neither a failed call nor a scope from before a delete",
+    alone(function*() {
+      const first = yield* openTab(1)
+      yield* (yield* Documents).delete("a")
+      const second = yield* openTab(2)
+      yield* Effect.flip(openTab(-1))
+      assert.deepStrictEqual(yield* Effect.andThen(first, lines), [2])
+      assert.deepStrictEqual(yield* Effect.andThen(second, lines), [])
+    })
+  )
+})
 
 describe("Presence", () => {
   it("a node reads its own entries immediately, and other nodes soon after", () => {
@@ -224,8 +268,8 @@ describe("Presence", () => {
     )
   })
 
-  it("a presence service cannot have the same name as a replicated map", () => {
-    class Flags extends ReplicatedMap.Service<Flags>()("test/Documents", { key: Schema.String, value: Schema.Int }) {}
+  it("a presence service cannot have the same name as another one", () => {
+    class Flags extends Presence.Service<Flags>()("test/Documents", { key: Schema.String, value: Schema.Int }) {}
     run(1, (sim) =>
       Effect.gen(function*() {
         const error = yield* sim.on("n0", Effect.flip(Effect.scoped(Layer.build(Flags.layer))))

@@ -33,8 +33,12 @@ const endpoint = "@effect-gossip/services/RateLimiter"
  */
 const ownerTimeout = 2000
 
-/** The nodes that have this store. */
-class Stores extends Presence.Service<Stores>()(endpoint, { key: Schema.Literal("store"), value: Schema.Struct({}) }) {}
+/** The nodes that have this store. Reads do not wait for the first sync, so they cannot fail. */
+class Stores extends Presence.Service<Stores>()(endpoint, {
+  key: Schema.Literal("store"),
+  value: Schema.Struct({}),
+  waitForSync: false
+}) {}
 
 // Effect accepts infinite limits and windows
 const Count = Schema.Number
@@ -77,7 +81,7 @@ const make = Effect.gen(function*() {
   const { to } = yield* MemberRpc.client(Requests, { endpoint })
   const stores = yield* Stores
   yield* stores.set("store", {})
-  const names = Effect.map(stores.entries, (entries) => entries.map(({ owner }) => owner))
+  const names = Effect.map(Effect.orDie(stores.entries), (entries) => entries.map(({ owner }) => owner))
   const atOwner = yield* KeyOwners.make(names, ownerTimeout)
 
   // Each answer from the owner also updates the local count. A request for 0 tokens reads the local count.

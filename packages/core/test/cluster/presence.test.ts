@@ -1,12 +1,18 @@
+import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
+import * as Context from "effect/Context"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
+import * as ClusterBus from "../../src/ClusterBus.ts"
 import * as GossipMetrics from "../../src/GossipMetrics.ts"
+import * as Heartbeat from "../../src/Heartbeat.ts"
 import * as Presence from "../../src/Presence.ts"
+import * as Swim from "../../src/Swim.ts"
 import { longFaults, presenceSearch } from "./presenceSearch.ts"
 
 class Players extends Presence.Service<Players>()("test/Players", { key: Schema.String, value: Schema.Int }) {}
@@ -45,20 +51,24 @@ const cluster = <E>(
     void,
     E,
     Scope.Scope
-  >
+  >,
+  protocol = Swim.layer()
 ) =>
-  Simulation.runUnsafe({ nodes, seed: 1, layer: Players.layer, atMost: "1 day" }, (sim: Sim) =>
-    Effect.gen(function*() {
-      yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
-      const all = sim.running()
-      for (const [index, name] of all.entries()) {
-        yield* players(sim, name, (players) => players.setAll([["common", index], [name, index]]))
-      }
-      const entries = (...names: ReadonlyArray<string>) =>
-        names.flatMap((name) => [`${name}/common=${all.indexOf(name)}`, `${name}/${name}=${all.indexOf(name)}`])
-      yield* until(sim, all, entries(...all), "1 second")
-      yield* program(sim, entries)
-    }))
+  Simulation.runUnsafe(
+    { nodes, seed: 1, protocol, layer: Players.layer, atMost: "1 day" },
+    (sim: Sim) =>
+      Effect.gen(function*() {
+        yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
+        const all = sim.running()
+        for (const [index, name] of all.entries()) {
+          yield* players(sim, name, (players) => players.setAll([["common", index], [name, index]]))
+        }
+        const entries = (...names: ReadonlyArray<string>) =>
+          names.flatMap((name) => [`${name}/common=${all.indexOf(name)}`, `${name}/${name}=${all.indexOf(name)}`])
+        yield* until(sim, all, entries(...all), "1 second")
+        yield* program(sim, entries)
+      })
+  )
 
 /** Collects the changes that a node reports from now on, without the current entries. */
 const watch = Effect.fnUntraced(function*(sim: Sim, name: string) {
@@ -179,17 +189,82 @@ describe("presence", () => {
     assert(found._tag === "Held", Simulation.format(found))
   })
 
-  it("one node deletes the entries of a dead owner after a few minutes", () => {
-    cluster(3, (sim) =>
+  it("nodes hold no entries of a dead owner", () => {
+    cluster(3, (sim, entries) =>
       Effect.gen(function*() {
         yield* sim.crash("n2")
-        const keys = (name: string) =>
-          sim.metrics().find((series) => series.id === GossipMetrics.replicaKeys.id && series.attributes?.node === name)
-            ?.state
-        yield* sim.advance("2 minutes")
-        assert.deepStrictEqual(keys("n1"), { value: 6 })
-        yield* sim.advance("8 minutes")
-        assert.deepStrictEqual([keys("n0"), keys("n1")], [{ value: 4 }, { value: 4 }])
+        yield* until(sim, sim.running(), entries("n0", "n1"), "1 minute")
+        const held = sim.metrics().find(({ attributes, id }) =>
+          id === GossipMetrics.presenceEntries.id && attributes?.node === "n0"
+        )
+        assert.deepStrictEqual(held?.state, { value: 4 })
       }))
+  })
+
+  it("300 services work, and cost an idle node no more than one service [slow]", () => {
+    cluster(3, (sim) =>
+      Effect.gen(function*() {
+        const traffic = Effect.gen(function*() {
+          const bytes = () => sim.network.totals().datagramBytesSent + sim.network.totals().streamBytesSent
+          yield* sim.advance("3 minutes")
+          const before = bytes()
+          yield* sim.advance("1 minute")
+          return bytes() - before
+        })
+        const withOne = yield* traffic
+        const all: Array<Players["Service"]> = []
+        for (let index = 0; index < 900; index++) {
+          const Each = Presence.Service<Players>()(`test/${Math.floor(index / 3)}`, {
+            key: Schema.String,
+            value: Schema.Int
+          })
+          const open = Effect.map(Layer.build(Each.layer), Context.get(Each))
+          all.push(yield* sim.on(`n${index % 3}`, Effect.tap(open, (each) => each.set("a", index))))
+        }
+        assert.isBelow(yield* traffic, 1.1 * withOne)
+        for (const each of all) assert.lengthOf(yield* each.entries, 3)
+      }))
+  })
+})
+
+const protocols = { Swim: Swim.layer(), Heartbeat: Heartbeat.layer(), ClusterBus: ClusterBus.layer() }
+
+describe.each(Object.entries(protocols))("presence with %s", (title, protocol) => {
+  for (const [nodes, apart] of [[2, "90 seconds"], [4, "3 seconds"], [4, "90 seconds"]] as const) {
+    it(`lists no entry that was deleted during a partition of ${apart}, with ${nodes} nodes`, () => {
+      cluster(nodes, (sim, entries) =>
+        Effect.gen(function*() {
+          const partition = yield* sim.partition(["n1"])
+          for (const name of sim.running()) yield* players(sim, name, (players) => players.delete("common"))
+          yield* sim.advance(apart)
+          yield* partition.heal
+          const rest = entries(...sim.running()).filter((entry) => !entry.includes("common"))
+          yield* until(sim, sim.running(), rest, "1 minute")
+        }), protocol)
+    })
+  }
+
+  it("the first read of a new node has all entries, also if they need several responses", () => {
+    cluster(4, (sim) =>
+      Effect.gen(function*() {
+        yield* sim.stop("n3")
+        const many = Array.from({ length: 400 }, (_, index) => [`${index}`.padEnd(1000), index] as const)
+        yield* players(sim, "n1", (players) => players.setAll(many))
+        yield* sim.advance("10 seconds")
+        yield* sim.start("n3")
+        assert.strictEqual((yield* seen(sim, "n3")).length, 406)
+      }), protocol)
+  })
+
+  // `ClusterBus` learns of a new member only from that member
+  it.runIf(title !== "ClusterBus")("a node gets the entries of an owner to which it has no link", () => {
+    cluster(4, (sim, entries) =>
+      Effect.gen(function*() {
+        yield* sim.stop("n3")
+        yield* sim.inject(Fault.missingLink("n3", "n2"))
+        yield* sim.start("n3")
+        yield* players(sim, "n3", (players) => players.set("new", 7))
+        yield* until(sim, sim.running(), [...entries("n0", "n1", "n2"), "n3/new=7"], "30 seconds")
+      }), protocol)
   })
 })

@@ -3,16 +3,16 @@ import type * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it, vi } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import * as Option from "effect/Option"
 import * as Stream from "effect/Stream"
+import { toText } from "../../src/internal/base/bytes.ts"
 import { SignedRumors } from "../../src/internal/broadcast/signedRumors.ts"
+import { free, packPart, packRumors, unpackPart } from "../../src/internal/presence/slot.ts"
 import { atMillis } from "../../src/internal/replication/timestamp.ts"
 import { replicaId } from "../../src/internal/replication/versionVector.ts"
 import type { Proofs } from "../../src/internal/security/proofs.ts"
-import { packKey, packValue, unpackProcess } from "../../src/internal/services/presenceIndex.ts"
+import { PresenceLists } from "../../src/internal/services/presenceLists.ts"
 import { Replica } from "../../src/internal/services/replica.ts"
 import { Membership } from "../../src/Membership.ts"
-import * as Metadata from "../../src/Metadata.ts"
 import type { Version } from "../../src/ReplicatedMap.ts"
 import { encoded, Flags, flagsLayer, Jobs, News, publicKeyOf, revocationOf, run, type Setup } from "./insider.ts"
 
@@ -229,28 +229,35 @@ describe("writers", () => {
   }
 })
 
-describe("signed presence", () => {
-  for (const mode of ["new keys", "certificates"] as const) {
-    it(`a member cannot add, change or delete the entries of another member, with ${mode}`, () =>
-      run({ mode }, function*(sim, { write }) {
+describe("forged presence", () => {
+  for (const mode of ["new keys", "certificates", "no identities"] as const) {
+    const isSigned = mode !== "no identities"
+    const title = isSigned
+      ? "a member cannot add, change or delete the entries of another member"
+      : "the owner corrects them"
+    it(`${title}, with ${mode}`, () =>
+      run({ mode }, function*(sim, { proofs, rumor }) {
         yield* sim.on("n0", Jobs.use((jobs) => jobs.set("a", "real")))
-        const owner = yield* sim.on("n0", Membership.use(({ self }) => self))
-        const value = packValue(unpackProcess(Option.getOrThrow(Metadata.sections(owner)).get("Jobs")!)!, forged)
         yield* sim.advance("1 second")
-        const check = Effect.fnUntraced(function*(name: string) {
-          const entries = yield* sim.peek(name, Jobs.use((jobs) => jobs.entries))
-          assert.deepStrictEqual(entries, [{ owner: "n0", key: "a", value: "real" }])
-        })
-        const key = packKey("n0", a)
-        for (const writer of ["n0", "n3"]) {
-          for (const forgery of [{ key: packKey("n0", b), value, age: 60_000 }, { key, value }, { key }]) {
-            yield* write({ collection: "Jobs", writer, ...forgery })
-            yield* check("n1")
-          }
+        const { table: { own } } = yield* sim.on("n0", PresenceLists.use(({ open }) => open))
+        const [slot] = own.after(0)
+        const expected = [{ owner: "n0", key: "a", value: "real" }]
+        const entries = (name: string) => sim.peek(name, Jobs.use((jobs) => jobs.entries))
+        for (const [at, change] of [{ index: 1, key: toText(b) }, { value: toText(forged) }, free].entries()) {
+          const forgery = { ...slot!, revision: 2 + at, version: 2 + at, ...change }
+          const isPulled = () => unpackPart(own, packPart([forgery], 0).bytes, proofs("n1", "n1")) !== undefined
+          // first with the proof of the real slot, and then with the key of the insider
+          assert.strictEqual(isPulled(), !isSigned)
+          const [payload] = packRumors(own, [forgery], 0, proofs("n0"))
+          assert.strictEqual(isPulled(), !isSigned)
+          yield* rumor({ topic: "replica:", origin: "n0", publishedAt: 1, strategy: 0, payload: payload! })
+          yield* sim.advance("10 millis")
+          if (isSigned) assert.deepStrictEqual(yield* entries("n1"), expected)
+          else assert.notDeepEqual(yield* entries("n1"), expected)
         }
         yield* sim.start("n4")
-        yield* sim.advance("5 seconds")
-        for (const name of sim.running()) yield* check(name)
+        yield* sim.advance(isSigned ? "5 seconds" : "1 minute")
+        for (const name of sim.running()) assert.deepStrictEqual(yield* entries(name), expected)
       }))
   }
 })

@@ -267,6 +267,17 @@ export const message: Arbitrary.Arbitrary<Message.Message> = oneOf<Message.Messa
     { refused: some, holder: name, token: incarnation }
   ),
   struct("LeaseMismatch", { voters: Arbitrary.array(name, { maxLength: 15 }), duration: uint32 }),
+  struct("PresenceDigest", { hash: uint32 }),
+  struct("PresenceCounts", { counts: some }),
+  struct("PresencePull", {
+    lists: Arbitrary.array(Arbitrary.all({ owner: name, id: incarnation, after: incarnation }), { maxLength: 3 })
+  }),
+  struct("PresenceSlots", {
+    parts: Arbitrary.array(
+      Arbitrary.all({ count: incarnation, slots: some, hasMore: Arbitrary.schema(Schema.Boolean) }),
+      { maxLength: 3 }
+    )
+  }),
   struct("RevocationDigest", { hash: uint32 }),
   struct("Revocations", { revocations: Arbitrary.array(Arbitrary.Constant(new Uint8Array(96)), { maxLength: 3 }) }),
   replicationMessage,

@@ -275,7 +275,6 @@ export class ReplicatedCollection {
   /** Returns a verified write with a checked lifetime, or `undefined` if a later session must offer it again. */
   #admit(key: Uint8Array, entry: VersionedValue): VersionedValue | undefined {
     if (this.#verifier === undefined || this.kind._tag === "crdt") return entry
-    if (this.kind.accepts?.(key, entry.replica.node, entry.value === undefined) === false) return undefined
     return this.#verifier.checkLifetime(entry)
   }
 

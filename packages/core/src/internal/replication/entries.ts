@@ -6,7 +6,6 @@ import type { RandomSource } from "../base/protocol.ts"
 import { RecentMap } from "../base/recentMap.ts"
 import { ItemIndex } from "../reconciliation/itemIndex.ts"
 import { hash, type HashKey } from "../reconciliation/items.ts"
-import { publicKeyOf } from "../security/proofs.ts"
 import { type EntryProof, packEntry, packRecord, type VersionedValue } from "./encoding.ts"
 import { Expiry, type Lifetime } from "./expiry.ts"
 import type { CollectionKind, CollectionLimits, CollectionSize, Entry } from "./model.ts"
@@ -347,12 +346,11 @@ export class Entries {
 export const idOf = toText
 
 /** Returns an entry as applications see it. */
-export const entryOf = ({ counter, key, millis, proof, replica, state, value }: StoredEntry): Entry => ({
+export const entryOf = ({ counter, key, millis, replica, state, value }: StoredEntry): Entry => ({
   key,
   value,
   state,
-  version: replica && { timestamp: { millis, counter, node: replica.node }, incarnation: replica.incarnation },
-  ...(proof && { signer: publicKeyOf(proof) })
+  version: replica && { timestamp: { millis, counter, node: replica.node }, incarnation: replica.incarnation }
 })
 
 export const isSameVersion = (a: Dot, b: Dot): boolean =>

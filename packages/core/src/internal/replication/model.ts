@@ -25,8 +25,6 @@ export interface Entry {
   readonly state: unknown
   /** The version of a map entry. `undefined` in a CRDT. */
   readonly version: Version | undefined
-  /** The public key that has signed the entry, as text. Absent without identities, and maybe for own writes. */
-  readonly signer?: string | undefined
 }
 
 /** An entry that was dropped because other members reported it as deleted. The application can restore the entry. */
@@ -44,8 +42,6 @@ export interface Change {
   readonly state: unknown
   /** The version of a map entry. `undefined` if the entry was dropped, and in a CRDT. */
   readonly version: Version | undefined
-  /** See {@link Entry.signer}. */
-  readonly signer?: string | undefined
   /** Whether this node has written the entry. */
   readonly isLocal: boolean
 }
@@ -90,11 +86,6 @@ export type CollectionKind =
     readonly _tag: "lww"
     /** The members that may write. Default: all. A map with writers needs identities, and keeps its tombstones. */
     readonly writers?: ReadonlyArray<AllowedWriter> | undefined
-    /**
-     * Returns whether this node now accepts a signed write of another node. If not, a later session offers the write
-     * again. Only used with identities.
-     */
-    readonly accepts?: ((key: Uint8Array, writer: string, isDelete: boolean) => boolean) | undefined
   }
   /**
    * A collection of CRDT states, in which concurrent writes are merged. A single CRDT is stored as a collection with

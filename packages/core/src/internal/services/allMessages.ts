@@ -11,9 +11,10 @@ import * as Identity from "../membership/identity/messages.ts"
 import * as Phi from "../membership/phi/messages.ts"
 import * as Swim from "../membership/swim/messages.ts"
 import * as probeCodec from "../membership/swim/probeCodec.ts"
+import * as Presence from "../presence/messages.ts"
 import * as Replication from "../replication/messages.ts"
 
-const modules = [Swim, Phi, Bus, Broadcast, Link, Lease, Identity, Replication, { Message: HandshakeMessage }]
+const modules = [Swim, Phi, Bus, Broadcast, Link, Lease, Identity, Replication, Presence, { Message: HandshakeMessage }]
 
 type Member = typeof modules[number]["Message"]["members"][number]
 

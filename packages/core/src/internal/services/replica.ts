@@ -185,9 +185,6 @@ export class Replica extends Context.Service<Replica, {
    */
   readonly news: Stream.Stream<News>
 
-  /** Returns the public key of a member as text. Returns `undefined` if it is unknown, and without identities. */
-  readonly keyOf: (member: string) => string | undefined
-
   /** Counts dropped data in the metric `gossip_drops`, with the given reason. */
   readonly drop: (reason: string) => void
 
@@ -494,7 +491,6 @@ export const make: Effect.Effect<
   return Replica.of({
     open,
     news: Stream.interruptWhen(Stream.fromPubSub(news), Effect.exit(node.failure)),
-    keyOf: (member) => proofs?.keyOf(member),
     drop: node.drop,
     warn,
     failure: node.failure

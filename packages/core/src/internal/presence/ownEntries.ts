@@ -1,0 +1,88 @@
+/** Writes this node's entries of one service, and counts the holders of tracked entries. */
+import type { Limits, PresenceTable } from "./table.ts"
+
+/** A call of `track` whose scope is open. Holders form a linked list, so that a release takes constant time. */
+interface Holder {
+  readonly value: string
+  older: Holder | undefined
+  newer: Holder | undefined
+}
+
+interface Tracked {
+  count: number
+  /** The last of the holders that came after the last `set`. */
+  newest: Holder | undefined
+  /** The value of the last `set`, which replaces the values of all earlier holders. */
+  base: string
+}
+
+export class OwnEntries {
+  readonly #table: PresenceTable
+  readonly #service: string
+  readonly #limits: Limits
+  readonly #tracked = new Map<string, Tracked>()
+
+  constructor(table: PresenceTable, service: string, limits: Limits) {
+    this.#table = table
+    this.#service = service
+    this.#limits = limits
+  }
+
+  /** Returns the limit that these entries would exceed. Entries that need no more room always fit. */
+  overflow(wanted: ReadonlyMap<string, string>): { what: "keys" | "bytes"; limit: number } | undefined {
+    const { maxBytes, maxEntries } = this.#limits
+    const size = this.#table.size(this.#service)
+    let { bytes, entries } = size
+    for (const [key, value] of wanted) {
+      const held = this.#table.own.find(this.#service, key)
+      if (held === undefined) entries++
+      bytes += held === undefined ? key.length + value.length : value.length - held.value.length
+    }
+    if (entries > Math.max(maxEntries, size.entries)) return { what: "keys", limit: maxEntries }
+    return bytes > Math.max(maxBytes, size.bytes) ? { what: "bytes", limit: maxBytes } : undefined
+  }
+
+  set(key: string, value: string): void {
+    this.#write(key, value)
+    const tracked = this.#tracked.get(key)
+    if (tracked === undefined) return
+    tracked.newest = undefined
+    tracked.base = value
+  }
+
+  /** Deletes an entry. Its holders have no effect after this call. */
+  delete(key: string): void {
+    this.#tracked.delete(key)
+    this.#table.own.delete(this.#service, key)
+  }
+
+  clear(): void {
+    for (const { key } of this.#table.own.entries(this.#service)) this.delete(key)
+  }
+
+  /** Adds a holder. Returns the function that releases it. */
+  track(key: string, value: string): () => void {
+    const tracked = this.#tracked.get(key) ?? { count: 0, newest: undefined, base: value }
+    const holder: Holder = { value, older: tracked.newest, newer: undefined }
+    if (holder.older !== undefined) holder.older.newer = holder
+    tracked.newest = holder
+    tracked.count++
+    this.#tracked.set(key, tracked)
+    this.#write(key, value)
+    return () => this.#release(key, tracked, holder)
+  }
+
+  #release(key: string, tracked: Tracked, holder: Holder): void {
+    if (this.#tracked.get(key) !== tracked) return
+    if (--tracked.count === 0) return this.delete(key)
+    const { newer, older } = holder
+    if (older !== undefined) older.newer = newer
+    if (newer !== undefined) newer.older = older
+    if (tracked.newest === holder) tracked.newest = older
+    this.#write(key, tracked.newest?.value ?? tracked.base)
+  }
+
+  #write(key: string, value: string): void {
+    this.#table.own.set({ service: this.#service, key, value })
+  }
+}

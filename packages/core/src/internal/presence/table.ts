@@ -1,0 +1,104 @@
+/** The presence lists at a node: its own, and one for each live owner. The table survives a restart of the node. */
+import { List, type OnEntry, OwnList, slotOverhead } from "./list.ts"
+import type { Slot } from "./slot.ts"
+
+export interface Limits {
+  readonly maxEntries: number
+  readonly maxBytes: number
+}
+
+export const defaultLimits: Limits = { maxEntries: 1_000_000, maxBytes: 256 * 1024 * 1024 }
+
+/** A presence service that is open at this node. */
+export interface OpenService extends Limits {
+  readonly onChange: OnEntry
+}
+
+export interface Size {
+  readonly entries: number
+  /** The size of all keys and values. */
+  readonly bytes: number
+}
+
+const capacityOf = ({ maxBytes, maxEntries }: Limits): number => maxBytes + maxEntries * slotOverhead
+
+export class PresenceTable {
+  readonly own: OwnList
+  /** All lists, by owner. */
+  readonly lists = new Map<string, List>()
+  /** New lists that the state machine has not requested yet. */
+  readonly added = new Set<List>()
+  /** Number of entries in all lists. */
+  entries = 0
+  readonly #services = new Map<string, OpenService>()
+  readonly #sizes = new Map<string, Size>()
+  /** The bytes that are left for copies. The initial share is for services that only other nodes have. */
+  #room = capacityOf(defaultLimits)
+
+  constructor(self: string, id: number) {
+    this.own = new OwnList(self, id, this.#onEntry)
+    this.lists.set(self, this.own)
+  }
+
+  readonly #onEntry: OnEntry = (before, after) => {
+    if (before !== undefined) this.#count(before, -1)
+    if (after !== undefined) this.#count(after, 1)
+    this.#services.get((after ?? before)!.service)?.onChange(before, after)
+  }
+
+  #count({ key, service, value }: Slot, sign: 1 | -1): void {
+    const { bytes, entries } = this.size(service)
+    this.entries += sign
+    if (entries + sign === 0) this.#sizes.delete(service)
+    else this.#sizes.set(service, { entries: entries + sign, bytes: bytes + sign * (key.length + value.length) })
+  }
+
+  /** Returns the size of a service across all owners. */
+  size(service: string): Size {
+    return this.#sizes.get(service) ?? { entries: 0, bytes: 0 }
+  }
+
+  /** Returns `false` if the service is open already. */
+  open(service: string, options: OpenService): boolean {
+    if (this.#services.has(service)) return false
+    this.#services.set(service, options)
+    this.#room += capacityOf(options)
+    return true
+  }
+
+  close(service: string): void {
+    this.#room -= capacityOf(this.#services.get(service)!)
+    this.#services.delete(service)
+  }
+
+  /** Sets the list that a member announces, and drops its former list. `undefined` if it has none, or is not live. */
+  setOwner(owner: string, id: number | undefined): void {
+    const before = this.lists.get(owner)
+    if (before === this.own || before?.id === id) return
+    if (before !== undefined) {
+      this.lists.delete(owner)
+      this.added.delete(before)
+      this.#room += before.bytes
+      before.end()
+    }
+    if (id === undefined) return
+    const list = new List(owner, id, this.#onEntry)
+    this.lists.set(owner, list)
+    this.added.add(list)
+  }
+
+  /** Replaces a forged copy with an empty one. */
+  discard({ id, owner }: List): void {
+    this.setOwner(owner, undefined)
+    this.setOwner(owner, id)
+    this.lists.get(owner)!.wasForged = true
+  }
+
+  /** Merges slots into a copy. Returns `false` if some of them do not fit. */
+  merge(list: List, slots: ReadonlyArray<Slot>): boolean {
+    const limit = list.bytes + this.#room
+    const refused = slots.filter((slot) => !list.merge(slot, limit - list.bytes))
+    this.#room = limit - list.bytes
+    return refused.length === 0
+  }
+}
