@@ -107,8 +107,6 @@ export interface CollectionOptions {
  * @since 0.1.0
  */
 export interface Collection {
-  /** Returns the incarnation of this node's replica. Each restart of the node changes the incarnation. */
-  readonly incarnation: () => number
   /** Returns the entry for a key, or its tombstone. */
   readonly read: (key: Uint8Array) => Entry | undefined
   /** Returns all entries except tombstones. */
@@ -475,7 +473,6 @@ export const make: Effect.Effect<
       }))
 
     return {
-      incarnation: () => handle.incarnation,
       read: (key) => handle.read(key),
       entries: () => handle.entries(),
       dropped: () => handle.dropped(),
