@@ -53,11 +53,9 @@
  *
  * **Size**
  *
- * In addition to its data, a state needs 10 to 20 bytes for each replica that has ever written to it.
- * {@link Crdt.retire} merges the records for a node's past incarnations into one; `ReplicatedCrdt` calls it
- * automatically. `retire` does not help if each process has a new name, like the pods of a Kubernetes deployment. With
- * such names, a counter reaches 256 KiB after about 13,000 processes. The size of an encoded state is limited to
- * {@link maxStateSize} bytes.
+ * In addition to its data, a state needs 10 to 20 bytes for each replica that has written to it.
+ * {@link Crdt.retire} frees this space, and `ReplicatedCrdt` calls it automatically. The size of an encoded state is
+ * limited to {@link maxStateSize} bytes.
  *
  * The duration of a merge depends on the size of the larger state: about 5 ms for 10,000 elements. Decoding a state of
  * that size takes about 60 ms, because each element is checked. Divide larger data among several CRDTs.
@@ -195,16 +193,16 @@ export interface Crdt<S, A> {
   readonly clear: (state: State<S>) => State<S>
 
   /**
-   * Returns a delta that retires all incarnations of a node before the given one. Retired incarnations share a single
-   * entry in the state, and can no longer write. The delta is empty if there are no earlier incarnations.
+   * Returns a delta that retires the replicas of all nodes with an incarnation below the given one. Their data stays,
+   * but they need no space of their own, and can no longer write. The delta is empty if there is nothing to retire.
+   * Several replicas can retire the same incarnations concurrently.
    *
    * **Gotchas**
    *
-   * Call `retire` only when the earlier incarnations have ended, and every live member has all of their writes. A write
-   * that is missing from this state is lost on all replicas. A member that was absent during this call must start again
-   * without its old state.
+   * Call `retire` only when these replicas have stopped writing, and this state has all of their writes. A write that
+   * is missing from this state can be lost on all replicas. No write is ever counted twice.
    */
-  readonly retire: (state: State<S>, node: string, incarnation: number) => State<S>
+  readonly retire: (state: State<S>, incarnation: number) => State<S>
 
   /**
    * Returns the sequence number of the last write that this state has seen from a replica. Returns 0 if there is none,
@@ -327,10 +325,7 @@ const make = <S, A>(name: string, kind: Kind<S, A>): Crdt<S, A> => {
     merge: (a, b) => state.merge(store, a, b),
     isEqual: (a, b) => state.isEqual(store, a, b),
     clear: (current) => state.removal(store, current.store, empty),
-    retire: (current, node, incarnation) =>
-      !state.isIncarnation(incarnation) || causalContext.isRetired(current.context, node, incarnation)
-        ? empty
-        : { store: store.fold(current.store, node, incarnation), context: causalContext.below(node, incarnation) },
+    retire: (current, incarnation) => state.retire(store, current, incarnation) ?? empty,
     lastWrite: (current, replica) => causalContext.lastCounter(current.context, replica),
     schema,
     kind
@@ -874,7 +869,7 @@ export const ORMap = <K extends Codec, S, A>(options: {
           ]),
           causalContext.subtract(seen, current.context)
         )
-        if (context.size === 0) return crdt.empty
+        if (context.nodes.size === 0) return crdt.empty
         return { store: kind.store.isBottom(store) ? crdt.empty.store : new Map([[text, { key, store }]]), context }
       }),
     remove: (current, key) => state.removal(kind.store, storeOf(current, key), crdt.empty),

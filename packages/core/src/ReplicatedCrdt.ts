@@ -36,6 +36,9 @@
  * A node sees its own writes immediately. Other nodes usually see them after a few round trips. During a partition, a
  * node does not see writes from the other part of the cluster, so the value of a counter can be too low.
  *
+ * Nodes retire former writers, so the state does not grow with deploys. If a node is cut off for longer than the
+ * `retention` of `Replication`, its writes can be lost with a warning. No write is ever counted twice.
+ *
  * @since 0.1.0
  */
 import * as Clock from "effect/Clock"
@@ -50,11 +53,9 @@ import type * as Stream from "effect/Stream"
 import type * as Crdt from "./Crdt.ts"
 import { maxStateSize } from "./Crdt.ts"
 import { CounterOverflow, fail, type GossipError, UnreadableState } from "./GossipError.ts"
-import { Malformed } from "./internal/base/bytes.ts"
 import { decode, integer } from "./internal/base/optionSchema.ts"
 import { KeepNewest, Subscriptions } from "./internal/base/subscription.ts"
-import { livesBelow } from "./internal/crdt/causalContext.ts"
-import { decode as decodeState } from "./internal/crdt/state.ts"
+import { statesOf } from "./internal/crdt/states.ts"
 import * as HybridLogicalClock from "./internal/replication/hybridLogicalClock.ts"
 import type { Version } from "./internal/replication/model.ts"
 import { awaitStable } from "./internal/services/awaitStable.ts"
@@ -235,15 +236,6 @@ export const Service =
 // internals
 // -----------------------------------------------------------------------------
 
-/** Once the state holds writes from this many past incarnations of a node, the node merges them to save space. */
-const retireThreshold = 16
-
-/**
- * Number of recent past incarnations whose writes are never merged, because a process that was replaced during a
- * partition may still be running.
- */
-const keptIncarnations = 8
-
 /** The key under which the CRDT state is stored. The collection has no other entries. */
 const stateKey = new Uint8Array(0)
 
@@ -257,34 +249,22 @@ const make = Effect.fnUntraced(function*<C extends Crdt.Any>(id: string, { crdt,
   const replica = yield* Replica
   const clock = yield* Clock.Clock
   const { maxSize } = yield* decode(Settings, options)
-  const encode = Schema.encodeOption(crdt.schema)
-  const { numbers, store } = crdt.kind
+  const { store } = crdt.kind
   const subscriptions = new Subscriptions<"Changed", GossipError>()
   yield* subscriptions.endWith(replica.failure)
 
+  let publishedStore: unknown
   const collection = yield* replica.open(id, {
-    kind: {
-      _tag: "crdt",
-      states: {
-        decode: (bytes) => {
-          const state = decodeState(store, numbers, bytes, true)
-          return state instanceof Malformed ? undefined : state
-        },
-        encode: (state) => Option.getOrUndefined(encode(state)),
-        merge: crdt.merge,
-        retiredBelow: (state, node) => state.context.get(node)?.floor ?? 0,
-        retire: (state, { incarnation, node }) => {
-          const ended = livesBelow(state.context, node, incarnation)
-          return ended.length < retireThreshold
-            ? undefined
-            : crdt.retire(state, node, ended.at(-keptIncarnations)!)
-        }
-      }
-    },
+    kind: { _tag: "crdt", states: statesOf(crdt.kind) },
     limits: { maxKeySize: 1, maxValueSize: maxSize, maxKeys: 1, maxBytes: maxSize + 1024 },
     store: yield* ReplicaStore,
     strategy: yield* Strategy,
-    onChanges: () => subscriptions.publish("Changed"),
+    onChanges: (changes) => {
+      const { store } = changes.at(-1)!.state as State
+      // a seal changes the state, but not its value
+      if (store !== publishedStore) subscriptions.publish("Changed")
+      publishedStore = store
+    },
     onRestart: () => subscriptions.publish("Changed")
   })
 

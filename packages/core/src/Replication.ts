@@ -58,9 +58,10 @@ export const Options = Schema.Struct({
    */
   strategy: withDefault(Strategy, machineDefaults.strategy),
   /**
-   * How long a node keeps dropped entries, 1 s to 365 days. A node drops an entry if other nodes report that it was
-   * deleted. `ReplicatedMap.restoreDropped` restores dropped entries. A longer time needs more memory and disk space.
-   * Default: 24 h.
+   * How long a node can be cut off without losing writes, 1 s to 365 days. After this time, nodes forget the processes
+   * that have written to a map or CRDT. Nodes also keep dropped entries for this time: see
+   * `ReplicatedMap.restoreDropped`. A longer time needs more memory, disk space and traffic. Use the same value at all
+   * nodes. Default: 24 h.
    */
   retention: duration(machineDefaults.retention, { minimum: "1 second", maximum: "365 days" }),
   /**

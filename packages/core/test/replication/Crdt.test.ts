@@ -155,9 +155,9 @@ describe("states", () => {
       const grow = (lives: number, retires: boolean) => {
         let state = crdt.empty
         for (let life = 0; life < lives; life++) {
-          const replica = { node: "node-a", incarnation: started + life }
+          const replica = { node: `pod-${100 + life}`, incarnation: started + life }
           state = crdt.merge(state, write(state, replica))
-          if (retires) state = crdt.merge(state, crdt.retire(state, "node-a", started + life))
+          if (retires) state = crdt.merge(state, crdt.retire(state, started + life))
         }
         return state
       }
@@ -194,11 +194,11 @@ describe("retiring", () => {
 
   it("`retire` returns an empty delta if there are no old incarnations", () => {
     const state = counter.increment(counter.empty, former)
-    assert.strictEqual(counter.retire(state, "node-b", started), counter.empty)
-    const retired = counter.merge(state, counter.retire(state, "node-a", started))
+    assert.strictEqual(counter.retire(state, started - 1), counter.empty)
+    const retired = counter.merge(state, counter.retire(state, started))
     assert.notStrictEqual(retired, state)
-    assert.strictEqual(counter.retire(retired, "node-a", started), counter.empty)
-    assert.strictEqual(counter.retire(retired, "node-a", started - 1), counter.empty)
+    assert.strictEqual(counter.retire(retired, started), counter.empty)
+    assert.strictEqual(counter.retire(retired, started - 1), counter.empty)
   })
 
   it("`retire` combines the counts of old incarnations into a single sum", () => {
@@ -206,7 +206,7 @@ describe("retiring", () => {
       after(counter, 5, (state, i) => counter.increment(state, { node: "node-a", incarnation: i }, 10)),
       counter.increment(counter.empty, a, 1)
     )
-    const retired = counter.merge(state, counter.retire(state, "node-a", started))
+    const retired = counter.merge(state, counter.retire(state, started))
     assert.strictEqual(counter.value(retired), 51)
     assert.strictEqual(counter.lastWrite(retired, { node: "node-a", incarnation: 3 }), undefined)
     assert.strictEqual(counter.lastWrite(retired, a), 1)
@@ -214,10 +214,10 @@ describe("retiring", () => {
 
   it("a retired incarnation cannot write any more", () => {
     const state = counter.increment(counter.empty, former)
-    const retired = counter.merge(state, counter.retire(state, "node-a", started))
+    const retired = counter.merge(state, counter.retire(state, started))
     assert.throws(
       () => counter.increment(retired, former),
-      /the incarnations of node-a below 1700000000000 are retired/
+      /the incarnation 1699999999999 is retired/
     )
     assert.strictEqual(counter.value(counter.merge(retired, counter.increment(retired, a))), 2)
   })
@@ -225,18 +225,18 @@ describe("retiring", () => {
   it("retiring an incarnation too early loses its undelivered writes, but replicas still converge", () => {
     const known = counter.increment(counter.empty, former)
     const unknown = counter.merge(known, counter.increment(known, former))
-    const retired = counter.merge(known, counter.retire(known, "node-a", started))
+    const retired = counter.merge(known, counter.retire(known, started))
     const left = counter.merge(retired, unknown)
     assert.isTrue(counter.isEqual(left, counter.merge(unknown, retired)))
-    assert.isAtMost(counter.value(left), 1)
+    assert.strictEqual(counter.value(left), 1)
   })
 
   it("`retire` returns an empty delta for an invalid incarnation", () => {
     const state = counter.increment(counter.empty, { node: "node-a", incarnation: 0 })
     for (const wrong of [-1, 0.5, Number.NaN, 2 ** 48]) {
-      assert.strictEqual(counter.retire(state, "node-a", wrong), counter.empty)
+      assert.strictEqual(counter.retire(state, wrong), counter.empty)
     }
-    assert.notStrictEqual(counter.retire(state, "node-a", 1), counter.empty)
+    assert.notStrictEqual(counter.retire(state, 1), counter.empty)
   })
 })
 

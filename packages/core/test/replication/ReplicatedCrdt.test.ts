@@ -293,8 +293,8 @@ describe("ReplicatedCrdt", () => {
         yield* sim.stop("n3")
         yield* sim.start("n3", { address: "new", id: "n2" })
         yield* sim.advance("20 seconds")
-        const { context } = yield* visits(sim, "n0", (visits) => visits.state)
-        assert.isAbove(context.get("n2")!.floor, 0)
+        const { seal } = yield* visits(sim, "n0", (visits) => visits.state)
+        assert.isDefined(seal)
         yield* sim.stop("n3")
         yield* partition.heal
         yield* sim.advance("20 seconds")

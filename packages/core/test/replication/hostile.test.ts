@@ -54,8 +54,8 @@ for (const kind of kinds) {
       let taken = 0
       for (let i = 0; i < 80; i++) {
         const history = new History(kind, historyOf(random))
-        for (const node of random.pick([[], ["a"], ["a", "b"]])) {
-          history.states.push(crdt.merge(history.everything, crdt.retire(history.everything, node, 3)))
+        for (const bound of random.pick([[], [2], [2, 3]])) {
+          history.states.push(crdt.merge(history.everything, crdt.retire(history.everything, bound)))
         }
         const [one, other] = [random.pick(history.all), history.everything]
         for (let j = 0; j < 40; j++) {
@@ -127,9 +127,10 @@ describe("decoding a state", () => {
   const set = ORSet(Schema.String)
   const x = Schema.encodeSync(set.schema)(set.add(set.empty, { node: "a", incarnation: 7 }, "x"))
   const letter = (letter: string) => ({ text: [0x02, 0x20, letter.charCodeAt(0)] })
-  // the parts of a state: kind · nodes · name, floor, incarnations · incarnation, runs · gap, length · dots · replica,
-  // number, total
-  const good: ReadonlyArray<Part> = [1, 1, "a", 0, 1, 7, 1, 0, 1, 1, 0, 2, 5]
+  const digest = [0, 0, 0, 0]
+  // the parts of a state: kind · retired · seal · nodes · name, incarnations · incarnation, runs · gap, length · dots ·
+  // replica, number, total
+  const good: ReadonlyArray<Part> = [1, 0, 0, 1, "a", 1, 7, 1, 0, 1, 1, 0, 2, 5]
 
   it("accepts a valid state", () => {
     assert.strictEqual(problemOf(counter, written(...good)), "none")
@@ -139,39 +140,40 @@ describe("decoding a state", () => {
   const wrong: ReadonlyArray<readonly [name: string, parts: ReadonlyArray<Part>, problem: RegExp]> = [
     ["an unknown kind", [0, ...good.slice(1)], /a state of this kind/],
     ["additional bytes", [...good, 0], /no bytes after the state/],
-    ["a node without a name", [1, 1, "", 0, 1, 7, 1, 0, 1, 0], /nodes in ascending order/],
-    ["an invalid name", [1, 1, "a b", 0, 1, 7, 1, 0, 1, 0], /names of nodes/],
-    ["a name that is too long", [1, 1, "a".repeat(129), 0, 1, 7, 1, 0, 1, 0], /names of nodes/],
-    ["a name that occurs twice", [1, 2, "a", 0, 1, 7, 1, 0, 1, "a", 0, 1, 8, 1, 0, 1, 0], /nodes in ascending order/],
+    ["a node without a name", [1, 0, 0, 1, "", 1, 7, 1, 0, 1, 0], /nodes in ascending order/],
+    ["an invalid name", [1, 0, 0, 1, "a b", 1, 7, 1, 0, 1, 0], /names of nodes/],
+    ["a name that is too long", [1, 0, 0, 1, "a".repeat(129), 1, 7, 1, 0, 1, 0], /names of nodes/],
+    ["a name that occurs twice", [1, 0, 0, 2, "a", 1, 7, 1, 0, 1, "a", 1, 8, 1, 0, 1, 0], /nodes in ascending order/],
     [
       "names in another order",
-      [1, 2, "b", 0, 1, 7, 1, 0, 1, "a", 0, 1, 8, 1, 0, 1, 0],
+      [1, 0, 0, 2, "b", 1, 7, 1, 0, 1, "a", 1, 8, 1, 0, 1, 0],
       /nodes in ascending order/
     ],
-    ["a node without writes", [1, 1, "a", 0, 0, 0], /no nodes without writes/],
-    ["an incarnation without writes", [1, 1, "a", 0, 1, 7, 0, 0], /writes of the incarnations from the floor on/],
+    ["a node without writes", [1, 0, 0, 1, "a", 0, 0], /no nodes without writes/],
+    ["an incarnation without writes", [1, 0, 0, 1, "a", 1, 7, 0, 0], /incarnations that are not retired/],
     [
       "an incarnation that occurs twice",
-      [1, 1, "a", 0, 2, 7, 1, 0, 1, 0, 1, 0, 1, 0],
+      [1, 0, 0, 1, "a", 2, 7, 1, 0, 1, 0, 1, 0, 1, 0],
       /incarnations in ascending order/
     ],
-    ["an incarnation that is too high", [1, 1, "a", 0, 1, 2 ** 48, 1, 0, 1, 0], /incarnations/],
-    ["a sum of incarnations that is too high", [1, 1, "a", 0, 2, 7, 1, 0, 0, max, 1, 0, 0, 0], /incarnations/],
-    ["a floor that is too high", [1, 1, "a", 2 ** 48, 0, 0], /incarnations/],
-    ["writes below the floor", [1, 1, "a", 8, 1, 7, 1, 0, 1, 0], /writes of the incarnations from the floor on/],
-    ["an incarnation below the floor without data", [1, 1, "a", 8, 1, 7, 0, 0], /no incarnations without writes/],
-    ["numbers of writes that are too high", [1, 1, "a", 0, 1, 7, 1, 5, max - 2, 0], /numbers of writes/],
-    ["a replica that is not in the table", [1, 1, "a", 0, 1, 7, 1, 0, 1, 1, 1, 2, 5], /replicas of the table/],
-    ["data of a write that the context lacks", [1, 1, "a", 0, 1, 7, 1, 0, 1, 1, 0, 3, 5], /dots of the context/],
-    ["a write with the number 0", [1, 1, "a", 0, 1, 7, 1, 0, 1, 1, 0, 0, 5], /dots of the context/],
-    ["a write with the number 0 below the floor", [1, 1, "a", 8, 1, 7, 0, 1, 0, 0, 5], /dots of the context/],
-    ["a write that occurs twice", [1, 1, "a", 0, 1, 7, 1, 0, 1, 2, 0, 2, 5, 0, 2, 5], /dots in ascending order/],
-    ["writes in another order", [1, 1, "a", 0, 1, 7, 1, 0, 1, 2, 0, 2, 5, 0, 1, 5], /dots in ascending order/],
-    ["a total of 0", [1, 1, "a", 0, 1, 7, 1, 0, 1, 1, 0, 2, 0], /totals from 1 on/],
-    ["missing nodes", [1, max], /more bytes/],
-    ["missing runs", [1, 1, "a", 0, 1, 7, max, 0, 1], /more bytes/],
-    ["missing dots", [1, 1, "a", 0, 1, 7, 1, 0, 1, max, 0, 2, 5], /more bytes/],
-    ["a name that is cut off", [1, 1, max, 0, 0, 0], /as many bytes as are announced/]
+    ["an incarnation that is too high", [1, 0, 0, 1, "a", 1, 2 ** 48, 1, 0, 1, 0], /incarnations/],
+    ["a sum of incarnations that is too high", [1, 0, 0, 1, "a", 2, 7, 1, 0, 0, max, 1, 0, 0, 0], /incarnations/],
+    ["a seal that is too high", [1, 0, 1, 2 ** 48, ...digest, 0, 0, 0], /incarnations/],
+    ["a retired incarnation that is too high", [1, 1, 2 ** 48, 0, ...digest, 0, 0, 0], /incarnations/],
+    ["writes of a retired incarnation", [1, 1, 0, 7, ...digest, 0, 1, "a", 1, 7, 1, 0, 1, 0], /incarnations that are not retired/],
+    ["a retired incarnation without data", [1, 1, 0, 7, ...digest, 0, 1, "a", 1, 7, 0, 0], /no incarnations without writes/],
+    ["numbers of writes that are too high", [1, 0, 0, 1, "a", 1, 7, 1, 5, max - 2, 0], /numbers of writes/],
+    ["a replica that is not in the table", [1, 0, 0, 1, "a", 1, 7, 1, 0, 1, 1, 1, 2, 5], /replicas of the table/],
+    ["data of a write that the context lacks", [1, 0, 0, 1, "a", 1, 7, 1, 0, 1, 1, 0, 3, 5], /dots of the context/],
+    ["a write with the number 0", [1, 0, 0, 1, "a", 1, 7, 1, 0, 1, 1, 0, 0, 5], /dots of the context/],
+    ["a write with the number 0 of a retired incarnation", [1, 1, 0, 7, ...digest, 0, 1, "a", 1, 7, 0, 1, 0, 0, 5], /dots of the context/],
+    ["a write that occurs twice", [1, 0, 0, 1, "a", 1, 7, 1, 0, 1, 2, 0, 2, 5, 0, 2, 5], /dots in ascending order/],
+    ["writes in another order", [1, 0, 0, 1, "a", 1, 7, 1, 0, 1, 2, 0, 2, 5, 0, 1, 5], /dots in ascending order/],
+    ["a total of 0", [1, 0, 0, 1, "a", 1, 7, 1, 0, 1, 1, 0, 2, 0], /totals from 1 on/],
+    ["missing nodes", [1, 0, 0, max], /more bytes/],
+    ["missing runs", [1, 0, 0, 1, "a", 1, 7, max, 0, 1], /more bytes/],
+    ["missing dots", [1, 0, 0, 1, "a", 1, 7, 1, 0, 1, max, 0, 2, 5], /more bytes/],
+    ["a name that is cut off", [1, 0, 0, 1, max, 0, 0, 0], /as many bytes as are announced/]
   ]
   for (const [name, parts, problem] of wrong) {
     it(`rejects ${name}`, () => assert.match(problemOf(counter, written(...parts)), problem))
@@ -181,14 +183,14 @@ describe("decoding a state", () => {
     ["a number in a longer form", [1, 0x80, 0x00, 0], /shortest form/],
     ["a number above 2^53 - 1", [1, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x1f, 0], /shortest form/],
     ["a number without an end", [1, ...Array.from({ length: 20 }, () => 0xff)], /shortest form/],
-    ["a name that is not UTF-8", [1, 1, 1, 0xff, 0, 1, 7, 1, 0, 1, 0], /UTF-8/],
-    ["a name after a byte order mark", [1, 1, 4, 0xef, 0xbb, 0xbf, 0x61, 0, 1, 7, 1, 0, 1, 0], /names of nodes/]
+    ["a name that is not UTF-8", [1, 0, 0, 1, 1, 0xff, 1, 7, 1, 0, 1, 0], /UTF-8/],
+    ["a name after a byte order mark", [1, 0, 0, 1, 4, 0xef, 0xbb, 0xbf, 0x61, 1, 7, 1, 0, 1, 0], /names of nodes/]
   ]
   for (const [name, bytes, problem] of raw) {
     it(`rejects ${name}`, () => assert.match(problemOf(counter, Uint8Array.from(bytes)), problem))
   }
 
-  const seen: ReadonlyArray<Part> = [1, "a", 0, 1, 7, 1, 0, 1]
+  const seen: ReadonlyArray<Part> = [0, 0, 1, "a", 1, 7, 1, 0, 1]
   const wrongSets: ReadonlyArray<readonly [name: string, parts: ReadonlyArray<Part>, problem: RegExp]> = [
     [
       "an element that occurs twice",
@@ -208,7 +210,7 @@ describe("decoding a state", () => {
   }
 
   it("accepts a valid set", () => {
-    assert.deepStrictEqual(x, written(3, 1, "a", 0, 1, 7, 1, 0, 0, 1, letter("x"), 1, 0, 1))
+    assert.deepStrictEqual(x, written(3, 0, 0, 1, "a", 1, 7, 1, 0, 0, 1, letter("x"), 1, 0, 1))
   })
 
   it("in a set, refuses an element that this version of the schema would encode differently", () => {
@@ -257,10 +259,10 @@ describe("decoding a state", () => {
   it("accepts very high totals, and limits their sum to the largest safe integer", () => {
     const nodes = ["a", "b", "c"]
     const huge = Schema.decodeSync(counter.schema)(
-      written(1, 3, ...nodes.flatMap((node) => [node, 0, 1, 7, 1, 0, 0]), 3, ...[0, 1, 2].flatMap((i) => [i, 1, max]))
+      written(1, 0, 0, 3, ...nodes.flatMap((node) => [node, 1, 7, 1, 0, 0]), 3, ...[0, 1, 2].flatMap((i) => [i, 1, max]))
     )
     assert.strictEqual(counter.value(huge), max)
-    const folded = counter.merge(huge, counter.retire(huge, "a", 8))
+    const folded = counter.merge(huge, counter.retire(huge, 8))
     assert.isTrue(counter.isEqual(Schema.decodeSync(counter.schema)(Schema.encodeSync(counter.schema)(folded)), folded))
     assert.match(problemOf(PNCounter, written(2, ...seen, 1, 0, 1, 0, 0)), /totals from 1 on/)
   })
@@ -307,22 +309,22 @@ describe("states of the largest size", () => {
       write: (state: any) => any
     ]
   > = [
-    ["runs", counter, () => filled((n) => [1, 1, "a", 0, 1, 7, n], () => [1, 0], [0]), count],
-    ["incarnations", counter, () => filled((n) => [1, 1, "a", 0, n], () => [1, 1, 0, 0], [0]), count],
-    ["nodes", counter, () => filled((n) => [1, n], (i) => [name(i), 0, 1, 1, 1, 0, 0], [0]), count],
-    ["dots", counter, () => filled((n) => [1, 1, "a", 0, 1, 7, 1, 0, limit, n], (i) => [0, i + 1, 1]), count],
+    ["runs", counter, () => filled((n) => [1, 0, 0, 1, "a", 1, 7, n], () => [1, 0], [0]), count],
+    ["incarnations", counter, () => filled((n) => [1, 0, 0, 1, "a", n], () => [1, 1, 0, 0], [0]), count],
+    ["nodes", counter, () => filled((n) => [1, 0, 0, n], (i) => [name(i), 1, 1, 1, 0, 0], [0]), count],
+    ["dots", counter, () => filled((n) => [1, 0, 0, 1, "a", 1, 7, 1, 0, limit, n], (i) => [0, i + 1, 1]), count],
     [
       "elements",
       strings,
-      () => filled((n) => [3, 1, "a", 0, 1, 7, 1, 0, limit, n], (i) => [digits(i), 1, 0, i + 1]),
+      () => filled((n) => [3, 0, 0, 1, "a", 1, 7, 1, 0, limit, n], (i) => [digits(i), 1, 0, i + 1]),
       (state) => strings.add(state, b, "x")
     ],
     [
       "elements of many replicas",
       strings,
       () => {
-        const nodes = Array.from({ length: 1000 }, (_, i) => [name(i), 0, 1, 1, 1, 0, limit])
-        return filled((n) => [3, 1000, ...nodes.flat(), n], (i) => [digits(i), 1, (i * 7) % 1000, i + 1])
+        const nodes = Array.from({ length: 1000 }, (_, i) => [name(i), 1, 1, 1, 0, limit])
+        return filled((n) => [3, 0, 0, 1000, ...nodes.flat(), n], (i) => [digits(i), 1, (i * 7) % 1000, i + 1])
       },
       (state) => strings.add(state, b, "x")
     ]

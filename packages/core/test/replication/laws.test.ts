@@ -22,8 +22,8 @@ const sameIn = (crdt: Crdt.Any) => {
   }
 }
 
-/** Random numbers that select a replica, and the node whose old incarnations it retires. */
-const retirement = Arbitrary.all({ at: Arbitrary.schema(between(0, 2)), of: Arbitrary.schema(between(0, 2)) })
+/** A random number that selects the replica that retires old incarnations. */
+const retirement = Arbitrary.schema(between(0, 2))
 
 const laws = (kind: Kind) => {
   const { crdt } = kind
@@ -175,9 +175,9 @@ const laws = (kind: Kind) => {
       // from now on, no replica loses its state or restarts
       const rest = after.filter(({ action }) => action !== "forget" && action !== "restart")
       rest.forEach((step, i) => {
-        const { at, of } = retiring[i % retiring.length]!
+        const at = retiring[i % retiring.length]!
         const node = retired.nodes[at]!
-        const delta = crdt.retire(node.state, retired.nodes[of]!.node, 10)
+        const delta = crdt.retire(node.state, 10)
         retired.deltas.push({ delta, operations: new Set() })
         retired.put(node, delta, [])
         kept.deltas.push({ delta: crdt.empty, operations: new Set() })
@@ -187,10 +187,7 @@ const laws = (kind: Kind) => {
         retired.step(inTime)
         kept.step(inTime)
       })
-      for (const { node } of retired.nodes) {
-        const delta = crdt.retire(retired.everything, node, 10)
-        retired.states.push(crdt.merge(retired.everything, delta))
-      }
+      retired.states.push(crdt.merge(retired.everything, crdt.retire(retired.everything, 10)))
       assert.deepStrictEqual(crdt.value(retired.everything), crdt.value(kept.everything))
       for (const { node } of retired.nodes) {
         for (let incarnation = 1; incarnation < 10; incarnation++) {

@@ -125,7 +125,7 @@ describe("ORMap", () => {
     assert.deepStrictEqual(map.value(map.merge(state, map.update(state, "l", (name) => name))), map.value(state))
     assert.strictEqual(map.update(state, "x", (name) => name), map.empty)
     // calling `retire` on the value of one key does not change the values of other keys
-    const retired = map.update(state, "l", (name) => names.retire(name, "a", 2))
+    const retired = map.update(state, "l", (name) => names.retire(name, 2))
     assert.deepStrictEqual(map.value(map.merge(state, retired)), map.value(state))
   })
 

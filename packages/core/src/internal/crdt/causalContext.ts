@@ -1,3 +1,4 @@
+import { fnv1a, mix } from "../base/hash.ts"
 import { IdMap } from "../base/idMap.ts"
 
 /**
@@ -25,23 +26,26 @@ export interface Dot extends Replica {
  */
 export type Runs = ReadonlyArray<number>
 
-/** The dots of all incarnations of one node. */
-export interface Lives {
-  /** Every dot from an incarnation below this number is implicitly in the set. */
-  readonly floor: number
-  /** The dots of each incarnation at or above `floor`. Incarnations without dots are left out. */
-  readonly runs: IdMap<Runs>
+/** The dots of each incarnation of one node. Incarnations without dots are left out. */
+export type Lives = IdMap<Runs>
+
+/** A set of dots. */
+export interface Context {
+  /** The dots of the replicas that are not retired, by the name of the node. Nodes without such dots are left out. */
+  readonly nodes: ReadonlyMap<string, Lives>
+  /** The retired incarnations. The set contains every dot with such an incarnation, for all nodes. */
+  readonly retired: Runs
+  /** The digest of the writes that were known at the latest retirement: see {@link digestBelow}. */
+  readonly digest: number
 }
 
-/** A set of dots. The key is the name of a node. Nodes without dots are left out. */
-export type Context = ReadonlyMap<string, Lives>
+/** The highest valid incarnation. Messages between nodes have the same limit. */
+export const maxIncarnation = 0xffff_ffff_ffff
 
 /** The highest sequence number that a write can have. JavaScript cannot represent larger integers exactly. */
 export const maxCounter = Number.MAX_SAFE_INTEGER
 
-export const empty: Context = new Map()
-
-const noLives: Lives = { floor: 0, runs: new IdMap<Runs>() }
+export const empty: Context = { nodes: new Map(), retired: [], digest: 0 }
 
 // -----------------------------------------------------------------------------
 // runs
@@ -119,22 +123,20 @@ export const compareDots = (a: Dot, b: Dot): number =>
 
 export const isSameReplica = (a: Replica, b: Replica): boolean => a.incarnation === b.incarnation && a.node === b.node
 
+export const isRetired = ({ retired }: Pick<Context, "retired">, incarnation: number): boolean =>
+  hasNumber(retired, incarnation)
+
 export const contains = (context: Context, dot: Dot): boolean => {
-  const lives = context.get(dot.node)
-  if (lives === undefined) return false
-  if (dot.incarnation < lives.floor) return true
-  const runs = lives.runs.get(dot.incarnation)
-  return runs !== undefined && hasNumber(runs, dot.counter)
+  const runs = context.nodes.get(dot.node)?.get(dot.incarnation)
+  return runs === undefined ? isRetired(context, dot.incarnation) : hasNumber(runs, dot.counter)
 }
 
 /**
  * Returns the highest write number that the set contains for a replica. Returns 0 if there is no write, and undefined
- * for an incarnation below the floor.
+ * for a retired replica.
  */
-export const lastCounter = (context: Context, replica: Replica): number | undefined => {
-  const lives = context.get(replica.node) ?? noLives
-  return replica.incarnation < lives.floor ? undefined : lives.runs.get(replica.incarnation)?.at(-1) ?? 0
-}
+export const lastCounter = (context: Context, { incarnation, node }: Replica): number | undefined =>
+  isRetired(context, incarnation) ? undefined : context.nodes.get(node)?.get(incarnation)?.at(-1) ?? 0
 
 /** Groups unsorted numbers into runs of consecutive values. */
 const toRuns = (numbers: Array<number>): Runs => {
@@ -155,49 +157,37 @@ export const of = (dots: Iterable<Dot>): Context => {
     if (numbers === undefined) lives.set(incarnation, [counter])
     else numbers.push(counter)
   }
-  const context = new Map<string, Lives>()
+  return { ...empty, nodes: mapRuns(nodes, (numbers) => toRuns([...numbers])) }
+}
+
+/** Changes the runs of each replica, and leaves out the replicas and nodes that then have no dots. */
+const mapRuns = (nodes: Context["nodes"], change: (runs: Runs, replica: Replica) => Runs): Context["nodes"] => {
+  const changed = new Map<string, Lives>()
   for (const [node, lives] of nodes) {
-    const runs = new IdMap<Runs>()
-    for (const [incarnation, numbers] of lives) runs.set(incarnation, toRuns(numbers))
-    context.set(node, { floor: 0, runs })
+    const kept = new IdMap<Runs>()
+    for (const [incarnation, runs] of lives) {
+      const rest = change(runs, { node, incarnation })
+      if (rest.length > 0) kept.set(incarnation, rest)
+    }
+    if (kept.size > 0) changed.set(node, kept)
   }
-  return context
+  return changed
 }
 
-/** Returns a node's incarnations below `incarnation` that the set still tracks individually, oldest first. */
-export const livesBelow = (context: Context, node: string, incarnation: number): ReadonlyArray<number> =>
-  [...context.get(node)?.runs.keys() ?? []].filter((life) => life < incarnation).sort((a, b) => a - b)
-
-/**
- * Returns whether all of a node's incarnations below `incarnation` are retired, which means that the set does not track
- * them individually.
- */
-export const isRetired = (context: Context, node: string, incarnation: number): boolean => {
-  const lives = context.get(node)
-  return lives === undefined || lives.floor >= incarnation
-}
-
-/** Returns the set of every possible dot from a node's incarnations below `incarnation`. */
-export const below = (node: string, incarnation: number): Context =>
-  new Map([[node, { floor: incarnation, runs: new IdMap<Runs>() }]])
+const withoutRetired = (nodes: Context["nodes"], retired: Runs): Context["nodes"] =>
+  mapRuns(nodes, (runs, { incarnation }) => hasNumber(retired, incarnation) ? [] : runs)
 
 const uniteLives = (a: Lives, b: Lives): Lives => {
-  const floor = Math.max(a.floor, b.floor)
-  let runs: IdMap<Runs> | undefined
-  for (const incarnation of floor > a.floor ? a.runs.keys() : []) {
-    if (incarnation < floor) (runs ??= a.runs.copy()).delete(incarnation)
-  }
-  for (const [incarnation, more] of b.runs) {
-    if (incarnation < floor) continue
-    const held = a.runs.get(incarnation)
+  let lives: Lives | undefined
+  for (const [incarnation, more] of b) {
+    const held = a.get(incarnation)
     const united = held === undefined ? more : uniteRuns(held, more)
-    if (united !== held) (runs ??= a.runs.copy()).set(incarnation, united)
+    if (united !== held) (lives ??= a.copy()).set(incarnation, united)
   }
-  return floor === a.floor && runs === undefined ? a : { floor, runs: runs ?? a.runs }
+  return lives ?? a
 }
 
-/** Returns the union of two sets, or `a` itself if `b` contains nothing new. */
-export const unite = (a: Context, b: Context): Context => {
+const uniteNodes = (a: Context["nodes"], b: Context["nodes"]): Context["nodes"] => {
   let united: Map<string, Lives> | undefined
   for (const [node, more] of b) {
     const held = a.get(node)
@@ -207,26 +197,30 @@ export const unite = (a: Context, b: Context): Context => {
   return united ?? a
 }
 
-/** Returns the dots of `a` that are not in `b`. Ignores dots below the floors of `a`. */
-export const subtract = (a: Context, b: Context): Context => {
-  const rest = new Map<string, Lives>()
-  for (const [node, { runs }] of a) {
-    const { floor, runs: others } = b.get(node) ?? noLives
-    const kept = new IdMap<Runs>()
-    for (const [incarnation, numbers] of runs) {
-      const more = incarnation < floor ? [] : subtractRuns(numbers, others.get(incarnation) ?? [])
-      if (more.length > 0) kept.set(incarnation, more)
-    }
-    if (kept.size > 0) rest.set(node, { floor: 0, runs: kept })
-  }
-  return rest
+/** Returns the union of two sets, or `a` itself if `b` contains nothing new. */
+export const unite = (a: Context, b: Context): Context => {
+  const retired = uniteRuns(a.retired, b.retired)
+  const nodesOf = (side: Context) => isSameRuns(side.retired, retired) ? side.nodes : withoutRetired(side.nodes, retired)
+  const nodes = uniteNodes(nodesOf(a), nodesOf(b))
+  const { digest } = (retiredBelow(a) - retiredBelow(b) || a.digest - b.digest) < 0 ? b : a
+  return nodes === a.nodes && digest === a.digest ? a : { nodes, retired, digest }
 }
+
+/** Returns the dots of `a` that are not in `b`. Ignores the retired replicas of `a`. */
+export const subtract = (a: Context, b: Context): Context => ({
+  ...empty,
+  nodes: mapRuns(
+    a.nodes,
+    (runs, { incarnation, node }) =>
+      isRetired(b, incarnation) ? [] : subtractRuns(runs, b.nodes.get(node)?.get(incarnation) ?? [])
+  )
+})
 
 const isSameLives = (a: Lives, b: Lives): boolean => {
   if (a === b) return true
-  if (a.floor !== b.floor || a.runs.size !== b.runs.size) return false
-  for (const [incarnation, runs] of a.runs) {
-    const others = b.runs.get(incarnation)
+  if (a.size !== b.size) return false
+  for (const [incarnation, runs] of a) {
+    const others = b.get(incarnation)
     if (others === undefined || !isSameRuns(runs, others)) return false
   }
   return true
@@ -234,10 +228,43 @@ const isSameLives = (a: Lives, b: Lives): boolean => {
 
 export const isEqual = (a: Context, b: Context): boolean => {
   if (a === b) return true
-  if (a.size !== b.size) return false
-  for (const [node, lives] of a) {
-    const others = b.get(node)
+  if (a.nodes.size !== b.nodes.size || a.digest !== b.digest || !isSameRuns(a.retired, b.retired)) return false
+  for (const [node, lives] of a.nodes) {
+    const others = b.nodes.get(node)
     if (others === undefined || !isSameLives(lives, others)) return false
   }
   return true
+}
+
+// -----------------------------------------------------------------------------
+// retirement
+// -----------------------------------------------------------------------------
+
+/** Returns the first incarnation after all retired ones. */
+export const retiredBelow = ({ retired }: Context): number => (retired.at(-1) ?? -1) + 1
+
+/** Returns a hash of the known writes of all incarnations below a bound. A retirement does not change this hash. */
+export const digestBelow = (context: Context, bound: number): number => {
+  let { digest } = context
+  for (const [node, lives] of context.nodes) {
+    for (const [incarnation, runs] of lives) {
+      if (incarnation < bound) digest = (digest + runs.reduce(mix, mix(fnv1a(node), incarnation))) >>> 0
+    }
+  }
+  return digest
+}
+
+/**
+ * Returns the set that retires all incarnations below a bound, or undefined if there is nothing to retire.
+ *
+ * The range starts at the oldest known incarnation. So a cluster that has started without the data of an older cluster
+ * cannot remove that data when the two meet.
+ */
+export const retirement = (context: Context, bound: number): Context | undefined => {
+  let oldest = context.retired[0] ?? bound
+  for (const lives of context.nodes.values()) {
+    for (const incarnation of lives.keys()) oldest = Math.min(oldest, incarnation)
+  }
+  if (oldest >= bound || bound <= retiredBelow(context)) return undefined
+  return { ...empty, retired: [oldest, bound - 1], digest: digestBelow(context, bound) }
 }

@@ -1,6 +1,10 @@
 /**
  * Counters. The state holds one total per replica, stored under the dot of that replica's last change. A new total
  * replaces the previous one.
+ *
+ * The first entry of each replica, its anchor, stays until the counter is removed. A retirement stores the sum of the
+ * retired totals under the oldest anchor. Two retirements therefore use the same dot, and a merge keeps the larger sum.
+ * Any other dot would be unsafe: a late write of its replica would replace it, and so remove the whole sum.
  */
 import { Malformed } from "../base/bytes.ts"
 import { isSameReplica, of, type Replica } from "./causalContext.ts"
@@ -29,7 +33,7 @@ export interface Counter<P> {
   ) => State<DotFun<P>>
 }
 
-/** Returns the last entry of each replica. If a delta was lost, a state can also contain older entries. */
+/** Returns the last entry of each replica. Its total includes the totals of the earlier entries. */
 const last = <P>(store: DotFun<P>): ReadonlyArray<Entry<P>> =>
   store.filter(({ dot }, i) => i === store.length - 1 || !isSameReplica(dot, store[i + 1]!.dot))
 
@@ -64,7 +68,8 @@ export const make = <P>(totals: Totals<P>): Counter<P> => {
     ...totals,
     fold: (entries) => {
       const total = sum(last(entries))
-      return isTooLarge(total) ? entries : [{ dot: entries[0]!.dot, payload: total }]
+      const { dot } = entries.reduce((oldest, entry) => entry.dot.incarnation < oldest.dot.incarnation ? entry : oldest)
+      return isTooLarge(total) ? entries : [{ dot, payload: total }]
     }
   })
   const store = { ...dots, countOverflows: (store: DotFun<P>) => isTooLarge(sum(last(store))) ? 1 : 0 }
@@ -75,7 +80,7 @@ export const make = <P>(totals: Totals<P>): Counter<P> => {
       const own = store.filter(({ dot }) => isSameReplica(dot, replica))
       const dot = nextDot(context, replica)
       return {
-        store: [{ dot, payload: next(own.at(-1)?.payload ?? totals.zero) }],
+        store: [...own.slice(0, 1), { dot, payload: next(own.at(-1)?.payload ?? totals.zero) }],
         context: of([...own.map(({ dot }) => dot), dot])
       }
     }

@@ -46,10 +46,10 @@ export interface DotStore<S> {
   /** Number of counters whose sum is above 2^53 - 1. */
   readonly countOverflows: (store: S) => number
   /**
-   * Returns the data that a node has written in incarnations lower than `incarnation`. The entries are combined if the
+   * Returns the data of all incarnations lower than `incarnation`. The entries are combined if the
    * CRDT supports that.
    */
-  readonly fold: (store: S, node: string, incarnation: number) => S
+  readonly fold: (store: S, incarnation: number) => S
   readonly write: (writer: StateWriter, store: S, table: Table) => void
   readonly read: (reader: StateReader, dots: Dots) => S
 }
@@ -75,7 +75,7 @@ export interface Payload<P> {
    */
   readonly join: (a: P, b: P) => P
   readonly isEqual: (a: P, b: P) => boolean
-  /** Combines several entries of one node. The entries are sorted by dot. */
+  /** Combines the entries of retired replicas. The entries are sorted by dot. */
   readonly fold?: (entries: DotFun<P>) => DotFun<P>
   readonly write: (writer: StateWriter, payload: P) => void
   readonly read: (reader: StateReader) => P
@@ -131,8 +131,8 @@ export const dotFun = <P>(payload: Payload<P>): DotStore<DotFun<P>> => {
       }
     },
     countOverflows: () => 0,
-    fold: (store, node, incarnation) => {
-      const entries = store.filter(({ dot }) => dot.node === node && dot.incarnation < incarnation)
+    fold: (store, incarnation) => {
+      const entries = store.filter(({ dot }) => dot.incarnation < incarnation)
       return entries.length > 1 ? payload.fold?.(entries) ?? entries : entries
     },
     write: (writer, store, table) => {
@@ -250,10 +250,10 @@ export const dotMap = <K, S>(keys: Keys<K>, child: DotStore<S>): DotStore<DotMap
       for (const { store: held } of store.values()) count += child.countOverflows(held)
       return count
     },
-    fold: (store, node, incarnation) => {
+    fold: (store, incarnation) => {
       const folded = new Map<string, Child<K, S>>()
       for (const [text, { key, store: held }] of store) {
-        const part = child.fold(held, node, incarnation)
+        const part = child.fold(held, incarnation)
         if (!child.isBottom(part)) folded.set(text, { key, store: part })
       }
       return folded

@@ -142,11 +142,12 @@ export class AntiEntropy {
       const own = summaryOf(collection)
       const hasSameEntries = own.subarray(0, summarySize - 4).every((byte, index) => byte === theirs[index])
       if (hasSameEntries) {
-        collection.retirement?.compared(peer)
+        collection.folding.compared()
         const versions = { own: collection.writes.committed.hash, theirs: new Reader(theirs.subarray(-4)).uint32() }
         const former = this.#equalPairs.get(pairOf(collection, peer.id))
         const isKnown = former?.own === versions.own && former.theirs === versions.theirs
         if (versions.own === versions.theirs || isKnown) continue
+        if (collection.folding.explainsDifference(versions.theirs, clock)) continue
       }
       const isPeerEmpty = theirs.subarray(4, 8).every((byte) => byte === 0)
       if (isPeerEmpty && collection.entries.index.size > 0) offered.push(own)
@@ -197,7 +198,7 @@ export class AntiEntropy {
   }
 
   #ended(
-    { collection, member, peer }: Session,
+    { collection, peer }: Session,
     { equalTo, hasRefused, received, sent }: Extract<Outcome, { readonly _tag: "Ended" }>
   ): void {
     const pair = pairOf(collection, peer)
@@ -207,11 +208,8 @@ export class AntiEntropy {
     }
     const former = this.#pauses.get(pair)
     this.#pauses.delete(pair)
-    const { now, settings: { antiEntropy, antiEntropyInterval } } = this.#context
-    if (!hasRefused) {
-      if (antiEntropy !== "push") collection.retirement?.compared(member)
-      return
-    }
+    const { now, settings: { antiEntropyInterval } } = this.#context
+    if (!hasRefused) return
     const length = former === undefined ? minPause : Math.min(maxPause, 2 * former.length)
     this.#pauses.set(pair, { until: now + length * antiEntropyInterval, length })
     const pause = Math.min(maxPause * antiEntropyInterval, (received + sent) * pauseOfEntry)

@@ -27,7 +27,8 @@ import { Retirement } from "./retirement.ts"
 import { signBatch, signEntries, type VerifiedBatch, WriteVerifier } from "./signedWrites.ts"
 import { atMillis, earlier, isAfter, later, type Time, timeOf, zero } from "./timestamp.ts"
 import { TombstoneCollector } from "./tombstoneCollector.ts"
-import { type Dot, type ReplicaId, replicaId, replicaKey, type VersionVector } from "./versionVector.ts"
+import { VectorFolding } from "./vectorFolding.ts"
+import { type Dot, type ReplicaId, replicaId, replicaKey, VersionVector } from "./versionVector.ts"
 import { WriteBatch } from "./writeBatch.ts"
 
 /**
@@ -67,11 +68,12 @@ export class ReplicatedCollection {
   readonly limits: CollectionLimits
   readonly entries: Entries
   readonly writes: ObservedWrites
+  readonly folding: VectorFolding
   readonly tombstones: TombstoneCollector
   readonly persistence: Persistence | undefined
   /** Local writes waiting to be published. */
   readonly batch: WriteBatch
-  /** Decides when this node can retire its former replicas. Undefined unless the collection is a CRDT. */
+  /** Decides when this node can retire former writers. Undefined unless the collection is a CRDT. */
   readonly retirement: Retirement | undefined
   /** The id of this node's replica, which is part of the version of each write. */
   replica: ReplicaId
@@ -106,6 +108,7 @@ export class ReplicatedCollection {
     const signer = proofs && { node, sign: (entries: ReadonlyArray<StoredEntry>) => signEntries(proofs, name, entries) }
     this.entries = new Entries(name, kind, limits, context.random, context.clock, signer)
     this.writes = new ObservedWrites(isDurable)
+    this.folding = new VectorFolding(context, this.writes)
     this.persistence = isDurable ? new Persistence((versions) => (this.writes.committed = versions)) : undefined
     this.tombstones = new TombstoneCollector(context, {
       name,
@@ -293,7 +296,7 @@ export class ReplicatedCollection {
       const isSame = isSameVersion(entry, held.versioned)
       if (isSame) {
         const isReport = value === undefined && entry.lifetime === undefined
-        if (isReport && !held.isTombstone) return this.tombstones.reported(held, from)
+        if (isReport && !held.isTombstone) return this.#receiveReport(held, from)
         if (isReport && held.lifetime !== undefined) this.tombstones.collectExpired(held)
         // nothing to do for an entry with a time to live, because each node expires it independently
         if (held.lifetime !== undefined || entry.lifetime !== undefined) return "Known"
@@ -309,6 +312,15 @@ export class ReplicatedCollection {
     if (this.tombstones.overflow(held, key.length, valueSize) !== undefined) return this.#refuse("Full", replica.node)
     this.#put(id, this.#present(entry), false)
     return "New"
+  }
+
+  /** Handles a report that an entry was deleted. Writes the entry again if the reporter cannot have known it. */
+  #receiveReport(held: StoredEntry, from: string): Received {
+    if (held.replica !== this.replica || !this.folding.isUnshared(held)) return this.tombstones.reported(held, from)
+    const { key, lifetime, value } = held
+    const timeToLive = lifetime && Math.max(1, Math.ceil(lifetime.expiresAt - this.#context.now))
+    this.addToBatch({ time: this.write(key, value, timeToLive), key, value, timeToLive })
+    return this.tombstones.postpone()
   }
 
   /** Returns the entry with a corrected lifetime, and without its value if it has expired. */
@@ -340,6 +352,9 @@ export class ReplicatedCollection {
     const id = idOf(key)
     const held = this.entries.get(id)
     const merged = held === undefined ? state : states.merge(held.state, state)
+    if (held !== undefined && states.mayLoseWrites(held.state, state)) {
+      this.#context.emit({ _tag: "LateWrites", collection: this.name, peer: from })
+    }
     if (merged === held?.state) return "Known"
     const isNearLimit = this.entries.overflow(held, key.length, (held?.size ?? 0) + bytes.length) !== undefined
     // near the limit, calculate the exact size of the merged state, because the sum of the two sizes is an overestimate
@@ -461,6 +476,14 @@ export class ReplicatedCollection {
   // replicas
   // ---------------------------------------------------------------------------
 
+  /** Decodes the version vector of a peer. Returns `undefined` and refuses it if it is malformed. */
+  readVersions(bytes: Uint8Array, from: string): VersionVector | undefined {
+    const versions = VersionVector.unpack(bytes, this.writes.observed)
+    if (versions === undefined) this.refuseMalformed(from)
+    else this.folding.notePeerFloor(versions.floor)
+    return versions
+  }
+
   /**
    * Adopts those parts of a peer's version vector that other members confirm. Call this function only if this node has
    * all of the peer's entries.
@@ -476,6 +499,7 @@ export class ReplicatedCollection {
     this.tombstones.watermark = timeOf(later(this.tombstones.watermark, earlier(watermark, now)))
     // cap the times, because a time in the future would make this node ignore later writes
     this.writes.adopt(confirmed, clock.maxTime)
+    this.folding.compared()
   }
 
   /**

@@ -1,4 +1,5 @@
 /** Types that the state machine, the `Replica` service, and the typed maps and CRDTs share. */
+import type { States } from "../crdt/states.ts"
 import type { Mode, Strategy } from "../reconciliation/reconcilable.ts"
 import { defaultMaxClockSkew, type Timestamp } from "./hybridLogicalClock.ts"
 
@@ -49,28 +50,6 @@ export interface Change {
 // -----------------------------------------------------------------------------
 // collections
 // -----------------------------------------------------------------------------
-
-/** The operations on the states of a CRDT. */
-export interface States<S> {
-  /** Decodes a state. Returns `undefined` for malformed bytes. */
-  readonly decode: (bytes: Uint8Array) => S | undefined
-  /** Encodes a state. Equal states have equal encodings. Returns `undefined` for a state that is too large to send. */
-  readonly encode: (state: S) => Uint8Array | undefined
-  /** Merges two states. Returns `a` itself if `b` contains nothing new. */
-  readonly merge: (a: S, b: S) => S
-  /**
-   * Returns the lowest incarnation with which a node can still write. Lower incarnations are retired, so replicas
-   * ignore their writes.
-   */
-  readonly retiredBelow?: ((state: S, node: string) => number) | undefined
-  /**
-   * Returns a delta that combines the writes of a node's former replicas. Returns `undefined` if this would save too
-   * little space.
-   */
-  readonly retire?:
-    | ((state: S, replica: { readonly node: string; readonly incarnation: number }) => S | undefined)
-    | undefined
-}
 
 /** A member that may write to a map. */
 export interface AllowedWriter {
@@ -254,6 +233,8 @@ export type ReplicaEvent =
    * the retention period ends.
    */
   | { readonly _tag: "Dropped"; readonly collection: string; readonly peer: string; readonly count: number }
+  /** This node and `peer` disagree about the writes of retired replicas of a CRDT, so some of these may be lost. */
+  | { readonly _tag: "LateWrites"; readonly collection: string; readonly peer: string }
   /** A session with a peer has ended. */
   | {
     readonly _tag: "Reconciled"

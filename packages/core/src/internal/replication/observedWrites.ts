@@ -156,6 +156,16 @@ export class ObservedWrites {
     }
   }
 
+  /** Forgets replicas that have not written after a time: see `VersionVector.fold`. */
+  fold(since: Time): void {
+    this.observed.fold(since)
+    for (const [key, ranges] of this.#waiting) {
+      if (ranges.some(({ to }) => isAfter(to, since))) continue
+      this.#waiting.delete(key)
+      this.#waitingSize -= ranges.length
+    }
+  }
+
   /** Replaces all times that are later than `limit` with `to`, because only a wrong clock can have produced them. */
   lower(limit: Time, to: Time): void {
     this.observed.lower(limit, to)

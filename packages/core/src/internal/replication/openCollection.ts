@@ -3,6 +3,7 @@
  * stores the changes, and reports them to the application.
  */
 import * as Schema from "effect/Schema"
+import type { State } from "../crdt/state.ts"
 import { maxEntrySize } from "../reconciliation/entryPacker.ts"
 import { hashSize, maxProofSize } from "../security/proofs.ts"
 import { ReplicatedCollection } from "./collection.ts"
@@ -260,9 +261,9 @@ export class OpenCollection {
     if (key.length > limits.maxKeySize) return tooLarge("key", key.length, limits.maxKeySize)
     const id = idOf(key)
     const held = entries.get(id)
-    // use a higher incarnation if the current one is retired, which can happen after a clock was wrong
     if (held !== undefined) {
-      collection.raiseIncarnation(kind.states.retiredBelow?.(held.state, collection.replica.node) ?? 0)
+      const { replica, retirement } = collection
+      collection.raiseIncarnation(retirement!.incarnationFor(held.state as State<unknown>, replica.incarnation))
     }
     const { incarnation, node } = collection.replica
     let delta: unknown
@@ -288,21 +289,33 @@ export class OpenCollection {
     const what = entries.overflow(held, key.length, merged)
     if (what !== undefined) return { _tag: "Full", what, limit: what === "keys" ? limits.maxKeys : limits.maxBytes }
     // Treat a delta without new data as a write too. The state may not be stored yet, and the caller needs a version.
-    collection.merge(id, delta, size)
+    return this.#writeDelta(key, delta, encoded)
+  }
+
+  #writeDelta(key: Uint8Array, delta: unknown, encoded: Uint8Array): WriteResult {
+    const { collection } = this
+    collection.merge(idOf(key), delta, encoded.length)
     const time = this.#context.clock.tick()
     collection.recordWrite(time)
     collection.addToBatch({ time, key: key.slice(), value: encoded })
     return { _tag: "Written", version: collection.versionOf(time) }
   }
 
-  /** Retires the former replicas of this node in a CRDT, if this is possible and saves enough space. */
+  /** Frees the space of former writers. Ignores the size limit, because a full CRDT must be able to shrink. */
   retire(): void {
-    const { entries, kind, replica, retirement } = this.collection
-    if (kind._tag === "lww" || kind.states.retire === undefined || retirement?.isDue !== true) return
-    for (const { key, state } of [...entries.all()]) {
-      if (kind.states.retire(state, replica) === undefined) continue
-      this.#update(key, (state) => kind.states.retire!(state, replica))
-      if (!this.#isBatching) this.#publish()
+    const { canWrite, entries, folding, kind, retirement } = this.collection
+    folding.fold()
+    if (kind._tag === "lww" || !canWrite) return
+    for (const { id, key, state } of entries.all()) {
+      const step = retirement!.next(state as State<unknown>)
+      if (step?._tag === "Seal") {
+        const delta = kind.states.seal(step.seal)
+        this.#writeDelta(key, delta, kind.states.encode(delta)!)
+        if (!this.#isBatching) this.#publish()
+      } else if (step?._tag === "Retire") {
+        // no rumor is necessary, because the other nodes take the same step
+        this.collection.merge(id, kind.states.retire(state, step.below) ?? state, 0)
+      }
     }
   }
 

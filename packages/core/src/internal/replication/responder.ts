@@ -10,7 +10,6 @@ import type { ReplicaContext } from "./context.ts"
 import type { Member } from "./members.ts"
 import type { Message } from "./messages.ts"
 import { maxBytesOf, timeOfField, watermarkField } from "./session.ts"
-import { VersionVector } from "./versionVector.ts"
 
 type Of<Tag extends Message["_tag"]> = Extract<Message, { readonly _tag: Tag }>
 
@@ -55,7 +54,7 @@ export class Responder {
     from: Member,
     limit: number | undefined
   ): Message | undefined {
-    const theirs = this.#versions(collection, message.versions, from)
+    const theirs = collection.readVersions(message.versions, from.id)
     if (theirs === undefined) return undefined
     const watermark = timeOfField(message.watermark)
     if (collection.refusesWatermark(watermark, from.id)) return undefined
@@ -114,7 +113,7 @@ export class Responder {
   #close(collection: ReplicatedCollection, message: Of<"SessionClose">, from: Member): Message | undefined {
     const { instance, missed } = collection.entries.index
     if (message.versions !== undefined) {
-      const theirs = this.#versions(collection, message.versions, from)
+      const theirs = collection.readVersions(message.versions, from.id)
       if (theirs === undefined) return undefined
       const watermark = timeOfField(message.watermark)
       if (collection.refusesWatermark(watermark, from.id)) return undefined
@@ -133,11 +132,5 @@ export class Responder {
       missed,
       refused: collection.refused
     }
-  }
-
-  #versions(collection: ReplicatedCollection, bytes: Uint8Array, from: Member): VersionVector | undefined {
-    const versions = VersionVector.unpack(bytes, collection.writes.observed)
-    if (versions === undefined) collection.refuseMalformed(from.id)
-    return versions
   }
 }

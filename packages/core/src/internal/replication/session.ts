@@ -21,7 +21,7 @@ import type { StoredEntry } from "./entries.ts"
 import type { Member } from "./members.ts"
 import type { Message } from "./messages.ts"
 import { isZero, type Time, zero } from "./timestamp.ts"
-import { VersionVector } from "./versionVector.ts"
+import type { VersionVector } from "./versionVector.ts"
 
 /** Upper bound for the size of the envelope around a request or response, in bytes. */
 export const envelopeSize = 512
@@ -149,11 +149,8 @@ export class Session {
 
   #opened({ response, ...state }: Of<"SessionOpened">): Message | Outcome {
     const { collection } = this
-    const versions = VersionVector.unpack(state.versions, collection.writes.observed)
-    if (versions === undefined) {
-      collection.refuseMalformed(this.peer)
-      return broken
-    }
+    const versions = collection.readVersions(state.versions, this.peer)
+    if (versions === undefined) return broken
     const watermark = timeOfField(state.watermark)
     if (collection.refusesWatermark(watermark, this.peer)) return broken
     if (response._tag === "SetsEqual") {

@@ -349,7 +349,6 @@ export class TombstoneCollector {
     this.#sweptAt = now
     const { oldest } = this
     if (isZero(oldest)) return
-    this.#parts.writes.observed.fold(oldest)
     for (const { id, key } of this.dropped.expire(oldest, now)) this.#parts.persistence?.note(id, key)
     const old = clock.ago(maxTombstoneAge)
     this.collect((tombstone) => isAfter(old, tombstone) && (isAfter(oldest, tombstone) || this.isSettled(tombstone)))

@@ -1,8 +1,8 @@
 /**
  * For each replica, a version vector holds the time up to which a node has all of that replica's writes.
  *
- * A replica is one process of a node. A vector contains at most {@link maxReplicas} replicas. A full vector removes
- * replicas that have not written within the retention period, and raises its `floor` to the time of their last write.
+ * A replica is one process of a node. A vector contains at most {@link maxReplicas} replicas. A node removes replicas
+ * that have not written within the retention period, and raises the `floor` to the time of their last write.
  * All writes up to the floor count as known. An unknown write that arrives with a time below the floor is treated as if
  * its author had been absent for longer than the retention period.
  *
@@ -12,10 +12,14 @@
 import { attempt, fromUtf8, Malformed, numberSize, type Reader, sizeOf, toUtf8, Writer } from "../base/bytes.ts"
 import { maxNodeIdSize } from "../base/fields.ts"
 import { fnv1a, mix } from "../base/hash.ts"
+import { compareTimes } from "./hybridLogicalClock.ts"
 import { earlier, isAfter, isZero, later, never, type Time, timeOf, zero } from "./timestamp.ts"
 
 /** Maximum number of replicas in a vector. */
 export const maxReplicas = 4096
+
+/** Number of old replicas that a fold keeps. So a cluster with few writers never needs a floor. */
+export const keptRows = 16
 
 const maxIncarnation = 0xffff_ffff_ffff
 const printable = /^[^\s\p{C}]+$/u
@@ -146,7 +150,8 @@ export class VersionVector {
   }
 
   #byTime(): Array<Row> {
-    return [...this.#rows.values()].sort((a, b) => isAfter(a, b) ? 1 : isAfter(b, a) ? -1 : 0)
+    // the hash breaks ties, so that all nodes trim the same rows
+    return [...this.#rows.values()].sort((a, b) => compareTimes(a, b) || a.replica.hash - b.replica.hash)
   }
 
   #remove(row: Row): void {
@@ -172,13 +177,10 @@ export class VersionVector {
     for (const row of this.#rows.values()) if (isAfter(row, limit)) this.#set(row, to)
   }
 
-  /**
-   * Makes room in a full vector. Removes up to half of the replicas, but only those that have not written after
-   * `since`.
-   */
+  /** Replaces the replicas that have not written after `since` with a floor, except the last {@link keptRows}. */
   fold(since: Time): void {
-    if (this.#rows.size < maxReplicas) return
-    this.raiseFloor(earlier(this.#byTime()[maxReplicas / 2]!, since))
+    const last = this.#byTime().filter((row) => !isAfter(row, since)).at(-keptRows - 1)
+    if (last !== undefined) this.raiseFloor(last)
   }
 
   /** Returns whether this vector covers every write that `other` covers, up to the time `until`. */

@@ -257,6 +257,14 @@ export const make: Effect.Effect<
         )
         break
       }
+      case "LateWrites": {
+        const { collection, peer } = event
+        warn(
+          `LateWrites ${collection}`,
+          `updates of ${collection} may be lost, because this node and ${peer} were separated for longer than \`retention\`. Raise this option of \`Replication\` if nodes can be away for so long`
+        )
+        break
+      }
       case "Reconciled": {
         counts.received += event.received
         counts.sent += event.sent

@@ -1,26 +1,13 @@
 import { assert, describe, it } from "@effect/vitest"
-import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
-import { livesBelow } from "../../../src/internal/crdt/causalContext.ts"
+import { statesOf } from "../../../src/internal/crdt/states.ts"
 import type { CollectionKind } from "../../../src/internal/replication/model.ts"
 import { ORSet, PNCounter } from "../throwing.ts"
 import { Cluster, type ClusterOptions, type Node } from "./cluster.ts"
 
 type State = typeof PNCounter.empty
 
-const decodeOption = Schema.decodeUnknownOption(PNCounter.schema)
-const encodeOption = Schema.encodeOption(PNCounter.schema)
-
-const kind: CollectionKind = {
-  _tag: "crdt",
-  states: {
-    decode: (bytes) => Option.getOrUndefined(decodeOption(bytes)),
-    encode: (state: State) => Option.getOrUndefined(encodeOption(state)),
-    merge: PNCounter.merge,
-    retire: (state: State, { incarnation, node }) =>
-      livesBelow(state.context, node, incarnation).length < 3 ? undefined : PNCounter.retire(state, node, incarnation)
-  }
-}
+const kind: CollectionKind = { _tag: "crdt", states: statesOf(PNCounter.kind) }
 
 const key = new Uint8Array(0)
 
@@ -59,74 +46,10 @@ describe("a replica of a CRDT", () => {
     assert.isTrue(cluster.until(() => cluster.nodes.every((node) => valueOf(node) === sum)))
   })
 
-  const livesOf = (node: Node, id: string) =>
-    livesBelow((node.handle.read(key)!.state as State).context, id, Infinity).length
-
-  /** Starts a new process of a node. The process knows only the nodes in `known`. */
-  const restart = (cluster: Cluster, index: number, isDurable: boolean, known = cluster.nodes) => {
-    const node = cluster.restart(index, isDurable)
-    for (const other of known) {
-      if (other.index === index) continue
-      cluster.present(node, other)
-      cluster.present(other, node)
-    }
-    node.start()
-    node.open()
-    return node
-  }
-
-  for (const isDurable of [false, true]) {
-    it(`merges the counts of former processes${isDurable ? ", with a store" : ""}`, () => {
-      const cluster = open(3, { isDurable })
-      for (let life = 1; life <= 30; life++) {
-        add(cluster.nodes[2]!, life)
-        add(cluster.nodes[0]!, 1)
-        cluster.advance(life % 10 === 0 ? 15_000 : 1000)
-        restart(cluster, 2, isDurable)
-      }
-      cluster.advance(20_000)
-      assert.deepStrictEqual(cluster.nodes.map(valueOf), [495, 495, 495])
-      for (const node of cluster.nodes) assert.isAtMost(livesOf(node, "n002"), 3)
-    })
-  }
-
-  it("does not merge counts while an unreachable member may have newer ones", () => {
-    const cluster = open(3)
-    for (let life = 1; life <= 5; life++) {
-      add(cluster.nodes[2]!, 1)
-      cluster.advance(100)
-      restart(cluster, 2, false)
-    }
-    cluster.advance(100)
-    cluster.separates = (from, to) => (from === 0) !== (to === 0)
-    // only the second node receives this count
-    add(cluster.nodes[2]!, 100)
-    cluster.advance(1000)
-    cluster.separates = (from, to) => (from === 1) !== (to === 1)
-    const after = restart(cluster, 2, false)
-    for (const node of [cluster.nodes[0]!, after]) cluster.dead(node, cluster.nodes[1]!)
-    cluster.advance(60_000)
-    assert.deepStrictEqual(cluster.nodes.map(valueOf), [5, 105, 5])
-    cluster.separates = () => false
-    for (const node of [cluster.nodes[0]!, after]) cluster.present(node, cluster.nodes[1]!)
-    cluster.advance(60_000)
-    assert.deepStrictEqual(cluster.nodes.map(valueOf), [105, 105, 105])
-    assert.isAtMost(livesOf(after, "n002"), 1)
-  })
-
   describe("with a large set", () => {
     const Names = ORSet(Schema.String)
     type Set = typeof Names.empty
-    const decode = Schema.decodeUnknownOption(Names.schema)
-    const encode = Schema.encodeOption(Names.schema)
-    const sets: CollectionKind = {
-      _tag: "crdt",
-      states: {
-        decode: (bytes) => Option.getOrUndefined(decode(bytes)),
-        encode: (state: Set) => Option.getOrUndefined(encode(state)),
-        merge: Names.merge
-      }
-    }
+    const sets: CollectionKind = { _tag: "crdt", states: statesOf(Names.kind) }
     const limits = { maxKeySize: 1, maxKeys: 1, maxValueSize: 4096, maxBytes: 5120 }
     const update = (node: Node, mutate: (state: Set, replica: { node: string; incarnation: number }) => Set) =>
       node.update(key, (state, replica) => mutate((state as Set | undefined) ?? Names.empty, replica))

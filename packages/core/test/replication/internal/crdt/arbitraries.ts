@@ -15,20 +15,16 @@ export const universe: ReadonlyArray<Context.Dot> = ["a", "b"].flatMap((node) =>
   [0, 1, 2].flatMap((incarnation) => [1, 2, 3, 4, 6].map((counter) => ({ node, incarnation, counter })))
 )
 
-/**
- * Generates a causal context with a few dots, and a floor (the oldest incarnation that is not retired) for both nodes.
- */
+/** Generates a causal context with a few dots. Some contexts have retired incarnations. */
 export const context: Arbitrary.Arbitrary<Context.Context> = Arbitrary.map(
   Arbitrary.all({
     dots: Arbitrary.array(number(0, universe.length - 1), { maxLength: 20 }),
-    floors: Arbitrary.array(number(0, 9), { minLength: 2, maxLength: 2 })
+    bound: number(-6, 3)
   }),
-  ({ dots, floors }) =>
-    ["a", "b"].reduce((context, node, i) => {
-      // in most contexts, a node has no retired incarnations
-      const floor = Math.max(0, floors[i]! - 6)
-      return floor === 0 ? context : Context.unite(context, Context.below(node, floor))
-    }, Context.of(dots.map((index) => universe[index]!)))
+  ({ bound, dots }) => {
+    const context = Context.of(dots.map((index) => universe[index]!))
+    return Context.unite(context, Context.retirement(context, bound) ?? Context.empty)
+  }
 )
 
 export const dotsOf = (context: Context.Context): ReadonlyArray<Context.Dot> =>

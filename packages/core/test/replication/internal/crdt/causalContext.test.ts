@@ -38,25 +38,24 @@ describe("contexts", () => {
     const rest = Context.subtract(a, b)
     for (const dot of universe) {
       // the difference leaves out the dots of retired incarnations
-      const isBelow = dot.incarnation < (a.get(dot.node)?.floor ?? 0)
+      const isBelow = Context.isRetired(a, dot.incarnation)
       assert.strictEqual(
         Context.contains(rest, dot),
         Context.contains(a, dot) && !Context.contains(b, dot) && !isBelow
       )
     }
-    for (const { floor, runs } of rest.values()) {
-      assert.strictEqual(floor, 0)
-      assert.isAbove(runs.size, 0)
-    }
+    assert.isEmpty(rest.retired)
+    for (const lives of rest.nodes.values()) assert.isAbove(lives.size, 0)
   }, many)
 
   it.prop(
     "ranges of sequence numbers are sorted and never adjacent, and retired incarnations have none",
     two,
     ({ a, b }) => {
-      for (const { floor, runs } of Context.unite(a, b).values()) {
+      const united = Context.unite(a, b)
+      for (const runs of united.nodes.values()) {
         for (const [incarnation, bounds] of runs) {
-          assert.isAtLeast(incarnation, floor)
+          assert.isFalse(Context.isRetired(united, incarnation))
           assert.isAbove(bounds.length, 0)
           bounds.forEach((bound, i) => {
             if (i % 2 === 1) assert.isAtLeast(bound, bounds[i - 1]!)
@@ -71,7 +70,7 @@ describe("contexts", () => {
   it.prop("a context returns the sequence number of the last write of a replica", { a: context }, ({ a }) => {
     for (const replica of universe) {
       const own = dotsOf(a).filter((dot) => Context.isSameReplica(dot, replica))
-      const isBelow = replica.incarnation < (a.get(replica.node)?.floor ?? 0)
+      const isBelow = Context.isRetired(a, replica.incarnation)
       assert.strictEqual(
         Context.lastCounter(a, replica),
         isBelow ? undefined : Math.max(0, ...own.map(({ counter }) => counter))
@@ -84,14 +83,14 @@ describe("contexts", () => {
     const numbers = Array.from({ length: 500 }, (_, i) => i + 1).sort(() => random.nextDoubleUnsafe() - 0.5)
     let one = Context.empty
     for (const counter of numbers) one = Context.unite(one, Context.of([{ node: "a", incarnation: 1, counter }]))
-    assert.deepStrictEqual(one.get("a")!.runs.get(1), [1, 500])
+    assert.deepStrictEqual(one.nodes.get("a")!.get(1), [1, 500])
   })
 
   it("writes can have sequence numbers up to 2^53 - 1", () => {
     const last = { node: "a", incarnation: 1, counter: Context.maxCounter }
     const before = { ...last, counter: Context.maxCounter - 1 }
     const made = Context.unite(Context.of([last]), Context.of([before]))
-    assert.deepStrictEqual(made.get("a")!.runs.get(1), [Context.maxCounter - 1, Context.maxCounter])
+    assert.deepStrictEqual(made.nodes.get("a")!.get(1), [Context.maxCounter - 1, Context.maxCounter])
     assert.isTrue(Context.contains(made, last))
     assert.isFalse(Context.contains(made, { ...last, counter: Context.maxCounter - 2 }))
   })
