@@ -53,7 +53,7 @@
  *
  * **Size**
  *
- * In addition to its data, a state needs 10 to 20 bytes for each replica that has written to it.
+ * In addition to its data, a state needs 10 to 25 bytes for each replica that has written to it.
  * {@link Crdt.retire} frees this space, and `ReplicatedCrdt` calls it automatically. The size of an encoded state is
  * limited to {@link maxStateSize} bytes.
  *

@@ -60,10 +60,10 @@ export {
   SessionRequest,
   SessionResponse
 } from "./internal/reconciliation/messages.ts"
-export { packBatch, packEntry, packRecord, type VersionedValue } from "./internal/replication/encoding.ts"
+export { packBatch, packEntry, packMetadata, packRecord, type VersionedValue } from "./internal/replication/encoding.ts"
 export { summarySize, timeSize } from "./internal/replication/messages.ts"
 export { signBatch, signEntries } from "./internal/replication/signedWrites.ts"
-export { replicaId } from "./internal/replication/versionVector.ts"
+export { replicaId, VersionVector } from "./internal/replication/versionVector.ts"
 export { Proofs } from "./internal/security/proofs.ts"
 export { Signer } from "./internal/security/signer.ts"
 export {

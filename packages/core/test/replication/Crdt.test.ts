@@ -5,6 +5,7 @@ import { assert, describe, it } from "@effect/vitest"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import * as Crdt from "../../src/Crdt.ts"
+import { generator } from "../support/generator.ts"
 import { GCounter, LWWRegister, MVRegister, ORMap, ORSet, PNCounter, sequence } from "./throwing.ts"
 
 const started = 1_700_000_000_000
@@ -39,7 +40,7 @@ describe("deltas", () => {
       )
       return sizeOf(GCounter, GCounter.increment(state, { ...a, node: "node-500" }))
     }],
-    ["increments of a counter after 1000 changes", 32, () => {
+    ["increments of a counter after 1000 changes", 40, () => {
       const state = after(PNCounter, 1000, (state) => PNCounter.increment(state, a, 7))
       return sizeOf(PNCounter, PNCounter.decrement(state, a))
     }],
@@ -97,13 +98,13 @@ describe("deltas", () => {
 })
 
 describe("states", () => {
-  it("a state needs about 20 bytes per replica, even after many writes", () => {
+  it("a state needs about 25 bytes per replica, even after many writes", () => {
     const state = after(
       GCounter,
       1000,
       (state, i) => GCounter.increment(state, { node: `node-${i % 100}`, incarnation: started }, 1000)
     )
-    assert.isAtMost(sizeOf(GCounter, state), 100 * 24)
+    assert.isAtMost(sizeOf(GCounter, state), 100 * 28)
   })
 
   it("removed data leaves only its dots in the state", () => {
@@ -231,6 +232,30 @@ describe("retiring", () => {
     assert.strictEqual(counter.value(left), 1)
   })
 
+  it("never counts an increment twice, whichever replicas retire and whatever they know", () => {
+    for (let seed = 0; seed < 100; seed++) {
+      const random = generator(`retiring ${seed}`)
+      const states = [counter.empty, counter.empty, counter.empty]
+      // each increment is a power of 4, so one that is counted twice shows as a digit above 1
+      for (let i = 0; i < 24; i++) {
+        const change = (at: number, delta: (state: typeof counter.empty) => typeof counter.empty) => {
+          states[at] = counter.merge(states[at]!, delta(states[at]!))
+          assert.match(counter.value(states[at]).toString(4), /^[01]+$/)
+        }
+        const at = random.int(3)
+        change(at, (state) => counter.increment(state, { node: `n${at}`, incarnation: i >> 1 }, 4 ** i))
+        change(random.int(3), (state) => counter.retire(state, random.int((i >> 1) + 1)))
+        change(random.int(3), () => random.pick(states))
+      }
+    }
+  })
+
+  it("keeps the data of an older cluster that the retiring state has never met", () => {
+    const older = counter.increment(counter.empty, former, 100)
+    const newer = counter.increment(counter.empty, a)
+    assert.strictEqual(counter.value([older, newer, counter.retire(newer, started + 1)].reduce(counter.merge)), 101)
+  })
+
   it("`retire` returns an empty delta for an invalid incarnation", () => {
     const state = counter.increment(counter.empty, { node: "node-a", incarnation: 0 })
     for (const wrong of [-1, 0.5, Number.NaN, 2 ** 48]) {
@@ -264,7 +289,7 @@ describe("replicas", () => {
   it("a replica cannot write once it has run out of sequence numbers", () => {
     const full = Schema.decodeSync(counter.schema)(
       // in this state, `a` has made all writes up to number 2^53 - 1
-      Uint8Array.from([1, 1, 1, 0x61, 0, 1, 1, 1, 0, 0xfe, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x0f, 0])
+      Uint8Array.from([1, 0, 0, 1, 1, 0x61, 1, 1, 1, 0, 0xfe, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x0f, 0])
     )
     assert.throws(() => counter.increment(full, { node: "a", incarnation: 1 }), /has used all numbers/)
     assert.strictEqual(counter.value(counter.increment(full, a)), 1)

@@ -160,13 +160,25 @@ describe("decoding a state", () => {
     ["a sum of incarnations that is too high", [1, 0, 0, 1, "a", 2, 7, 1, 0, 0, max, 1, 0, 0, 0], /incarnations/],
     ["a seal that is too high", [1, 0, 1, 2 ** 48, ...digest, 0, 0, 0], /incarnations/],
     ["a retired incarnation that is too high", [1, 1, 2 ** 48, 0, ...digest, 0, 0, 0], /incarnations/],
-    ["writes of a retired incarnation", [1, 1, 0, 7, ...digest, 0, 1, "a", 1, 7, 1, 0, 1, 0], /incarnations that are not retired/],
-    ["a retired incarnation without data", [1, 1, 0, 7, ...digest, 0, 1, "a", 1, 7, 0, 0], /no incarnations without writes/],
+    [
+      "writes of a retired incarnation",
+      [1, 1, 0, 7, ...digest, 0, 1, "a", 1, 7, 1, 0, 1, 0],
+      /incarnations that are not retired/
+    ],
+    [
+      "a retired incarnation without data",
+      [1, 1, 0, 7, ...digest, 0, 1, "a", 1, 7, 0, 0],
+      /no incarnations without writes/
+    ],
     ["numbers of writes that are too high", [1, 0, 0, 1, "a", 1, 7, 1, 5, max - 2, 0], /numbers of writes/],
     ["a replica that is not in the table", [1, 0, 0, 1, "a", 1, 7, 1, 0, 1, 1, 1, 2, 5], /replicas of the table/],
     ["data of a write that the context lacks", [1, 0, 0, 1, "a", 1, 7, 1, 0, 1, 1, 0, 3, 5], /dots of the context/],
     ["a write with the number 0", [1, 0, 0, 1, "a", 1, 7, 1, 0, 1, 1, 0, 0, 5], /dots of the context/],
-    ["a write with the number 0 of a retired incarnation", [1, 1, 0, 7, ...digest, 0, 1, "a", 1, 7, 0, 1, 0, 0, 5], /dots of the context/],
+    [
+      "a write with the number 0 of a retired incarnation",
+      [1, 1, 0, 7, ...digest, 0, 1, "a", 1, 7, 0, 1, 0, 0, 5],
+      /dots of the context/
+    ],
     ["a write that occurs twice", [1, 0, 0, 1, "a", 1, 7, 1, 0, 1, 2, 0, 2, 5, 0, 2, 5], /dots in ascending order/],
     ["writes in another order", [1, 0, 0, 1, "a", 1, 7, 1, 0, 1, 2, 0, 2, 5, 0, 1, 5], /dots in ascending order/],
     ["a total of 0", [1, 0, 0, 1, "a", 1, 7, 1, 0, 1, 1, 0, 2, 0], /totals from 1 on/],
@@ -259,7 +271,15 @@ describe("decoding a state", () => {
   it("accepts very high totals, and limits their sum to the largest safe integer", () => {
     const nodes = ["a", "b", "c"]
     const huge = Schema.decodeSync(counter.schema)(
-      written(1, 0, 0, 3, ...nodes.flatMap((node) => [node, 1, 7, 1, 0, 0]), 3, ...[0, 1, 2].flatMap((i) => [i, 1, max]))
+      written(
+        1,
+        0,
+        0,
+        3,
+        ...nodes.flatMap((node) => [node, 1, 7, 1, 0, 0]),
+        3,
+        ...[0, 1, 2].flatMap((i) => [i, 1, max])
+      )
     )
     assert.strictEqual(counter.value(huge), max)
     const folded = counter.merge(huge, counter.retire(huge, 8))

@@ -200,7 +200,8 @@ const uniteNodes = (a: Context["nodes"], b: Context["nodes"]): Context["nodes"] 
 /** Returns the union of two sets, or `a` itself if `b` contains nothing new. */
 export const unite = (a: Context, b: Context): Context => {
   const retired = uniteRuns(a.retired, b.retired)
-  const nodesOf = (side: Context) => isSameRuns(side.retired, retired) ? side.nodes : withoutRetired(side.nodes, retired)
+  const nodesOf = (side: Context) =>
+    isSameRuns(side.retired, retired) ? side.nodes : withoutRetired(side.nodes, retired)
   const nodes = uniteNodes(nodesOf(a), nodesOf(b))
   const { digest } = (retiredBelow(a) - retiredBelow(b) || a.digest - b.digest) < 0 ? b : a
   return nodes === a.nodes && digest === a.digest ? a : { nodes, retired, digest }

@@ -119,7 +119,7 @@ export class Node {
   constructor(cluster: Cluster, index: number, incarnation: number, stored: Stored, previous?: ReplicaMachine) {
     this.cluster = cluster
     this.index = index
-    this.id = nameOf(index)
+    this.id = cluster.names[index] ?? nameOf(index)
     this.address = addressOf(index)
     this.incarnation = incarnation
     this.incarnations.add(incarnation)
@@ -361,6 +361,8 @@ export class Cluster {
   onCommitted: (node: Node, commit: Commit) => void = () => {}
   /** The offset of each node's wall clock, in milliseconds. */
   skews: Array<number> = []
+  /** Overrides the name of the next process of each node. */
+  readonly names: Array<string> = []
 
   constructor(count: number, options: ClusterOptions = {}) {
     this.options = options

@@ -1,0 +1,44 @@
+/** Deploys and partitions for a cluster of replica machines. */
+import type { Cluster, Node } from "./cluster.ts"
+
+/** Tells each running node which other nodes it can reach. */
+const updateMembers = (cluster: Cluster): void => {
+  for (const node of cluster.nodes) {
+    for (const other of cluster.nodes) {
+      if (other === node) continue
+      if (other.isRunning && !cluster.separates(node.index, other.index)) cluster.present(node, other)
+      else cluster.dead(node, other)
+    }
+  }
+}
+
+/** Separates some nodes from the others. An empty list heals the partition. */
+export const separate = (cluster: Cluster, side: ReadonlyArray<number>): void => {
+  cluster.separates = (from, to) => side.includes(from) !== side.includes(to)
+  updateMembers(cluster)
+}
+
+export const crash = (cluster: Cluster, index: number): void => {
+  cluster.crash(index)
+  updateMembers(cluster)
+}
+
+export interface Replacement {
+  readonly status?: "Left" | "Dead"
+  readonly keepsName?: boolean
+  readonly keepsStore?: boolean
+}
+
+/** Replaces the process of a node. By default, the old process leaves, and the new one has a new name and no data. */
+export const replace = (cluster: Cluster, index: number, options: Replacement = {}): Node => {
+  const { keepsName = false, keepsStore = false, status = "Left" } = options
+  const { address, id, incarnation } = cluster.nodes[index]!
+  cluster.crash(index)
+  for (const node of cluster.nodes) node.updateMember({ address, id, incarnation, status })
+  if (!keepsName) cluster.names[index] = `pod-${index}-${cluster.now}`
+  const node = cluster.restart(index, keepsStore)
+  updateMembers(cluster)
+  node.start()
+  node.open()
+  return node
+}
