@@ -131,6 +131,7 @@ export class ObservedWrites {
     this.#reported.set(peer, reported)
     const confirmed = new VersionVector()
     confirmed.raiseFloor(earlier(reported.floor, others.reduce((most, { floor }) => later(most, floor), zero)))
+    if (isOnlyPeer && !isAfter(reported.floor, now)) confirmed.raiseFloor(reported.floor)
     for (const row of reported.rows()) {
       const isBelieved = (isOnlyPeer || row.replica.node === peer) && !isAfter(row, now)
       const second = isBelieved ? row : others.reduce((most, other) => later(most, other.get(row.replica.key)), zero)
