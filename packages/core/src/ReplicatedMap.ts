@@ -216,8 +216,8 @@ export interface ReplicatedMap<K, V> {
 
   /**
    * Deletes a key on all nodes. The node writes a tombstone even if this node does not have the key, because another
-   * node may have it. The tombstone counts towards `maxKeys` until it is removed. Removal takes a few seconds, or a
-   * minute if a member is absent. A map with `writers` keeps its tombstones. Fails with the same errors as `set`.
+   * node may have it. Nodes remove the tombstone after about a minute, or earlier if the map is
+   * full. A map with `writers` keeps its tombstones. Fails with the same errors as `set`.
    */
   readonly delete: (key: K, options?: WriteOptions) => Effect.Effect<Version, GossipError>
 

@@ -71,9 +71,8 @@ export const Options = Schema.Struct({
    */
   maxClockSkew: duration(machineDefaults.maxClockSkew, { minimum: "1 millis", maximum: "1 hour" }),
   /**
-   * Time between two stability reports, 10 ms to 1 minute. While `awaitStable` waits or tombstones exist, each node
-   * reports which writes it has. With a shorter time, writes become stable sooner, but nodes send more messages.
-   * Default: 250 ms.
+   * Time after which `awaitStable` asks a member again, 10 ms to 1 minute. With a shorter time, a lost message causes
+   * less delay, but slow members get more requests. Default: 250 ms.
    */
   stabilityInterval: duration(machineDefaults.stabilityInterval, { minimum: "10 millis", maximum: "1 minute" }),
   /**

@@ -26,9 +26,6 @@ import * as Interceptor from "./Interceptor.ts"
  */
 const mostAhead = 50_000
 
-/** Maximum number of answers about the stability of writes. */
-const maxVerdicts = 8
-
 /**
  * Falsifies messages.
  *
@@ -77,16 +74,8 @@ export class Liar {
         return { ...message, request: this.#request(message.request) }
       case "ReconcileResponse":
         return { ...message, response: this.#response(message.response) }
-      case "StabilityReport": {
-        const { outOfOrder: _, refusing: __, ...report } = message
-        return { ...report, versions: this.#versions(message.versions), clock: this.#time() }
-      }
       case "StabilityAnswer":
-        return {
-          ...message,
-          stable: this.#time(),
-          ...(message.asked === undefined ? undefined : { asked: this.#verdicts() })
-        }
+        return { ...message, time: this.#time() }
       default:
         return message
     }
@@ -129,14 +118,6 @@ export class Liar {
       if (this.#chance(0.8)) versions.set(this.#time(), at)
     }
     return versions
-  }
-
-  #verdicts(): Uint8Array {
-    // each answer is a time, followed by an empty list of lagging members
-    const size = timeSize + 2
-    const verdicts = new Uint8Array(maxVerdicts * size)
-    for (let at = 0; at < verdicts.length; at += size) verdicts.set(this.#time(), at)
-    return verdicts
   }
 
   // ---------------------------------------------------------------------------

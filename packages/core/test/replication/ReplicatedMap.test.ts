@@ -832,7 +832,7 @@ describe("ReplicatedMap", () => {
         // delete a key and wait for garbage collection; after that, an older entry that a node lacks could be mistaken
         // for a deleted one
         yield* numbers(sim, "n0", (numbers) => numbers.delete(3))
-        yield* sim.advance("1 minute")
+        yield* sim.advance("70 seconds")
         assert.strictEqual(yield* gauge(sim, "n0", GossipMetrics.replicaTombstones), 0)
         yield* sim.crash("n1")
         const disk = yield* sim.disk("n1")
@@ -1074,7 +1074,7 @@ describe("ReplicatedMap", () => {
         assert.strictEqual(yield* gauge(sim, "n0", GossipMetrics.replicaTombstones), 1)
         assert.isAbove(yield* gauge(sim, "n0", GossipMetrics.replicaBytes), 10)
         yield* partition.heal
-        yield* sim.advance("1 minute")
+        yield* sim.advance("70 seconds")
         assert.strictEqual(yield* gauge(sim, "n0", GossipMetrics.replicaTombstones), 0)
         assert.strictEqual(sim.count("n0", GossipMetrics.replicaPurged), 1)
       }))

@@ -215,27 +215,12 @@ export const replicationMessage: Arbitrary.Arbitrary<Message.Message> = oneOf<Me
   ),
   struct("SessionClosed", state),
   struct("CollectionNotReady", {}),
-  struct("StabilityReport", {
-    collection: name,
-    memberIncarnation: incarnation,
-    number: uint32,
-    versions: some,
-    clock: time
-  }, {
-    incarnation,
-    outOfOrder: time,
-    interested: yes,
-    refusing: yes,
-    asked: some,
-    dead: some,
-    partial: yes
-  }),
   struct(
     "StabilityAnswer",
-    { collection: name, incarnation, number: uint32, members: time },
-    { stable: time, asked: some, again: yes }
+    { collection: name, replica: time, time, incarnation },
+    { lag: Arbitrary.Constant("NotHeld" as const) }
   ),
-  struct("StabilityRequest", { collection: name })
+  struct("StabilityRequest", { collection: name, replica: time, time })
 ])
 
 const nonce = bytes(Arbitrary.Constant(16))

@@ -79,7 +79,6 @@ describe("Message", () => {
         "SessionOpen",
         "SessionOpened",
         "StabilityAnswer",
-        "StabilityReport",
         "StabilityRequest",
         "Suspect",
         "SyncRequest",

@@ -23,7 +23,7 @@ const maxSessions = 8
 /** Number of peers to which a node sends a summary after a clock correction. */
 const defaultGreeted = 4
 
-/** Maximum number of entries in `#pauses`, and in `#equalPairs`. */
+/** Maximum number of entries in each table of collections and peers. */
 const maxPairs = 1024
 
 /**
@@ -63,6 +63,8 @@ export class AntiEntropy {
    * changes.
    */
   readonly #equalPairs = new RecentMap<string, { readonly own: number; readonly theirs: number }>(maxPairs)
+  /** The time at which this node has last ended a session of its own, by collection and peer. */
+  readonly #endedAt = new RecentMap<string, number>(maxPairs)
   #rotation = 0
 
   constructor(context: ReplicaContext, collections: ReadonlyMap<string, ReplicatedCollection>) {
@@ -139,6 +141,8 @@ export class AntiEntropy {
       if (collection === undefined) continue
       // compare each collection only once, because an attacker can list it many times in one summary
       byHash.delete(collection.nameHash)
+      // the peer may have just removed old tombstones
+      collection.tombstones.sweep()
       const own = summaryOf(collection)
       const hasSameEntries = own.subarray(0, summarySize - 4).every((byte, index) => byte === theirs[index])
       if (hasSameEntries) {
@@ -156,6 +160,11 @@ export class AntiEntropy {
     // also answer a peer with a wrong clock, so that it can notice the difference
     const isClockWrong = collections.length > 0 && isClockDifferent
     if (offered.length > 0 || isClockWrong) this.#context.node.send(peer.address, this.#summary(offered))
+  }
+
+  /** Compares differing version vectors again, because a new member can confirm only claims that come after it. */
+  onAlive(): void {
+    this.#equalPairs.clear()
   }
 
   /** Sends a summary to some peers, because they may now accept entries that they refused before. */
@@ -179,6 +188,16 @@ export class AntiEntropy {
   }
 
   /**
+   * Opens a session because a peer's session shows that this node is behind, at most once per interval. Two nodes can
+   * each be behind the other until a third member confirms their claims. They must not take turns without a pause.
+   */
+  openInReturn(collection: ReplicatedCollection, peer: Member): void {
+    const { now, settings: { antiEntropyInterval } } = this.#context
+    const endedAt = this.#endedAt.get(pairOf(collection, peer.id)) ?? -Infinity
+    if (now - endedAt >= antiEntropyInterval) this.open(collection, peer)
+  }
+
+  /**
    * Returns whether this node is loading a collection from a peer for the first time. Meanwhile, the node must not open
    * a second session, which would transfer the same entries again.
    */
@@ -189,10 +208,12 @@ export class AntiEntropy {
 
   #request(session: Session, message: Message): void {
     this.#context.node.request(session.member.address, message, (response) => {
+      if (response !== undefined) this.#context.members.hear(session.peer)
       const isOpen = this.#collections.get(session.collection.name) === session.collection
       const next = isOpen ? session.receive(response) : undefined
       if (next !== undefined && next._tag !== "Ended" && next._tag !== "Broken") return this.#request(session, next)
       this.#sessions.delete(session)
+      this.#endedAt.set(pairOf(session.collection, session.peer), this.#context.now)
       if (next?._tag === "Ended") this.#ended(session, next)
     })
   }

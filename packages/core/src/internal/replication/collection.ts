@@ -79,6 +79,7 @@ export class ReplicatedCollection {
   replica: ReplicaId
   /** Number of entries from peers that this node has refused. */
   refused = 0
+  refusedAt = -Infinity
   /** The entry that was changed last. */
   lastChanged: StoredEntry | undefined
   readonly #context: ReplicaContext
@@ -140,13 +141,6 @@ export class ReplicatedCollection {
   read(key: Uint8Array): Entry | undefined {
     const entry = this.entries.get(idOf(key))
     return entry === undefined ? undefined : entryOf(entry)
-  }
-
-  /** Returns a time that precedes every write that this node has yet to make or report. */
-  clock(): Time {
-    return this.persistence?.isBehind === true
-      ? timeOf(this.writes.committed.get(this.replica.key))
-      : this.#context.clock.tick()
   }
 
   /** Returns the changes since the last call. */
@@ -253,7 +247,6 @@ export class ReplicatedCollection {
     if (this.tombstones.isDoubtful(key, value, from)) return this.tombstones.postpone()
     const received = this.#receiveValue(key, value, from)
     if (received === "Deleted") return this.tombstones.offered(key, value, from)
-    if (received !== "Refused" && received !== "Postponed") this.writes.recordOutOfOrder(value.replica, value)
     return received
   }
 
@@ -406,7 +399,6 @@ export class ReplicatedCollection {
     const entry = unpackRecord(record, this.writes.observed, base)
     if (entry === undefined) return false
     clock.follow(entry)
-    this.writes.recordOutOfOrder(entry.replica, entry)
     const { lifetime } = entry
     const settled = lifetime === undefined || this.persistence === undefined
       ? lifetime
@@ -451,6 +443,7 @@ export class ReplicatedCollection {
   // ---------------------------------------------------------------------------
 
   #refuse(reason: Refusal, node: string, ahead = 0): "Refused" {
+    this.refusedAt = this.#context.now
     this.refused = (this.refused + 1) >>> 0
     this.#context.refuse(this.name, reason, node, ahead)
     return "Refused"
@@ -491,7 +484,7 @@ export class ReplicatedCollection {
   adopt(peer: string, versions: VersionVector, watermark: Time): void {
     const { clock, members } = this.#context
     const now = atMillis(clock.now)
-    const confirmed = this.writes.confirm(peer, versions, now, members.isOnlyPeer(peer))
+    const confirmed = this.writes.confirm(peer, versions, now, members)
     const last = this.writes.observed.get(this.replica.key)
     const row = confirmed.get(this.replica.key)
     // another process has written under the id of this replica, so this node continues as a new replica
@@ -549,12 +542,8 @@ export class ReplicatedCollection {
       const entry = this.#admit(key, { ...time, replica, value, lifetime, proof: batch.proofs?.[index] })
       if (entry === undefined || this.#receiveWrite(key, entry) === "Refused") isWhole = false
       else if (isWhole) upTo = time
-      else this.writes.recordOutOfOrder(replica, time)
     }
     this.writes.record(replica, batch.previous, upTo)
-    if (!isAfter(upTo, batch.previous)) return
-    this.writes.recordOutOfOrder(replica, batch.writes[0]!.time)
-    this.writes.recordOutOfOrder(replica, upTo)
   }
 
   #readBatch(bytes: Uint8Array, origin: string): VerifiedBatch | undefined {

@@ -23,7 +23,7 @@ export interface Options extends Settings {
   readonly onEvent: (event: ReplicaEvent) => void
 }
 
-/** Age in milliseconds at which a tombstone is removed, even if some members may not have received it. */
+/** Age in milliseconds at which a tombstone is removed. */
 const maxTombstoneAge = 60_000
 
 /** Maximum number of different refusals that the node reports after a step. */
@@ -46,7 +46,7 @@ export class ReplicaContext {
   ) {
     this.node = node
     this.settings = { ...options, maxTombstoneAge: Math.min(maxTombstoneAge, options.retention) }
-    this.members = new Members(node.id, options.incarnation, kept?.members)
+    this.members = new Members(options.incarnation, kept?.members)
     this.clock = new ReplicaClock(node, this.members, options.maxClockSkew, kept?.clock ?? zero)
     this.selector = options.selector(node)
     this.proofs = options.proofs

@@ -12,7 +12,7 @@ import type { OpenOptions, OpenResult } from "./model.ts"
 import { OpenCollection } from "./openCollection.ts"
 import { Responder } from "./responder.ts"
 import { chunkLimit } from "./session.ts"
-import { reportNotOpen } from "./stability.ts"
+import { receiveStability } from "./stability.ts"
 import { atMillis, later, type Time } from "./timestamp.ts"
 
 /**
@@ -65,7 +65,6 @@ export class ReplicaMachine implements Machine<Message> {
   #intervalTimer: Timer | undefined
   #lastIntervalAt = -Infinity
   #lastStepAt = -Infinity
-  #isAwaitingStability = false
   #hasSettledClock = false
   /** The clock difference that was reported in the last `ClockSkewed` event. */
   #reportedAhead = 0
@@ -82,7 +81,10 @@ export class ReplicaMachine implements Machine<Message> {
     this.#handles = new Map(kept?.handles)
     for (const handle of this.#handles.values()) handle.detach(previous !== undefined)
     this.#antiEntropy = new AntiEntropy(this.#context, this.#collections)
-    this.#responder = new Responder(this.#context, (collection, peer) => this.#antiEntropy.open(collection, peer))
+    this.#responder = new Responder(
+      this.#context,
+      (collection, peer) => this.#antiEntropy.openInReturn(collection, peer)
+    )
   }
 
   get kept(): Kept {
@@ -203,24 +205,14 @@ export class ReplicaMachine implements Machine<Message> {
   onStepEnd(): void {
     this.#lastStepAt = this.#context.now
     for (const open of this.#open.values()) open.flush()
-    if (!this.#isAwaitingStability) this.#awaitStability()
-  }
-
-  /** Runs the stability protocol once per interval, as long as a collection needs it. */
-  #awaitStability(): void {
-    const open = [...this.#open.values()]
-    this.#isAwaitingStability = open.some(({ stability }) => stability.isInterested)
-    if (!this.#isAwaitingStability) return
-    this.#context.node.setTimer(this.#context.settings.stabilityInterval, () => {
-      this.#isAwaitingStability = false
-      for (const { stability } of this.#open.values()) stability.tick()
-    })
   }
 
   onMember(change: MemberChange): void {
     const { members, node, now, settings: { retention } } = this.#context
     const result = members.update(change, now)
     members.removeDead(now - retention)
+    for (const { stability } of this.#open.values()) stability.onMember(change.id)
+    if (change.status === "Alive") this.#antiEntropy.onAlive()
     // Contact the first few members, because their answers show whether the local clock is correct. Also contact a
     // returning member, because it may have missed writes.
     if (result === "Returned" || result === "New" && node.members.size <= greetedAtFirst) {
@@ -244,32 +236,20 @@ export class ReplicaMachine implements Machine<Message> {
   // ---------------------------------------------------------------------------
 
   #memberOf({ member }: Sender): Member {
+    this.#context.members.hear(member!.id)
     return this.#context.members.get(member!.id)!
   }
 
   receive(sender: Sender, message: Message): void {
     const member = this.#memberOf(sender)
-    const { node } = this.#context
     switch (message._tag) {
       case "ReplicaSummary": {
         this.#antiEntropy.receive(message, member)
         return this.#settleClock()
       }
-      case "StabilityReport": {
-        const answer = this.#receiveReport(member, message)
-        if (answer !== undefined) node.send(member.address, answer)
-        return
-      }
-      case "StabilityRequest": {
-        const open = this.#open.get(message.collection)
-        if (open === undefined) node.send(member.address, reportNotOpen(message.collection, this.#context))
-        else open.stability.report(member)
-        return
-      }
-      case "StabilityAnswer": {
-        this.#open.get(message.collection)?.stability.receiveAnswer(member, message)
-        return
-      }
+      case "StabilityRequest":
+      case "StabilityAnswer":
+        return receiveStability(this.#context, this.#open.get(message.collection)?.stability, member, message)
       // all other messages are only valid over a connection
       default:
         return this.#context.drop("Unexpected")
@@ -289,21 +269,9 @@ export class ReplicaMachine implements Machine<Message> {
           ? this.#responder.respond(collection, message, member, chunkLimit(this.#context))
           : { _tag: "CollectionNotReady" }
       }
-      case "StabilityReport": {
-        return this.#receiveReport(member, message)
-      }
       default:
         return undefined
     }
-  }
-
-  #receiveReport(
-    member: Member,
-    report: Extract<Message, { readonly _tag: "StabilityReport" }>
-  ): Message | undefined {
-    const open = this.#open.get(report.collection)
-    if (open !== undefined) return open.stability.receiveReport(member, report)
-    return report.incarnation === undefined ? undefined : reportNotOpen(report.collection, this.#context)
   }
 
   // ---------------------------------------------------------------------------

@@ -85,6 +85,10 @@ export class MemberClocks {
 
   /** Records the clock of a member. */
   receive(member: string, clock: number, isTentative: boolean): void {
+    // a member with a wrong clock must not count twice if it restarts under a new name
+    for (const [id, other] of this.#isNear(clock, this.latest) ? [] : this.#heard) {
+      if (!this.#isNear(other.clock, this.latest) && !this.#members.areIndependent(id, member)) this.#heard.delete(id)
+    }
     this.#heard.set(member, { clock, isTentative })
   }
 
@@ -144,13 +148,9 @@ export class MemberClocks {
 
   #updateMembers(): void {
     this.#memberChanges = this.#members.changes
-    let live = 0
-    for (const { deadSince } of this.#members.all) if (deadSince === undefined) live++
-    this.#needed = Math.min(quorum, Math.floor(live / 2) + 1)
-    for (const id of this.#heard.keys()) {
-      const member = this.#members.get(id)
-      if (member === undefined || member.deadSince !== undefined) this.#heard.delete(id)
-    }
+    const { live } = this.#members
+    this.#needed = Math.min(quorum, Math.floor(live.size / 2) + 1)
+    for (const id of this.#heard.keys()) if (!live.has(id)) this.#heard.delete(id)
   }
 }
 

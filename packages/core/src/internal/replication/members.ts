@@ -3,8 +3,6 @@
  * `ProtocolContext.members` contains only live members.
  */
 import type { Address } from "../../Address.ts"
-import { Writer } from "../base/bytes.ts"
-import { fnv1a, mix } from "../base/hash.ts"
 import type { MemberChange } from "../base/protocol.ts"
 
 /** A member other than this node. */
@@ -16,101 +14,100 @@ export interface Member {
   readonly deadSince: number | undefined
 }
 
+/** The times of a live member are values of {@link Members.changes}. */
+interface LiveMember extends Member {
+  /** The time at which this node has learned of the member's incarnation. */
+  readonly knownAt: number
+  /** The time of the member's last message. */
+  heardAt: number
+}
+
 export class Members {
-  readonly #self: string
   readonly #ownIncarnation: () => number
-  readonly #members = new Map<string, Member>()
+  readonly #live = new Map<string, LiveMember>()
+  /** The dead members, in the order of their deaths. */
+  readonly #dead: Map<string, Member>
   /** The number of changes so far. */
   changes = 0
-  #version = 0
-  #lastIncarnation = -1
-  #hash: { readonly version: number; readonly bytes: Uint8Array } | undefined
 
   /** @param ownIncarnation returns this node's incarnation in the membership protocol */
-  constructor(self: string, ownIncarnation: () => number, former?: Members) {
-    this.#self = self
+  constructor(ownIncarnation: () => number, former?: Members) {
     this.#ownIncarnation = ownIncarnation
     // copy only the dead members, because the node tells the restarted state machine about the live ones
-    for (const member of former?.all ?? []) if (member.deadSince !== undefined) this.#members.set(member.id, member)
+    this.#dead = new Map(former && former.#dead)
   }
 
   get incarnation(): number {
     return this.#ownIncarnation()
   }
 
-  /** A number that changes when a member changes, and when this node's incarnation changes. */
-  get version(): number {
-    if (this.incarnation !== this.#lastIncarnation) {
-      this.#lastIncarnation = this.incarnation
-      this.#version++
-    }
-    return this.#version
+  /** The number of live and dead members. */
+  get size(): number {
+    return this.#live.size + this.#dead.size
+  }
+
+  get live(): ReadonlyMap<string, Member> {
+    return this.#live
   }
 
   get all(): Iterable<Member> {
-    return this.#members.values()
+    return this.#all()
+  }
+
+  *#all(): Iterable<Member> {
+    yield* this.#live.values()
+    yield* this.#dead.values()
   }
 
   get(id: string): Member | undefined {
-    return this.#members.get(id)
+    return this.#live.get(id) ?? this.#dead.get(id)
   }
 
   /** Returns whether this node and the given peer are the only members. Dead members count as members. */
   isOnlyPeer(id: string): boolean {
-    return this.#members.size === 1 && this.#members.has(id) || this.#members.size === 0
+    return this.size === (this.get(id) === undefined ? 0 : 1)
+  }
+
+  /** Records that a message of a member has arrived. */
+  hear(id: string): void {
+    const member = this.#live.get(id)
+    if (member !== undefined) member.heardAt = this.changes
+  }
+
+  /**
+   * Returns whether two members can confirm each other's claims. Two names are not enough, because a faulty member can
+   * restart under a new name. After a crash, its former name even stays live for some time. So each member must have
+   * sent a message after the other one has appeared.
+   */
+  areIndependent(first: string, second: string): boolean {
+    const a = this.#live.get(first)
+    const b = this.#live.get(second)
+    return a !== undefined && b !== undefined && a !== b && a.heardAt >= b.knownAt && b.heardAt >= a.knownAt
   }
 
   /** Records a change to a member. Returns `New` for a new member, and `Returned` for a member that was dead. */
   update({ address, id, incarnation, status }: MemberChange, now: number): "New" | "Returned" | undefined {
-    const former = this.#members.get(id)
-    if (status === "Alive") {
-      this.#set({ id, address, incarnation, deadSince: undefined })
-      return former === undefined ? "New" : former.deadSince !== undefined ? "Returned" : undefined
-    }
-    if (status === "Left") this.#delete(id)
     // keep a dead member until the retention period ends, even if the membership protocol has already removed it
-    else if (status === "Dead" && former?.deadSince === undefined) {
-      this.#set({ id, address, incarnation, deadSince: now })
+    if (status === "Forgotten" || status === "Dead" && this.#dead.has(id)) return undefined
+    this.changes++
+    const wasDead = this.#dead.delete(id)
+    if (status === "Alive") {
+      const former = this.#live.get(id)
+      const knownAt = former?.incarnation === incarnation ? former.knownAt : this.changes
+      this.#live.set(id, { id, address, incarnation, deadSince: undefined, knownAt, heardAt: former?.heardAt ?? 0 })
+      return wasDead ? "Returned" : former === undefined ? "New" : undefined
     }
+    this.#live.delete(id)
+    if (status === "Dead") this.#dead.set(id, { id, address, incarnation, deadSince: now })
     return undefined
   }
 
   /** Removes members that died before a time. */
   removeDead(before: number): void {
-    for (const { deadSince, id } of this.#members.values()) {
-      if (deadSince !== undefined && deadSince < before) this.#delete(id)
+    for (const { deadSince, id } of this.#dead.values()) {
+      if (deadSince! >= before) return
+      this.#dead.delete(id)
+      this.changes++
     }
-  }
-
-  #set(member: Member): void {
-    this.#members.set(member.id, member)
-    this.#changed()
-  }
-
-  #delete(id: string): void {
-    if (this.#members.delete(id)) this.#changed()
-  }
-
-  #changed(): void {
-    this.changes++
-    this.#version++
-  }
-
-  /** Hash of the live members, this node included. Two nodes with equal hashes know the same live members. */
-  get hash(): Uint8Array {
-    const { version } = this
-    if (this.#hash?.version === version) return this.#hash.bytes
-    let high = 0
-    let low = 0
-    const add = (id: string, incarnation: number) => {
-      const hash = mix(fnv1a(id), incarnation)
-      high = (high + hash) >>> 0
-      low = (low + mix(hash, 1)) >>> 0
-    }
-    add(this.#self, this.incarnation)
-    for (const { deadSince, id, incarnation } of this.all) if (deadSince === undefined) add(id, incarnation)
-    const bytes = new Writer(8).uint32(high).uint32(low).done()
-    this.#hash = { version, bytes }
-    return bytes
   }
 }

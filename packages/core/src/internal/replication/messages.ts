@@ -7,7 +7,7 @@
  */
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
-import { ClusterName, Incarnation, Uint32 } from "../base/fields.ts"
+import { ClusterName, Incarnation, maxNodeIdSize, NodeId, Uint32 } from "../base/fields.ts"
 import { SessionRequest, SessionResponse } from "../reconciliation/messages.ts"
 
 // -----------------------------------------------------------------------------
@@ -124,61 +124,31 @@ export const CollectionNotReady = Schema.TaggedStruct("CollectionNotReady", {})
 // stability
 // -----------------------------------------------------------------------------
 
-/** Tells a stability tracker which writes the sender has. */
-export const StabilityReport = Schema.TaggedStruct("StabilityReport", {
-  collection: CollectionName.pipe(fieldId(1)),
-  /** The sender's incarnation in the membership protocol. */
-  memberIncarnation: Incarnation.pipe(fieldId(2)),
-  /** The incarnation of the sender's replica. Absent if the sender has not opened the collection. */
-  incarnation: Schema.optionalKey(Incarnation).pipe(fieldId(3)),
-  /** The sequence number of the report. */
-  number: Uint32.pipe(fieldId(4)),
-  /** The sender's version vector, or only the changes since the last report that was answered. See `partial`. */
-  versions: Versions.pipe(fieldId(5)),
-  /** All future writes by the sender will have a timestamp later than this one. */
-  clock: Time.pipe(fieldId(6)),
-  /**
-   * The timestamp of the earliest write that the sender has received out of order, that is, ahead of an older write
-   * from the same replica.
-   */
-  outOfOrder: Schema.optionalKey(Time).pipe(fieldId(7)),
-  /** Whether the sender needs the answer, because it has tombstones or is waiting for a write to become stable. */
-  interested: Schema.optionalKey(Schema.Boolean).pipe(fieldId(8)),
-  /** Whether the sender has refused entries since its last report. */
-  refusing: Schema.optionalKey(Schema.Boolean).pipe(fieldId(9)),
-  /** The sender is waiting for these writes to become stable. */
-  asked: Schema.optionalKey(Versions).pipe(fieldId(10)),
-  /** Names of dead members that may return. Each name is prefixed with its length. */
-  dead: Schema.optionalKey(Schema.Uint8Array).pipe(fieldId(11)),
-  /** Whether `versions` contains only changes. */
-  partial: Schema.optionalKey(Schema.Boolean).pipe(fieldId(13))
-})
+/** An encoded replica id: a name with its length, and an incarnation. */
+const ReplicaId = Schema.Uint8Array.check(
+  Schema.makeFilter((bytes: Uint8Array) => bytes.length <= maxNodeIdSize + 16 || "the id of a replica")
+)
 
-/** Answers {@link StabilityReport}. */
+const stabilityFields = {
+  collection: CollectionName.pipe(fieldId(1)),
+  replica: ReplicaId.pipe(fieldId(2)),
+  time: Time.pipe(fieldId(3)),
+  /** Asks the receiver to relay the message to this member. */
+  to: Schema.optionalKey(NodeId).pipe(fieldId(6)),
+  /** The member whose message the sender relays. */
+  from: Schema.optionalKey(NodeId).pipe(fieldId(7))
+}
+
+/** Asks a member to answer as soon as it has stored all writes of a replica up to a time. */
+export const StabilityRequest = Schema.TaggedStruct("StabilityRequest", stabilityFields)
+
+/** Answers {@link StabilityRequest}: the member has stored all writes of the replica up to `time`. */
 export const StabilityAnswer = Schema.TaggedStruct("StabilityAnswer", {
-  collection: CollectionName.pipe(fieldId(1)),
-  /** The incarnation of the tracker's own replica. */
-  incarnation: Incarnation.pipe(fieldId(2)),
-  /** The sequence number of the report that this message answers. */
-  number: Uint32.pipe(fieldId(3)),
-  /** Hash of the live members that the tracker knows, with their incarnations. */
-  members: Schema.Uint8Array.check(
-    Schema.makeFilter((bytes: Uint8Array) => bytes.length === 8 || "a hash of 8 bytes")
-  ).pipe(fieldId(4)),
-  /** The time up to which all members have all writes. */
-  stable: Schema.optionalKey(Time).pipe(fieldId(5)),
-  /**
-   * One result for each write that the report lists in `asked`. A result gives the time up to which all members have
-   * the writes from that write's replica. It also lists the lagging members.
-   */
-  asked: Schema.optionalKey(Schema.Uint8Array).pipe(fieldId(6)),
-  /** Whether the tracker could not use a partial report, and needs the whole version vector. */
-  again: Schema.optionalKey(Schema.Boolean).pipe(fieldId(8))
-})
-
-/** Asks a member for a {@link StabilityReport}. */
-export const StabilityRequest = Schema.TaggedStruct("StabilityRequest", {
-  collection: CollectionName.pipe(fieldId(1))
+  ...stabilityFields,
+  /** The member's incarnation in the membership protocol. */
+  incarnation: Incarnation.pipe(fieldId(4)),
+  /** The reason why later writes may not arrive. */
+  lag: Schema.optionalKey(Schema.Literals(["NotHeld", "Refusing"])).pipe(fieldId(5))
 })
 
 /** The union of all messages in this module. */
@@ -191,7 +161,6 @@ export const Message = Schema.Union([
   SessionClose,
   SessionClosed,
   CollectionNotReady,
-  StabilityReport,
   StabilityAnswer,
   StabilityRequest
 ])

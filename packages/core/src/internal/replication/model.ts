@@ -258,7 +258,7 @@ export type ReplicaEvent =
      */
     readonly ahead: number
   }
-  /** This node has removed tombstones, because all members have them. */
+  /** This node has removed tombstones, because they are old or the map is full. */
   | { readonly _tag: "TombstonesCollected"; readonly collection: string; readonly count: number }
 
 // -----------------------------------------------------------------------------

@@ -16,8 +16,9 @@
  * stored, so that it is still true after a crash.
  */
 import { RecentMap } from "../base/recentMap.ts"
+import type { Members } from "./members.ts"
 import { earlier, isAfter, later, type Time, timeOf, zero } from "./timestamp.ts"
-import { type Dot, maxReplicas, type ReplicaId, VersionVector } from "./versionVector.ts"
+import { type Dot, type ReplicaId, VersionVector } from "./versionVector.ts"
 
 /**
  * Maximum number of out-of-order rumors that are remembered per replica. `maxWaiting` is the limit for all replicas
@@ -34,21 +35,12 @@ interface Range {
   readonly to: Time
 }
 
-interface OutOfOrder {
-  min: Time
-  max: Time
-}
-
 export class ObservedWrites {
   observed = new VersionVector()
   committed: VersionVector = this.observed
   /** Rumors that have arrived out of order. */
   readonly #waiting = new Map<string, Array<Range>>()
   #waitingSize = 0
-  /** For each replica, the first and the last write that this node has received out of order. */
-  readonly #outOfOrder = new Map<string, OutOfOrder>()
-  /** Whether there were more than `maxReplicas` replicas with out-of-order writes. */
-  #hasGaps = false
   /** The version vectors that peers have reported most recently. */
   readonly #reported = new RecentMap<string, VersionVector>(maxReported)
 
@@ -86,34 +78,6 @@ export class ObservedWrites {
     this.#waitingSize++
   }
 
-  /** Records that this node has a write, although it may lack earlier writes of the same replica. */
-  recordOutOfOrder(replica: ReplicaId, time: Time): void {
-    if (this.observed.covers(replica.key, time)) return
-    const range = this.#outOfOrder.get(replica.key)
-    if (range === undefined) {
-      if (this.#outOfOrder.size >= maxReplicas) this.#hasGaps = true
-      else this.#outOfOrder.set(replica.key, { min: timeOf(time), max: timeOf(time) })
-      return
-    }
-    if (isAfter(range.min, time)) range.min = timeOf(time)
-    if (isAfter(time, range.max)) range.max = timeOf(time)
-  }
-
-  /**
-   * Returns the time of the earliest write that this node has received out of order.
-   *
-   * @param oldest ignores writes before this time, because the nodes that had the missing writes may no longer exist
-   */
-  outOfOrder(oldest: Time): Time | undefined {
-    if (this.#hasGaps) return zero
-    let earliest: Time | undefined
-    for (const [key, { max, min }] of this.#outOfOrder) {
-      if (this.observed.covers(key, max) || isAfter(oldest, max)) this.#outOfOrder.delete(key)
-      else if (earliest === undefined || isAfter(earliest, min)) earliest = min
-    }
-    return earliest
-  }
-
   /**
    * Returns the part of a peer's version vector that this node can trust. Call it after a session in which this node
    * has accepted all of the peer's entries.
@@ -122,12 +86,11 @@ export class ObservedWrites {
    * has reported the same time or a later one. As an exception, a member is trusted about its own writes, because a
    * false report would harm only that member. The exception does not cover times in the future.
    *
-   * @param isOnlyPeer whether the cluster has no third member. The node then trusts its peer, except times in the
-   *   future
+   * If the cluster has no third member, the node trusts its peer, except times in the future.
    */
-  confirm(peer: string, reported: VersionVector, now: Time, isOnlyPeer: boolean): VersionVector {
-    this.#reported.delete(peer)
-    const others = [...this.#reported.values()]
+  confirm(peer: string, reported: VersionVector, now: Time, members: Members): VersionVector {
+    const isOnlyPeer = members.isOnlyPeer(peer)
+    const others = [...this.#reported].flatMap(([id, versions]) => members.areIndependent(id, peer) ? [versions] : [])
     this.#reported.set(peer, reported)
     const confirmed = new VersionVector()
     confirmed.raiseFloor(earlier(reported.floor, others.reduce((most, { floor }) => later(most, floor), zero)))

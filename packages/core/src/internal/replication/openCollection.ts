@@ -56,7 +56,6 @@ export class OpenCollection {
   /** Whether a timer for the next rumor is set. New writes wait for this timer. */
   #isBatching = false
   #storedHash = 0
-  #tombstones = 0
   /** The time at which the expiry timer will fire. */
   #expiryAt = Infinity
 
@@ -174,6 +173,7 @@ export class OpenCollection {
 
   close(): void {
     this.#isClosed = true
+    this.stability.close()
     this.collection.publishBatch()
     this.collection.persistence?.fail({ _tag: "NotOpen" })
   }
@@ -351,9 +351,7 @@ export class OpenCollection {
     }
     // the step itself may have deleted a key again, and this write must be published as well
     if (!this.#isBatching && !collection.batch.isEmpty) this.#publish()
-    const { size } = entries.tombstones
-    if (size > this.#tombstones) this.stability.hasten()
-    this.#tombstones = size
+    this.stability.flush()
     if (persistence === undefined) return
     if (writes.observed.hash !== this.#storedHash) persistence.noteMetadata()
     if (!persistence.isDue) return

@@ -162,7 +162,9 @@ export class WriteVerifier {
     if (startedAt === undefined || member?.deadSince !== undefined || millis < startedAt) return undefined
     if (millis > startedAt + settings.maxClockSkew) return "Forged"
     const id = `${replica.node} ${publicKeyOf(proof)}`
-    const isConfirmed = (this.#witnesses.get(id) ?? peer) !== peer || peer === replica.node || members.isOnlyPeer(peer)
+    const witness = this.#witnesses.get(id) ?? peer
+    const isConfirmed = witness === true || members.areIndependent(witness, peer) || peer === replica.node ||
+      members.isOnlyPeer(peer)
     this.#witnesses.set(id, isConfirmed || peer)
     return isConfirmed ? undefined : "Postponed"
   }

@@ -21,11 +21,9 @@
  *    probably deleted. This node then waits for some time, so that the other two members can find out whether it was
  *    deleted ({@link TombstoneCollector.isDoubtful}).
  *
- * **When tombstones are removed.** Normally a node removes a tombstone when all members have the tombstone and all
- * earlier writes (`stabilityTracker.ts`). After that, no member can send the deleted entry any more. A member that is
- * dead or does not answer delays the removal by at most `maxTombstoneAge`. A full map removes tombstones without
- * waiting. Because of the rules above, an early removal is safe on one condition: V must cover the writes that the
- * tombstone has replaced ({@link TombstoneCollector.isSettled}).
+ * **When tombstones are removed.** A node removes a tombstone at the age of `maxTombstoneAge`, or earlier if the map is
+ * full. It asks no other member. Because of the rules above, the removal is safe on one condition: V must cover the
+ * writes that the tombstone has replaced ({@link TombstoneCollector.isSettled}).
  *
  * **Why a single member cannot delete entries by false reports.** This node uses V to decide which entries it reports
  * as deleted. V advances only when this node receives writes, or when a second member confirms a peer's version vector
@@ -111,7 +109,7 @@ export class TombstoneCollector {
   /** The times of the tombstones that this node has removed most recently, indexed by entry key. */
   readonly #tombstones = new RecentMap<string, Time>(maxCollected)
   #foundNothingAt = -Infinity
-  #sweptAt = -Infinity
+  #sweptCutoff = -Infinity
   /** Number of entries dropped in this step, grouped by the member whose report caused the drop. */
   #drops = new Map<string, number>()
 
@@ -201,8 +199,11 @@ export class TombstoneCollector {
 
   /** Handles a report that one of this node's entries was deleted. `from` is the member that has sent the report. */
   reported(entry: StoredEntry, from: string): "Postponed" | "Known" {
-    if (entry.details.deletedBy === undefined) entry.setDetails({ deletedBy: from })
-    if (entry.details.deletedBy === from && !this.#context.members.isOnlyPeer(from)) return this.postpone()
+    const { members } = this.#context
+    if (!members.areIndependent(entry.details.deletedBy ?? from, from) && !members.isOnlyPeer(from)) {
+      entry.setDetails({ deletedBy: from })
+      return this.postpone()
+    }
     this.#drop(entry, from)
     return "Known"
   }
@@ -341,16 +342,31 @@ export class TombstoneCollector {
 
   /**
    * Removes old tombstones, as well as dropped entries whose retention period has ended. Checking all tombstones is
-   * expensive, so the function does nothing if it ran recently.
+   * expensive, so the function does nothing until the cutoff moves.
    */
   sweep(): void {
-    const { clock, now, settings: { maxTombstoneAge } } = this.#context
-    if (now - this.#sweptAt < maxTombstoneAge / 8) return
-    this.#sweptAt = now
+    const { now, settings: { maxTombstoneAge } } = this.#context
+    const cutoff = this.cutoff()
+    if (cutoff === this.#sweptCutoff) return
+    this.#sweptCutoff = cutoff
     const { oldest } = this
     if (isZero(oldest)) return
     for (const { id, key } of this.dropped.expire(oldest, now)) this.#parts.persistence?.note(id, key)
-    const old = clock.ago(maxTombstoneAge)
-    this.collect((tombstone) => isAfter(old, tombstone) && (isAfter(oldest, tombstone) || this.isSettled(tombstone)))
+    // the second condition selects the same expired entries at all nodes, whenever they sweep
+    const isOld = ({ lifetime, millis }: StoredEntry) =>
+      millis < cutoff && millis + (lifetime?.timeToLive ?? 0) < cutoff + maxTombstoneAge
+    this.collect((tombstone) => isOld(tombstone) && (isAfter(oldest, tombstone) || this.isSettled(tombstone)))
+  }
+
+  /**
+   * Returns the Unix time before which tombstones are old. It moves in steps that all nodes share, so that their
+   * replicas stay equal. A node whose clock is behind follows the watermark of its peers, by at most two steps.
+   */
+  cutoff(): number {
+    const { clock, settings: { maxTombstoneAge } } = this.#context
+    const step = maxTombstoneAge / 8
+    const own = Math.floor(clock.ago(maxTombstoneAge).millis / step)
+    const ofPeers = Math.floor(this.watermark.millis / step) + 1
+    return step * Math.min(Math.max(own, ofPeers), own + 2)
   }
 }

@@ -1,8 +1,8 @@
 /** Bugs that are planted in the code, to test that the search in `search.ts` finds them. */
+import { AwaitedWrites } from "../../../src/internal/replication/awaitedWrites.ts"
 import { ReplicatedCollection } from "../../../src/internal/replication/collection.ts"
 import { ObservedWrites } from "../../../src/internal/replication/observedWrites.ts"
 import { Session } from "../../../src/internal/replication/session.ts"
-import { StabilityTracker } from "../../../src/internal/replication/stabilityTracker.ts"
 import { never } from "../../../src/internal/replication/timestamp.ts"
 import { TombstoneCollector } from "../../../src/internal/replication/tombstoneCollector.ts"
 import { all, method, type Plant } from "../../planted/plant.ts"
@@ -30,7 +30,10 @@ export const bugs: ReadonlyArray<Bug> = [
   {
     name: "a node collects a tombstone that other members lack",
     plant: all(
-      method(StabilityTracker.prototype, "stableTime", () => () => never),
+      method(TombstoneCollector.prototype, "cutoff", () => {
+        let sweeps = 0
+        return () => never.millis + sweeps++
+      }),
       method(TombstoneCollector.prototype, "isDeleted", () => () => false)
     ),
     finds: returns
@@ -43,12 +46,12 @@ export const bugs: ReadonlyArray<Bug> = [
   },
   {
     name: "a member without a report counts as if it had all writes",
-    plant: method(StabilityTracker.prototype, "unreported", () => () => never),
+    plant: method(AwaitedWrites.prototype, "acknowledgedUntil", () => () => never),
     finds: /as stable/
   },
   {
     name: "a restarted member counts as if it had the writes of its former process",
-    plant: method(StabilityTracker.prototype, "isCurrent", () => () => true),
+    plant: method(AwaitedWrites.prototype, "isCurrent", () => () => true),
     finds: /as stable/,
     from: 605
   },

@@ -41,28 +41,8 @@ const messages = (bytes: () => Uint8Array): ReadonlyArray<Message> => {
     { _tag: "SessionClose", ...basis, instance: 1, refused: 0, postponed: 0, versions: bytes() },
     { _tag: "SessionClosed", ...state, refused: 1 },
     { _tag: "CollectionNotReady" },
-    {
-      _tag: "StabilityReport",
-      ...basis,
-      memberIncarnation: 2 ** 47,
-      incarnation: 2 ** 47,
-      number: 1,
-      versions: bytes(),
-      clock: zeros(8),
-      interested: true,
-      asked: bytes(),
-      dead: bytes()
-    },
-    {
-      _tag: "StabilityAnswer",
-      ...basis,
-      incarnation: 1,
-      number: 1,
-      members: zeros(8),
-      stable: zeros(8),
-      asked: bytes()
-    },
-    { _tag: "StabilityRequest", ...basis }
+    { _tag: "StabilityAnswer", ...basis, replica: bytes(), time: zeros(8), incarnation: 1 },
+    { _tag: "StabilityRequest", ...basis, replica: bytes(), time: zeros(8) }
   ]
 }
 
@@ -166,7 +146,7 @@ describe("hostile members", () => {
     const old = { ...timestamp, replica: replicaId("n001", incarnation), value: bytesOf("1") }
     cluster.advance(100)
     node!.set("a", undefined)
-    assert.isTrue(cluster.until(() => cluster.nodes.every(({ tombstones }) => tombstones === 0)))
+    assert.isTrue(cluster.until(() => cluster.nodes.every(({ tombstones }) => tombstones === 0), 70_000))
     const entries = packEntries([packEntry(bytesOf("a"), packRecord(old))])
     const request = { _tag: "TransferEntries", entries } as const
     node!.respond(cluster.nodes[1]!, { _tag: "ReconcileRequest", collection: collection, request })

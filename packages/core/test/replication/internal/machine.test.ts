@@ -26,14 +26,14 @@ describe("a replica of a map", () => {
     }
   }
 
-  it("removes tombstones when all members have them", () => {
+  it("removes tombstones after about a minute", () => {
     const cluster = new Cluster(3, { isEncoded: true }).open()
     for (let i = 0; i < 20; i++) cluster.nodes[0]!.set(`k${i}`, "v")
     cluster.advance(100)
     for (let i = 0; i < 20; i++) cluster.nodes[1]!.set(`k${i}`, undefined)
     cluster.advance(10)
     assert.strictEqual(cluster.nodes[1]!.tombstones, 20)
-    assert.isTrue(cluster.until(() => cluster.nodes.every(({ tombstones }) => tombstones === 0), 5000))
+    assert.isTrue(cluster.until(() => cluster.nodes.every(({ tombstones }) => tombstones === 0), 70_000))
     assert.isTrue(cluster.isConverged)
   })
 

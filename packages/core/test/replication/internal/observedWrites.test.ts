@@ -44,18 +44,6 @@ describe("observed writes", () => {
     assert.isAbove(upTo(versions), 0)
   })
 
-  it("reports the earliest write that arrived out of order", () => {
-    const versions = new ObservedWrites(false)
-    assert.isUndefined(versions.outOfOrder(at(0)))
-    versions.recordOutOfOrder(replica, at(7))
-    versions.recordOutOfOrder(replica, at(5))
-    assert.deepStrictEqual(versions.outOfOrder(at(0)), at(5))
-    versions.record(replica, at(0), at(6))
-    assert.deepStrictEqual(versions.outOfOrder(at(0)), at(5))
-    versions.record(replica, at(6), at(7))
-    assert.isUndefined(versions.outOfOrder(at(0)))
-  })
-
   it("writes are not included in `committed` before they are stored", () => {
     const versions = new ObservedWrites(true)
     versions.record(replica, at(0), at(3))

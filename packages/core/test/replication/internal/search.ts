@@ -103,7 +103,7 @@ export class Search {
     }
     this.#isDurable = options.isDurable === true
     this.#count = 3 + seed % 3 % 2 + (hasLiar ? 1 : 0)
-    // alternate the lying node between first and last, because the first node has a special role: it tracks stability
+    // alternate the lying node between first and last, because nodes greet the first member
     this.#liar = hasLiar ? seed % 2 * (this.#count - 1) : undefined
     this.cluster = new Cluster(this.#count, options)
     const { cluster } = this

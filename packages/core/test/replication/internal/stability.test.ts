@@ -1,7 +1,6 @@
 import { assert, describe, it } from "@effect/vitest"
-import { packMetadata, packTime, unpackTime } from "../../../src/internal/replication/encoding.ts"
-import { maxReplicas, packDots, replicaId, VersionVector } from "../../../src/internal/replication/versionVector.ts"
-import type { Message } from "../../support/wire.ts"
+import { packMetadata } from "../../../src/internal/replication/encoding.ts"
+import { maxReplicas, replicaId, VersionVector } from "../../../src/internal/replication/versionVector.ts"
 import { addressOf, bytesOf, Cluster, collection, nameOf, wallClock } from "./cluster.ts"
 
 const watch = (cluster: Cluster, index: number, value = "1") => {
@@ -11,10 +10,12 @@ const watch = (cluster: Cluster, index: number, value = "1") => {
 }
 
 describe("stability", () => {
-  it("a write becomes stable within two intervals if no message is lost", () => {
+  it("a write becomes stable in one round trip, even directly after another write", () => {
     const cluster = new Cluster(5).open()
+    cluster.latency = cluster.rumorLatency = () => 1
+    cluster.nodes[3]!.set("before", "1")
     const progress = watch(cluster, 3)
-    cluster.advance(600)
+    cluster.advance(2)
     assert.isTrue(progress()?.isStable)
   })
 
@@ -44,7 +45,7 @@ describe("stability", () => {
     const progress = watch(cluster, 2)
     cluster.nodes[2]!.set("k", undefined)
     assert.isTrue(cluster.until(() => progress()?.isStable === true, 5000))
-    assert.isTrue(cluster.until(() => cluster.nodes.every(({ tombstones }) => tombstones === 0), 10_000))
+    assert.isTrue(cluster.until(() => cluster.nodes.every(({ tombstones }) => tombstones === 0), 70_000))
   })
 
   it("a write does not become stable while a member has not opened the collection, and the progress report names this member", () => {
@@ -57,15 +58,7 @@ describe("stability", () => {
     assert.isTrue(cluster.until(() => progress()?.isStable === true, 5000))
   })
 
-  it("a write does not become stable until the stability tracker opens the collection, and the progress report names it", () => {
-    const cluster = new Cluster(3).open()
-    cluster.nodes[0]!.close()
-    const progress = watch(cluster, 1)
-    cluster.advance(3000)
-    assert.deepStrictEqual(progress()?.lacking, [{ node: "n000", why: "NotHeld" }])
-  })
-
-  it("a write becomes stable even if a stability tracker has died, as soon as the others have noticed this", () => {
+  it("a write becomes stable even if a member has died, as soon as the others have noticed this", () => {
     const cluster = new Cluster(4).open()
     cluster.crash(0)
     const progress = watch(cluster, 3)
@@ -75,7 +68,7 @@ describe("stability", () => {
     assert.isTrue(cluster.until(() => progress()?.isStable === true, 5000))
   })
 
-  it("a write does not become stable while a node and the stability trackers have different member lists", () => {
+  it("a write does not become stable while a member that only this node knows is silent", () => {
     const cluster = new Cluster(3).open()
     // only this node knows of a fourth member
     cluster.nodes[2]!.updateMember({ id: "n009", address: addressOf(9), incarnation: 1, status: "Alive" })
@@ -84,19 +77,19 @@ describe("stability", () => {
     assert.isFalse(progress()?.isStable ?? false)
   })
 
-  it("a write becomes stable even if a stability tracker has removed a member and added it again", () => {
+  it("a write becomes stable even if a peer has removed a member and added it again", () => {
     const cluster = new Cluster(3).open()
     const first = watch(cluster, 1)
     assert.isTrue(cluster.until(() => first()?.isStable === true, 5000))
     const version = cluster.nodes[1]!.handle.read(bytesOf("a"))!.version!
     cluster.advance(10_000)
-    // a stability tracker removes the third member, as after a long pause of that member
-    const [tracker, , third] = cluster.nodes
-    tracker!.updateMember({ ...third!, status: "Left" })
-    tracker!.set("b", "1")
-    tracker!.watch(version, 2)
+    // a peer removes the third member, as after a long pause of that member
+    const [peer, , third] = cluster.nodes
+    peer!.updateMember({ ...third!, status: "Left" })
+    peer!.set("b", "1")
+    peer!.watch(version, 2)
     cluster.advance(1000)
-    cluster.present(tracker!, third!)
+    cluster.present(peer!, third!)
     cluster.nodes[1]!.watch(version, 2)
     assert.isTrue(cluster.until(() => cluster.nodes[1]!.progress(2)?.isStable === true, 10_000))
   })
@@ -114,28 +107,57 @@ describe("stability", () => {
     }
   })
 
-  it("a stability tracker ignores a report that arrives after a newer one", () => {
-    const cluster = new Cluster(2).open()
-    const [tracker, other] = cluster.nodes
-    const report = (number: number, isOutOfOrder: boolean) =>
-      tracker!.respond(other!, {
-        _tag: "StabilityReport",
-        collection,
-        memberIncarnation: other!.incarnation,
-        incarnation: 2 ** 47,
-        number,
-        versions: packDots([]),
-        clock: packTime({ millis: wallClock + 50_000, counter: 0 }),
-        ...(isOutOfOrder ? { outOfOrder: packTime({ millis: wallClock + 10, counter: 0 }) } : undefined)
-      })
-    const stable = (answer: Message | undefined) =>
-      answer?._tag === "StabilityAnswer" && answer.stable !== undefined ? unpackTime(answer.stable).millis : undefined
-    assert.isAbove(stable(report(1, false))!, wallClock + 10)
-    assert.strictEqual(stable(report(3, true)), wallClock + 10)
-    assert.isUndefined(report(2, false))
+  for (const count of [3, 4, 9]) {
+    it(`a write becomes stable although the link to one of ${count} nodes is missing`, () => {
+      const cluster = new Cluster(count, { isEncoded: true }).open()
+      cluster.loses = (from, to, message) => from + to === 1 && message !== undefined
+      const progress = watch(cluster, 0)
+      cluster.advance(300)
+      assert.isTrue(progress()?.isStable)
+    })
+  }
+
+  it("a single relay cannot acknowledge a write for another member", () => {
+    const cluster = new Cluster(4).open()
+    cluster.crash(1)
+    const progress = watch(cluster, 0)
+    const node = cluster.nodes[0]!
+    const answer = { collection, replica: node.collection.replica.bytes, incarnation: 2 ** 47, from: "n001" }
+    for (let i = 0; i < 3; i++) {
+      node.receive(cluster.nodes[2]!, { _tag: "StabilityAnswer", ...answer, time: new Uint8Array(8).fill(255) })
+      cluster.advance(300)
+    }
+    assert.deepStrictEqual(progress()?.lacking, [{ node: "n001", why: "Behind" }])
   })
 
-  it("writes do not become stable while a member is dead, so tombstones stay until the retention period has passed", () => {
+  it("concurrent waits share their messages", () => {
+    const cluster = new Cluster(5).open()
+    const node = cluster.nodes[0]!
+    for (let i = 0; i < 200; i++) node.watch(node.set(`${i}`, "v"), i)
+    cluster.advance(100)
+    assert.strictEqual(node.happened("Progress").filter(({ isStable }) => isStable).length, 200)
+    assert.isBelow(node.sent.messages, 30)
+  })
+
+  it("a write becomes stable although requests and answers are lost", () => {
+    const cluster = new Cluster(8).open()
+    cluster.loses = () => cluster.random.int(3) === 0
+    const progress = watch(cluster, 0)
+    assert.isTrue(cluster.until(() => progress()?.isStable === true, 10_000))
+  })
+
+  it("the acknowledgement of a member no longer counts after its restart", () => {
+    const cluster = new Cluster(3).open()
+    cluster.crash(2)
+    const progress = watch(cluster, 0)
+    cluster.advance(100)
+    cluster.present(cluster.nodes[0]!, cluster.restart(1, false))
+    cluster.dead(cluster.nodes[0]!, cluster.nodes[2]!)
+    cluster.advance(500)
+    assert.deepStrictEqual(progress()?.lacking, [{ node: "n001", why: "Behind" }])
+  })
+
+  it("tombstones stay for the retention period if that is shorter than a minute", () => {
     const cluster = new Cluster(3, { retention: 20_000 }).open()
     cluster.nodes[1]!.set("a", "1")
     cluster.advance(500)
@@ -188,9 +210,10 @@ describe("stability", () => {
     assert.isAtMost(cluster.now - began, 1500)
   })
 
-  it("nodes send no stability messages if no node waits for a write and there are no tombstones", () => {
+  it("nodes send no stability messages if no node waits for a write", () => {
     const cluster = new Cluster(4).open()
     watch(cluster, 2)
+    cluster.nodes[0]!.set("b", undefined)
     cluster.advance(20_000)
     for (const node of cluster.nodes) node.sent = { messages: 0, bytes: 0, exchanges: 0 }
     cluster.advance(10_000)

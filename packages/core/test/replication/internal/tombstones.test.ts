@@ -32,24 +32,63 @@ const churn = (cluster: Cluster, node: Node, seconds: number) => {
 const dropped = (node: Node) => [...node.handle.dropped()].map(({ key }) => textOf(key)).sort()
 
 describe("tombstones", () => {
-  it("a dead member delays the removal of tombstones by about a minute, and later tombstones are removed at once", () => {
+  it("tombstones are removed after about a minute, even if a member is dead", () => {
     const { cluster } = withOneDead(3)
     cluster.nodes[0]!.set("a", undefined)
-    cluster.advance(80_000)
-    assert.deepStrictEqual([0, 1].map((index) => cluster.nodes[index]!.tombstones), [0, 0])
-    cluster.nodes[1]!.set("b", undefined)
-    cluster.advance(3000)
+    cluster.advance(59_000)
+    assert.deepStrictEqual([0, 1].map((index) => cluster.nodes[index]!.tombstones), [1, 1])
+    cluster.advance(11_000)
     assert.deepStrictEqual([0, 1].map((index) => cluster.nodes[index]!.tombstones), [0, 0])
   })
+
+  for (const timeToLive of [undefined, 5000, 100_000]) {
+    it(`steady churn keeps the tombstones bounded and the replicas equal, with time to live ${timeToLive}`, () => {
+      const cluster = new Cluster(4).open()
+      cluster.rumorLatency = () => 0
+      cluster.latency = () => 0
+      for (let second = 0; second < 300; second++) {
+        cluster.nodes[second % 4]!.set(`${second}`, timeToLive === undefined ? undefined : "v", timeToLive)
+        cluster.advance(1000)
+      }
+      for (const node of cluster.nodes) {
+        assert.isAtMost(node.tombstones, 70)
+        assert.isEmpty(node.happened("Reconciled"))
+      }
+    })
+  }
+
+  it("a node whose clock is behind removes a tombstone soon after its peers", () => {
+    const cluster = new Cluster(3).open()
+    cluster.skews[2] = -12_000
+    cluster.nodes[2]!.setClock()
+    cluster.nodes[0]!.set("a", undefined)
+    assert.isTrue(cluster.until(() => cluster.nodes[0]!.tombstones === 0, 70_000))
+    assert.isTrue(cluster.until(() => cluster.nodes[2]!.tombstones === 0, 4000))
+  })
+
+  for (const count of [2, 3, 4]) {
+    it(`${count} nodes repair deletes on both sides of a long partition with few requests`, () => {
+      const { cluster, dead } = withOneDead(count)
+      const requests = () => cluster.nodes.reduce((sum, { sent }) => sum + sent.exchanges, 0)
+      cluster.latency = () => 1
+      cluster.nodes[0]!.set("a", undefined)
+      dead.set("b", undefined)
+      cluster.advance(90_000)
+      const before = requests()
+      reunite(cluster)
+      cluster.advance(60_000)
+      for (const { content } of cluster.nodes) assert.strictEqual(content, "c=1")
+      assert.isAtMost(requests() - before, 500)
+    })
+  }
 
   it("tombstones are removed even if a member has not opened the map", () => {
     const cluster = new Cluster(4)
     for (const node of cluster.nodes) node.start()
-    // the first node, which usually tracks stability, does not open the map
     for (const node of cluster.nodes.slice(1)) node.open()
     cluster.nodes[1]!.set("a", "1")
     cluster.nodes[2]!.set("a", undefined)
-    assert.isTrue(cluster.until(() => cluster.nodes.slice(1).every(({ tombstones }) => tombstones === 0), 10_000))
+    assert.isTrue(cluster.until(() => cluster.nodes.slice(1).every(({ tombstones }) => tombstones === 0), 70_000))
   })
 
   for (const count of [1, 2, 3]) {
