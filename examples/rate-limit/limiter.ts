@@ -39,7 +39,7 @@ export class Limiter extends Context.Service<Limiter, {
    */
   readonly giveBack: (count: number) => Effect.Effect<void, GossipError>
   /** Number of admitted requests in the current window, as far as this node knows. */
-  readonly used: Effect.Effect<number>
+  readonly used: Effect.Effect<number, GossipError>
 }>()("examples/rate-limit/Limiter") {}
 
 export const layer = (options: Options) =>

@@ -17,7 +17,6 @@
  *
  * @since 0.1.0
  */
-import * as Clock from "effect/Clock"
 import * as Config from "effect/Config"
 import * as ConfigProvider from "effect/ConfigProvider"
 import * as Effect from "effect/Effect"
@@ -35,6 +34,7 @@ import * as Node from "./internal/node/node.ts"
 import { KeyTexts } from "./internal/security/clusterKeys.ts"
 import { modes } from "./internal/security/sealing.ts"
 import * as Broadcast from "./internal/services/broadcast.ts"
+import * as HandOver from "./internal/services/handOver.ts"
 import * as PresenceLists from "./internal/services/presenceLists.ts"
 import * as Replica from "./internal/services/replica.ts"
 import * as Startup from "./internal/services/startup.ts"
@@ -99,10 +99,10 @@ export const Options = Schema.Struct({
    */
   joinTimeout: duration("30 seconds", { minimum: 0, maximum: "1 hour" }),
   /**
-   * Time limit for leaving the cluster when the layer closes, 0 to 1 h. Default: 5 s. With `TestClock`, the node does
-   * not wait.
+   * Time limit for leaving the cluster, 0 to 1 h. Default: 20 s. The node waits until a member that stays has its
+   * collections and messages, and logs an error if that takes longer. All layers of the node share this time.
    */
-  leaveTimeout: duration("5 seconds", { minimum: 0, maximum: "1 hour" }),
+  leaveTimeout: duration("20 seconds", { minimum: 0, maximum: "1 hour" }),
   /** Maximum number of membership events that wait for a slow subscriber, 1 to 1,000,000. Default: 1024. */
   changesCapacity: integer(1024, { minimum: 1, maximum: 1_000_000 }),
   /** Maximum number of messages that wait in the mailbox of the node, 16 to 1,000,000. Default: 4096. */
@@ -141,6 +141,7 @@ export type { Node } from "./internal/node/node.ts"
 export type { Broadcast } from "./internal/services/broadcast.ts"
 export type { PresenceLists } from "./internal/services/presenceLists.ts"
 export type { Replica } from "./internal/services/replica.ts"
+export type { Startup } from "./internal/services/startup.ts"
 
 /**
  * The services of a node. The layers of topics, maps and CRDTs need them.
@@ -152,6 +153,7 @@ export type Services =
   | Node.Node
   | Membership.Membership
   | Readiness
+  | Startup.Startup
   | Broadcast.Broadcast
   | Replica.Replica
   | PresenceLists.PresenceLists
@@ -180,11 +182,12 @@ export const layer = (
     Effect.map(
       decode(Options, options),
       ({ keys, leaveTimeout, name, sealing, ...settings }) =>
-        leaving(leaveTimeout).pipe(
+        HandOver.layerLeave.pipe(
           Layer.provideMerge(PresenceLists.layer),
           Layer.provideMerge(Replica.layer),
           Layer.provideMerge(Broadcast.layer),
-          Layer.provideMerge(Startup.layer(settings.joinTimeout)),
+          Layer.provideMerge(HandOver.layer(leaveTimeout)),
+          Layer.provideMerge(Startup.layer(settings)),
           Layer.provideMerge(
             Layer.effect(Membership.Membership, Membership.make(settings))
           ),
@@ -199,20 +202,6 @@ export const layer = (
 /** Seals the transport if the node has keys. */
 const layerSealing = ({ keys, sealing }: Pick<Options, "keys" | "sealing">) =>
   keys === undefined && sealing === undefined ? Layer.empty : SealedTransport.layer({ keys: keys ?? [], mode: sealing })
-
-/**
- * Leaves the cluster before the other parts of the node close, so that the node can still send its last messages.
- *
- * A leave takes several gossip rounds. With `TestClock`, the node announces its leave only once and does not wait,
- * because that clock does not advance while a scope closes.
- */
-const leaving = (timeout: number): Layer.Layer<never, never, Membership.Membership> =>
-  Layer.effectDiscard(Effect.gen(function*() {
-    const membership = yield* Membership.Membership
-    const clock = yield* Clock.Clock
-    if (Predicate.hasProperty(clock, "adjust")) return
-    yield* Effect.addFinalizer(() => Effect.ignore(Effect.timeoutOption(membership.leave, timeout)))
-  }))
 
 /**
  * Like {@link layer}, but reads the options from `Config`, for example from `Gossip.config`.

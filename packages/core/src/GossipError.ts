@@ -451,6 +451,24 @@ export class NotStable extends Schema.TaggedError<NotStable>()("NotStable", {
 }
 
 /**
+ * A read has failed, because this node does not have the data of the cluster yet. The node keeps trying, so a later
+ * read can succeed.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export class NotSynced extends Schema.TaggedError<NotSynced>()("NotSynced", {
+  collection: Schema.String,
+  /** `Refused`: a ready node at a seed address refuses this node. `Stalled`: the transfer makes no progress. */
+  kind: Schema.Literals(["Refused", "Stalled"]),
+  problem: Schema.String
+}) {
+  override get message() {
+    return `${this.collection} is not synced: ${this.problem}`
+  }
+}
+
+/**
  * The schema rejects the key.
  *
  * @category errors
@@ -720,6 +738,7 @@ export const GossipErrorReason = Schema.Union([
   NotWriter,
   UpdateFailed,
   NotStable,
+  NotSynced,
   InvalidKey,
   InvalidValue,
   UnreadableEntry,

@@ -57,6 +57,7 @@ export const exchanges = Metric.counter("gossip_exchanges", { description: "Requ
  * Dropped messages, rumors and entries, by `reason`:
  *
  * - a frame or a message cannot be decoded: `Malformed`, `ForeignVersion`, `ForeignCluster`, `UndecodableMessage`;
+ * - a peer uses another membership protocol: `ForeignProtocol`;
  * - a sealed transport has refused a message: `PlainPeer`, `UnknownKey`, `RemovedKey`, `BadSeal`, `StaleClock`,
  *   `Replay`, `Unproven`, `SlowHandshake`;
  * - a queue or table is full: `ReceiveBufferFull`, `MailboxFull`, `SendQueueFull`, `LogsFull`, `TableFull`,

@@ -99,8 +99,8 @@ export class Membership extends Context.Service<Membership, {
   readonly join: (seeds: ReadonlyArray<string>) => Effect.Effect<void, GossipError>
 
   /**
-   * Leaves the cluster, and waits until enough other members have been told. After that the node is no longer a
-   * member. A node also leaves automatically when its layer closes.
+   * Hands this node's data to a member that stays, and leaves the cluster. Waits until enough other members have been
+   * told. A node also leaves automatically when its layer closes.
    */
   readonly leave: Effect.Effect<void, GossipError>
 

@@ -53,7 +53,7 @@ import type * as Stream from "effect/Stream"
 import type * as Crdt from "./Crdt.ts"
 import { maxStateSize } from "./Crdt.ts"
 import { CounterOverflow, fail, type GossipError, UnreadableState } from "./GossipError.ts"
-import { decode, integer } from "./internal/base/optionSchema.ts"
+import { decode, integer, withDefault } from "./internal/base/optionSchema.ts"
 import { KeepNewest, Subscriptions } from "./internal/base/subscription.ts"
 import { statesOf } from "./internal/crdt/states.ts"
 import * as HybridLogicalClock from "./internal/replication/hybridLogicalClock.ts"
@@ -118,6 +118,13 @@ export interface UpdateOptions {
  */
 export interface ReplicatedCrdt<C extends Crdt.Any> {
   /**
+   * Waits for the first sync, after which this node has the data of the cluster. Fails with `NotSynced` while the cluster
+   * refuses this node, or the transfer stalls. Reads and `update` wait and fail in the same way. A stream that begins
+   * with the current state waits, but does not fail.
+   */
+  readonly awaitSynced: Effect.Effect<void, GossipError>
+
+  /**
    * The current value. Fails with `UnreadableState` if this version of the application cannot decode part of the value.
    * Fails with `CounterOverflow` if the sum of a counter exceeds 2^53 - 1.
    */
@@ -127,7 +134,7 @@ export interface ReplicatedCrdt<C extends Crdt.Any> {
    * The current state. Use it with the functions of the CRDT, such as `ORSet.has`. These functions ignore parts of the
    * state that cannot be read.
    */
-  readonly state: Effect.Effect<Crdt.StateOf<C>>
+  readonly state: Effect.Effect<Crdt.StateOf<C>, GossipError>
 
   /**
    * Writes the delta that a mutator returns. Completes when this node can read the write. With a durable store, it also
@@ -176,6 +183,11 @@ export interface ReplicatedCrdt<C extends Crdt.Any> {
  * @since 0.1.0
  */
 export const Settings = Schema.Struct({
+  /**
+   * Whether reads and `update` wait for the first sync: see `awaitSynced`. Default: true. If false, they use the data that
+   * has arrived so far. `Readiness` waits in both cases.
+   */
+  waitForSync: withDefault(Schema.Boolean, true),
   /**
    * Maximum size of the encoded state, 1 KiB to 1 MiB. The maximum size must be less than the `maxChunk` option of
    * `Replication`. Default: 256 KiB.
@@ -248,7 +260,7 @@ const make = Effect.fnUntraced(function*<C extends Crdt.Any>(id: string, { crdt,
   type State = Crdt.StateOf<C>
   const replica = yield* Replica
   const clock = yield* Clock.Clock
-  const { maxSize } = yield* decode(Settings, options)
+  const { maxSize, waitForSync } = yield* decode(Settings, options)
   const { store } = crdt.kind
   const subscriptions = new Subscriptions<"Changed", GossipError>()
   yield* subscriptions.endWith(replica.failure)
@@ -296,6 +308,7 @@ const make = Effect.fnUntraced(function*<C extends Crdt.Any>(id: string, { crdt,
     return fail(reason)
   }
 
+  const synced = collection.gate.guards(waitForSync)
   const value = Effect.suspend(() => {
     const state = currentState()
     const problem = store.countOverflows(state.store) > 0 ? overflow : findUnreadable(state)
@@ -313,12 +326,14 @@ const make = Effect.fnUntraced(function*<C extends Crdt.Any>(id: string, { crdt,
 
   const attributes = { crdt: id }
   return {
-    value,
-    state: Effect.sync(currentState),
+    awaitSynced: collection.gate.awaitSynced,
+    value: synced.read(value),
+    state: synced.read(Effect.sync(currentState)),
     update: Effect.fn("ReplicatedCrdt.update", { attributes })(function*(
       mutator: Mutator<C>,
       { overwriteUnreadable = false }: UpdateOptions = {}
     ) {
+      if (waitForSync) yield* collection.gate.awaitSynced
       let delta: State | undefined
       let problem: UnreadableState | CounterOverflow | undefined
       const version = yield* collection.update(stateKey, (current, replica) => {
@@ -342,7 +357,9 @@ const make = Effect.fnUntraced(function*<C extends Crdt.Any>(id: string, { crdt,
       if (problem !== undefined) return yield* refuse(problem)
       return Option.fromUndefinedOr(version)
     }),
-    changes: subscriptions.stream(() => new KeepNewest("Changed"), () => Effect.map(value, (value) => [value])),
+    changes: synced.stream(
+      subscriptions.stream(() => new KeepNewest("Changed"), () => Effect.map(value, (value) => [value]))
+    ),
     awaitStable: Effect.fn("ReplicatedCrdt.awaitStable", { attributes })(
       (version: Version, options: { readonly timeout: Duration.Input }) =>
         awaitStable(id, collection.progress(version), options)

@@ -65,7 +65,7 @@ import { binary, shorten } from "./internal/base/binary.ts"
 import { toText } from "./internal/base/bytes.ts"
 import { NodeId } from "./internal/base/fields.ts"
 import { KeyLocks } from "./internal/base/keyLocks.ts"
-import { decode, duration, integer, text } from "./internal/base/optionSchema.ts"
+import { decode, duration, integer, text, withDefault } from "./internal/base/optionSchema.ts"
 import { Subscriptions } from "./internal/base/subscription.ts"
 import {
   type AllowedWriter,
@@ -181,6 +181,13 @@ export interface SetOptions extends WriteOptions {
  */
 export interface ReplicatedMap<K, V> {
   /**
+   * Waits for the first sync, after which this node has the data of the cluster. Fails with `NotSynced` while the cluster
+   * refuses this node, or the transfer stalls. Reads and `update` wait and fail in the same way. A stream that begins
+   * with the current state waits, but does not fail.
+   */
+  readonly awaitSynced: Effect.Effect<void, GossipError>
+
+  /**
    * Returns the value of a key. Fails with `InvalidKey`, and with `UnreadableEntry` if the entry exists but cannot be
    * read.
    */
@@ -190,10 +197,10 @@ export interface ReplicatedMap<K, V> {
    * Returns all entries in no particular order. Entries that cannot be read are returned as `Unreadable`. Use
    * `entries.filter(ReplicatedMap.isReadable)` only if the application can ignore them.
    */
-  readonly entries: Effect.Effect<ReadonlyArray<readonly [K, V] | Unreadable<K>>>
+  readonly entries: Effect.Effect<ReadonlyArray<readonly [K, V] | Unreadable<K>>, GossipError>
 
   /** The number of keys, including unreadable entries. */
-  readonly size: Effect.Effect<number>
+  readonly size: Effect.Effect<number, GossipError>
 
   /**
    * Sets the value of a key on all nodes. Completes when this node can read the value. With a durable store, it also
@@ -307,6 +314,11 @@ const Writer = Schema.Union([
  * @since 0.1.0
  */
 export const Settings = Schema.Struct({
+  /**
+   * Whether reads and `update` wait for the first sync: see `awaitSynced`. Default: true. If false, they use the data that
+   * has arrived so far. `Readiness` waits in both cases.
+   */
+  waitForSync: withDefault(Schema.Boolean, true),
   /** Maximum size of an encoded key, 1 B to 64 KiB. Default: 1 KiB. */
   maxKeySize: integer(defaultLimits.maxKeySize, { minimum: 1, maximum: 64 * kibibyte }),
   /**
@@ -595,13 +607,15 @@ const make = Effect.fnUntraced(function*<K, V>(
     }
   })
 
+  const synced = collection.gate.guards(settings.waitForSync)
   const attributes = { map: id }
   return {
-    get: (key) => Effect.flatMap(encodeKey(key), (bytes) => valueOf(find(bytes))),
-    entries: readAll(collection.entries),
+    awaitSynced: collection.gate.awaitSynced,
+    get: (key) => synced.read(Effect.flatMap(encodeKey(key), (bytes) => valueOf(find(bytes)))),
+    entries: synced.read(readAll(collection.entries)),
     dropped: readAll(collection.dropped),
     restoreDropped,
-    size: Effect.sync(() => collection.size().keys),
+    size: synced.read(Effect.sync(() => collection.size().keys)),
     // not traced, because a tracing span would take a quarter of the write's time
     set: Effect.fnUntraced(function*(key: K, value: V, options?: SetOptions) {
       const one = {
@@ -643,11 +657,13 @@ const make = Effect.fnUntraced(function*<K, V>(
           if (Option.isSome(value)) return [{ key: bytes, value: yield* encodeValue(value.value), timeToLive, expects }]
           return entry === undefined ? [] : [{ key: bytes, value: undefined, expects }]
         })
-        return Option.fromUndefinedOr(yield* locks.hold(toText(bytes))(write(prepare)))
+        return Option.fromUndefinedOr(yield* synced.read(locks.hold(toText(bytes))(write(prepare))))
       }
     ),
-    changes: ({ withPresent = false } = {}) =>
-      subscriptions.stream(changedKeys(withPresent), (events) => Effect.succeed(readEvents(events))),
+    changes: ({ withPresent = false } = {}) => {
+      const changes = subscriptions.stream(changedKeys(withPresent), (events) => Effect.succeed(readEvents(events)))
+      return withPresent ? synced.stream(changes) : changes
+    },
     awaitStable: Effect.fn("ReplicatedMap.awaitStable", { attributes })(
       (version: Version, options: { readonly timeout: Duration.Input }) =>
         awaitStable(id, collection.progress(version), options)

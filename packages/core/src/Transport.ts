@@ -145,8 +145,11 @@ export class Transport extends Context.Service<Transport, {
    * Runs `handler` in a new fiber for each connection from a peer. Closing the scope interrupts these fibers. There is
    * only one handler at a time. Another call waits until the current scope has closed. While there is no handler, the
    * transport refuses connections, or closes them immediately.
+   *
+   * A transport that refuses peers itself, as `SealedTransport` does, tells them the result of `isReady`. A transport
+   * that wraps another one passes the function on.
    */
-  readonly accept: (handler: Handler) => Effect.Effect<void, TransportError, Scope.Scope>
+  readonly accept: (handler: Handler, isReady?: () => boolean) => Effect.Effect<void, TransportError, Scope.Scope>
 }>()("@effect-gossip/core/Transport") {}
 
 // -----------------------------------------------------------------------------

@@ -26,6 +26,8 @@ import { timeToLiveOf } from "./internal/timeToLive.ts"
 
 /** The open circuits. An entry expires when the circuit's open period ends. */
 class Openings extends ReplicatedMap.Service<Openings>()("@effect-gossip/services/CircuitBreaker", {
+  // a call must not wait for the cluster
+  waitForSync: false,
   key: Schema.String,
   value: Schema.Struct({ openedAt: Schema.Finite, openFor: Schema.Duration, consecutiveOpenings: Schema.Int })
 }) {}

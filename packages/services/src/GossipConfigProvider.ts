@@ -57,9 +57,11 @@ export class Settings extends ReplicatedMap.Service<Settings>()("@effect-gossip/
 const provider = Effect.map(Settings, (settings) =>
   ConfigProvider.make(Effect.fnUntraced(function*(path) {
     const prefix = path.join("_")
-    const entries = (yield* settings.entries).filter(ReplicatedMap.isReadable).filter(([name]) =>
-      name.startsWith(prefix)
+    const all = yield* Effect.mapError(
+      settings.entries,
+      (cause) => new ConfigProvider.SourceError({ message: cause.message, cause })
     )
+    const entries = all.filter(ReplicatedMap.isReadable).filter(([name]) => name.startsWith(prefix))
     return yield* ConfigProvider.fromEnvRecord(Object.fromEntries(entries)).load(path)
   })))
 

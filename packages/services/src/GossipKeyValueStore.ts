@@ -26,9 +26,9 @@ class Values extends ReplicatedMap.Service<Values>()("@effect-gossip/services/Ke
   value: Schema.Union([Schema.String, Schema.Uint8Array])
 }) {}
 
-const refail = (method: string, key: string) =>
+const refail = (method: string, key?: string) =>
   Effect.mapError((cause: GossipError) =>
-    new KeyValueStore.KeyValueStoreError({ method, key, message: cause.message, cause })
+    new KeyValueStore.KeyValueStoreError({ method, ...key !== undefined && { key }, message: cause.message, cause })
   )
 
 const make = Effect.gen(function*() {
@@ -38,6 +38,7 @@ const make = Effect.gen(function*() {
     values.get(key).pipe(Effect.map((value) => Option.getOrUndefined(Option.map(value, convert))), refail(method, key))
   const remove = (key: string) => values.delete(key).pipe(Effect.asVoid, refail("remove", key))
   const keys = Effect.map(values.entries, (entries) => entries.filter(ReplicatedMap.isReadable).map(([key]) => key))
+    .pipe(refail("keys"))
 
   return KeyValueStore.make({
     get: read("get", (value) => typeof value === "string" ? value : Base64.encode(value)),
@@ -45,7 +46,7 @@ const make = Effect.gen(function*() {
     set: (key, value) => values.set(key, value).pipe(Effect.asVoid, refail("set", key)),
     remove,
     clear: Effect.flatMap(keys, (keys) => Effect.forEach(keys, remove, { discard: true })),
-    size: values.size,
+    size: values.size.pipe(refail("size")),
     keys
   })
 })

@@ -44,7 +44,7 @@ const makeStore = (values: Values["Service"], storeId: string): Persistence.Back
     setMany: (entries) => Effect.forEach(entries, (entry) => set(...entry), { discard: true }),
     remove,
     clear: Effect.gen(function*() {
-      for (const [id] of (yield* values.entries).filter(ReplicatedMap.isReadable)) {
+      for (const [id] of (yield* refail(values.entries)).filter(ReplicatedMap.isReadable)) {
         if (id.storeId === storeId) yield* remove(id.key)
       }
     })

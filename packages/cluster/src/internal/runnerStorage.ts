@@ -16,7 +16,9 @@ import { formerRunnerOf, noRunner, RunnerInfo, runnerOf, toInfo } from "./runner
 export class Unhealthy extends ReplicatedMap.Service<Unhealthy>()("@effect-gossip/cluster/Unhealthy", {
   key: Schema.String,
   value: Schema.Struct({}),
-  timeToLive: "1 hour"
+  timeToLive: "1 hour",
+  // Effect Cluster reads the runners again and again
+  waitForSync: false
 }) {}
 
 /**
@@ -66,7 +68,11 @@ export const make = Effect.fnUntraced(
       }),
       getRunners: Effect.gen(function*() {
         const self = yield* membership.self
-        const marked = new Set((yield* unhealthy.entries).filter(ReplicatedMap.isReadable).map(([address]) => address))
+        const marked = new Set(
+          (yield* PersistenceError.refail(unhealthy.entries)).filter(ReplicatedMap.isReadable).map(([address]) =>
+            address
+          )
+        )
         const withHealth = (runner: Runner) => [runner, !marked.has(String(runner.address))] as const
         const runners = own === undefined ? [] : [withHealth(own)]
         const members = (yield* membership.members).filter(({ id }) => id !== self.id)

@@ -31,6 +31,8 @@ export const connectAs = Effect.fnUntraced(function*(transport: Transport["Servi
     clusterName: "default",
     cluster: clusterHash("default"),
     directory: () => directory as Directory,
+    protocol: () => undefined,
+    isReady: () => true,
     admit: () => Effect.succeed(false),
     drop: constVoid,
     warn: constVoid

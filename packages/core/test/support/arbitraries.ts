@@ -9,6 +9,7 @@ import * as BroadcastMessage from "../../src/internal/broadcast/messages.ts"
 import type * as ClusterBusMessage from "../../src/internal/membership/bus/messages.ts"
 import * as HeartbeatMessage from "../../src/internal/membership/phi/messages.ts"
 import type * as ReconciliationMessage from "../../src/internal/reconciliation/messages.ts"
+import { CopyState } from "../../src/internal/replication/messages.ts"
 import * as Message from "./wire.ts"
 
 const between = (minimum: number, maximum: number) => Schema.Int.check(Schema.isBetween({ minimum, maximum }))
@@ -166,6 +167,8 @@ export const broadcastMessage: Arbitrary.Arbitrary<Message.Message> = oneOf<Mess
     { count: uint32, hash: uint32, wants: of([true, false]), offers: of([true, false]) },
     { ranges: some }
   ),
+  struct("Entrust", { ids: rumorIds }),
+  struct("Entrusted", { lacking: rumorIds, leaving: Arbitrary.schema(Schema.Boolean) }),
   struct("PullRequest", { ids: rumorIds }, { offset: uint32, later: rumorIds }),
   struct(
     "PullResponse",
@@ -215,6 +218,8 @@ export const replicationMessage: Arbitrary.Arbitrary<Message.Message> = oneOf<Me
   ),
   struct("SessionClosed", state),
   struct("CollectionNotReady", {}),
+  struct("CopiesRequest", { collections: Arbitrary.array(name, { maxLength: 4 }) }),
+  struct("CopiesResponse", { states: Arbitrary.array(Arbitrary.schema(CopyState), { maxLength: 4 }) }),
   struct(
     "StabilityAnswer",
     { collection: name, replica: time, time, incarnation },

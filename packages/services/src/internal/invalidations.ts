@@ -26,7 +26,9 @@ class Invalidations extends ReplicatedMap.Service<Invalidations>()("@effect-goss
   // each sender has its own entries, so that the write of one sender cannot hide a concurrent write of another
   key: Schema.Struct({ channel: Schema.String, sender: Schema.Int, key: Schema.String }),
   value: Schema.Struct({}),
-  maxKeySize: 4 * maxKeyLength
+  maxKeySize: 4 * maxKeyLength,
+  // a new node has nothing to invalidate
+  waitForSync: false
 }) {}
 
 const layer = Layer.provide(Invalidations.layer, ReplicaStore.layerMemory)

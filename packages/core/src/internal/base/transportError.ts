@@ -146,7 +146,9 @@ export class Refused extends Schema.TaggedError<Refused>()("Refused", {
  */
 export class NotAuthenticated extends Schema.TaggedError<NotAuthenticated>()("NotAuthenticated", {
   address: Schema.String,
-  problem: Schema.String
+  problem: Schema.String,
+  /** Whether the peer says that it is ready. Absent unless the peer has sent a refusal. */
+  isPeerReady: Schema.optional(Schema.Boolean)
 }) {
   override get message() {
     return `the sealed handshake with ${this.address} has failed: ${this.problem}`

@@ -12,6 +12,7 @@ import type { PeerSelection } from "../../PeerSelection.ts"
 import type { Rumor, Strategy } from "../../Strategy.ts"
 import type { Machine, Protocol } from "../base/protocol.ts"
 import type { Proofs } from "../security/proofs.ts"
+import type { Custody } from "./custody.ts"
 import * as machine from "./machine.ts"
 import type { Message } from "./messages.ts"
 import type { SpreadReport } from "./spreadReport.ts"
@@ -55,6 +56,11 @@ export interface BroadcastMachine extends Machine<Message> {
   readonly held: { readonly rumors: number; readonly bytes: number }
   /** Number of requested rumors that have not arrived yet. */
   readonly pendingRequests: number
+  /** Whether published payloads wait in a batch. */
+  readonly hasUnsent: boolean
+  /** Spreads the waiting batches now. */
+  readonly flush: () => void
+  readonly custody: Custody
 }
 
 // -----------------------------------------------------------------------------
@@ -100,6 +106,8 @@ export interface Options extends Settings {
   readonly proofs?: Proofs | undefined
   /** Hashes payloads. Default: the portable SHA-256. */
   readonly cipher?: Cipher["Service"] | undefined
+  /** Returns whether the node is leaving. Members then hand their rumors to another node. */
+  readonly isLeaving?: (() => boolean) | undefined
   readonly pacing?: Pacing | undefined
   /** Called once with each rumor, including this node's own. The function runs after the step of this state machine. */
   readonly onRumor: (rumor: Rumor) => void

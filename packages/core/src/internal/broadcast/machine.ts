@@ -9,6 +9,7 @@ import { AntiEntropy } from "./antiEntropy.ts"
 import type * as Public from "./broadcastMachine.ts"
 import { minPieceSize } from "./bulkPull.ts"
 import { type Content, contentId, hashId } from "./contentId.ts"
+import { Custody } from "./custody.ts"
 import { type Environment, RumorClock } from "./environment.ts"
 import { LazyPush } from "./lazyPush.ts"
 import type * as Wire from "./messages.ts"
@@ -55,6 +56,7 @@ interface Kept {
 }
 
 class BroadcastMachine implements Public.BroadcastMachine {
+  readonly custody: Custody
   readonly #environment: Environment
   readonly #startedAt: number
   /** The rumors from before a restart, until `start` has restored them. */
@@ -104,6 +106,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
       counts.of(options.strategy.name),
       (rumor, from) => this.#receiveRumor(rumor, from)
     )
+    this.custody = new Custody(environment, this.#requests)
   }
 
   get kept(): Kept {
@@ -119,6 +122,14 @@ class BroadcastMachine implements Public.BroadcastMachine {
   get held(): Public.BroadcastMachine["held"] {
     const { store } = this.#environment
     return { rumors: store.size, bytes: store.bytes }
+  }
+
+  get hasUnsent(): boolean {
+    return this.#isBatching
+  }
+
+  flush(): void {
+    this.#publishBatch()
   }
 
   get pendingRequests(): number {
@@ -427,7 +438,8 @@ class BroadcastMachine implements Public.BroadcastMachine {
   // streams
   // ---------------------------------------------------------------------------
 
-  respond(_sender: Sender, request: Message): Message | undefined {
+  respond(sender: Sender, request: Message): Message | undefined {
+    if (request._tag === "Entrust") return this.custody.respond(sender.address, request)
     if (request._tag !== "PullRequest") return undefined
     const { context, counts, options } = this.#environment
     const found = this.#findPulled(request.ids)

@@ -70,6 +70,9 @@ export const sizeOf = (message: Message): number => {
       return framed(rumorFields(message))
     case "IHave":
       return framed(bytes(message.ids?.length) + bytes(message.large?.length) + flag(message.repair))
+    case "Entrusted":
+      return framed(bytes(message.lacking.length) + flag(message.leaving))
+    case "Entrust":
     case "IWant":
       return framed(bytes(message.ids.length))
     case "Feedback":

@@ -200,6 +200,17 @@ export const PullResponse = Schema.TaggedStruct("PullResponse", {
   offset: Schema.optionalKey(Uint32).pipe(fieldId(4))
 })
 
+/** Asks a member to fetch rumors, because the sender is leaving. */
+export const Entrust = Schema.TaggedStruct("Entrust", { ids: RumorIds.pipe(fieldId(1)) })
+
+/** Answers {@link Entrust}. */
+export const Entrusted = Schema.TaggedStruct("Entrusted", {
+  /** The rumors that the responder does not have yet. */
+  lacking: RumorIds.pipe(fieldId(1)),
+  /** Whether the responder is leaving too. */
+  leaving: Schema.Boolean.pipe(fieldId(2))
+})
+
 /** The messages of the broadcast protocol. */
 export const Message = Schema.Union([
   Rumor,
@@ -210,7 +221,9 @@ export const Message = Schema.Union([
   Pull,
   RumorDigest,
   PullRequest,
-  PullResponse
+  PullResponse,
+  Entrust,
+  Entrusted
 ])
 
 export type Message = typeof Message.Type

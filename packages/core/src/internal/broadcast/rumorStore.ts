@@ -22,6 +22,8 @@ export interface HeldRumor {
   readonly strategy: ActiveStrategy | undefined
   /** The last time that a peer requested the rumor over a connection, or said that it would request it later. */
   pulledAt?: number
+  /** Whether a leaving member has handed the rumor to this node. */
+  isEntrusted?: boolean
 }
 
 /**

@@ -32,6 +32,15 @@ export const empty = new Uint8Array(0)
 export interface Remote extends Peer {
   /** The key with which the node has signed the handshake. */
   readonly publicKey: Uint8Array | undefined
+  /** Whether the node is ready. Only the answer to an inquiry says so. */
+  readonly isReady?: boolean
+}
+
+/** A refusal that lasts until one of the two nodes gets another configuration. */
+export interface Mismatch {
+  readonly cause: "Key" | "Cluster" | "Protocol" | "Version"
+  /** Whether the refusing node is ready. */
+  readonly isReady: boolean
 }
 
 /** The reason why a connection has ended. */
@@ -43,6 +52,7 @@ export interface End {
   readonly kind: "Silent" | "Unreachable" | "Lost" | "Refused" | "Ended"
   /** A clause that describes the peer, such as "it has closed the connection". */
   readonly problem: string
+  readonly mismatch?: Mismatch | undefined
 }
 
 export const silent: End = { kind: "Silent", problem: "it has not answered for 10 s" }
@@ -75,8 +85,8 @@ export class Connection {
   remote: Remote | undefined
   /** Defined when the connection has ended. */
   end: End | undefined
-  /** The first byte that the peer has sent. */
-  firstByte: number | undefined
+  /** The first two or three bytes that the peer has sent. */
+  readonly firstBytes: Array<number> = []
   /** Set by each record except `Ping` and `Pong`. */
   wasUsed = true
   readonly #runtime: Runtime
@@ -125,11 +135,13 @@ export class Connection {
 
   /** Sends a frame of the handshake, ahead of all queued records. */
   sendHandshake(frame: Uint8Array): Effect.Effect<void, End> {
-    this.#runtime.onBytes(this, "out", recordHeaderSize + frame.length)
-    return Effect.mapError(
-      this.#writer!.writeAll([recordHeader(RecordType.Handshake, frame.length), frame]),
-      () => lost
-    )
+    return this.sendRaw([recordHeader(RecordType.Handshake, frame.length), frame])
+  }
+
+  /** Sends bytes during the handshake. */
+  sendRaw(chunks: readonly [Uint8Array, ...Array<Uint8Array>]): Effect.Effect<void, End> {
+    this.#runtime.onBytes(this, "out", chunks.reduce((size, { length }) => size + length, 0))
+    return Effect.mapError(this.#writer!.writeAll(chunks), () => lost)
   }
 
   /** Discards the frames that wait for the handshake, and keeps all other records. */
@@ -174,8 +186,10 @@ export class Connection {
       onFailure: () => Effect.fail(lost),
       onSuccess: (chunks) => {
         const before = this.unread
-        for (const chunk of chunks) this.#reader.push(chunk)
-        this.firstByte ??= chunks[0]?.[0]
+        for (const chunk of chunks) {
+          this.#reader.push(chunk)
+          if (this.firstBytes.length < 2) this.firstBytes.push(...chunk.subarray(0, 2))
+        }
         this.#hasHeard = true
         this.#awaitsAnswer = false
         // also answer a part of a record, because the whole record can take minutes

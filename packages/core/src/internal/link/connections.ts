@@ -6,7 +6,7 @@ import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
-import { identity } from "effect/Function"
+import { constFalse, identity } from "effect/Function"
 import * as Latch from "effect/Latch"
 import * as Option from "effect/Option"
 import type * as Scope from "effect/Scope"
@@ -62,6 +62,10 @@ export interface Server {
 export interface Connections {
   /** The server for each purpose. */
   readonly servers: Map<string, Server>
+  /** Tells peers whether this node is ready. The owner of `Readiness` sets this function. */
+  isReady: () => boolean
+  /** Returns whether the transport has closed before the node. */
+  readonly isCutOff: () => boolean
   /** Starts to open a connection. If that fails, `handlers.onEnd` gets the reason. */
   readonly open: (target: Target, handlers: Handlers) => Connection
   /** See {@link isProven}. */
@@ -79,7 +83,7 @@ export interface Connections {
   readonly accept: Transport.Handler
 }
 
-export interface Options extends Local {
+export interface Options extends Omit<Local, "isReady"> {
   readonly maxRequestSize: number
   readonly counters: Counters
   /** Returns the address at which this node reaches the peer that advertises an address. */
@@ -107,7 +111,7 @@ export const isProven = (directory: Directory | undefined, remote: Remote | unde
 }
 
 const stopped = ended("this node has ended")
-const closedEarly = refused("it has closed the connection. It may be stopping, or may require a cluster key")
+const closedEarly = refused("it has closed the connection. It may be stopping")
 const unused = ended("the connection was unused")
 
 export const make = Effect.fnUntraced(function*(options: Options) {
@@ -125,6 +129,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   const active = Latch.makeUnsafe()
   const bytes = { in: 0, out: 0 }
   let isClosed = false
+  let isCutOff = false
+  const local: Local = { ...options, isReady: () => connections.isReady() }
 
   for (const [direction, side] of [["in", "accepted"], ["out", "opened"]] as const) {
     counters.counter(GossipMetrics.connectionBytes, { direction }, () => bytes[direction])
@@ -230,7 +236,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
       if (isClosed) return
       const connection = new Connection(runtime)
       yield* connection.attach(socket)
-      const handshake = new Handshake(options, connection, socket.handshakeHash).accept(from, (remote, purpose) => {
+      const handshake = new Handshake(local, connection, socket.handshakeHash).accept(from, (remote, purpose) => {
         const server = servers.get(purpose)
         return server === undefined ? Effect.succeed("NotServed") : server.check?.(remote) ?? Effect.undefined
       })
@@ -254,17 +260,27 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     return near.socket
   })
 
+  const notConnected = ({ message, reason }: Transport.TransportError): End => {
+    isCutOff ||= reason._tag === "Closed"
+    const isReady = reason._tag === "NotAuthenticated" ? reason.isPeerReady : undefined
+    return {
+      kind: "Unreachable",
+      problem: message,
+      ...isReady !== undefined && { mismatch: { cause: "Key", isReady } }
+    }
+  }
+
   const connect = Effect.fnUntraced(function*(connection: Connection, target: Target) {
     const isSelf = target.name === options.id && target.address === options.address
     const startedAt = now()
     const socket = yield* isSelf ? connectToSelf : Effect.mapError(
       transport.connect(options.route(target.address)),
-      ({ message }): End => ({ kind: "Unreachable", problem: message })
+      notConnected
     )
     if (target.purpose === "bulk" && now() - startedAt >= connectRetryDelay) connection.discardFrames()
     yield* connection.attach(socket)
     const remote = yield* Effect.mapError(
-      new Handshake(options, connection, socket.handshakeHash).open(target),
+      new Handshake(local, connection, socket.handshakeHash).open(target),
       (end) => end.kind === "Lost" && socket.handshakeHash === undefined ? closedEarly : end
     )
     if (target.purpose.startsWith(rpcPrefix) && !isProven(directory(), remote)) {
@@ -275,6 +291,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
 
   const connections: Connections = {
     servers,
+    isReady: constFalse,
+    isCutOff: () => isCutOff,
     accept,
     isProven: (remote) => isProven(directory(), remote),
     open: (target, handlers) => {

@@ -23,19 +23,26 @@ import {
   versionOf
 } from "../base/frame.ts"
 import type { Directory, Peer } from "../base/protocol.ts"
+import { packRefusal, unpackRefusal } from "../base/sealRefusal.ts"
 import { secretBytes } from "../security/secretBytes.ts"
-import { type Connection, empty, type End, type Remote } from "./connection.ts"
+import { type Connection, empty, type End, ended, type Mismatch, type Remote } from "./connection.ts"
 import { HandshakeMessage, nonceSize, type Proof, type RefusalReason } from "./handshakeMessages.ts"
 import { RecordType } from "./records.ts"
 
 /** Maximum size of a frame in the handshake, in bytes. */
 const maxFrameSize = 4096
 
+/** The purpose of a connection that ends after its handshake: see `inquiry.ts`. */
+export const inquiryPurpose = "inquiry"
+
 /** This node. */
 export interface Local extends Peer {
   /** The name of the cluster. `cluster` is the hash of this name. */
   readonly clusterName: string
   readonly cluster: number
+  /** Returns the name of the membership protocol. */
+  readonly protocol: () => string | undefined
+  readonly isReady: () => boolean
   /** Returns the current directory, for reading. */
   readonly directory: () => Directory | undefined
   /** Runs `Directory.admit` in a step of the node. */
@@ -64,6 +71,7 @@ const malformed = refused("its handshake was not understood")
 const problems: { readonly [R in RefusalReason]: string } = {
   ForeignVersion: "it cannot read this node's version of the gossip protocol",
   ForeignCluster: "it belongs to another cluster",
+  ForeignProtocol: "it uses another membership protocol",
   Misdirected: "another node now has its address",
   Unverified: "it has not admitted this node. Check that its datagrams reach the address that this node advertises",
   BadSignature: "it does not accept the key of this node",
@@ -71,6 +79,9 @@ const problems: { readonly [R in RefusalReason]: string } = {
   NotServed: "it does not serve this endpoint",
   ConnectionsFull: "this node has too many open connections to it"
 }
+
+const describeProtocols = (theirs: string, own: string | undefined): string =>
+  `it uses the membership protocol ${theirs}, and this node ${own}. Give all nodes the same protocol`
 
 /** One side of one handshake. */
 export class Handshake {
@@ -95,8 +106,10 @@ export class Handshake {
     return Effect.gen({ self: this }, function*() {
       const { address, directory, id } = this.#local
       const recipient = name !== undefined ? { to: name } : isSeed === true ? { seed: to } : undefined
-      yield* this.#send({ _tag: "Hello", id, address, purpose, nonce: yield* secretBytes(nonceSize), ...recipient })
-      let answer = yield* this.#readAnswer(to)
+      const protocol = this.#local.protocol()
+      const nonce = yield* secretBytes(nonceSize)
+      yield* this.#send({ _tag: "Hello", id, address, purpose, nonce, ...recipient, ...protocol && { protocol } })
+      let answer = yield* Effect.catch(this.#readAnswer(to), (end) => this.#explain(to, end))
       if (answer._tag === "Challenge") {
         const self = directory()?.describeSelf()
         // never sign for an unnamed node, because it could relay the signature to another one
@@ -105,7 +118,9 @@ export class Handshake {
         answer = yield* this.#readAnswer(to)
       }
       if (answer._tag !== "Welcome" || name !== undefined && answer.id !== name) return yield* Effect.fail(malformed)
-      if (name === undefined) return { id: answer.id, address: to, publicKey: undefined }
+      if (name === undefined) {
+        return { id: answer.id, address: to, publicKey: undefined, isReady: answer.ready === true }
+      }
       // an unsigned connection would stay in use, although it can carry neither votes nor replication
       if (directory()?.signer !== undefined && answer.publicKey === undefined) {
         return yield* Effect.fail(refused("it has not signed the handshake. It is starting, or has no identity"))
@@ -118,24 +133,37 @@ export class Handshake {
 
   #readAnswer(to: Address): Effect.Effect<HandshakeMessage, End> {
     return Effect.flatMap(this.#read(), ({ foreign, frame, message }) => {
-      const { clusterName, drop, warn } = this.#local
+      const { clusterName, drop, protocol } = this.#local
+      const refusal = message?._tag === "Refusal" ? message : undefined
+      // an unreadable refusal counts as one from a ready node, so that a deploy stops
+      const isReady = refusal?.ready ?? true
       if (foreign === undefined && message !== undefined) {
-        return message._tag === "Refusal" ? Effect.fail(refused(problems[message.reason])) : Effect.succeed(message)
+        if (refusal === undefined) return Effect.succeed(message)
+        if (refusal.protocol === undefined) return Effect.fail(refused(problems[refusal.reason]))
+        return this.#refusedBy(to, { cause: "Protocol", isReady }, describeProtocols(refusal.protocol, protocol()))
       }
       drop(foreign ?? "UndecodableMessage")
       if (foreign === "ForeignVersion") {
-        const problem = describeForeignVersion(versionOf(frame))
-        warn(`version of ${to}`, `${to} refused this node: ${problem}`)
-        return Effect.fail(refused(problem))
+        return this.#refusedBy(to, { cause: "Version", isReady }, describeForeignVersion(versionOf(frame)))
       }
-      if (message?._tag !== "Refusal" || message.cluster === undefined) return Effect.fail(malformed)
-      const problem = `it belongs to the cluster "${message.cluster}", and this node to "${clusterName}"`
-      warn(
-        `cluster of ${to}`,
-        `${to} refused this node: ${problem}. Give both the same \`cluster\`, or remove the address from the seeds`
-      )
-      return Effect.fail(refused(problem))
+      if (refusal?.cluster === undefined) return Effect.fail(malformed)
+      const problem = `it belongs to the cluster "${refusal.cluster}", and this node to "${clusterName}"`
+      const advice = ". Give both the same `cluster`, or remove the address from the seeds"
+      return this.#refusedBy(to, { cause: "Cluster", isReady }, problem, advice)
     })
+  }
+
+  /** Recognizes the refusal of a node that requires sealing. */
+  #explain(to: Address, end: End): Effect.Effect<never, End> {
+    const refusal = unpackRefusal(this.#connection.firstBytes)
+    if (refusal === undefined) return Effect.fail(end)
+    const problem = "it requires a cluster key. Give all nodes the same `keys`"
+    return this.#refusedBy(to, { cause: "Key", isReady: refusal.isReady }, problem)
+  }
+
+  #refusedBy(to: Address, mismatch: Mismatch, problem: string, advice = ""): Effect.Effect<never, End> {
+    this.#local.warn(`${mismatch.cause} of ${to}`, `${to} refused this node: ${problem}${advice}`)
+    return Effect.fail({ ...refused(problem), mismatch })
   }
 
   // ---------------------------------------------------------------------------
@@ -151,6 +179,11 @@ export class Handshake {
       const { address, admit, id } = this.#local
       const { host } = parts(from)
       const hello = yield* Effect.tapError(this.#readHello(host), () => this.#refuseIfSealed(host))
+      yield* this.#checkProtocol(host, hello.protocol)
+      if (hello.purpose === inquiryPurpose) {
+        yield* this.#send({ _tag: "Welcome", id, address, ready: this.#local.isReady() })
+        return yield* Effect.fail(ended("it has its answer"))
+      }
       const directory = this.#local.directory()
       const isOtherSeed = hello.seed !== undefined && (hello.seed !== address || directory?.isSeed !== true)
       if (isOtherSeed || hello.to !== undefined && hello.to !== id) return yield* this.#refuse("Misdirected")
@@ -191,14 +224,21 @@ export class Handshake {
     })
   }
 
-  /** The opener cannot read the refusal, but the plain bytes make it log a warning too. */
+  #checkProtocol(host: string, theirs: string | undefined): Effect.Effect<void, End> {
+    const own = this.#local.protocol()
+    if (theirs === undefined || own === undefined || theirs === own) return Effect.void
+    this.#local.warn(`protocol of ${host}`, `refused a node at ${host}: ${describeProtocols(theirs, own)}`)
+    return this.#refuse("ForeignProtocol")
+  }
+
   #refuseIfSealed(host: string): Effect.Effect<void, End> {
-    if (this.#connection.firstByte !== sealedMagic) return Effect.void
+    if (this.#connection.firstBytes[0] !== sealedMagic) return Effect.void
     this.#local.warn(
       "sealed connection",
       `refused a sealed connection from ${host}: this node has no cluster key. Give all nodes the same \`keys\``
     )
-    return this.#refuse("Unverified")
+    this.#local.drop("Unverified")
+    return this.#connection.sendRaw([packRefusal({ reason: "NoKey", isReady: this.#local.isReady() })])
   }
 
   #challenge(): Effect.Effect<typeof Proof.Type, End> {
@@ -213,8 +253,13 @@ export class Handshake {
 
   #refuse(reason: RefusalReason): Effect.Effect<never, End> {
     this.#local.drop(reason)
-    const cluster = reason === "ForeignCluster" && { cluster: this.#local.clusterName }
-    return Effect.andThen(this.#send({ _tag: "Refusal", reason, ...cluster }), Effect.fail(refused(reason)))
+    const { clusterName, isReady, protocol } = this.#local
+    const details = {
+      ...reason === "ForeignCluster" && { cluster: clusterName },
+      ...reason === "ForeignProtocol" && { protocol: protocol()! },
+      ...reason.startsWith("Foreign") && { ready: isReady() }
+    }
+    return Effect.andThen(this.#send({ _tag: "Refusal", reason, ...details }), Effect.fail(refused(reason)))
   }
 
   // ---------------------------------------------------------------------------

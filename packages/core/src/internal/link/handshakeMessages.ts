@@ -20,13 +20,15 @@ const signed = {
 /** The first message of the opener. */
 export const Hello = Schema.TaggedStruct("Hello", {
   ...sender,
-  /** `control`, `bulk`, or `rpc:` and the name of an endpoint. */
+  /** `control`, `bulk`, `inquiry`, or `rpc:` and the name of an endpoint. */
   purpose: Schema.String.check(Schema.isMaxLength(256)).pipe(fieldId(3)),
   nonce: Nonce.pipe(fieldId(4)),
   /** The name that the acceptor must have. */
   to: Schema.optionalKey(NodeId).pipe(fieldId(5)),
   /** The acceptor must be a seed, and must advertise this address. */
-  seed: Schema.optionalKey(Address).pipe(fieldId(6))
+  seed: Schema.optionalKey(Address).pipe(fieldId(6)),
+  /** The membership protocol of the opener. */
+  protocol: Schema.optionalKey(ClusterName).pipe(fieldId(7))
 })
 
 /** Asks the opener for a {@link Proof}. */
@@ -41,7 +43,12 @@ export const Proof = Schema.TaggedStruct("Proof", {
 })
 
 /** Accepts the connection. */
-export const Welcome = Schema.TaggedStruct("Welcome", { ...sender, ...signed })
+export const Welcome = Schema.TaggedStruct("Welcome", {
+  ...sender,
+  ...signed,
+  /** Whether the acceptor is ready. Only for the purpose `inquiry`. */
+  ready: Schema.optionalKey(Schema.Boolean).pipe(fieldId(5))
+})
 
 /** Refuses the connection. */
 export const Refusal = Schema.TaggedStruct("Refusal", {
@@ -53,10 +60,15 @@ export const Refusal = Schema.TaggedStruct("Refusal", {
     "BadSignature",
     "Stranger",
     "NotServed",
-    "ConnectionsFull"
+    "ConnectionsFull",
+    "ForeignProtocol"
   ]).pipe(fieldId(1)),
   /** The cluster of the acceptor, for `ForeignCluster`. */
-  cluster: Schema.optionalKey(ClusterName).pipe(fieldId(2))
+  cluster: Schema.optionalKey(ClusterName).pipe(fieldId(2)),
+  /** The membership protocol of the acceptor, for `ForeignProtocol`. */
+  protocol: Schema.optionalKey(ClusterName).pipe(fieldId(3)),
+  /** Whether the acceptor is ready, for the reasons that begin with `Foreign`. */
+  ready: Schema.optionalKey(Schema.Boolean).pipe(fieldId(4))
 })
 
 export type RefusalReason = typeof Refusal.Type["reason"]

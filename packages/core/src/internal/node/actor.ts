@@ -440,6 +440,10 @@ export class Actor implements Host {
     return undefined
   }
 
+  get membershipProtocol(): string | undefined {
+    return this.#slots.find(({ machine }) => machine.directory !== undefined)?.protocol.name
+  }
+
   /** Returns the directory for a step of the membership protocol. */
   enterDirectory(): Directory | undefined {
     return this.#slots.find(({ machine }) => machine.directory !== undefined)?.enter().directory

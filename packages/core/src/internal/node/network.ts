@@ -34,6 +34,7 @@ export const make = Effect.fnUntraced(function*(actor: Actor, mailbox: Mailbox, 
     warn: options.callbacks.warn,
     drop: (reason) => actor.drop(reason),
     directory: () => actor.directory,
+    protocol: () => actor.membershipProtocol,
     route: (to) => link.paths.senders.route(to),
     admit: (host, peer, self) =>
       Effect.callback((resume) => {

@@ -374,7 +374,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     actor.drop(reason)
     warn(reason, text)
   })
-  yield* transport.accept(connections.accept)
+  yield* transport.accept(connections.accept, () => connections.isReady())
 
   return Node.of({
     id: options.id,

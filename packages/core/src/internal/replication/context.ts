@@ -1,6 +1,7 @@
 /** State and operations that the parts of the replication protocol share. */
 import type { Peer, ProtocolContext, RandomSource } from "../base/protocol.ts"
 import type { Proofs } from "../security/proofs.ts"
+import type { CopyState } from "./copyStates.ts"
 import { Members } from "./members.ts"
 import type { Message } from "./messages.ts"
 import type { Refusal, ReplicaEvent, Settings } from "./model.ts"
@@ -17,6 +18,10 @@ export interface Options extends Settings {
   readonly selector: (node: ProtocolContext<Message>) => Selector
   /** Returns this node's incarnation in the membership protocol. */
   readonly incarnation: () => number
+  /** Returns the state of this node's copy of a collection. Default: synced. */
+  readonly stateOf?: ((name: string) => CopyState) | undefined
+  /** Returns whether a first sync opens the sessions of a collection, so that anti-entropy must not. */
+  readonly isReserved?: ((name: string) => boolean) | undefined
   /** Signs and verifies writes. Absent if the node has no identity. */
   readonly proofs?: Proofs | undefined
   /** Called with each event, after the step in which it happened. */
@@ -35,6 +40,7 @@ export class ReplicaContext {
   readonly members: Members
   readonly clock: ReplicaClock
   readonly selector: Selector
+  readonly isReserved: Options["isReserved"]
   readonly proofs: Proofs | undefined
   readonly #onEvent: (event: ReplicaEvent) => void
   #refusals = new Map<string, { collection: string; reason: Refusal; node: string; count: number; ahead: number }>()
@@ -49,6 +55,7 @@ export class ReplicaContext {
     this.members = new Members(options.incarnation, kept?.members)
     this.clock = new ReplicaClock(node, this.members, options.maxClockSkew, kept?.clock ?? zero)
     this.selector = options.selector(node)
+    this.isReserved = options.isReserved
     this.proofs = options.proofs
     this.#onEvent = options.onEvent
   }

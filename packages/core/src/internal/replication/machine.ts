@@ -6,11 +6,13 @@ import { AntiEntropy } from "./antiEntropy.ts"
 import type { ReplicatedCollection } from "./collection.ts"
 import type { CollectionHandle } from "./collectionHandle.ts"
 import { type Options, ReplicaContext } from "./context.ts"
+import { CopyStates } from "./copyStates.ts"
+import { Exchanges } from "./exchanges.ts"
 import type { Member, Members } from "./members.ts"
 import { Message } from "./messages.ts"
 import type { OpenOptions, OpenResult } from "./model.ts"
 import { OpenCollection } from "./openCollection.ts"
-import { Responder } from "./responder.ts"
+import { Responder, type SessionMessage } from "./responder.ts"
 import { chunkLimit } from "./session.ts"
 import { receiveStability } from "./stability.ts"
 import { atMillis, later, type Time } from "./timestamp.ts"
@@ -54,6 +56,8 @@ interface Opening {
 }
 
 export class ReplicaMachine implements Machine<Message> {
+  readonly states: CopyStates
+  readonly exchanges: Exchanges
   readonly #context: ReplicaContext
   readonly #open = new Map<string, OpenCollection>()
   readonly #collections = new Map<string, ReplicatedCollection>()
@@ -80,6 +84,8 @@ export class ReplicaMachine implements Machine<Message> {
     this.#startedAt = node.now
     this.#handles = new Map(kept?.handles)
     for (const handle of this.#handles.values()) handle.detach(previous !== undefined)
+    this.states = new CopyStates(node, options.stateOf)
+    this.exchanges = new Exchanges(this.#context, this.#collections)
     this.#antiEntropy = new AntiEntropy(this.#context, this.#collections)
     this.#responder = new Responder(
       this.#context,
@@ -256,18 +262,26 @@ export class ReplicaMachine implements Machine<Message> {
     }
   }
 
+  #respondInSession(member: Member, message: SessionMessage): Message | undefined {
+    const name = message.collection
+    const collection = this.#collections.get(name)
+    if (collection === undefined) return { _tag: "CollectionNotReady" }
+    const isFilling = this.#antiEntropy.isFilling(collection) || this.exchanges.isFetching(name)
+    if (isFilling && message._tag === "SessionOpen") return { _tag: "CollectionNotReady" }
+    const response = this.#responder.respond(collection, message, member, chunkLimit(this.#context))
+    const isSyncing = response?._tag === "SessionOpened" && this.states.own(name).copy !== "Synced"
+    return isSyncing ? { ...response, syncing: true } : response
+  }
+
   respond(sender: Sender, message: Message): Message | undefined {
     const member = this.#memberOf(sender)
     switch (message._tag) {
+      case "CopiesRequest":
+        return this.states.respond(message)
       case "SessionOpen":
       case "ReconcileRequest":
       case "SessionClose": {
-        const collection = this.#collections.get(message.collection)
-        const isReady = collection !== undefined &&
-          !(message._tag === "SessionOpen" && this.#antiEntropy.isFilling(collection))
-        return isReady
-          ? this.#responder.respond(collection, message, member, chunkLimit(this.#context))
-          : { _tag: "CollectionNotReady" }
+        return this.#respondInSession(member, message)
       }
       default:
         return undefined

@@ -80,7 +80,9 @@ export const SessionOpened = Schema.TaggedStruct("SessionOpened", {
   /** Number of entries from peers that the responder has postponed to a later session. */
   postponed: Uint32.pipe(fieldId(7)),
   /** Number of requested entries that the responder no longer had. */
-  missed: Uint32.pipe(fieldId(8))
+  missed: Uint32.pipe(fieldId(8)),
+  /** Whether the first sync of the responder is incomplete. */
+  syncing: Schema.optionalKey(Schema.Boolean).pipe(fieldId(15))
 })
 
 /** A request within a session. */
@@ -119,6 +121,26 @@ export const SessionClosed = Schema.TaggedStruct("SessionClosed", {
 
 /** Tells the requester that the collection is not open, or is still loading its initial entries from another node. */
 export const CollectionNotReady = Schema.TaggedStruct("CollectionNotReady", {})
+
+/** Maximum number of collections in a {@link CopiesRequest}. */
+export const maxCopies = 100
+
+/** The state of a node's copy of a collection. */
+export const CopyState = Schema.Struct({
+  copy: Schema.Literals(["Absent", "Syncing", "Synced"]).pipe(fieldId(1)),
+  /** Whether the node is leaving, or is closing or has closed the collection. */
+  isLeaving: Schema.Boolean.pipe(fieldId(2))
+})
+
+/** Asks for the states of collections, for a first sync or a hand-over. */
+export const CopiesRequest = Schema.TaggedStruct("CopiesRequest", {
+  collections: Schema.Array(CollectionName).check(Schema.isMaxLength(maxCopies)).pipe(fieldId(1))
+})
+
+/** Answers {@link CopiesRequest}, in the same order. */
+export const CopiesResponse = Schema.TaggedStruct("CopiesResponse", {
+  states: Schema.Array(CopyState).check(Schema.isMaxLength(maxCopies)).pipe(fieldId(1))
+})
 
 // -----------------------------------------------------------------------------
 // stability
@@ -161,6 +183,8 @@ export const Message = Schema.Union([
   SessionClose,
   SessionClosed,
   CollectionNotReady,
+  CopiesRequest,
+  CopiesResponse,
   StabilityAnswer,
   StabilityRequest
 ])

@@ -74,6 +74,11 @@ export class Session {
   readonly peer: string
   /** Whether this node had no entries at the start. */
   readonly isFirst: boolean
+  /**
+   * The reason why the copies may still differ at the end. The peer has `Restarted`, or has `Refused` entries, or one
+   * node has `Missed` entries that vanished before their transfer.
+   */
+  gap: "Restarted" | "Refused" | "Missed" | undefined
   readonly #context: ReplicaContext
   readonly #reconciliation: Reconciliation<StoredEntry>
   readonly #versions: VersionVector
@@ -88,7 +93,12 @@ export class Session {
   #hasRefused = false
   #hasPostponed = false
 
-  constructor(context: ReplicaContext, collection: ReplicatedCollection, member: Member) {
+  constructor(
+    context: ReplicaContext,
+    collection: ReplicatedCollection,
+    member: Member,
+    mode = context.settings.antiEntropy
+  ) {
     this.#context = context
     this.collection = collection
     this.member = member
@@ -97,7 +107,7 @@ export class Session {
     this.#versions = collection.writes.committed.clone()
     this.#collected = collection.tombstones.collected
     this.#missed = collection.entries.index.missed
-    const { antiEntropy: mode, strategy } = context.settings
+    const { strategy } = context.settings
     this.#reconciliation = new Reconciliation(
       {
         index: collection.entries.index,
@@ -244,6 +254,9 @@ export class Session {
 
   #closed({ collected, instance, missed, refused }: Of<"SessionClosed">): Outcome {
     const theirs = this.#theirs!
+    if (instance !== theirs.instance) this.gap = "Restarted"
+    else if (refused !== theirs.refused) this.gap = "Refused"
+    else if (missed !== theirs.missed || this.collection.entries.index.missed !== this.#missed) this.gap = "Missed"
     const isSame = instance === theirs.instance && collected === theirs.collected && missed === theirs.missed
     if (isSame && this.#reconciliation.mode !== "push" && !this.#hasRefused && !this.#hasPostponed) {
       this.collection.adopt(this.peer, theirs.versions, theirs.watermark)

@@ -2,14 +2,16 @@
 import * as Bytes from "effect/Bytes"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
+import { constTrue } from "effect/Function"
 import * as Option from "effect/Option"
 import * as Scope from "effect/Scope"
 import type { Address } from "../../Address.ts"
 import { tagSize } from "../../Cipher.ts"
 import type { Connection, Handler, Transport } from "../../Transport.ts"
 import { toUtf8 } from "../base/bytes.ts"
-import { sealedMagic as marker } from "../base/frame.ts"
+import { magic, sealedMagic as marker } from "../base/frame.ts"
 import { HandshakeLimit } from "../base/handshakeLimit.ts"
+import { packRefusal, type SealRefusal, unpackRefusal } from "../base/sealRefusal.ts"
 import { NotAuthenticated, Refused, TransportError } from "../base/transportError.ts"
 import { derive, describeKey, type Key, keyIdSize } from "./clusterKeys.ts"
 import { Handshake, keySize } from "./noise.ts"
@@ -22,8 +24,11 @@ const version = 1
 /** The size of a Noise message with an ephemeral key and no payload. */
 const messageSize = keySize + tagSize
 
-/** The second byte of an answer. A refusal is not authenticated, so it changes only the text of an error. */
-const status = { Accepted: 0, UnknownKey: 1, ForeignVersion: 2 }
+/** The second byte of an answer that is no refusal. */
+const accepted = 0
+
+/** Tells the peer why this node refuses it. */
+type Tell = (reason: SealRefusal["reason"]) => Effect.Effect<undefined>
 
 const headerOf = (key: Key): Uint8Array => Uint8Array.of(marker, version, ...key.id)
 
@@ -35,8 +40,8 @@ const begin = ({ cipher }: Sealing, key: Key): Handshake =>
 // -----------------------------------------------------------------------------
 
 const initiate = Effect.fnUntraced(function*(sealing: Sealing, to: Address) {
-  const fail = (reason: "UnknownKey" | "ForeignVersion" | "BadSeal", problem: string) => {
-    const error = new TransportError({ reason: new NotAuthenticated({ address: to, problem }) })
+  const fail = (reason: "UnknownKey" | "ForeignVersion" | "BadSeal", problem: string, isPeerReady?: boolean) => {
+    const error = new TransportError({ reason: new NotAuthenticated({ address: to, problem, isPeerReady }) })
     sealing.onRefusal?.(reason, error.message)
     return Effect.fail(error)
   }
@@ -46,14 +51,15 @@ const initiate = Effect.fnUntraced(function*(sealing: Sealing, to: Address) {
   yield* inner.writer.writeAll([headerOf(key), handshake.write(yield* sealing.newSecret)!])
 
   const [first, second] = yield* read(inner, 2)
-  const answer = first === marker ? second : undefined
-  if (answer === status.UnknownKey) {
-    return yield* fail("UnknownKey", `the peer does not have the ${describeKey(key.id)}. Give all nodes the same keys`)
+  const { isReady, reason } = unpackRefusal([first!, second!]) ?? {}
+  if (reason === "ForeignVersion") {
+    return yield* fail(reason, `the peer cannot read version ${version} of sealing. Upgrade the older node`, isReady)
   }
-  if (answer === status.ForeignVersion) {
-    return yield* fail("ForeignVersion", `the peer cannot read version ${version} of sealing. Upgrade the older node`)
+  if (reason !== undefined) {
+    const lack = reason === "NoKey" ? "has no cluster key" : `does not have the ${describeKey(key.id)}`
+    return yield* fail("UnknownKey", `the peer ${lack}. Give all nodes the same keys`, isReady)
   }
-  if (answer !== status.Accepted || handshake.read(yield* read(inner, messageSize)) === undefined) {
+  if (first !== marker || second !== accepted || handshake.read(yield* read(inner, messageSize)) === undefined) {
     return yield* fail("BadSeal", "the answer is not authentic. Check that the peer is a node with the cluster key")
   }
   const noise = handshake.split("initiator")
@@ -77,10 +83,10 @@ const connect = (sealing: Sealing, to: Address) =>
 // -----------------------------------------------------------------------------
 
 /** Runs the handshake after its first byte. Returns `undefined` for a refused peer. */
-const respond = Effect.fnUntraced(function*(sealing: Sealing, from: Address, inner: OpenConnection) {
+const respond = Effect.fnUntraced(function*(sealing: Sealing, from: Address, inner: OpenConnection, tell: Tell) {
   const sendRefusal = (reason: "UnknownKey" | "ForeignVersion", detail: string) => {
     refuse(sealing, reason, from, detail)
-    return Effect.as(inner.writer.write(Uint8Array.of(marker, status[reason])), undefined)
+    return tell(reason)
   }
   const [peerVersion] = yield* read(inner, 1)
   if (peerVersion !== version) return yield* sendRefusal("ForeignVersion", `version ${peerVersion}`)
@@ -92,7 +98,7 @@ const respond = Effect.fnUntraced(function*(sealing: Sealing, from: Address, inn
     if (handshake.read(message) === undefined) continue
     const answer = handshake.write(yield* sealing.newSecret)
     if (answer === undefined) return refuse(sealing, "BadSeal", from)
-    yield* inner.writer.writeAll([Uint8Array.of(marker, status.Accepted), answer])
+    yield* inner.writer.writeAll([Uint8Array.of(marker, accepted), answer])
     const noise = handshake.split("responder")
     // the first message can be a replay, so only the confirmation proves that the peer has the key
     if (noise.receiving.decrypt(yield* read(inner, tagSize)) === undefined) return refuse(sealing, "BadSeal", from)
@@ -102,28 +108,39 @@ const respond = Effect.fnUntraced(function*(sealing: Sealing, from: Address, inn
 })
 
 /** Returns the connection for the handler, or `undefined` for a refused peer. */
-const admit = Effect.fnUntraced(function*(sealing: Sealing, from: Address, connection: Connection) {
-  const inner = yield* open(connection)
-  const first = yield* read(inner, 1)
-  if (first[0] === marker) return yield* respond(sealing, from, inner)
-  return sealing.mode === "require" ? refuse(sealing, "PlainPeer", from) : unread(inner, first)
-})
+const admit = Effect.fnUntraced(
+  function*(sealing: Sealing, from: Address, connection: Connection, isReady: () => boolean) {
+    const inner = yield* open(connection)
+    const tell: Tell = (reason) =>
+      Effect.as(Effect.ignore(inner.writer.write(packRefusal({ reason, isReady: isReady() }))), undefined)
+    const first = yield* read(inner, 1)
+    if (first[0] === marker) return yield* respond(sealing, from, inner, tell)
+    if (sealing.mode !== "require") return unread(inner, first)
+    refuse(sealing, "PlainPeer", from)
+    // wait for a second byte, so that the refusal is not larger than its cause
+    return first[0] === magic ? yield* Effect.andThen(read(inner, 1), tell("PlainPeer")) : undefined
+  }
+)
 
 export const make = (sealing: Sealing): Pick<Transport["Service"], "connect" | "accept"> => {
   const { inner, mode } = sealing
   const handshakes = new HandshakeLimit()
 
-  const serve = Effect.fnUntraced(function*(handler: Handler, from: Address, connection: Connection) {
-    const admitted = yield* handshakes.run(
-      from,
-      Effect.orElseSucceed(admit(sealing, from, connection), () => undefined)
-    )
-    if (Option.isNone(admitted)) refuse(sealing, "SlowHandshake", from)
-    else if (admitted.value !== undefined) return yield* handler(from, admitted.value)
-  }, Effect.scoped)
+  const serve = Effect.fnUntraced(
+    function*(handler: Handler, isReady: () => boolean, from: Address, connection: Connection) {
+      const admitted = yield* handshakes.run(
+        from,
+        Effect.orElseSucceed(admit(sealing, from, connection, isReady), () => undefined)
+      )
+      if (Option.isNone(admitted)) refuse(sealing, "SlowHandshake", from)
+      else if (admitted.value !== undefined) return yield* handler(from, admitted.value)
+    },
+    Effect.scoped
+  )
 
   return {
     connect: mode === "accept" ? inner.connect : (to) => connect(sealing, to),
-    accept: (handler) => inner.accept((from, connection) => serve(handler, from, connection))
+    accept: (handler, isReady = constTrue) =>
+      inner.accept((from, connection) => serve(handler, isReady, from, connection))
   }
 }

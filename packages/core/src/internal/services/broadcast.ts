@@ -21,6 +21,8 @@ import type { SpreadReport } from "../broadcast/spreadReport.ts"
 import { type Attached, Node } from "../node/node.ts"
 import { Proofs } from "../security/proofs.ts"
 import { strategyMetrics } from "./broadcastMetrics.ts"
+import { HandOver } from "./handOver.ts"
+import { messageCargo } from "./messageCargo.ts"
 import { builtIn } from "./strategies.ts"
 
 export type { SpreadReport }
@@ -111,8 +113,9 @@ export class Broadcast extends Context.Service<Broadcast, {
  * @category constructors
  * @since 0.1.0
  */
-export const make: Effect.Effect<Broadcast["Service"], never, Node | Scope.Scope> = Effect.gen(function*() {
+export const make: Effect.Effect<Broadcast["Service"], never, Node | HandOver | Scope.Scope> = Effect.gen(function*() {
   const node = yield* Node
+  const handOver = yield* HandOver
   const identity = Option.getOrUndefined(yield* Effect.serviceOption(Identity))
   const proofs = identity && new Proofs(identity.signer, node.cluster, node.id)
   const cipher = Option.getOrUndefined(yield* Effect.serviceOption(Cipher))
@@ -139,6 +142,7 @@ export const make: Effect.Effect<Broadcast["Service"], never, Node | Scope.Scope
     makeProtocol({
       ...options,
       ...{ selection, strategy, strategies, topics, proofs, cipher, onRumor },
+      isLeaving: handOver.isLeaving,
       onStrategy: strategyMetrics(node, () => attached.machine().reports())
     }),
     {
@@ -148,6 +152,7 @@ export const make: Effect.Effect<Broadcast["Service"], never, Node | Scope.Scope
       }
     }
   )
+  yield* handOver.add(messageCargo(attached))
   node.gauge(GossipMetrics.rumorsHeld, {}, () => attached.machine().held.rumors)
   node.gauge(GossipMetrics.rumorBytesHeld, {}, () => attached.machine().held.bytes)
   node.gauge(GossipMetrics.rumorsWanted, {}, () => attached.machine().pendingRequests)
@@ -212,4 +217,4 @@ export const make: Effect.Effect<Broadcast["Service"], never, Node | Scope.Scope
  * @category layers
  * @since 0.1.0
  */
-export const layer: Layer.Layer<Broadcast, never, Node> = Layer.effect(Broadcast, make)
+export const layer: Layer.Layer<Broadcast, never, Node | HandOver> = Layer.effect(Broadcast, make)

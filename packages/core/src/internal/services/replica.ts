@@ -62,7 +62,11 @@ import type {
 import { Proofs } from "../security/proofs.ts"
 import { Broadcast } from "./broadcast.ts"
 import { makeCommitter } from "./committer.ts"
+import type { HandOver } from "./handOver.ts"
 import { keepMembers } from "./lastMembers.ts"
+import { makeLocalCopies } from "./localCopies.ts"
+import type { Startup } from "./startup.ts"
+import type { SyncGate } from "./syncGate.ts"
 
 export type {
   /**
@@ -107,6 +111,8 @@ export interface CollectionOptions {
  * @since 0.1.0
  */
 export interface Collection {
+  /** Tells whether the first sync is complete. The reads below do not wait for it. */
+  readonly gate: SyncGate
   /** Returns the entry for a key, or its tombstone. */
   readonly read: (key: Uint8Array) => Entry | undefined
   /** Returns all entries except tombstones. */
@@ -220,7 +226,7 @@ const newsCapacity = 256
 export const make: Effect.Effect<
   Replica["Service"],
   never,
-  Node | Membership | Broadcast | Scope.Scope
+  Node | Membership | Broadcast | Startup | HandOver | Scope.Scope
 > = Effect.gen(function*() {
   const node = yield* Node
   const identity = Option.getOrUndefined(yield* Effect.serviceOption(Identity))
@@ -282,12 +288,15 @@ export const make: Effect.Effect<
     PubSub.publishUnsafe(news, event)
   }
 
+  const localCopies = yield* makeLocalCopies
   const { machine, run, tell } = yield* node.attach(
     makeProtocol({
       ...settings,
       selector: ({ id, members, random }) => selection.make(id, members, random),
       incarnation: () => runSync(membership.self).incarnation,
       proofs,
+      stateOf: localCopies.stateOf,
+      isReserved: localCopies.isReserved,
       onEvent
     }),
     { onRestart: () => collections.forEach((reopen) => reopen()) }
@@ -343,6 +352,8 @@ export const make: Effect.Effect<
     const store = options.store ?? nodeStore
     const isReady = yield* Latch.make(false)
     const closed = Deferred.makeUnsafe<never, GossipError>()
+    /** Whether the hand-over has begun. It could miss a later write. */
+    let isClosing = false
     const handle = new CollectionHandle(name)
     /** The reason for the most recent commit failure. */
     let problem: GossipError["reason"] | undefined
@@ -359,6 +370,7 @@ export const make: Effect.Effect<
       }),
       () => Effect.andThen(close, Effect.sync(() => collections.delete(name)))
     )
+    const copy = yield* localCopies.add(handle, { machine, run, tell })
     const stored = yield* store.open(name, {
       onRewritten: (problem) => {
         counts.rewritten++
@@ -408,7 +420,9 @@ export const make: Effect.Effect<
     const reopen = Effect.suspend(() => {
       if (Deferred.isDoneUnsafe(closed)) return Effect.void
       // the collection may already be open, because a restart repeats unfinished commands
-      return handle.isOpen ? Effect.asVoid(isReady.open) : openInMachine
+      if (handle.isOpen) return Effect.asVoid(isReady.open)
+      const hasEntries = store.isDurable || handle.inherited !== undefined
+      return hasEntries ? openInMachine : Effect.andThen(copy.syncAgain, openInMachine)
     }).pipe(
       Effect.andThen(Effect.sync(options.onRestart)),
       lock.withPermits(1),
@@ -434,12 +448,15 @@ export const make: Effect.Effect<
           : error
     )
 
+    yield* copy.start(Effect.sync(() => isClosing = true))
+
     /** Waits until the collection is open again after a restart of the node. */
     const reopened = Effect.raceAllFirst([Deferred.await(closed), isReady.await, node.failure])
 
     const write = Effect.fnUntraced(function*(
       action: (complete: (result: WriteResult) => void) => void
     ): Effect.fn.Return<Version | "Outdated" | undefined, GossipError> {
+      if (isClosing) return yield* fail(new CollectionClosed({ collection: name }))
       const result = yield* run<WriteResult>((_, complete) => action(complete))
       // Yield, because this fiber resumes within the node's main loop. An application that writes continuously would
       // otherwise block the node.
@@ -481,6 +498,7 @@ export const make: Effect.Effect<
       }))
 
     return {
+      gate: copy.gate,
       read: (key) => handle.read(key),
       entries: () => handle.entries(),
       dropped: () => handle.dropped(),
@@ -541,4 +559,7 @@ const sizes = [
  * @category layers
  * @since 0.1.0
  */
-export const layer: Layer.Layer<Replica, never, Node | Membership | Broadcast> = Layer.effect(Replica, make)
+export const layer: Layer.Layer<Replica, never, Node | Membership | Broadcast | Startup | HandOver> = Layer.effect(
+  Replica,
+  make
+)

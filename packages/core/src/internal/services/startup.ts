@@ -1,29 +1,95 @@
-/** Provides `Readiness`, with the condition that the node has joined. */
+/** The start of a node. This module provides `Readiness`, with the conditions for the join and for the first syncs. */
+import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
+import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
-import * as Stream from "effect/Stream"
+import type * as Scope from "effect/Scope"
+import { CollectionClosed } from "../../GossipError.ts"
 import { Membership } from "../../Membership.ts"
 import * as Readiness from "../../Readiness.ts"
+import { Node } from "../node/node.ts"
+import { checkJoin, type Options } from "./joinCheck.ts"
+import { SyncGate, syncing } from "./syncGate.ts"
 
-export const layer = (joinTimeout: number) =>
-  Layer.effect(
-    Readiness.Readiness,
-    Effect.gen(function*() {
-      const membership = yield* Membership
-      const readiness = yield* Readiness.make(membership.failure)
-      const joined = yield* readiness.add("joined", "no seed has answered yet")
-      let isLate = false
-      const update = Effect.gen(function*() {
-        if ((yield* membership.self).status === "Left") yield* joined.missing("this node has left the cluster")
-        else if (isLate || (yield* membership.hasJoined)) yield* joined.met
-      })
-      yield* update
-      yield* Effect.forkScoped(Effect.ignore(Stream.runForEach(membership.changes, () => update)))
-      yield* Effect.sync(() => (isLate = true)).pipe(
-        Effect.andThen(update),
-        Effect.delay(joinTimeout),
-        Effect.forkScoped
-      )
-      return readiness
-    })
+/**
+ * Tells collections when their first sync can begin.
+ *
+ * @category services
+ * @since 0.1.0
+ */
+export class Startup extends Context.Service<Startup, {
+  /** Waits until the node has joined, or goes on alone. This decision is final. */
+  readonly joined: Effect.Effect<void>
+  readonly hasJoined: () => boolean
+  /** Returns a sentence about the ready node that refuses this starting node. */
+  readonly refusal: () => string | undefined
+  /** Returns the name of the ready member that has accepted this node. */
+  readonly source: () => string | undefined
+  /** Makes the gate of a collection. The node is not ready until the gate opens, or the scope closes. */
+  readonly gate: (collection: string) => Effect.Effect<SyncGate, never, Scope.Scope>
+}>()("@effect-gossip/core/internal/services/startup") {}
+
+const make = Effect.fnUntraced(function*(options: Options) {
+  const node = yield* Node
+  const readiness = yield* Readiness.make((yield* Membership).failure)
+  const condition = yield* readiness.add("joined", "no seed has answered yet")
+  node.connections.isReady = readiness.isReadyUnsafe
+  const joined = Latch.makeUnsafe()
+  const gates = new Set<SyncGate>()
+  let hasJoined = false
+  let refusal: string | undefined
+  let source: string | undefined
+
+  const setRefusal = (problem: string | undefined) => {
+    refusal = problem
+    condition.setUnsafe(problem)
+    for (const gate of gates) gate.stall(problem, "Refused")
+    if (problem !== undefined) node.warn("refused", `this node is not ready, because ${problem}`)
+  }
+
+  const goOn = () => {
+    hasJoined = true
+    setRefusal(undefined)
+    joined.openUnsafe()
+  }
+
+  const join = Effect.map(checkJoin(options, setRefusal), (verdict) => {
+    source = verdict.source
+    if (verdict.isAlone) node.warn("alone", describeAlone(options.joinTimeout))
+    goOn()
+  })
+  if (options.seeds.every((seed) => seed === node.address)) goOn()
+  else yield* Effect.forkScoped(Effect.ignore(Effect.raceFirst(join, node.failure)))
+  yield* node.failure.pipe(
+    Effect.catch(({ reason }) => Effect.sync(() => gates.forEach((gate) => gate.end(reason)))),
+    Effect.forkScoped
   )
+
+  const gate = Effect.fnUntraced(function*(collection: string) {
+    const gate = new SyncGate(collection, yield* readiness.add(`synced ${collection}`, syncing))
+    gate.stall(refusal, "Refused")
+    gates.add(gate)
+    yield* Effect.addFinalizer(() =>
+      Effect.sync(() => {
+        gates.delete(gate)
+        gate.end(new CollectionClosed({ collection }))
+      })
+    )
+    return gate
+  })
+
+  const startup = {
+    joined: joined.await,
+    hasJoined: () => hasJoined,
+    refusal: () => refusal,
+    source: () => source,
+    gate
+  }
+  return Context.add(Context.make(Startup, startup), Readiness.Readiness, readiness)
+})
+
+const describeAlone = (timeout: number): string =>
+  `no seed has answered within ${timeout / 1000} s, so this node goes on alone. `
+  + "Its collections may lack data of the cluster. Check the option `seeds`"
+
+export const layer = (options: Options) => Layer.effectContext(make(options))

@@ -13,6 +13,8 @@ it("queues at most 1 MiB of bulk frames for a peer, and still accepts control fr
       // the connection never opens, so all frames wait
       open: () => new Connection({ fork: Effect.runFork, schedule: constVoid, onBytes: constVoid }),
       isProven: constTrue,
+      isReady: constFalse,
+      isCutOff: constFalse,
       isHeardSince: constTrue,
       disconnect: constVoid,
       close: constVoid,

@@ -408,7 +408,7 @@ export const makeProtocol = (
   onQuorum: () => void
 ): Protocol<Message, MembershipMachine> => ({
   ...membershipTraffic,
-  name: "clusterBus",
+  name: "ClusterBus",
   messages: BusMessage,
   probes: ["BusPing"],
   make: (context, previous, kept) => new BusMachine(context, settings, options, onQuorum, previous, kept)

@@ -394,7 +394,7 @@ export const makeProtocol = (
   options: NodeOptions
 ): Protocol<Message, MembershipMachine> => ({
   ...membershipTraffic,
-  name: "heartbeat",
+  name: "Heartbeat",
   messages: HeartbeatMessage,
   probes: ["HeartbeatRequest"],
   make: (context, previous, kept) =>

@@ -102,7 +102,7 @@ export const makeProtocol = (settings: SwimSettings, options: NodeOptions): Prot
   const pauseTolerance = Math.max(20, settings.probeInterval / 10)
   return {
     ...membershipTraffic,
-    name: "swim",
+    name: "Swim",
     messages: SwimMessage,
     fastCodec: probeCodec,
     probes: ["Ping"],

@@ -1,0 +1,133 @@
+/**
+ * The first sync of a collection: one complete exchange with a member that has it synced. If no reachable member has,
+ * the node merges the data of the others, and goes on.
+ */
+import * as Clock from "effect/Clock"
+import * as Effect from "effect/Effect"
+import { monotonicMillis } from "../base/monotonicTime.ts"
+import type { Peer } from "../base/protocol.ts"
+import type { Node } from "../node/node.ts"
+import type { Copies, Report } from "./copies.ts"
+import { pause } from "./pause.ts"
+import type { Startup } from "./startup.ts"
+import { shuffled, survey } from "./survey.ts"
+import type { SyncGate } from "./syncGate.ts"
+
+/** Reads fail after this many seconds without progress. */
+const stallSeconds = 20
+
+/** A member is unreachable after this many rounds without an answer, or after `silenceLimit` milliseconds. */
+const quickRounds = 5
+const silenceLimit = 5000
+
+/** Time for which the node waits for a dead member that had the data, in milliseconds. A partition may hide it. */
+const sourceGrace = 60_000
+
+export interface Parts {
+  readonly name: string
+  readonly node: Node["Service"]
+  readonly startup: Startup["Service"]
+  readonly gate: SyncGate
+  readonly copies: Copies
+  readonly isDead: (id: string) => boolean
+}
+
+/** Runs until the collection is synced. */
+export const firstSync = Effect.fnUntraced(function*(parts: Parts) {
+  const isStarting = !parts.startup.hasJoined()
+  yield* parts.startup.joined
+  if (parts.node.members.size === 0) return
+  const search = new Search(parts, yield* Clock.Clock, isStarting ? parts.startup.source() : undefined)
+  yield* Effect.raceFirst(search.run, watchProgress(parts))
+})
+
+const watchProgress = Effect.fnUntraced(function*({ copies, gate, name, node }: Parts) {
+  const problem = `no member has sent its data for ${stallSeconds} s. Check the connections between the nodes`
+  for (let idle = 0;;) {
+    yield* Effect.sleep("1 second")
+    idle = copies.hasProgressed(1000) ? 0 : idle + 1
+    gate.stall(idle < stallSeconds ? undefined : problem)
+    if (idle === stallSeconds) node.warn(`NotSynced ${name}`, `${name} is not synced: ${problem}`)
+  }
+})
+
+class Search {
+  readonly #parts: Parts
+  readonly #now: () => number
+  /** The members that probably have the data, each with the last time at which it was live. */
+  readonly #sources = new Map<string, number>()
+  /** The sources with which an exchange has failed. */
+  readonly #failed = new Set<string>()
+  readonly #merged = new Set<string>()
+
+  constructor(parts: Parts, clock: Clock.Clock, source: string | undefined) {
+    this.#parts = parts
+    this.#now = () => monotonicMillis(clock)
+    if (source !== undefined) this.#sources.set(source, this.#now())
+  }
+
+  readonly run = Effect.gen({ self: this }, function*() {
+    const startedAt = this.#now()
+    for (let round = 0;; round++) {
+      const reports = yield* this.#ask()
+      const synced = reports.filter(({ state }) => state?.copy === "Synced")
+      const source = synced.find(this.#isPromising) ?? synced[round % synced.length]
+      const isPatient = round < quickRounds && this.#now() - startedAt < silenceLimit
+      if (yield* source === undefined ? this.#merge(reports, isPatient) : this.#fetch(source.peer)) return
+      yield* round < quickRounds ? pause(50 << round) : Effect.sleep("1 second")
+    }
+  })
+
+  readonly #isPromising = ({ peer, state }: Report): boolean => state?.copy === "Synced" && !this.#failed.has(peer.id)
+
+  #ask(): Effect.Effect<ReadonlyArray<Report>> {
+    return Effect.gen({ self: this }, function*() {
+      const { copies, node } = this.#parts
+      const rank = ({ id }: Peer) => this.#failed.has(id) ? 2 : this.#sources.has(id) ? 0 : 1
+      const peers = (yield* shuffled(node.members)).sort((a, b) => rank(a) - rank(b))
+      const reports = yield* survey(peers, copies.ask, this.#isPromising)
+      for (const { peer: { id }, state } of reports) {
+        if (state === undefined ? this.#sources.has(id) : state.copy === "Synced") this.#sources.set(id, this.#now())
+        else this.#sources.delete(id)
+      }
+      return reports
+    })
+  }
+
+  #fetch(peer: Peer): Effect.Effect<boolean> {
+    return Effect.map(this.#parts.copies.exchange(peer, "Fetch"), (isComplete) => {
+      if (!isComplete) this.#failed.add(peer.id)
+      this.#sources.set(peer.id, this.#now())
+      return isComplete
+    })
+  }
+
+  /** Merges the copies of members that are not synced either. Returns whether the node may go on. */
+  #merge(reports: ReadonlyArray<Report>, isPatient: boolean): Effect.Effect<boolean> {
+    return Effect.gen({ self: this }, function*() {
+      const { copies, name, node } = this.#parts
+      for (const { peer, state } of reports) {
+        if (state?.copy !== "Syncing" || this.#merged.has(peer.id)) continue
+        if (!(yield* copies.exchange(peer, "Merge"))) return false
+        this.#merged.add(peer.id)
+      }
+      const silent = reports.filter(({ peer, state }) => state === undefined && this.#isLive(peer.id))
+      if (silent.length > 0 && (isPatient || silent.length === reports.length) || this.#awaitsSource()) return false
+      const missing = silent[0]?.peer.id ?? [...this.#sources.keys()].find(this.#parts.isDead)
+      if (missing !== undefined) {
+        node.warn(`incomplete ${name}`, `${name} may lack data: this node goes on without the unreachable ${missing}`)
+      }
+      return true
+    })
+  }
+
+  #isLive(id: string): boolean {
+    return this.#parts.node.members.get(id) !== undefined
+  }
+
+  #awaitsSource(): boolean {
+    return [...this.#sources].some(([id, liveAt]) =>
+      this.#isLive(id) || this.#parts.isDead(id) && this.#now() - liveAt < sourceGrace
+    )
+  }
+}

@@ -1,0 +1,140 @@
+/**
+ * Decides whether a starting node has found its cluster. Having members is not enough: two new nodes with the same
+ * wrong key join each other. So the node asks all seed addresses, until a ready node accepts it.
+ */
+import * as Clock from "effect/Clock"
+import * as Effect from "effect/Effect"
+import * as Latch from "effect/Latch"
+import * as Random from "effect/Random"
+import * as Stream from "effect/Stream"
+import type { Address } from "../../Address.ts"
+import { Membership } from "../../Membership.ts"
+import { Transport } from "../../Transport.ts"
+import { monotonicMillis } from "../base/monotonicTime.ts"
+import { type Answer, inquire, noAnswer } from "../link/inquiry.ts"
+import { Node } from "../node/node.ts"
+import { shuffled, survey } from "./survey.ts"
+
+/** Time that a name service or a node has to answer, in milliseconds. */
+const answerTimeout = 5000
+
+/** The time between two rounds of questions grows to this many milliseconds. */
+const maxInterval = 5000
+
+const maxAddresses = 256
+
+/** Number of members that a round asks in addition to the seeds. */
+const maxMembers = 4
+
+export interface Options {
+  readonly seeds: ReadonlyArray<Address>
+  readonly joinTimeout: number
+}
+
+const isReadyPeer = (answer: Answer): boolean => answer._tag === "Accepted" && answer.isReady
+
+/** Asks the seeds, and then some members. The result leaves out this node itself. */
+const askAround = Effect.fnUntraced(function*(seeds: ReadonlyArray<Address>, timeout: number) {
+  const node = yield* Node
+  const transport = yield* Transport
+  const lookUp = (seed: Address): Effect.Effect<ReadonlyArray<Address>> =>
+    transport.resolve(seed).pipe(Effect.timeout(timeout), Effect.catchCause(() => Effect.succeed([])))
+  const ask = (address: Address) =>
+    inquire(node.connections, address).pipe(Effect.timeout(timeout), Effect.orElseSucceed(() => noAnswer))
+
+  const resolved = yield* Effect.forEach(seeds, lookUp, { concurrency: 16 })
+  const atSeeds = (yield* Random.shuffle(new Set(resolved.flat()))).slice(0, maxAddresses)
+  const atMembers = (yield* shuffled(node.members)).slice(0, maxMembers).map(({ address }) => address)
+  const addresses = [...new Set([...atSeeds, ...atMembers])].filter((address) => address !== node.address)
+  const answers = yield* survey(addresses, ask, isReadyPeer)
+  if (resolved.some((addresses) => addresses.length === 0)) answers.push(noAnswer)
+  return answers.filter((answer) => answer._tag !== "Accepted" || answer.id !== node.id || answer.isReady)
+})
+
+/** The decision. `source` is the name of a ready member. */
+interface Verdict {
+  readonly isAlone: boolean
+  readonly source?: string
+}
+
+/** Draws conclusions from the rounds of answers. */
+class Evidence {
+  /** A sentence about the ready node that refuses this node. */
+  refusal: string | undefined
+  /** The time at which silence means that no cluster exists. Each refusal postpones it. */
+  deadline: number
+  readonly #timeout: number
+  readonly #isMember: (id: string) => boolean
+  #answers: ReadonlyArray<Answer> = []
+  #isRefusedNow = false
+  #hasSeenReady = false
+
+  constructor(now: number, timeout: number, isMember: (id: string) => boolean) {
+    this.deadline = now + timeout
+    this.#timeout = timeout
+    this.#isMember = isMember
+  }
+
+  record(answers: ReadonlyArray<Answer>, now: number): void {
+    this.#answers = answers
+    const refuser = answers.filter((answer) => answer._tag === "Refused").find(({ isReady }) => isReady)
+    this.#isRefusedNow = refuser !== undefined
+    if (answers.some(isReadyPeer)) {
+      if (!this.#hasSeenReady) this.deadline = now + Math.max(this.#timeout, answerTimeout)
+      this.#hasSeenReady = true
+    } else if (refuser !== undefined) {
+      this.refusal = `the ready node at ${refuser.address} refuses this node: ${refuser.problem}`
+      this.deadline = now + this.#timeout
+    }
+  }
+
+  judge(now: number): Verdict | undefined {
+    const accepting = this.#answers.filter((answer) => answer._tag === "Accepted")
+    const ready = accepting.find(({ isReady }) => isReady)
+    const isLate = now >= this.deadline
+    if (ready !== undefined) {
+      if (this.#isMember(ready.id)) return { isAlone: false, source: ready.id }
+      if (isLate) this.#refuseBy(ready.id, now)
+      return undefined
+    }
+    if (this.#isRefusedNow || this.refusal !== undefined && !isLate) return undefined
+    if (this.#answers.length === 0 || accepting.some(({ id }) => this.#isMember(id))) return { isAlone: false }
+    return isLate ? { isAlone: true } : undefined
+  }
+
+  #refuseBy(id: string, now: number): void {
+    this.refusal =
+      `the ready node ${id} answers, but the join fails. Check the names, clocks and identities of both nodes`
+    this.deadline = now + this.#timeout
+  }
+}
+
+/** Waits until the node has joined, or may go on alone. Calls `onRefusal` while a ready node refuses it. */
+export const checkJoin = Effect.fnUntraced(function*(options: Options, onRefusal: (problem: string) => void) {
+  const { members } = yield* Node
+  const clock = yield* Clock.Clock
+  const now = () => monotonicMillis(clock)
+  const evidence = new Evidence(now(), options.joinTimeout, (id) => members.get(id) !== undefined)
+  const changed = Latch.makeUnsafe()
+  yield* (yield* Membership).changes.pipe(Stream.runForEachArray(() => changed.open), Effect.ignore, Effect.forkScoped)
+
+  /** Shortens a wait, so that it ends at the deadline. */
+  const limited = (millis: number) =>
+    now() < evidence.deadline ? Math.min(millis, Math.ceil(evidence.deadline - now())) : millis
+
+  for (let interval = 1000;; interval = Math.min(maxInterval, 2 * interval)) {
+    const { version } = members
+    evidence.record(yield* askAround(options.seeds, Math.max(1000, limited(answerTimeout))), now())
+    let verdict = evidence.judge(now())
+    if (verdict !== undefined) return verdict
+    if (evidence.refusal !== undefined) onRefusal(evidence.refusal)
+    const newMembers = Effect.whileLoop({
+      while: () => members.version === version,
+      body: () => changed.await,
+      step: () => changed.closeUnsafe()
+    })
+    yield* Effect.timeoutOption(newMembers, limited(interval))
+    verdict = evidence.judge(now())
+    if (verdict !== undefined) return verdict
+  }
+}, Effect.scoped)

@@ -1,0 +1,71 @@
+/** The life of this node's copies of collections, from the first sync to the hand-over. */
+import * as Effect from "effect/Effect"
+import { RecentMap } from "../base/recentMap.ts"
+import { type Attached, Node } from "../node/node.ts"
+import type { CollectionHandle } from "../replication/collectionHandle.ts"
+import type { CopyState } from "../replication/copyStates.ts"
+import type { ReplicaMachine } from "../replication/machine.ts"
+import { makeCopies } from "./copies.ts"
+import { firstSync } from "./firstSync.ts"
+import { HandOver } from "./handOver.ts"
+import { Startup } from "./startup.ts"
+import type { SyncGate } from "./syncGate.ts"
+
+const maxClosed = 4096
+
+export const makeLocalCopies = Effect.gen(function*() {
+  const node = yield* Node
+  const startup = yield* Startup
+  const handOver = yield* HandOver
+  const gates = new Map<string, SyncGate>()
+  /** The collections that are closing or closed. Usually the node leaves soon afterwards. */
+  const closed = new RecentMap<string, true>(maxClosed)
+
+  /** Call this function before the store loads, so that other members wait for the stored data. */
+  const add = Effect.fnUntraced(function*(handle: CollectionHandle, attached: Attached<ReplicaMachine>) {
+    const { name } = handle
+    const scope = yield* Effect.scope
+    const gate = yield* startup.gate(name)
+    yield* Effect.acquireRelease(Effect.sync(() => gates.set(name, gate)), () => Effect.sync(() => gates.delete(name)))
+    closed.delete(name)
+    const copies = makeCopies(name, attached)
+    const isDead = (id: string) => attached.machine().kept.members.get(id)?.deadSince !== undefined
+    const cargo = { ...copies, name, isEmpty: () => handle.size().keys + handle.size().tombstones === 0 }
+    const sync = firstSync({ name, node, startup, gate, copies, isDead }).pipe(
+      Effect.map(() => gate.open()),
+      Effect.raceFirst(Effect.ignore(node.failure)),
+      Effect.forkIn(scope, { startImmediately: true })
+    )
+    return {
+      gate,
+      /** Starts the first sync. When the scope closes, `stopWrites` runs, and then the hand-over. */
+      start: Effect.fnUntraced(function*(stopWrites: Effect.Effect<unknown>) {
+        yield* sync
+        yield* handOver.add(cargo)
+        yield* Effect.addFinalizer(() => {
+          closed.set(name, true)
+          return Effect.andThen(stopWrites, handOver.run(cargo))
+        })
+      }),
+      /** Repeats the first sync, because a restart has discarded the entries. */
+      syncAgain: Effect.suspend(() => {
+        if (!gate.isSynced()) return Effect.void
+        gate.reset()
+        return Effect.asVoid(sync)
+      })
+    }
+  })
+
+  return {
+    add,
+    stateOf: (name: string): CopyState => {
+      const gate = gates.get(name)
+      const copy = gate === undefined ? "Absent" : gate.isSynced() ? "Synced" : "Syncing"
+      return { copy, isLeaving: handOver.isLeaving() || closed.has(name) }
+    },
+    isReserved: (name: string): boolean => {
+      const gate = gates.get(name)
+      return gate !== undefined && !gate.isSynced() && !gate.isFailing()
+    }
+  }
+})

@@ -1,0 +1,145 @@
+import { Crdt, Identity, ReplicaStore, ReplicatedCrdt, ReplicatedMap } from "@effect-gossip/core"
+import { SimulatedSignatures } from "@effect-gossip/testkit"
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Layer, Option, Stream } from "effect"
+import { Carts, fill, isReady, keyOf, missing, protocols, run, schemas, size } from "../cluster/deploys.ts"
+
+class Count extends ReplicatedCrdt.Service<Count>()("test/Count", { crdt: Crdt.PNCounter }) {}
+
+const layer = Carts.layer
+const link = { bandwidth: 1_000_000 }
+const identities = Layer.merge(protocols.Swim, Layer.provide(Identity.layer(), SimulatedSignatures.layer))
+
+describe("the first sync", () => {
+  for (const [name, protocol] of Object.entries({ ...protocols, identities })) {
+    it(`a default does not overwrite the value of the cluster, with ${name}`, () => {
+      const setDefault = Layer.effectDiscard(Carts.use(Effect.fnUntraced(function*(carts) {
+        if (Option.isNone(yield* carts.get(0))) yield* carts.set(0, "default")
+      })))
+      const options = { nodes: 2, protocol, gossip: { keys: keyOf(1) }, layer: Layer.provideMerge(setDefault, layer) }
+      return run(
+        options,
+        Effect.fnUntraced(function*(sim) {
+          yield* sim.on("n0", fill(1, 1))
+          yield* sim.advance("3 seconds")
+          yield* sim.join("new")
+          yield* sim.advance("3 seconds")
+          assert.deepStrictEqual(yield* sim.on("n0", Carts.use((carts) => carts.get(0))), Option.some("x"))
+        })
+      )
+    })
+  }
+
+  /** Starts a node whose transfer from n0 takes 2 s, and runs a test in the middle of that transfer. */
+  const midway = <E>(nodes: number, test: Parameters<typeof run<Carts, unknown, E>>[1]) =>
+    run(
+      { nodes, layer, link },
+      Effect.fnUntraced(function*(sim, lines) {
+        yield* sim.on("n0", fill(40, 50_000))
+        yield* sim.advance("15 seconds")
+        yield* sim.join("new")
+        yield* sim.advance("700 millis")
+        assert.deepStrictEqual(yield* sim.on("new", missing), ["synced test/Carts"])
+        yield* test(sim, lines)
+      })
+    )
+
+  it("continues with another member if its source crashes", () =>
+    midway(
+      2,
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.crash("n0")
+        assert.strictEqual(yield* sim.on("new", size), 40)
+        assert.isTrue(yield* sim.on("new", isReady))
+      })
+    ))
+
+  it("completes if its only source leaves", () =>
+    midway(
+      1,
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.stop("n0")
+        assert.strictEqual(yield* sim.on("new", size), 40)
+      })
+    ))
+
+  it("fails reads while the transfer stalls, and completes afterwards", () =>
+    midway(
+      1,
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.partition(["new"])
+        assert.include((yield* sim.on("new", Effect.flip(size))).reason, { _tag: "NotSynced", kind: "Stalled" })
+        yield* sim.heal
+        yield* sim.until(sim.on("new", isReady), { atMost: "30 seconds", every: 500 })
+        assert.strictEqual(yield* sim.on("new", size), 40)
+      })
+    ))
+
+  it("ends with a warning if its only source stays dead", () =>
+    midway(
+      1,
+      Effect.fnUntraced(function*(sim, lines) {
+        yield* sim.crash("n0")
+        yield* sim.until(sim.on("new", isReady), { atMost: "90 seconds", every: 1000 })
+        assert.include(lines.join(), "test/Carts may lack data")
+      })
+    ))
+
+  it("finds the only member that has opened the collection", () =>
+    run(
+      { nodes: 6 },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.advance("3 seconds")
+        yield* sim.on(
+          "n4",
+          Effect.flatMap(Layer.build(layer), (carts) => Effect.provide(Effect.andThen(size, fill(5)), carts))
+        )
+        yield* sim.advance("3 seconds")
+        assert.strictEqual(yield* sim.on("n0", Effect.provide(size, Layer.fresh(layer))), 5)
+      })
+    ))
+
+  it("merges the stores of nodes that start together", () => {
+    const durable = Layer.provide(layer, ReplicaStore.layerKeyValueStore())
+    const seeds = ["n0", "n1"]
+    return run(
+      { nodes: 2, layer: durable, gossip: { seeds } },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.partition(["n0"])
+        for (const [key, name] of seeds.entries()) yield* sim.on(name, Carts.use((carts) => carts.set(key, name)))
+        yield* Effect.forEach(seeds, sim.crash)
+        yield* sim.heal
+        for (const name of seeds) yield* sim.start(name)
+        for (const name of seeds) assert.strictEqual(yield* sim.on(name, size), 2)
+      })
+    )
+  })
+
+  it("completes while a CRDT changes all the time", () =>
+    run(
+      { nodes: 1, layer: Count.layer },
+      Effect.fnUntraced(function*(sim) {
+        const increment = Count.use((count) => count.update(Crdt.PNCounter.increment))
+        yield* sim.on("n0", Effect.forkScoped(Effect.forever(Effect.andThen(increment, Effect.sleep(1)))))
+        yield* sim.advance(100)
+        yield* sim.join("new")
+        const first = yield* sim.on("new", Count.use(({ changes }) => Stream.runHead(changes)))
+        assert.isAtLeast(Option.getOrThrow(first), 100)
+      })
+    ))
+
+  it("goes on alone after `joinTimeout`, and does not delay reads without `waitForSync`", () => {
+    class Eager extends ReplicatedMap.Service<Eager>()("test/Eager", { ...schemas, waitForSync: false }) {}
+    return run(
+      { nodes: 1, layer: Eager.layer, gossip: { seeds: ["10.9.9.9:1"] } },
+      Effect.fnUntraced(function*(sim, lines) {
+        yield* sim.on("n0", Eager.use((eager) => eager.size))
+        assert.strictEqual(sim.now(), 0)
+        yield* sim.on("n0", Eager.use((eager) => eager.awaitSynced))
+        assert.closeTo(sim.now(), 30_500, 500)
+        yield* sim.advance(1)
+        assert.include(lines.join(), "goes on alone")
+      })
+    )
+  })
+})
