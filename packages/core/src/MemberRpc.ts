@@ -68,7 +68,7 @@ import * as RpcServer from "effect/rpc/RpcServer"
 import type * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 import type { GossipError } from "./GossipError.ts"
-import type { Node } from "./internal/node/node.ts"
+import { Node } from "./internal/node/node.ts"
 import * as ClientProtocol from "./internal/services/rpcClient.ts"
 import * as ServerProtocol from "./internal/services/rpcServer.ts"
 import { isLive, Membership } from "./Membership.ts"
@@ -254,6 +254,7 @@ export const client = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
   options?: Options
 ): Effect.fn.Return<Client<Rpcs>, never, Node | Membership | Rpc.MiddlewareClient<Rpcs> | Scope.Scope> {
   const membership = yield* Membership
+  const node = yield* Node
   const clients = yield* RcMap.make({
     lookup: (member: string) =>
       Effect.flatMap(makeClientProtocol(member, options), (protocol) =>
@@ -300,6 +301,10 @@ export const client = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
     to,
     toEach,
     toAll: (call) =>
-      Effect.flatMap(membership.members, (members) => toEach(members.filter(isLive).map(({ id }) => id), call))
+      Effect.flatMap(membership.self, (self) => {
+        // `membership.members` would list all departed members for each call
+        const peers = Array.from({ length: node.members.size }, (_, index) => node.members.at(index).id)
+        return toEach(isLive(self) ? [self.id, ...peers] : peers, call)
+      })
   }
 })

@@ -316,6 +316,8 @@ export const make: (
     }),
     awaitMembers: (count) =>
       allChanges.pipe(
+        // count once for each batch, because the first batch has an event for each departed member
+        Stream.chunks,
         Stream.filter(() => machine().members().filter((member) => member.status === "Alive").length >= count),
         Stream.runHead,
         // the stream ends early only if the node ends

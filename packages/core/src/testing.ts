@@ -7,6 +7,7 @@
 export { Writer } from "./internal/base/bytes.ts"
 export { codecOf } from "./internal/base/codec.ts"
 export { Incarnation, NodeId } from "./internal/base/fields.ts"
+export { wireVersion } from "./internal/base/formatVersion.ts"
 export {
   addressHash,
   anyone,

@@ -20,6 +20,8 @@ export interface FailureDetector {
   readonly onForgotten: (entry: Entry) => void
   /** Finds out whether a suspected member responds, and reports `responds`, `isHeard` or `isSilent`. */
   readonly check: (entry: Entry) => void
+  /** Whether {@link FailureDetector.check} sends messages to each suspect. */
+  readonly isCheckCostly: boolean
   /** Probes a member directly, and reports `responds` if the member answers. */
   readonly probe: (entry: Entry) => void
   /** Probes a member. Reports `responds` if the member answers. If not, reports `suspect` and `isSilent`. */

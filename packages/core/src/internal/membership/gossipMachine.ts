@@ -56,13 +56,7 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
       nameAt: (address, isLive) => this.nameAt(address, isLive)
     }, settings)
     this.detector = makeDetector(state, this)
-    this.#suspicions = new Suspicions(
-      state,
-      rules,
-      settings,
-      (entry) => this.detector.check(entry),
-      () => this.localHealth ?? 0
-    )
+    this.#suspicions = new Suspicions(state, rules, settings, this.detector)
   }
 
   // ---------------------------------------------------------------------------
@@ -137,6 +131,10 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
   // ---------------------------------------------------------------------------
 
   spread(entry: Entry, update: MemberUpdate, encoded?: Uint8Array): void {
+    // the table from before a restart is no news to other members
+    if (this.state.isQuiet && entry !== this.state.self) return
+    // A joining node learns of all members that departed before it came. The nodes that knew them have spread this.
+    if (entry.isGone && entry.state.profile === undefined && encoded === undefined) return
     this.#gossip.add(entry, update, encoded)
   }
 

@@ -10,6 +10,7 @@ import type { Recipient } from "../base/protocol.ts"
 import type { Forgetting } from "./forgetting.ts"
 import type { Member } from "./member.ts"
 import type { MembershipState } from "./membershipState.ts"
+import type { Entry } from "./memberTable.ts"
 import { firstDelay, retryDelay, Seeds } from "./seeds.ts"
 
 /** A seed that did not answer, and the reason. */
@@ -65,6 +66,9 @@ const aloneTolerance = 5000
 /** Maximum number of former peers that a restarted node contacts in addition to its seeds. */
 const maxFormerPeers = 8
 
+/** Maximum number of dead members that a node looks for at the same time. */
+const maxSought = 32
+
 export class Joining {
   /** Whether this node has no seeds, or is one of its own seeds. */
   readonly isSeed: boolean
@@ -90,6 +94,8 @@ export class Joining {
   readonly #missing = new Map<Address, { readonly since: number; nextAt: number }>()
   /** Time of the next attempt for addresses that have been missing for a long time. */
   #nextOldAt = 0
+  /** The cached result of {@link #sought}. */
+  #sample: { readonly entries: ReadonlyArray<Entry>; readonly until: number } | undefined
   /** The seeds that have not answered yet, each with the time of its first failure. */
   readonly #failedSeeds = new Map<Address, number>()
   #aloneSince: number | undefined
@@ -206,6 +212,7 @@ export class Joining {
 
   /** Starts the regular attempts to reach missing members, unless they are already running. */
   search(): void {
+    this.#sample = undefined
     if (!this.#isSearching) this.#setReconnectTimer(this.#state.context.random.nextDoubleUnsafe() * this.#tick)
   }
 
@@ -214,7 +221,8 @@ export class Joining {
    * should not set timers.
    */
   #nextSearch(): number {
-    if (this.#missing.size > 0 || this.#state.clusterSize === 1) return this.#tick
+    const isSampling = this.#sample !== undefined && this.#sample.entries.length === maxSought
+    if (this.#missing.size > 0 || isSampling || this.#state.clusterSize === 1) return this.#tick
     return Math.max(this.#tick, this.#seeds.nextLookup - this.#state.now)
   }
 
@@ -264,11 +272,28 @@ export class Joining {
     return old
   }
 
+  /**
+   * Returns the dead members to look for. If there are many, half are the latest ones, and half are a random sample
+   * that changes over time. Otherwise old crashes would hide the seeds and the other side of a partition.
+   */
+  #sought(): Iterable<Entry> {
+    const { now, settings, table } = this.#state
+    if (this.#sample !== undefined && now >= this.#sample.until) this.#sample = undefined
+    if (table.dead.size <= maxSought) return table.dead
+    if (this.#sample === undefined) {
+      const dead = [...table.dead].filter(({ state }) => table.liveAt(state.address) === undefined)
+      const latest = dead.sort((a, b) => b.changedAt - a.changedAt).splice(0, maxSought / 2)
+      const entries = [...this.#state.shuffle(dead).slice(0, maxSought / 2), ...latest.reverse()]
+      this.#sample = { entries, until: now + settings.reconnectInterval }
+    }
+    return this.#sample.entries
+  }
+
   #updateMissing(): void {
     const { clusterSize, now, table } = this.#state
     // the time at which each address became missing, if it is known
     const found = new Map<Address, number | undefined>()
-    for (const { state: { address, status }, changedAt } of table.gone) {
+    for (const { state: { address, status }, changedAt } of this.#sought()) {
       if (status === "Dead" && table.liveAt(address) === undefined) found.set(address, changedAt)
     }
     // leave out numeric seeds if a retry is scheduled, because the retry contacts them

@@ -138,6 +138,7 @@ export class MemberTable {
   readonly #shared = new Set<Address>()
   readonly #live: Array<Entry> = []
   readonly #gone = new Set<Entry>()
+  readonly #dead = new Set<Entry>()
   readonly #capacity: number
   /** Removes a member from the table and from all other state of the node. */
   readonly evict: (entry: Entry) => void
@@ -193,6 +194,11 @@ export class MemberTable {
    */
   get gone(): ReadonlySet<Entry> {
     return this.#gone
+  }
+
+  /** The members in {@link gone} that have not left. */
+  get dead(): ReadonlySet<Entry> {
+    return this.#dead
   }
 
   get size(): number {
@@ -328,6 +334,7 @@ export class MemberTable {
   remove(entry: Entry): void {
     this.#entries.delete(entry.key)
     this.#gone.delete(entry)
+    this.#dead.delete(entry)
     if (this.#goneAt.get(entry.state.address) === entry) this.#goneAt.delete(entry.state.address)
     this.#removeLive(entry)
     this.#setContribution(entry, 0)
@@ -339,6 +346,8 @@ export class MemberTable {
 
   #index(entry: Entry): void {
     const { state } = entry
+    this.#dead.delete(entry)
+    if (state.status === "Dead") this.#dead.add(entry)
     if (entry.isGone) {
       this.#setContribution(entry, 0)
       this.#removeLive(entry)

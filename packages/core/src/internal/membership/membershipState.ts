@@ -75,6 +75,9 @@ export interface StateOptions {
   readonly kept: Kept | undefined
 }
 
+/** Above this number of live members, nodes avoid work that all of them would repeat. */
+const largeCluster = 128
+
 export class MembershipState {
   readonly context: ProtocolContext<Message>
   readonly settings: Settings
@@ -140,6 +143,10 @@ export class MembershipState {
   /** Number of live members, this node included. */
   get clusterSize(): number {
     return this.table.live.length
+  }
+
+  get isLarge(): boolean {
+    return this.clusterSize > largeCluster
   }
 
   /** Returns an `Alive` update about this node. */

@@ -6,8 +6,12 @@
  *
  * A node also checks each suspect itself. If the suspect answers, the node never declares it dead, regardless of the
  * reports of other nodes. The check runs during the suspicion timeout, so it does not delay the detection of a crash.
+ *
+ * In a large cluster, these checks would flood the suspect. There a node sends it a single ping instead. An unanswered
+ * ping lets the node accept a death that another node reports. Without such a report, the node still needs a check.
  */
 import { ln, log10 } from "../base/math.ts"
+import type { FailureDetector } from "./failureDetector.ts"
 import type { MembershipState } from "./membershipState.ts"
 import type { Entry } from "./memberTable.ts"
 import { type GossipSettings, spreadTime } from "./updateGossip.ts"
@@ -58,6 +62,12 @@ interface Suspicion {
   checkAt: number
   /** Whether this node has checked the suspect, and got no answer. */
   isSilent: boolean
+  /** Whether this node has sent the single ping that replaces a check. */
+  hasPinged: boolean
+  /** From this time on, the single ping counts as unanswered. Infinity if no ping is open. */
+  pingFailsAt: number
+  /** Whether another node has declared the member dead. */
+  isReported: boolean
   /**
    * Whether the suspicion timeout has expired, or another node has declared the member dead. The member is then dead,
    * unless it answers this node.
@@ -69,27 +79,24 @@ export class Suspicions {
   readonly #state: MembershipState
   readonly rules: UpdateRules
   readonly #settings: SuspicionSettings
-  readonly #check: (entry: Entry) => void
-  readonly #localHealth: () => number
+  readonly #detector: FailureDetector
   readonly #suspicions = new Map<Entry, Suspicion>()
   #timers = 0
 
-  /**
-   * @param check checks whether a member answers this node, and then calls {@link responds} or {@link silent}
-   * @param localHealth 0 if this node is healthy. A node in bad health gives suspects more time
-   */
-  constructor(
-    state: MembershipState,
-    rules: UpdateRules,
-    settings: SuspicionSettings,
-    check: (entry: Entry) => void,
-    localHealth: () => number
-  ) {
+  /** @param detector checks suspects. Its results must go to {@link responds} and {@link silent} */
+  constructor(state: MembershipState, rules: UpdateRules, settings: SuspicionSettings, detector: FailureDetector) {
     this.#state = state
     this.rules = rules
     this.#settings = settings
-    this.#check = check
-    this.#localHealth = localHealth
+    this.#detector = detector
+  }
+
+  get #localHealth(): number {
+    return this.#detector.localHealth ?? 0
+  }
+
+  get #spreadTime(): number {
+    return spreadTime(this.#settings, this.#state.clusterSize)
   }
 
   start(entry: Entry): void {
@@ -107,6 +114,9 @@ export class Suspicions {
       // a random time, so that not all nodes check the suspect at the same moment
       checkAt: now + min * (1 + context.random.nextDoubleUnsafe()) / 4,
       isSilent: false,
+      hasPinged: false,
+      pingFailsAt: Infinity,
+      isReported: false,
       isExpired: false
     }
     suspicion.deadline = now + timeoutOf(suspicion)
@@ -127,8 +137,7 @@ export class Suspicions {
     if (suspicion === undefined || suspicion.accusers.has(from)) return false
     if (suspicion.accusers.size > suspicion.expectedConfirmations) return false
     suspicion.accusers.add(from)
-    const { clusterSize, now } = this.#state
-    const earliest = now + this.#localHealth() * spreadTime(this.#settings, clusterSize)
+    const earliest = this.#state.now + this.#localHealth * this.#spreadTime
     suspicion.deadline = Math.min(suspicion.deadline, Math.max(earliest, suspicion.since + timeoutOf(suspicion)))
     this.#setTimer(entry, suspicion)
     return true
@@ -144,12 +153,19 @@ export class Suspicions {
       const since = pause < suspicion.min ? suspicion.since + pause : now
       suspicion.deadline += since - suspicion.since
       suspicion.since = since
+      suspicion.pingFailsAt += pause
     }
+  }
+
+  /** After a single ping, the node gives the report of a node that has checked the suspect time to arrive. */
+  #expiresAt({ deadline, isReported, isSilent, pingFailsAt }: Suspicion): number {
+    const awaitsReport = pingFailsAt < Infinity && !isReported && !isSilent
+    return awaitsReport ? deadline + 2 * this.#spreadTime : deadline
   }
 
   #setTimer(entry: Entry, suspicion: Suspicion): void {
     const timer = suspicion.timer = ++this.#timers
-    const at = Math.min(suspicion.deadline, suspicion.checkAt)
+    const at = Math.min(this.#expiresAt(suspicion), suspicion.checkAt)
     this.#state.context.setTimer(Math.max(0, at - this.#state.now), () => this.expire(entry, timer))
   }
 
@@ -162,12 +178,27 @@ export class Suspicions {
       this.#suspicions.delete(entry)
       return
     }
-    if (now >= suspicion.deadline) return this.condemn(entry)
+    if (now >= this.#expiresAt(suspicion)) return this.condemn(entry)
     if (now >= suspicion.checkAt) {
       suspicion.checkAt = Infinity
-      if (!suspicion.isSilent) this.#check(entry)
+      if (!suspicion.isSilent) this.#checkOrPing(entry, suspicion)
     }
     this.#setTimer(entry, suspicion)
+  }
+
+  #checkOrPing(entry: Entry, suspicion: Suspicion): void {
+    const { isLarge, now, verifier } = this.#state
+    // a node in bad health loses messages, so one lost ping tells it nothing
+    const isPingEnough = isLarge && this.#detector.isCheckCostly && this.#localHealth === 0
+    if (!isPingEnough || suspicion.hasPinged) return this.#detector.check(entry)
+    suspicion.hasPinged = true
+    suspicion.pingFailsAt = now + this.#settings.probeInterval
+    verifier.probe(entry.state, () => {
+      suspicion.pingFailsAt = Infinity
+      // if no refutation follows, the suspect may not know of the suspicion, and a check informs it
+      suspicion.checkAt = this.#state.now + this.#spreadTime
+      this.#setTimer(entry, suspicion)
+    })
   }
 
   /**
@@ -176,7 +207,9 @@ export class Suspicions {
    */
   reportedDead(entry: Entry): void {
     const suspicion = this.#suspicions.get(entry)
-    if (suspicion === undefined || this.#state.identity === undefined) return this.condemn(entry)
+    if (suspicion === undefined) return
+    suspicion.isReported = true
+    if (this.#state.identity === undefined) return this.condemn(entry)
     suspicion.deadline = Math.min(suspicion.deadline, suspicion.since + suspicion.min)
     this.#setTimer(entry, suspicion)
   }
@@ -187,7 +220,8 @@ export class Suspicions {
     if (suspicion === undefined) return
     if (suspicion.isSilent) return this.#declareDead(entry, suspicion)
     suspicion.isExpired = true
-    this.#check(entry)
+    if (suspicion.isReported && this.isSilent(entry)) this.silent(entry)
+    else this.#detector.check(entry)
   }
 
   #declareDead(entry: Entry, suspicion: Suspicion): void {
@@ -221,7 +255,8 @@ export class Suspicions {
   /** Returns whether a member is suspected, has not answered this node, and has no running transfer. */
   isSilent(entry: Entry): boolean {
     const suspicion = this.#suspicions.get(entry)
-    return suspicion?.isSilent === true && !this.#isTransferring(entry, suspicion)
+    if (suspicion === undefined || this.#isTransferring(entry, suspicion)) return false
+    return suspicion.isSilent || this.#state.now >= suspicion.pingFailsAt
   }
 
   /** Called when a member has not answered this node. */
@@ -230,7 +265,9 @@ export class Suspicions {
     const suspicion = this.#suspicions.get(entry)
     if (suspicion === undefined) return
     suspicion.isSilent = true
+    suspicion.pingFailsAt = Infinity
     if (suspicion.isExpired) this.#declareDead(entry, suspicion)
+    else if (suspicion.hasPinged) this.#setTimer(entry, suspicion)
   }
 
   /**
@@ -242,6 +279,7 @@ export class Suspicions {
     const suspicion = this.#suspicions.get(entry)
     if (suspicion === undefined) return
     suspicion.isSilent = false
+    suspicion.pingFailsAt = Infinity
     if (!suspicion.isExpired) return
     suspicion.isExpired = false
     suspicion.deadline = Math.max(suspicion.deadline, this.#state.now + suspicion.min)

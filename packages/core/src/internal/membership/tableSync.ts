@@ -31,6 +31,11 @@ const defaultPeriod = 30_000
 /** This node drops its queued updates once this many peers have reported the same table hash as its own. */
 const agreeingPeers = 3
 
+/** Maximum number of departed members that a sync lists although the peer has not mentioned them. */
+const maxDeparted = 64
+
+type SyncMessage = typeof SyncRequest.Type | typeof SyncResponse.Type
+
 export interface SyncSettings extends GossipSettings {
   /** Time between two periodic syncs in milliseconds. Infinity turns them off. */
   readonly syncInterval: number
@@ -105,7 +110,7 @@ export class TableSync {
     const isSpreading = state.now - this.#differsSince < spreadTime(this.#settings, state.clusterSize)
     if (!isLost && isSpreading || !this.#takeCredit()) return
     this.#differsSince = state.now
-    this.#request("divergence", from, isLost ? () => true : undefined)
+    this.#request("divergence", from, isLost ? this.#neededBy() : undefined)
   }
 
   /**
@@ -145,7 +150,7 @@ export class TableSync {
 
   /** Exchanges tables with the node at a seed address, or at the address of a missing member. */
   contact(to: Address, query: SeedQuery | undefined): void {
-    this.#request(query === undefined ? "reconnect" : "join", to, () => true, query)
+    this.#request(query === undefined ? "reconnect" : "join", to, this.#neededBy(), query)
   }
 
   /**
@@ -179,8 +184,8 @@ export class TableSync {
     for (const update of request.updates ?? []) admission.receive(request.address, update, "sync")
     const refusal = rules.clock.refusal(ownUpdate(request)?.incarnation)
     if (request.table === state.table.hash) return { ...this.#header("SyncResponse", false), ...refusal }
-    const { buckets } = request
-    const isIncluded = buckets === undefined ? () => true : state.table.differsIn(buckets)
+    // a joining node needs all departed members once, so that a peer with an old table cannot bring them back
+    const isIncluded = request.buckets === undefined ? () => true : this.#neededBy(request)
     return { ...this.#header("SyncResponse", true), updates: this.#updates(isIncluded), ...refusal }
   }
 
@@ -192,7 +197,7 @@ export class TableSync {
     response: Message | undefined,
     failure: string
   ): void {
-    const { joining, rules, state: { context }, state } = this.#parts
+    const { gossip, joining, rules, state: { context }, state } = this.#parts
     const problem = response === undefined
       ? failure
       : response._tag !== "SyncResponse"
@@ -214,17 +219,27 @@ export class TableSync {
     if (mismatch !== undefined) return joining.failed(mismatch, query)
     const sizeBefore = state.clusterSize
     for (const update of response.updates ?? []) rules.receive(update, "sync")
+    // The cluster already knows its own table. A small table is cheap to repeat, which speeds up simultaneous joins.
+    if (sizeBefore <= 2 && state.isLarge) gossip.clear(state.self)
     joining.answered(to, response.address, query, sizeBefore)
     // if the hashes still differ, the peer lacks updates that this node has, so send them
     if (hasPushed || response.table === state.table.hash) return
-    const { buckets } = response
-    this.#request(
-      "push",
-      to,
-      buckets === undefined ? () => true : state.table.differsIn(buckets),
-      undefined,
-      buckets !== undefined
-    )
+    this.#request("push", to, this.#neededBy(response), undefined, response.buckets !== undefined)
+  }
+
+  /**
+   * Selects the entries for a peer, from the buckets that differ. Of the departed members, the peer gets the latest
+   * ones and those that its message names. So the size of a sync does not grow with the age of the cluster.
+   */
+  #neededBy(peer?: SyncMessage): (entry: Entry) => boolean {
+    const { table } = this.#parts.state
+    const differs = peer?.buckets === undefined ? () => true : table.differsIn(peer.buckets)
+    const latest = new Set([...table.gone].slice(-maxDeparted))
+    const named = new Set(peer?.updates?.map(({ id }) => id))
+    if (peer !== undefined) named.add(peer.id)
+    // a departed member may have reserved the name of a live one
+    const isRelevant = ({ state: { id } }: Entry) => named.has(id) || table.named(id).some(({ isGone }) => !isGone)
+    return (entry) => differs(entry) && (latest.has(entry) || isRelevant(entry))
   }
 
   #header<const Tag extends "SyncRequest" | "SyncResponse">(tag: Tag, hasBuckets: boolean) {
@@ -241,5 +256,5 @@ export class TableSync {
 
 /** Returns the update that describes the sender of the sync. */
 const ownUpdate = (
-  { address, id, updates }: typeof SyncRequest.Type | typeof SyncResponse.Type
+  { address, id, updates }: SyncMessage
 ): MemberUpdate | undefined => updates?.find((update) => update.id === id && update.address === address)

@@ -47,9 +47,11 @@ export class TransmitQueue {
   /**
    * Returns updates with a total size of at most `budget` bytes. Updates that were sent least often come first. Each
    * returned update counts as sent, and leaves the queue after `limit` transmits.
+   *
+   * @param urgent the subject whose update comes before all others
    */
-  take(budget: number, limit: number): Array<Uint8Array> {
-    const taken = this.#select(budget)
+  take(budget: number, limit: number, urgent?: string): Array<Uint8Array> {
+    const taken = this.#select(budget, urgent === undefined ? undefined : this.#bySubject.get(urgent))
     for (const entry of taken) {
       this.#byTransmits[entry.transmits]!.delete(entry)
       entry.transmits++
@@ -59,12 +61,13 @@ export class TransmitQueue {
     return taken.map((entry) => entry.bytes)
   }
 
-  #select(budget: number): Array<Entry> {
-    const taken: Array<Entry> = []
-    let room = budget
+  #select(budget: number, urgent: Entry | undefined): Array<Entry> {
+    const taken = urgent !== undefined && urgent.bytes.length <= budget ? [urgent] : []
+    let room = budget - (taken[0]?.bytes.length ?? 0)
     let misfits = 0
     search: for (const entries of this.#byTransmits) {
       for (const entry of entries) {
+        if (entry === urgent) continue
         if (entry.bytes.length > room) {
           // give up once several updates have failed to fit, because most updates have a similar size
           if (++misfits > 8) break search

@@ -24,6 +24,9 @@ export interface GossipSettings {
  */
 const maxForwarded = 300
 
+/** In each round, at most about this many nodes tell a dead member of its death, however large the cluster is. */
+const maxInformers = 16
+
 /**
  * Returns the time until all members know an update, in milliseconds: the number of rounds that an epidemic needs with
  * a fan-out of `gossipNodes`, plus one.
@@ -116,12 +119,12 @@ export class UpdateGossip {
     })
   }
 
-  /** Sends updates to a few live members, and to one member that was declared dead a short time ago. */
+  /** Sends updates to a few live members, and to at most one member that was declared dead a short time ago. */
   runRound(): void {
     if (this.isEmpty) return
     const peers = this.#state.choosePeers(this.#settings.gossipNodes)
-    const dead = this.#updateRecentlyDead()
-    if (dead.length > 0) peers.push(dead[this.#state.draw(dead.length)]!)
+    const dead = this.#chooseDead()
+    if (dead !== undefined) peers.push(dead)
     if (peers.length === 0) return
     for (const peer of peers) this.#state.context.gossip(peer.state.address)
     this.#setTimer(this.#settings.gossipInterval)
@@ -133,9 +136,10 @@ export class UpdateGossip {
    * its own death.
    */
   piggyback(room: number, to: Address): ReadonlyArray<Uint8Array> {
-    const { context, now, table } = this.#state
+    const { context, now, self, table } = this.#state
     if (this.isEmpty) return []
-    if (table.liveAt(to) !== undefined) return this.#queue.take(room, this.#retransmitLimit)
+    // this node's own leave or refutation must not wait behind other updates
+    if (table.liveAt(to) !== undefined) return this.#queue.take(room, this.#retransmitLimit, self.key)
     for (const entry of this.#recentlyDead) {
       const { address, id, incarnation, status } = entry.state
       if (address !== to || status !== "Dead") continue
@@ -146,12 +150,14 @@ export class UpdateGossip {
     return []
   }
 
-  #updateRecentlyDead(): ReadonlyArray<Entry> {
+  #chooseDead(): Entry | undefined {
     for (const entry of this.#recentlyDead) {
       const isRecent = entry.state.status === "Dead" &&
         this.#state.now - entry.changedAt < this.#settings.gossipToTheDead
       if (!isRecent) this.#recentlyDead.delete(entry)
     }
-    return [...this.#recentlyDead]
+    if (this.#recentlyDead.size === 0) return undefined
+    const choices = Math.max(this.#recentlyDead.size, Math.floor(this.#state.clusterSize / maxInformers))
+    return [...this.#recentlyDead][this.#state.draw(choices)]
   }
 }

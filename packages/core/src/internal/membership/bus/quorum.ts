@@ -22,8 +22,8 @@ export interface State {
  */
 export const quorumOf = (table: MemberTable, minVoters: number): State => {
   const isReachable = new Map<string, boolean>()
-  for (const { state } of table.gone) {
-    if (state.status === "Dead" && votes(state)) isReachable.set(state.id, false)
+  for (const { state } of table.dead) {
+    if (votes(state)) isReachable.set(state.id, false)
   }
   for (const { isDoubted, state } of table.live) {
     // this member does not vote, but an earlier process with the same name may have been a voter

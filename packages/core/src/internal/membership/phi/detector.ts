@@ -57,6 +57,7 @@ const fingerprintOf = ({ probeName, state: { address } }: Entry): number =>
   fnv1a(`${probeName} ${address}`) * 0x1_0000 + (mix(fnv1a(`${address} ${probeName}`), 0) & 0xffff)
 
 export class AccrualDetector implements FailureDetector {
+  readonly isCheckCostly = false
   readonly localHealth = undefined
   readonly #state: MembershipState
   readonly #settings: HeartbeatSettings
@@ -136,7 +137,10 @@ export class AccrualDetector implements FailureDetector {
     this.#byFingerprint.set(peer.fingerprint, peer)
   }
 
-  onGone(): void {}
+  onGone(entry: Entry): void {
+    // keep the samples of a dead member, because it may only be cut off
+    if (entry.state.status === "Left") this.onForgotten(entry)
+  }
 
   onForgotten(entry: Entry): void {
     this.#examined.delete(entry)
@@ -248,9 +252,10 @@ export class AccrualDetector implements FailureDetector {
   }
 
   #suspectLate(): void {
-    for (const peer of this.#peers.values()) {
-      const { entry } = peer
-      if (entry.state.status !== "Alive" || !this.#isLate(peer)) continue
+    // copy the list, because a verdict can change it
+    for (const entry of this.#state.table.live.slice()) {
+      const peer = this.#peers.get(entry)
+      if (peer === undefined || entry.state.status !== "Alive" || !this.#isLate(peer)) continue
       this.#state.context.count("probes", "failed")
       this.#verdicts.suspect(entry, entry.state.incarnation)
       this.#verdicts.isSilent(entry)

@@ -15,6 +15,7 @@ import { Probing } from "./probing.ts"
 import type { SwimSettings } from "./settings.ts"
 
 export class SwimDetector implements FailureDetector {
+  readonly isCheckCostly = true
   readonly #state: MembershipState
   readonly #health: LocalHealth
   readonly #probing: Probing

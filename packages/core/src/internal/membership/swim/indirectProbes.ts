@@ -72,7 +72,9 @@ export class IndirectProbes {
     // probe only known members: otherwise an attacker could make this node send datagrams to any address
     const entry = this.state.identity === undefined
       ? table.get(keyOf({ id: target, address }))
-      : [...table.entries()].find((each) => each.state.address === address && each.probeName === target)
+      : [...table.live, table.goneAt(address)].find((each) =>
+        each?.state.address === address && each.probeName === target
+      )
     if (entry === undefined || entry === self) return context.count("drops", "Misdirected")
     this.#removeExpired()
     if (this.#probes.size >= maxProbes) return context.count("drops", "RelaysFull")
