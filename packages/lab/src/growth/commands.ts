@@ -7,11 +7,12 @@ import { rate, table } from "../table.ts"
 import * as Membership from "./membership.ts"
 import * as Plots from "./plots.ts"
 import type { Result } from "./row.ts"
+import * as Size from "./size.ts"
 import * as Stability from "./stability.ts"
 import * as Writers from "./writers.ts"
 
 const allRows = [...Writers.rows, ...Stability.rows, ...Membership.rows]
-const allCurves = [...Writers.curves]
+const allCurves = [...Writers.curves, ...Size.curves]
 const names = [...allRows, ...allCurves].map(({ name }) => name)
 
 const formatRows = (rows: ReadonlyArray<Result>) =>

@@ -1,6 +1,6 @@
 /** Draws the curves of `pnpm lab growth`. */
 import type * as Effect from "effect/Effect"
-import { colored, renderRow } from "../vega.ts"
+import { colors, renderRow } from "../vega.ts"
 import type { Curve, Point } from "./row.ts"
 
 /** A curve with its results. */
@@ -8,18 +8,63 @@ export interface Measured extends Curve {
   readonly points: ReadonlyArray<Point>
 }
 
-const panel = ({ axis, points, title }: Measured) => ({
-  title,
-  width: 320,
-  height: 240,
-  data: { values: points },
-  mark: { type: "line", point: true },
-  encoding: {
-    x: { field: "x", type: "quantitative", title: axis },
-    y: { field: "bytesPerSecond", type: "quantitative" },
-    color: colored("series", [...new Set(points.map(({ series }) => series))])
+const formatRate = (bytes: number) => bytes < 1000 ? `${Math.round(bytes)} B/s` : `${(bytes / 1000).toFixed(1)} kB/s`
+
+const axisStyle = { domain: false, ticks: false, labelPadding: 8, labelFontSize: 11, titleFontWeight: "normal" }
+
+/** Returns the encodings that all panels share, so that their heights and colours can be compared. */
+const sharedEncoding = (points: ReadonlyArray<Point>) => {
+  const rates = points.map(({ bytesPerSecond }) => bytesPerSecond)
+  return {
+    y: {
+      field: "bytesPerSecond",
+      type: "quantitative",
+      title: "bytes per second that one node sends",
+      scale: { type: "log", nice: false, domain: [Math.min(...rates) / 2, Math.max(...rates) * 2.5] },
+      axis: { ...axisStyle, format: ",d", values: [1, 2, 3, 4, 5].flatMap((power) => [10 ** power, 3 * 10 ** power]) }
+    },
+    color: {
+      field: "series",
+      legend: null,
+      scale: { domain: [...new Set(points.map(({ series }) => series))], range: colors }
+    }
   }
+}
+
+/** Writes a text above each of the points. */
+const labels = (points: ReadonlyArray<Point>, align: "left" | "right", textOf: (point: Point) => string) => ({
+  data: { values: points.map((point) => ({ ...point, text: textOf(point) })) },
+  mark: { type: "text", align, dy: -14, fontSize: 12, fontWeight: "bold" },
+  encoding: { text: { field: "text" } }
 })
 
+const panel = ({ axis, isLogarithmic, points, title }: Measured, encoding: object) => {
+  const values = [...new Set(points.map(({ x }) => x))].sort((a, b) => a - b)
+  const at = (index: number) => points.filter(({ x }) => x === values.at(index))
+  return {
+    title,
+    width: 340,
+    height: 260,
+    encoding: {
+      ...encoding,
+      x: {
+        field: "x",
+        type: "quantitative",
+        title: axis,
+        scale: { type: isLogarithmic ? "log" : "linear", nice: false, padding: 16 },
+        axis: { ...axisStyle, values, format: ",d", grid: false, labelFlush: false, titlePadding: 8 }
+      }
+    },
+    layer: [
+      { data: { values: points }, mark: { type: "line", strokeWidth: 2.5, point: { size: 45 } } },
+      labels(at(0), "left", ({ bytesPerSecond, series }) => `${series}: ${formatRate(bytesPerSecond)}`),
+      labels(at(-1), "right", ({ bytesPerSecond }) => formatRate(bytesPerSecond))
+    ]
+  }
+}
+
 /** Draws the curves side by side. */
-export const growth = (curves: ReadonlyArray<Measured>): Effect.Effect<string> => renderRow(curves.map(panel))
+export const growth = (curves: ReadonlyArray<Measured>): Effect.Effect<string> => {
+  const encoding = sharedEncoding(curves.flatMap(({ points }) => points))
+  return renderRow(curves.map((curve) => panel(curve, encoding)), { padding: 12 })
+}

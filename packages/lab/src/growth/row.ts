@@ -43,5 +43,7 @@ export interface Curve {
   readonly title: string
   /** The meaning of `Point.x`. */
   readonly axis: string
+  /** Whether the plot shows `Point.x` on a logarithmic scale. */
+  readonly isLogarithmic?: boolean
   readonly measure: (options: Options) => Effect.Effect<ReadonlyArray<Point>>
 }

@@ -1,0 +1,73 @@
+/** Starts nodes with a filled member table, because simulating thousands of joins takes too long. */
+import * as Address from "@effect-gossip/core/Address"
+import { MembershipProtocol } from "@effect-gossip/core/MembershipProtocol"
+import * as Swim from "@effect-gossip/core/Swim"
+import { type MemberUpdate, wireVersion } from "@effect-gossip/core/testing"
+import * as Simulation from "@effect-gossip/testkit/Simulation"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+
+type Machine = ReturnType<ReturnType<MembershipProtocol["Service"]>["make"]>
+
+/** Returns the initial table of a node. The argument is the node's own incarnation. */
+type Table = (incarnation: number) => ReadonlyArray<MemberUpdate>
+
+/** Gives the table to the state machine in the same way as a restart after a defect does. */
+const withTable = (table: Table) => (makeProtocol: MembershipProtocol["Service"]) =>
+  MembershipProtocol.of((options) => {
+    const protocol = makeProtocol(options)
+    return {
+      ...protocol,
+      make: (context, previous, kept) => {
+        if (kept !== undefined) return protocol.make(context, previous, kept)
+        const empty = protocol.make(context, undefined, undefined)
+        const filled = { updates: () => table(empty.self.incarnation + 1) } as Machine
+        const machine = protocol.make(context, filled, empty.kept)
+        // a restart emits no events, but the other protocols of a new node need them
+        context.defer(() => {
+          for (const member of machine.kept.peers) options.onEvent({ _tag: "Joined", member })
+        })
+        return machine
+      }
+    }
+  })
+
+/** Wraps a membership protocol, so that a node starts with a table. */
+export const prefilled = <E>(protocol: Layer.Layer<MembershipProtocol, E>, table: Table) =>
+  Layer.effect(MembershipProtocol, MembershipProtocol.useSync(withTable(table))).pipe(Layer.provide(protocol))
+
+/** A table of members that left an hour ago. Their names are as long as those of Kubernetes pods. */
+export const departed = (count: number): Table => (incarnation) =>
+  Array.from({ length: count }, (_, index) => ({
+    _tag: "Left",
+    id: `api-7d9f8c6b54-${String(index).padStart(5, "0")}`,
+    address: Address.makeUnsafe({ host: `172.16.${index >>> 8}.${index & 0xff}`, port: 7946 }),
+    incarnation,
+    age: 3600
+  }))
+
+/** Runs a program in a Swim cluster whose nodes know each other from the start. */
+export const runFormed = <A, E, R = never, E2 = never>(
+  options: Pick<Simulation.Options<R, E2>, "nodes" | "seed" | "layer">,
+  program: Simulation.Program<A, E, R>
+): A => {
+  let nodes: ReadonlyArray<Simulation.SimulatedNode> = []
+  let updates: ReadonlyArray<MemberUpdate> | undefined
+  const protocolVersion = wireVersion.written
+  // all nodes start at the same instant, so they have the same incarnation
+  const protocol = prefilled(
+    Swim.layer(),
+    (incarnation) =>
+      updates ??= nodes.map(({ address, id }) => ({ _tag: "Alive", id, address, incarnation, protocolVersion }))
+  )
+  return Simulation.runUnsafe(
+    { ...options, protocol, gossip: { seeds: [] }, link: { latency: 1 }, start: false },
+    Effect.fnUntraced(function*(sim) {
+      nodes = sim.nodes
+      yield* Effect.forEach(nodes, ({ name }) => sim.start(name), { concurrency: "unbounded", discard: true })
+      yield* sim.advance("3 seconds")
+      if (!(yield* sim.isAgreed)) return yield* Effect.die(new Error("the prefilled member tables differ"))
+      return yield* program(sim)
+    })
+  )
+}
