@@ -157,8 +157,8 @@ export interface Presence<K, V> {
   readonly changes: Stream.Stream<Change<K, V>, GossipError>
 
   /**
-   * Waits until this node has joined, and has fetched the entries of the members. The node does not wait for an owner
-   * whose entries no peer can deliver. Fails with `NotSynced` while the cluster refuses this node.
+   * Waits until this node has joined, and has fetched the entries of the members. It goes on with a warning if no peer
+   * can deliver some entries, or after a minute. Fails with `NotSynced` while the cluster refuses this node.
    */
   readonly awaitSynced: Effect.Effect<void, GossipError>
 }
@@ -283,7 +283,7 @@ const make = Effect.fnUntraced(function*<K, V>(
   const { name } = yield* decode(Names, { name: id })
   const settings = yield* decode(Settings, options)
   const running = yield* (yield* PresenceLists).open
-  const { awaitSynced, maxEntrySize, table } = running
+  const { gate: { awaitSynced }, maxEntrySize, table } = running
   if (settings.maxKeySize + settings.maxValueSize > maxEntrySize) {
     const problem = `a key and a value can exceed ${maxEntrySize} bytes: raise \`maxRequestSize\`, or lower a limit`
     return yield* fail(new CollectionRefused({ collection: name, problem }))
@@ -339,11 +339,10 @@ const makeReads = <K, V>(parts: Parts<K, V>, subscriptions: Subscriptions<SlotCh
   const encodeKey = encoder(name, "key", keys, settings.maxKeySize)
   const read = decoder(parts)
   const readable = (slot: Slot | undefined) => slot && Result.getOrUndefined(read(slot))
-  const synced = settings.waitForSync ? parts.awaitSynced : Effect.void
+  const guards = parts.gate.guards(settings.waitForSync)
   const present = () => [...lists.values()].flatMap((list) => list.entries(service))
 
   const readAll = Effect.fnUntraced(function*(slots: () => ReadonlyArray<Slot>) {
-    yield* synced
     const entries: Array<Entry<K, V>> = []
     for (const [index, slot] of slots().entries()) {
       if ((index + 1) % yieldAfter === 0) yield* Effect.yieldNow
@@ -355,7 +354,6 @@ const makeReads = <K, V>(parts: Parts<K, V>, subscriptions: Subscriptions<SlotCh
 
   const get = Effect.fnUntraced(function*(key: K) {
     const encoded = yield* encodeKey(key)
-    yield* synced
     const found = Result.all([...lists.values()].flatMap((list) => list.find(service, encoded) ?? []).map(read))
     if (Result.isSuccess(found)) return found.success
     return yield* fail(new UnreadableEntry({ map: name, key: Formatter.format(key), problem: found.failure }))
@@ -372,10 +370,10 @@ const makeReads = <K, V>(parts: Parts<K, V>, subscriptions: Subscriptions<SlotCh
   )
 
   return {
-    entries: readAll(present),
-    of: (owner: string) => readAll(() => lists.get(owner)?.entries(service) ?? []),
-    get,
-    changes: Stream.unwrap(Effect.as(synced, changes))
+    entries: guards.read(readAll(present)),
+    of: (owner: string) => guards.read(readAll(() => lists.get(owner)?.entries(service) ?? [])),
+    get: (key: K) => guards.read(get(key)),
+    changes: guards.stream(changes)
   }
 }
 

@@ -38,23 +38,24 @@ const reasonOf = <A>(effect: Effect.Effect<A, GossipError>) => Effect.map(Effect
 const at = (line: number) => ({ line })
 
 describe("Presence.track", () => {
-  /** Tracks the key `a`. Returns the effect that closes the scope. */
+  /** Tracks the key `a`. Returns the scope. */
   const openTab = Effect.fnUntraced(function*(line: number) {
     const scope = yield* Scope.make()
     yield* Scope.provide((yield* Documents).track("a", at(line)), scope)
-    return Scope.close(scope, Exit.void)
+    return scope
   })
   const lines = Effect.map(Documents.use(({ entries }) => entries), (all) => all.map(({ value }) => value.line))
-  const alone = (program: () => Generator<Effect.Effect<unknown, unknown, Documents>, void>) => () =>
+  const linesAfter = (tab: Scope.Closeable) => Effect.andThen(Scope.close(tab, Exit.void), lines)
+  const alone = (program: () => Generator<Effect.Effect<unknown, GossipError, Documents>, void>) => () =>
     run(1, (sim) => sim.on("n0", Effect.gen(program)))
 
   it(
     "keeps an entry until its last scope closes, with the value of the newest open scope",
     alone(function*() {
       const [first, second, third] = [yield* openTab(1), yield* openTab(2), yield* openTab(3)]
-      assert.deepStrictEqual(yield* Effect.andThen(second, lines), [3])
-      assert.deepStrictEqual(yield* Effect.andThen(third, lines), [1])
-      assert.deepStrictEqual(yield* Effect.andThen(first, lines), [])
+      assert.deepStrictEqual(yield* linesAfter(second), [3])
+      assert.deepStrictEqual(yield* linesAfter(third), [1])
+      assert.deepStrictEqual(yield* linesAfter(first), [])
     })
   )
 
@@ -63,8 +64,8 @@ describe("Presence.track", () => {
     alone(function*() {
       const [first, second] = [yield* openTab(1), yield* openTab(2)]
       yield* (yield* Documents).set("a", at(7))
-      assert.deepStrictEqual(yield* Effect.andThen(second, lines), [7])
-      assert.deepStrictEqual(yield* Effect.andThen(first, lines), [])
+      assert.deepStrictEqual(yield* linesAfter(second), [7])
+      assert.deepStrictEqual(yield* linesAfter(first), [])
     })
   )
 
@@ -74,9 +75,9 @@ describe("Presence.track", () => {
       const first = yield* openTab(1)
       yield* (yield* Documents).delete("a")
       const second = yield* openTab(2)
-      yield* Effect.flip(openTab(-1))
-      assert.deepStrictEqual(yield* Effect.andThen(first, lines), [2])
-      assert.deepStrictEqual(yield* Effect.andThen(second, lines), [])
+      assert.isTrue(yield* Effect.isFailure(openTab(-1)))
+      assert.deepStrictEqual(yield* linesAfter(first), [2])
+      assert.deepStrictEqual(yield* linesAfter(second), [])
     })
   )
 })

@@ -244,7 +244,7 @@ describe.each(Object.entries(protocols))("presence with %s", (title, protocol) =
     })
   }
 
-  it("the first read of a new node has all entries, also if they need several responses", () => {
+  it("the first read of a new node has all entries, also if they need several responses [slow]", () => {
     cluster(4, (sim) =>
       Effect.gen(function*() {
         yield* sim.stop("n3")

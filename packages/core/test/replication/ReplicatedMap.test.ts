@@ -583,7 +583,6 @@ describe("ReplicatedMap", () => {
                 })
             } as never),
           news: Stream.empty,
-          keyOf: () => undefined,
           drop: () => {},
           warn: (_, text) => void warnings.push(text),
           failure: Effect.never

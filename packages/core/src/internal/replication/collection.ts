@@ -261,7 +261,7 @@ export class ReplicatedCollection {
       if (held === undefined || !isNewer(entry, held)) return "Known"
     }
     const proof = this.#verifier.verifyEntry(key, entry, from)
-    if (typeof proof !== "string") return this.#admit(key, { ...entry, proof }) ?? this.tombstones.postpone()
+    if (typeof proof !== "string") return this.#admit({ ...entry, proof }) ?? this.tombstones.postpone()
     if (proof === "Postponed") return this.tombstones.postpone()
     if (proof !== "Invalid") return this.#refuse(proof, node)
     this.#refuse("Forged", node)
@@ -269,7 +269,7 @@ export class ReplicatedCollection {
   }
 
   /** Returns a verified write with a checked lifetime, or `undefined` if a later session must offer it again. */
-  #admit(key: Uint8Array, entry: VersionedValue): VersionedValue | undefined {
+  #admit(entry: VersionedValue): VersionedValue | undefined {
     if (this.#verifier === undefined || this.kind._tag === "crdt") return entry
     return this.#verifier.checkLifetime(entry)
   }
@@ -539,7 +539,7 @@ export class ReplicatedCollection {
     let isWhole = true
     for (const [index, { key, time, timeToLive, value }] of batch.writes.entries()) {
       const lifetime = lifetimeOf(timeToLive, publishedAt)
-      const entry = this.#admit(key, { ...time, replica, value, lifetime, proof: batch.proofs?.[index] })
+      const entry = this.#admit({ ...time, replica, value, lifetime, proof: batch.proofs?.[index] })
       if (entry === undefined || this.#receiveWrite(key, entry) === "Refused") isWhole = false
       else if (isWhole) upTo = time
     }

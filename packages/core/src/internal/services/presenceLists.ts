@@ -5,7 +5,6 @@
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
-import * as Fiber from "effect/Fiber"
 import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
@@ -27,6 +26,8 @@ import { PresenceTable } from "../presence/table.ts"
 import { Proofs } from "../security/proofs.ts"
 import { Broadcast } from "./broadcast.ts"
 import { unpackSections } from "./metadataSections.ts"
+import { Startup } from "./startup.ts"
+import type { SyncGate } from "./syncGate.ts"
 
 export interface Running {
   readonly table: PresenceTable
@@ -34,8 +35,8 @@ export interface Running {
   readonly maxEntrySize: number
   /** Makes the node publish the changes of its list. */
   readonly changed: Effect.Effect<void>
-  /** Waits until the node has joined, and has pulled the lists of the members. */
-  readonly awaitSynced: Effect.Effect<void, GossipError>
+  /** Opens when the node has joined, and has pulled the lists of the members. */
+  readonly gate: SyncGate
 }
 
 /** The presence lists of a node. This service sends nothing while no presence service is open. */
@@ -48,6 +49,9 @@ const section = "@presence"
 
 /** No collection has the empty name, and no `Topic` has the prefix. */
 const topic = replicaTopicPrefix
+
+/** The longest time for which a slow or hostile owner can delay the first sync. */
+const syncTimeout = "1 minute"
 
 const listIdOf = (member: Member): number | undefined => {
   const bytes = isLive(member) ? unpackSections(member.metadata)?.get(section) : undefined
@@ -99,14 +103,21 @@ const start = Effect.fnUntraced(function*(table: PresenceTable) {
     Effect.forkScoped
   )
 
-  const firstSync = yield* Effect.forkScoped(Effect.gen(function*() {
+  const startup = yield* Startup
+  const gate = yield* startup.gate("presence")
+  yield* Effect.forkScoped(Effect.ignore(Effect.gen(function*() {
+    yield* startup.joined
     for (const member of yield* membership.members) follow(member)
-    yield* run<void>((machine, complete) => machine.pulls.awaitLoaded(complete))
-    // keep the readers out of the node's step
-    yield* Effect.yieldNow
-  }))
+    const lists = [...table.lists.values()]
+    yield* Effect.timeoutOption(run<void>((machine, complete) => machine.pulls.awaitLoaded(complete)), syncTimeout)
+    const missing = lists.find((list) => !list.isLoaded && table.lists.get(list.owner) === list)
+    if (missing !== undefined) {
+      node.warn("incomplete presence", `could not fetch the presence entries of ${missing.owner}. The node tries again`)
+    }
+    gate.open()
+  })))
 
-  return { table, maxEntrySize: machine().maxEntrySize, changed, awaitSynced: Fiber.join(firstSync) } satisfies Running
+  return { table, maxEntrySize: machine().maxEntrySize, changed, gate } satisfies Running
 })
 
 export const layer = Layer.effect(
