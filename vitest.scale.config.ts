@@ -12,7 +12,7 @@ export default mergeConfig(
   { ...config, test: { ...config.test, include: [] } },
   defineConfig({
     test: {
-      include: ["packages/*/test/**/*.scale.ts", ...scaled],
+      include: ["packages/*/test/**/*.scale.ts", "examples/*/test/*.scale.ts", ...scaled],
       env: { TEST_SCALE: "true" },
       testTimeout: 3_600_000,
       hookTimeout: 600_000

@@ -13,35 +13,37 @@ const compileCache = process.env["NODE_COMPILE_CACHE"] ??
   NodePath.join(NodeOS.tmpdir(), "effect-gossip-compile-cache")
 
 /** Starts a Node.js process. The process ends when the scope closes. */
-export const spawned = Effect.fnUntraced(function*(name: string, args: ReadonlyArray<string>) {
-  const output = yield* SubscriptionRef.make("")
-  const handle = yield* ChildProcess.make(process.execPath, args, {
-    env: { NODE_COMPILE_CACHE: compileCache },
-    extendEnv: true,
-    stdin: "pipe",
-    stderr: "inherit",
-    forceKillAfter: "10 seconds"
-  })
-  yield* handle.stdout.pipe(
-    Stream.decodeText(),
-    Stream.splitLines,
-    Stream.runForEach((line) =>
-      Effect.andThen(Console.log(`  ${name}: ${line}`), SubscriptionRef.update(output, (text) => `${text}${line}\n`))
-    ),
-    Effect.ignore,
-    Effect.forkScoped
-  )
-  return {
-    /** Waits until the process prints output that matches the pattern. */
-    wrote: (pattern: RegExp) =>
-      SubscriptionRef.changes(output).pipe(
-        Stream.map((text) => pattern.exec(text)),
-        Stream.filter((match) => match !== null),
-        Stream.runHead,
-        Effect.map(Option.getOrThrow),
-        Effect.timeout("1 minute")
+export const spawned = Effect.fnUntraced(
+  function*(name: string, args: ReadonlyArray<string>, env: Record<string, string> = {}) {
+    const output = yield* SubscriptionRef.make("")
+    const handle = yield* ChildProcess.make(process.execPath, args, {
+      env: { NODE_COMPILE_CACHE: compileCache, ...env },
+      extendEnv: true,
+      stdin: "pipe",
+      stderr: "inherit",
+      forceKillAfter: "10 seconds"
+    })
+    yield* handle.stdout.pipe(
+      Stream.decodeText(),
+      Stream.splitLines,
+      Stream.runForEach((line) =>
+        Effect.andThen(Console.log(`  ${name}: ${line}`), SubscriptionRef.update(output, (text) => `${text}${line}\n`))
       ),
-    /** Ends the process with SIGKILL. */
-    kill: handle.kill({ killSignal: "SIGKILL" })
+      Effect.ignore,
+      Effect.forkScoped
+    )
+    return {
+      /** Waits until the process prints output that matches the pattern. */
+      wrote: (pattern: RegExp) =>
+        SubscriptionRef.changes(output).pipe(
+          Stream.map((text) => pattern.exec(text)),
+          Stream.filter((match) => match !== null),
+          Stream.runHead,
+          Effect.map(Option.getOrThrow),
+          Effect.timeout("1 minute")
+        ),
+      /** Ends the process with SIGKILL. */
+      kill: handle.kill({ killSignal: "SIGKILL" })
+    }
   }
-})
+)

@@ -1,23 +1,17 @@
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect } from "effect"
-import { existsSync } from "node:fs"
 import * as Path from "node:path"
-import { chromium, type Page } from "playwright-core"
+import type { Page } from "playwright-core"
+import { hasBrowser, launchBrowser } from "../browser.ts"
 import { start } from "../processes.ts"
-
-const executablePath = process.env["PATH"]?.split(Path.delimiter).map((folder) => Path.join(folder, "chromium"))
-  .find(existsSync)
 
 /** Starts the example, and opens the page of each process. */
 const open = Effect.fnUntraced(function*(processes: 1 | 3) {
   const example = yield* start(Path.join(import.meta.dirname, "main.ts"), processes === 3 ? ["--cluster"] : [])
   yield* Effect.addFinalizer(() => Effect.andThen(example.signal("SIGINT"), example.ended))
   const [, ...urls] = yield* example.wrote(new RegExp("open (http\\S+)\\n[^]*".repeat(processes)))
-  const browser = yield* Effect.acquireRelease(
-    Effect.promise(() => chromium.launch({ executablePath: executablePath! })),
-    (browser) => Effect.promise(() => browser.close())
-  )
+  const browser = yield* launchBrowser
   return yield* Effect.forEach(urls, (url) =>
     Effect.promise(async () => {
       const page = await browser.newPage()
@@ -38,7 +32,7 @@ const send = (page: Page, text: string) =>
   })
 
 // `pnpm test` needs only Node, so this test is optional there. CI installs the browser.
-describe.skipIf(executablePath === undefined)("the guestbook in Chromium", () => {
+describe.runIf(hasBrowser)("the guestbook in Chromium", () => {
   it.live.each([1, 3] as const)(
     "shows each note on all pages, and has one limit (processes: %d)",
     (processes) =>

@@ -17,6 +17,7 @@ import * as sealing from "./sealing.ts"
 import * as services from "./services/measure.ts"
 import * as sim from "./sim.ts"
 import * as sizing from "./sizing.ts"
+import * as soak from "./soak/measure.ts"
 import * as spread from "./spread.ts"
 import * as workloads from "./workloads.ts"
 
@@ -146,6 +147,18 @@ const sizes = Command.make(
   })
 ).pipe(Command.withDescription("Memory, bytes and start-up time: about 3 minutes. Run `pnpm build` before"))
 
+const soaking = Command.make(
+  "soak",
+  {
+    seconds: int("seconds", "Length of the run. In a shorter run, the buffers are still growing", 30, 86_400, 720),
+    json
+  },
+  Effect.fn(function*({ json, seconds }) {
+    const figures = yield* soak.measure(seconds)
+    if (json) yield* Console.log(JSON.stringify(figures))
+  })
+).pipe(Command.withDescription("The chat on three processes, under load and through six deploys: 12 minutes"))
+
 const costing = Command.make(
   "costs",
   {
@@ -242,6 +255,7 @@ const bench = Command.make("bench").pipe(
   Command.withSubcommands([
     costing,
     sizes,
+    soaking,
     sealed,
     simulation,
     spreading,

@@ -1,0 +1,16 @@
+/** Chromium, for tests. */
+import * as Effect from "effect/Effect"
+import { existsSync } from "node:fs"
+import * as Path from "node:path"
+import { chromium } from "playwright-core"
+
+const executablePath = process.env["PATH"]?.split(Path.delimiter).map((folder) => Path.join(folder, "chromium"))
+  .find(existsSync)
+
+export const hasBrowser = executablePath !== undefined
+
+/** Starts the browser. It ends when the scope closes. */
+export const launchBrowser = Effect.acquireRelease(
+  Effect.promise(() => chromium.launch({ executablePath: executablePath! })),
+  (browser) => Effect.promise(() => browser.close())
+)

@@ -1,0 +1,25 @@
+/** One process of the chat. On SIGINT or SIGTERM it hands its data over, and leaves the cluster. */
+import * as GossipHttp from "@effect-gossip/core/GossipHttp"
+import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
+import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
+import { Config, Layer } from "effect"
+import { HttpRouter } from "effect/http"
+import { createServer } from "node:http"
+import { Chat } from "./chat.ts"
+import { Node } from "./node.ts"
+import { Routes } from "./routes.ts"
+
+const Server = NodeHttpServer.layerConfig(createServer, {
+  host: Config.String("HOST").pipe(Config.withDefault("127.0.0.1")),
+  port: Config.Int("PORT").pipe(Config.withDefault(0)),
+  // the streams of open pages never end by themselves
+  gracefulShutdownTimeout: Config.succeed("1 second")
+})
+
+HttpRouter.serve(Layer.merge(Routes, GossipHttp.layer()), { disableLogger: true }).pipe(
+  Layer.provide(Server),
+  Layer.provide(Chat.layer),
+  Layer.provide(Node),
+  Layer.launch,
+  NodeRuntime.runMain
+)

@@ -1,0 +1,49 @@
+/** The chat over HTTP. Any process can answer any request, so a load balancer needs no sticky sessions. */
+import type { GossipError } from "@effect-gossip/core/GossipError"
+import { Effect, Layer, Schema, Stream } from "effect"
+import { HttpRouter, HttpServerRequest, HttpServerResponse } from "effect/http"
+import * as Path from "node:path"
+import { Chat } from "./chat.ts"
+import { Message, Name, type NotReached, Seat, Text, Whisper } from "./model.ts"
+
+const refuse = (status: number) => ({ message }: Error) => Effect.succeed(HttpServerResponse.text(message, { status }))
+
+const post = <A>(
+  path: `/${string}`,
+  body: Schema.Codec<A>,
+  handle: (body: A) => Effect.Effect<void, GossipError | NotReached>
+) =>
+  HttpRouter.add(
+    "POST",
+    path,
+    HttpServerRequest.schemaBodyJson(body).pipe(
+      Effect.flatMap(handle),
+      Effect.as(HttpServerResponse.empty()),
+      Effect.catchTags({ SchemaError: refuse(400), NotReached: refuse(404), GossipError: refuse(503) })
+    )
+  )
+
+export const Routes = Layer.unwrap(Effect.gen(function*() {
+  const chat = yield* Chat
+
+  // the user is in the room as long as this response is open
+  const updates = Effect.map(HttpServerRequest.schemaSearchParams(Seat), (seat) =>
+    Stream.unwrap(chat.enter(seat)).pipe(
+      Stream.map((update) => `data: ${JSON.stringify(update)}\n\n`),
+      Stream.encodeText,
+      (body) => HttpServerResponse.stream(body, { contentType: "text/event-stream" })
+    ))
+
+  return Layer.mergeAll(
+    HttpRouter.add("GET", "/", HttpServerResponse.file(Path.join(import.meta.dirname, "page.html"))),
+    HttpRouter.add("GET", "/updates", Effect.catch(updates, refuse(400))),
+    HttpRouter.add(
+      "GET",
+      "/rooms",
+      Effect.flatMap(chat.rooms, (rooms) => HttpServerResponse.json(Object.fromEntries(rooms)))
+    ),
+    post("/say", Message, chat.say),
+    post("/whisper", Whisper, chat.whisper),
+    post("/subject", Schema.Struct({ room: Name, text: Text }), ({ room, text }) => chat.setSubject(room, text))
+  )
+}))

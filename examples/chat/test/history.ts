@@ -1,0 +1,58 @@
+/** The record of one simulated run: the actions of the users, and the content of their pages. */
+import type { Simulation } from "@effect-gossip/testkit"
+import type { Chat, Visits } from "../chat.ts"
+import { Risks } from "./risks.ts"
+
+export type Sim = Simulation.Simulation<Chat | Visits>
+
+export const lobby = "lobby"
+export const welcome = "Welcome to the lobby"
+
+/** A browser tab that shows the lobby. */
+export interface Tab {
+  readonly node: string
+  readonly user: string
+  readonly openedAt: number
+  readonly lines: Array<string>
+  subject?: string
+  users?: ReadonlyArray<string>
+  visits?: number
+}
+
+/** A message or a whisper that the chat has acknowledged. Each text is unique. */
+export interface Line {
+  readonly text: string
+  readonly at: number
+  /** The sender's tab, which stays open until its process ends. */
+  readonly from: Tab
+  readonly to?: Tab
+}
+
+export class History {
+  /** The open tabs. */
+  readonly tabs = new Set<Tab>()
+  readonly lines: Array<Line> = []
+  /** The acknowledged subject of each room, and the node that wrote it. */
+  readonly subjects = new Map<string, { readonly subject: string; readonly node: string }>()
+  readonly visits = { tried: 0, acknowledged: 0 }
+  /** Errors that no fault explains. */
+  readonly errors: Array<string> = []
+  /** Running nodes that have finished their first sync. */
+  readonly synced = new Set<string>()
+  readonly risks = new Risks()
+  /** The last time at which a fault was active, or at which the nodes had not agreed since a fault. */
+  troubledAt = -Infinity
+  /** The time at which the users have stopped acting. */
+  overAt = Infinity
+
+  get isOver(): boolean {
+    return this.overAt !== Infinity
+  }
+}
+
+const histories = new WeakMap<Sim, History>()
+
+export const historyOf = (sim: Sim): History => {
+  if (!histories.has(sim)) histories.set(sim, new History())
+  return histories.get(sim)!
+}

@@ -1,0 +1,32 @@
+/** The search for deploys and faults that break an invariant of the chat. */
+import { ReplicaStore } from "@effect-gossip/core"
+import { Fault, Invariant, Operation, type Simulation } from "@effect-gossip/testkit"
+import { Layer, Redacted } from "effect"
+import { Chat, type Visits } from "../chat.ts"
+import { layerExitStatus } from "./exitStatus.ts"
+import { invariants, settle } from "./invariants.ts"
+import { lastStart } from "./program.ts"
+
+export const faults: Fault.Bounds = {
+  operations: Operation.kinds,
+  // scaling takes the place of `Join`, and `Lying` cannot change sealed messages
+  kinds: [...Fault.kinds.filter((kind) => kind !== "Join" && kind !== "Lying"), "MissingLink"],
+  minFaults: 0,
+  from: "15 seconds",
+  within: lastStart,
+  // nodes refuse writes that are more than a minute ahead of their clocks
+  clockJumps: ["-10 seconds", "10 seconds"],
+  driftRates: [0.9, 1.1]
+}
+
+export const cluster: Omit<Simulation.RunOptions<Chat | Visits, unknown>, "faults"> = {
+  nodes: 3,
+  hosts: { "chat.local": ({ running }) => running },
+  gossip: { seeds: ["chat.local"], keys: Redacted.make("mJ3x0c8Qy1vT5nK7bW2eR9uZ4aH6sD0fG8jL1pO3iYk=") },
+  protocol: layerExitStatus,
+  layer: Layer.provide(Chat.layer, ReplicaStore.layerKeyValueStore()),
+  minimumLogLevel: "Warn",
+  invariants: [...Object.values(invariants), Invariant.noLeaks],
+  checkEvery: "2 seconds",
+  settle: settle + 1000
+}

@@ -1,0 +1,31 @@
+/** Measures the CPU time, the live heap and the stalls of this process. Needs `--expose-gc`. */
+import type { Sample } from "./orders.ts"
+
+export const watchUsage = () => {
+  let tickedAt = performance.now()
+  let sampledAt = tickedAt
+  let used = process.cpuUsage()
+  let longest = 0
+
+  const tick = () => {
+    longest = Math.max(longest, performance.now() - tickedAt)
+    tickedAt = performance.now()
+    return longest
+  }
+  setInterval(tick, 5).unref()
+
+  const sample = (): Sample => {
+    tick()
+    const { system, user } = process.cpuUsage(used)
+    const cpu = (system + user) / 1000 / (tickedAt - sampledAt)
+    // the forced collection counts neither as a stall nor as CPU time. The second one waits for freed buffers.
+    globalThis.gc!()
+    globalThis.gc!()
+    const { arrayBuffers, heapUsed } = process.memoryUsage()
+    used = process.cpuUsage()
+    sampledAt = tickedAt = performance.now()
+    return { cpu, heap: (heapUsed + arrayBuffers) / 1e6 }
+  }
+
+  return { sample, longestStall: tick }
+}
