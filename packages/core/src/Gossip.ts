@@ -181,12 +181,12 @@ export const layer = (
   Layer.unwrap(
     Effect.map(
       decode(Options, options),
-      ({ keys, leaveTimeout, name, sealing, ...settings }) =>
+      ({ keys, name, sealing, ...settings }) =>
         HandOver.layerLeave.pipe(
           Layer.provideMerge(PresenceLists.layer),
           Layer.provideMerge(Replica.layer),
           Layer.provideMerge(Broadcast.layer),
-          Layer.provideMerge(HandOver.layer(leaveTimeout)),
+          Layer.provideMerge(HandOver.layer(settings)),
           Layer.provideMerge(Startup.layer(settings)),
           Layer.provideMerge(
             Layer.effect(Membership.Membership, Membership.make(settings))

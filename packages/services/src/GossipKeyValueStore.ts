@@ -6,8 +6,8 @@
  *
  * **Details**
  *
- * The values survive as long as one node runs. Provide a `ReplicaStore` to keep them on disk. A new node has no values
- * until it has joined the cluster.
+ * The values survive as long as one node runs. Provide a `ReplicaStore` to keep them on disk. At a new node, reads
+ * wait until it has the values of the cluster.
  *
  * @since 0.1.0
  */

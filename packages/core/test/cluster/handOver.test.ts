@@ -22,6 +22,20 @@ describe("a leaving node", () => {
       ))
   }
 
+  it("finds a seed that has just restarted", () =>
+    run(
+      { nodes: 2, layer },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.on("n0", fill(3))
+        yield* sim.advance("3 seconds")
+        yield* sim.stop("n0")
+        yield* sim.advance("3 seconds")
+        yield* sim.start("n0")
+        yield* sim.stop("n1")
+        assert.strictEqual(yield* sim.on("n0", size), 3)
+      })
+    ))
+
   it("does not rely on members that leave too", () =>
     run(
       { nodes: 4, layer, link },
@@ -110,24 +124,26 @@ describe("a leaving node", () => {
     )
   })
 
-  it.effect("syncs and closes without an advance of `TestClock`", () =>
-    Effect.gen(function*() {
-      const start = Effect.fnUntraced(function*(host: number) {
-        const scope = yield* Scope.fork(yield* Effect.scope)
-        const transport = MemoryTransport.layer({ address: Address.fromStringUnsafe(`10.0.0.${host}:1`) })
-        const gossip = Gossip.layer({ name: `n${host}`, seeds: ["10.0.0.1:1", "10.0.0.2:1", "10.0.0.3:1"] })
-        const node = layer.pipe(Layer.provide(gossip), Layer.provide([protocols.Swim, transport]), Layer.fresh)
-        return {
-          on: Effect.provideContext(yield* Layer.buildWithScope(node, scope)),
-          stop: Scope.close(scope, Exit.void)
-        }
-      })
-      const [a, b] = [yield* start(1), yield* start(2)]
-      assert.strictEqual(yield* a.on(size), 0)
-      yield* a.on(Effect.andThen(fill(1), fill(100, 10_000)))
-      yield* a.stop
-      const c = yield* start(3)
-      assert.strictEqual(yield* c.on(size), 100)
-      yield* Effect.all([b.stop, c.stop], { concurrency: 2 })
-    }).pipe(Effect.provide(MemoryTransport.layerNetwork)))
+  for (const [name, protocol] of Object.entries(protocols)) {
+    it.effect(`syncs and closes without an advance of TestClock, with ${name}`, () =>
+      Effect.gen(function*() {
+        const start = Effect.fnUntraced(function*(host: number) {
+          const scope = yield* Scope.fork(yield* Effect.scope)
+          const transport = MemoryTransport.layer({ address: Address.fromStringUnsafe(`10.0.0.${host}:1`) })
+          const gossip = Gossip.layer({ name: `n${host}`, seeds: ["10.0.0.1:1", "10.0.0.2:1", "10.0.0.3:1"] })
+          const node = layer.pipe(Layer.provide(gossip), Layer.provide([protocol, transport]), Layer.fresh)
+          return {
+            on: Effect.provideContext(yield* Layer.buildWithScope(node, scope)),
+            stop: Scope.close(scope, Exit.void)
+          }
+        })
+        const [a, b] = [yield* start(1), yield* start(2)]
+        assert.strictEqual(yield* a.on(size), 0)
+        yield* a.on(Effect.andThen(fill(1), fill(100, 10_000)))
+        yield* a.stop
+        const c = yield* start(3)
+        assert.strictEqual(yield* c.on(size), 100)
+        yield* Effect.all([b.stop, c.stop], { concurrency: 2 })
+      }).pipe(Effect.provide(MemoryTransport.layerNetwork)))
+  }
 })

@@ -279,7 +279,7 @@ describe("Node", () => {
       const fixture = yield* setup()
       const { answer } = yield* fixture.connect(Frame.encode(Frame.clusterHash("other"), hello))
       assert.deepStrictEqual(Frame.decode(cluster, answer).messages, [
-        { _tag: "Refusal", reason: "ForeignCluster", cluster: "default" }
+        { _tag: "Refusal", reason: "ForeignCluster", cluster: "default", ready: false }
       ])
     }))
 

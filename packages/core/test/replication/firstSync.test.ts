@@ -3,6 +3,7 @@ import { SimulatedSignatures } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Option, Stream } from "effect"
 import { Carts, fill, isReady, keyOf, missing, protocols, run, schemas, size } from "../cluster/deploys.ts"
+import * as Breaking from "./breaking.ts"
 
 class Count extends ReplicatedCrdt.Service<Count>()("test/Count", { crdt: Crdt.PNCounter }) {}
 
@@ -82,6 +83,18 @@ describe("the first sync", () => {
         yield* sim.crash("n0")
         yield* sim.until(sim.on("new", isReady), { atMost: "90 seconds", every: 1000 })
         assert.include(lines.join(), "test/Carts may lack data")
+      })
+    ))
+
+  it("runs again after defects have discarded the entries", () =>
+    run(
+      { nodes: 2, layer: Layer.merge(layer, Breaking.layer), link },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.on("n0", fill(20, 50_000))
+        yield* sim.advance("5 seconds")
+        yield* sim.on("n1", Effect.andThen(Breaking.breakNode, Breaking.breakNode))
+        yield* sim.until(Effect.map(sim.on("n1", isReady), (isReady) => !isReady), { atMost: "5 seconds", every: 50 })
+        assert.strictEqual(yield* sim.on("n1", size), 20)
       })
     ))
 

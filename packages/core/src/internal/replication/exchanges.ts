@@ -1,6 +1,6 @@
 /**
- * The sessions of a first sync and of a hand-over. Unlike those of anti-entropy, they always transfer in both
- * directions, are never skipped, and report whether they were complete.
+ * The sessions of a first sync and of a hand-over. Unlike those of anti-entropy, they are never skipped, and they
+ * report whether they were complete.
  */
 import type { Peer } from "../base/protocol.ts"
 import type { ReplicatedCollection } from "./collection.ts"
@@ -68,7 +68,7 @@ export class Exchanges {
     if (collection === undefined || member === undefined || member.deadSince !== undefined) {
       return exchange.complete(false)
     }
-    const session = new Session(this.#context, collection, member, "pushPull")
+    const session = new Session(this.#context, collection, member, exchange.purpose === "Give" ? "push" : "pushPull")
     this.#request(exchange, number, session, session.open())
   }
 

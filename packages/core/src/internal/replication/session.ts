@@ -13,6 +13,7 @@
 import { chunkSize } from "../base/protocol.ts"
 import { EntryPacker } from "../reconciliation/entryPacker.ts"
 import type { SessionRequest } from "../reconciliation/messages.ts"
+import type { Mode } from "../reconciliation/reconcilable.ts"
 import { defaults, type Report, Session as Reconciliation } from "../reconciliation/session.ts"
 import type { ReplicatedCollection } from "./collection.ts"
 import type { ReplicaContext } from "./context.ts"
@@ -84,6 +85,7 @@ export class Session {
   readonly #versions: VersionVector
   readonly #collected: number
   readonly #missed: number
+  readonly #isModeFixed: boolean
   #theirs: PeerState | undefined
   #report: Report | undefined
   /** The entries that this node has received from the peer. */
@@ -93,15 +95,17 @@ export class Session {
   #hasRefused = false
   #hasPostponed = false
 
+  /** @param mode a fixed direction. Default: that of anti-entropy, which the session widens if necessary */
   constructor(
     context: ReplicaContext,
     collection: ReplicatedCollection,
     member: Member,
-    mode = context.settings.antiEntropy
+    mode?: Mode
   ) {
     this.#context = context
     this.collection = collection
     this.member = member
+    this.#isModeFixed = mode !== undefined
     this.peer = member.id
     this.isFirst = collection.entries.index.size === 0
     this.#versions = collection.writes.committed.clone()
@@ -118,7 +122,7 @@ export class Session {
       {
         ...defaults,
         strategy,
-        mode,
+        mode: mode ?? context.settings.antiEntropy,
         maxBytes: maxBytesOf(context),
         limit: chunkLimit(context)
       }
@@ -176,6 +180,7 @@ export class Session {
   compare(theirs: PeerState): void {
     const { collection } = this
     this.#theirs = theirs
+    if (this.#isModeFixed) return
     // Compare in both directions if the peer has observed writes that this node lacks. The peer may have deleted some
     // of this node's entries, and this node finds out only by sending them. A node without entries must also pull.
     const isBehind = !collection.writes.observed.holds(theirs.versions, theirs.watermark)

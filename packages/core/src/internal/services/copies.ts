@@ -5,7 +5,7 @@ import type { Attached } from "../node/node.ts"
 import type { CopyState } from "../replication/copyStates.ts"
 import type { Purpose } from "../replication/exchanges.ts"
 import type { ReplicaMachine } from "../replication/machine.ts"
-import type { Cargo, Standing } from "./handOver.ts"
+import type { Cargo, Standing } from "./delivery.ts"
 
 export interface Report {
   readonly peer: Peer

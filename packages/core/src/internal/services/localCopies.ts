@@ -1,5 +1,6 @@
 /** The life of this node's copies of collections, from the first sync to the hand-over. */
 import * as Effect from "effect/Effect"
+import { Membership } from "../../Membership.ts"
 import { RecentMap } from "../base/recentMap.ts"
 import { type Attached, Node } from "../node/node.ts"
 import type { CollectionHandle } from "../replication/collectionHandle.ts"
@@ -8,15 +9,20 @@ import type { ReplicaMachine } from "../replication/machine.ts"
 import { makeCopies } from "./copies.ts"
 import { firstSync } from "./firstSync.ts"
 import { HandOver } from "./handOver.ts"
+import { within } from "./pause.ts"
 import { Startup } from "./startup.ts"
 import type { SyncGate } from "./syncGate.ts"
 
 const maxClosed = 4096
 
+/** A restart that discards the entries also discards the members. They have this many milliseconds to return. */
+const rejoinTimeout = 2000
+
 export const makeLocalCopies = Effect.gen(function*() {
   const node = yield* Node
   const startup = yield* Startup
   const handOver = yield* HandOver
+  const rejoined = within(rejoinTimeout, Effect.ignore((yield* Membership).awaitMembers(2)))
   const gates = new Map<string, SyncGate>()
   /** The collections that are closing or closed. Usually the node leaves soon afterwards. */
   const closed = new RecentMap<string, true>(maxClosed)
@@ -51,7 +57,7 @@ export const makeLocalCopies = Effect.gen(function*() {
       syncAgain: Effect.suspend(() => {
         if (!gate.isSynced()) return Effect.void
         gate.reset()
-        return Effect.asVoid(sync)
+        return Effect.asVoid(Effect.forkIn(Effect.andThen(rejoined, sync), scope))
       })
     }
   })

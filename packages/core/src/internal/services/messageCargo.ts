@@ -4,7 +4,7 @@ import type { Peer } from "../base/protocol.ts"
 import type { BroadcastMachine } from "../broadcast/broadcastMachine.ts"
 import { maxEntrusted, type Receipt } from "../broadcast/custody.ts"
 import type { Attached } from "../node/node.ts"
-import type { Cargo } from "./handOver.ts"
+import type { Cargo } from "./delivery.ts"
 import { pause } from "./pause.ts"
 
 /** Time between two questions to a member that is still fetching rumors, in milliseconds. */
