@@ -41,6 +41,7 @@ it.simulation(
   Effect.fnUntraced(function*(sim) {
     const size = Config.withDefault(Config.Int("SIZE"), 10)
     const built: Array<number> = []
+    yield* sim.on("n1", Settings.use(({ awaitSynced }) => awaitSynced))
     yield* sim.on(
       "n1",
       Effect.gen(function*() {

@@ -329,8 +329,8 @@ export const convergence = (options: { readonly within: Duration.Input }): Invar
               (self === undefined ? "" : `, which is ${standing(self)}`)
           )
         }
+        if (views.length !== simulation.running().length) return yield* Effect.fail("the nodes see different members")
       }
-      return yield* Effect.fail("the nodes see different members")
     }))
 
 /**

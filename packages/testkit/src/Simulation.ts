@@ -35,6 +35,7 @@ import type { GossipError } from "@effect-gossip/core/GossipError"
 import { isLive, type Member, type MembershipEvent } from "@effect-gossip/core/Membership"
 import type * as PhiDetector from "@effect-gossip/core/PhiDetector"
 import type * as Quorum from "@effect-gossip/core/Quorum"
+import { Readiness } from "@effect-gossip/core/Readiness"
 import type { Transport, TransportError } from "@effect-gossip/core/Transport"
 import * as Arbitrary from "effect/Arbitrary"
 import type * as Arr from "effect/Array"
@@ -359,7 +360,10 @@ export interface Simulation<in R = never> {
 
   // observations
 
-  /** Whether all running nodes see the same live members, with their current incarnations and addresses. */
+  /**
+   * Whether all running nodes see the same live members, with their current incarnations and addresses, and have
+   * finished the first sync of their collections.
+   */
   readonly isAgreed: Effect.Effect<boolean>
 
   /** Returns the members that a node sees. */
@@ -569,6 +573,10 @@ const build = Effect.fnUntraced(function*<R, E>(
         alive++
       }
       if (alive !== views.length) return false
+    }
+    for (const { process } of nodes.all) {
+      const missing = process === undefined ? [] : yield* Context.get(process.services, Readiness).check
+      if (missing.some(({ name }) => name.startsWith("synced "))) return false
     }
     return true
   })

@@ -574,6 +574,7 @@ describe("ReplicatedMap", () => {
         const replica = Replica.of({
           open: () =>
             Effect.succeed({
+              gate: { guards: () => ({ read: (read: unknown) => read }) },
               read: () => held,
               write: ([write]: ReadonlyArray<Write>) =>
                 Effect.sync(() => {

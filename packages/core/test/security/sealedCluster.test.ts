@@ -7,7 +7,9 @@ import { Rpc, RpcGroup } from "effect/rpc"
 import { layerKeyFile, type Mode, newKey, oldKey } from "./sealing.ts"
 
 class Load extends Topic.Service<Load>()("test/Load", { payload: Schema.Uint8Array }) {}
-class Data extends ReplicatedMap.Service<Data>()("data", { key: Schema.String, value: Schema.String }) {}
+class Data
+  extends ReplicatedMap.Service<Data>()("data", { key: Schema.String, value: Schema.String, waitForSync: false })
+{}
 class Calls extends RpcGroup.make(Rpc.make("Slow"), Rpc.make("Ticks", { success: Schema.Int, stream: true })) {}
 
 const layerCalls = Layer.provide(
@@ -124,7 +126,7 @@ describe("a sealed cluster", () => {
       protocol: ({ name }) => name === "n0" ? logger : Layer.merge(logger, layerKeyFile(() => oldKey))
     }, (sim) => sim.advance("1 second"))
     assert.include(log, "this node has no cluster key")
-    assert.include(log, "Check that the peer is a node with the cluster key")
+    assert.include(log, "the peer has no cluster key")
   })
 
   test("does not take over the wrong key of one node, and heals", function*(sim, { files }) {

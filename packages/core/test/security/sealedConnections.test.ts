@@ -71,7 +71,7 @@ describe("a handshake", () => {
     for (let index = 0; index < 52; index++) {
       const end = yield* connect(attacker, server)
       yield* end.write(flip(toClient.bytes(), index))
-      assert.deepStrictEqual([...end.bytes()], [[], [0xe7, 2]][index] ?? [0xe7, 1])
+      assert.deepStrictEqual([...end.bytes()], [[0xe7, 3], [0xe7, 2]][index] ?? [0xe7, 1])
       assert.strictEqual(server.refusals[index], ["PlainPeer", "ForeignVersion"][index] ?? "UnknownKey")
       assert.isDefined(end.code)
     }
@@ -114,7 +114,8 @@ describe("a handshake", () => {
     const [name, reason, forge] of [
       ["a refusal of the key", "UnknownKey", () => Uint8Array.of(0xe7, 1)],
       ["a refusal of the version", "ForeignVersion", () => Uint8Array.of(0xe7, 2)],
-      ["an unknown status", "BadSeal", (answer: Uint8Array) => answer.with(1, 3)],
+      ["the claim that the peer has no key", "UnknownKey", () => Uint8Array.of(0xe7, 4)],
+      ["an unknown status", "BadSeal", (answer: Uint8Array) => answer.with(1, 5)],
       ["a plain answer", "BadSeal", (answer: Uint8Array) => answer.with(0, 0xe6)],
       ["a changed answer", "BadSeal", (answer: Uint8Array) => flip(answer, -1)]
     ] as const

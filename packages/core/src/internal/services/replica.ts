@@ -364,6 +364,8 @@ export const make: Effect.Effect<
         if (collections.has(name)) return fail(new CollectionTaken({ collection: name }))
         collections.set(name, () => {
           isReady.closeUnsafe()
+          // the restart has discarded the entries of an open collection
+          if (!store.isDurable && handle.collection !== handle.inherited) fork(copy.syncAgain)
           fork(reopen)
         })
         return Effect.void
@@ -420,9 +422,7 @@ export const make: Effect.Effect<
     const reopen = Effect.suspend(() => {
       if (Deferred.isDoneUnsafe(closed)) return Effect.void
       // the collection may already be open, because a restart repeats unfinished commands
-      if (handle.isOpen) return Effect.asVoid(isReady.open)
-      const hasEntries = store.isDurable || handle.inherited !== undefined
-      return hasEntries ? openInMachine : Effect.andThen(copy.syncAgain, openInMachine)
+      return handle.isOpen ? Effect.asVoid(isReady.open) : openInMachine
     }).pipe(
       Effect.andThen(Effect.sync(options.onRestart)),
       lock.withPermits(1),
