@@ -445,7 +445,9 @@ export class NotStable extends Schema.TaggedError<NotStable>()("NotStable", {
     const { count = 0, lagging } = this
     const names = lagging.map(({ node, why }) => `${node}${explanations[why]}`)
     if (count > lagging.length) names.push(`${count - lagging.length} more`)
-    const members = names.length === 0 ? "no member has reported yet" : `members that may lack it: ${names.join(", ")}`
+    const members = names.length === 0
+      ? "some members have not answered yet"
+      : `members that may lack it: ${names.join(", ")}`
     return `a write of ${this.collection} was not stable after ${this.timeout} ms; ${members}`
   }
 }

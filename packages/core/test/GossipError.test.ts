@@ -13,7 +13,7 @@ describe("GossipError", () => {
 
 describe("NotStable", () => {
   it("names the members that may lack the write, with the reason", () => {
-    assert.strictEqual(message(undefined, []), "no member has reported yet")
+    assert.strictEqual(message(undefined, []), "some members have not answered yet")
     assert.strictEqual(message(1, [{ node: "a", why: "Behind" }]), "members that may lack it: a")
     assert.strictEqual(
       message(5, [{ node: "a", why: "Refusing" }, { node: "b", why: "NotHeld" }]),

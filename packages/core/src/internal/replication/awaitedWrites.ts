@@ -57,7 +57,6 @@ export class AwaitedWrites {
   add(write: Dot, onProgress: OnProgress): void {
     const watch = { write, onProgress, last: "" }
     this.watches.splice(this.watches.findLastIndex((other) => !isAfter(other.write, write)) + 1, 0, watch)
-    this.#report(watch)
   }
 
   remove(onProgress: OnProgress): void {
@@ -68,8 +67,8 @@ export class AwaitedWrites {
   receive(member: Member, acknowledgement: Acknowledgement): void {
     this.#acknowledgements.set(member.id, acknowledgement)
     this.#update(member)
-    // a report takes time for each member, so a large cluster gets one only for the last answers
-    if (this.#lacking.size <= maxNamed && this.watches.length > 0) this.#report(this.watches[0]!)
+    // name the last member at once, because the wait may end before the next interval
+    if (this.#lacking.size === 1 && this.watches.length > 0) this.#report(this.watches[0]!)
   }
 
   /** Accepts as much of an acknowledgement as two relays agree on. */

@@ -23,7 +23,8 @@
  *
  * **When tombstones are removed.** A node removes a tombstone at the age of `maxTombstoneAge`, or earlier if the map is
  * full. It asks no other member. Because of the rules above, the removal is safe on one condition: V must cover the
- * writes that the tombstone has replaced ({@link TombstoneCollector.isSettled}).
+ * writes that the tombstone has replaced ({@link TombstoneCollector.isSettled}). A full map without such tombstones
+ * removes others, and remembers their times instead. Otherwise it would refuse entries, and V could never advance.
  *
  * **Why a single member cannot delete entries by false reports.** This node uses V to decide which entries it reports
  * as deleted. V advances only when this node receives writes, or when a second member confirms a peer's version vector
@@ -108,6 +109,8 @@ export class TombstoneCollector {
   readonly #doubted = new RecentMap<string, Disagreement>(maxDisagreeing)
   /** The times of the tombstones that this node has removed most recently, indexed by entry key. */
   readonly #tombstones = new RecentMap<string, Time>(maxCollected)
+  /** The same for tombstones that a full map has removed before they were settled. */
+  readonly #unsettled = new RecentMap<string, Time>(maxCollected)
   #foundNothingAt = -Infinity
   #sweptCutoff = -Infinity
   /** Number of entries dropped in this step, grouped by the member whose report caused the drop. */
@@ -141,6 +144,8 @@ export class TombstoneCollector {
     if (this.keepsAll) return false
     const dropped = this.dropped.get(id)
     if (dropped !== undefined && !isNewer(write, dropped.entry)) return true
+    const unsettled = this.#unsettled.get(id)
+    if (unsettled !== undefined && isAfter(unsettled, write)) return true
     return !isAfter(write, this.watermark) && this.#parts.writes.observed.covers(write.replica.key, write)
   }
 
@@ -335,7 +340,13 @@ export class TombstoneCollector {
     const { now } = this.#context
     const { size } = this.#parts.entries.tombstones
     if (size === 0 || now < this.#foundNothingAt + earlyPause) return false
-    if (this.collect((tombstone) => this.isSettled(tombstone), Math.ceil(size * earlyShare)) > 0) return true
+    const limit = Math.min(Math.ceil(size * earlyShare), maxCollected)
+    if (this.collect((tombstone) => this.isSettled(tombstone), limit) > 0) return true
+    const remember = (tombstone: StoredEntry) => {
+      this.#unsettled.set(tombstone.id, timeOf(tombstone))
+      return true
+    }
+    if (this.collect(remember, limit) > 0) return true
     this.#foundNothingAt = now
     return false
   }

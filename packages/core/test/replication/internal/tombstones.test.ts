@@ -104,6 +104,38 @@ describe("tombstones", () => {
     })
   }
 
+  it("a new node catches up with a map that steady deletes keep full of tombstones", () => {
+    for (const seed of "abcd") {
+      const cluster = new Cluster(6, { seed, limits: { maxKeys: 30 } }).open()
+      const [writer, fresh] = [cluster.nodes[0]!, cluster.nodes[5]!]
+      fresh.close()
+      for (let key = 0; key < 260; key++) {
+        if (key === 60) fresh.open()
+        writer.set(`${key + 1}`, "v")
+        writer.set(`${key}`, undefined)
+        cluster.advance(50)
+      }
+      cluster.advance(5000)
+      assert.strictEqual(fresh.content, "260=v")
+      assert.isEmpty(fresh.happened("Refused"))
+    }
+  })
+
+  it("a deleted key does not return to a full map that has removed its tombstone before it was settled", () => {
+    const cluster = new Cluster(3, { limits: { maxKeys: 2 } }).open()
+    const [writer, node] = [cluster.nodes[0]!, cluster.nodes[1]!]
+    cluster.separates = () => true
+    writer.set("a", "1")
+    writer.set("a", undefined)
+    cluster.advance(100)
+    const [written, deleted] = writer.happened("Published")
+    node.receiveRumor(deleted!.batch, writer.id)
+    node.set("b", "1")
+    node.set("c", undefined)
+    node.receiveRumor(written!.batch, writer.id)
+    assert.strictEqual(node.content, "b=1")
+  })
+
   it("a node that returns after the tombstones are gone still drops the deleted keys, and keeps its own writes", () => {
     const { cluster, dead } = withOneDead(4)
     cluster.nodes[0]!.set("a", undefined)
