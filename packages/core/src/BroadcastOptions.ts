@@ -47,14 +47,14 @@ export const Options = Schema.Struct({
   /**
    * Maximum number of rumors that a node keeps, 1 to 65,536. Default: 16,384. When a new rumor exceeds the limit, the
    * node drops the oldest one, and counts it as `RumorsFull`. The option also limits how fast all nodes together can
-   * publish: at most this number of rumors in 8 seconds.
+   * publish: at most this number of rumors in 8 seconds. Under load, a rumor carries up to 256 messages of a topic.
    */
   maxRumors: integer(16_384, count),
   /**
-   * Maximum total size of the stored payloads in bytes, 1 KiB to 1 GiB. Default: 16 MiB. If a new payload would exceed
-   * this limit, the node drops the oldest rumors.
+   * Maximum total size of the stored payloads in bytes, 1 KiB to 1 GiB. Default: 48 MiB. If a new payload would exceed
+   * this limit, the node drops the oldest rumors. All nodes together can publish this number of bytes in 8 seconds.
    */
-  maxBytes: integer(16 * mebibyte, { minimum: 1024, maximum: 1024 * mebibyte }),
+  maxBytes: integer(48 * mebibyte, { minimum: 1024, maximum: 1024 * mebibyte }),
   /**
    * Maximum size of a payload in bytes, 1 B to 64 MiB. Default: 1 MiB. A node neither publishes nor accepts larger
    * payloads.

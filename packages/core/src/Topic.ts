@@ -56,6 +56,7 @@ import { shorten } from "./internal/base/binary.ts"
 import { decode, integer } from "./internal/base/optionSchema.ts"
 import { DropOldest, Subscriptions } from "./internal/base/subscription.ts"
 import { makeWarn } from "./internal/base/warnings.ts"
+import { splitBatch } from "./internal/broadcast/messageBatch.ts"
 import { TopicName } from "./internal/broadcast/messages.ts"
 import { replicaTopicPrefix } from "./internal/broadcast/rumorStore.ts"
 import { Broadcast } from "./internal/services/broadcast.ts"
@@ -77,6 +78,7 @@ export interface Message<A> {
   readonly origin: string
   /**
    * The time of publication, by the clock of `origin`. The clock of `origin` can differ from the clock of this node.
+   * The messages of a batch have the time at which the batch was sent.
    */
   readonly publishedAt: DateTime.Utc
   /** Number of hops from the origin: 0 at the origin, 1 at a node that got the message directly from the origin. */
@@ -92,6 +94,7 @@ export interface Message<A> {
 export interface Topic<A> {
   /**
    * Publishes a message to all nodes, including this one. Completes when this node has begun to send the message.
+   * Under load, it completes when the message is in a batch, which the node sends within 20 ms.
    *
    * If messages are published too fast, this effect waits, so that all nodes can keep up. Dead or slow nodes never
    * delay a publisher. Fails with `InvalidPayload` if the schema rejects the value, with `PayloadTooLarge`, or if the
@@ -102,9 +105,9 @@ export interface Topic<A> {
   /**
    * The messages that this node receives while the stream runs.
    *
-   * Each stream has a buffer of `capacity` messages and 16 MiB. A full buffer drops the oldest message, and counts it
-   * as `TopicBufferFull`. If the schema rejects a payload, the stream skips the message, logs a warning, and counts it
-   * as `InvalidPayload`.
+   * Each stream has a buffer of `capacity` messages or batches, and 16 MiB. A full buffer drops the oldest one, and
+   * counts each lost message as `TopicBufferFull`. If the schema rejects a payload, the stream skips the message, logs
+   * a warning, and counts it as `InvalidPayload`.
    *
    * The stream continues after a restart of the node. The stream ends when the node stops, and fails when the node
    * gives up.
@@ -131,7 +134,7 @@ export interface Options<S extends Codec> {
   readonly payload: S
   /**
    * Maximum number of messages that wait for a slow subscriber, 1 to 1,000,000. Default: 16,384. After a partition, up
-   * to this number of messages can arrive at the same time.
+   * to this number of messages can arrive at the same time. A batch counts as one message.
    */
   readonly capacity?: number | undefined
 }
@@ -145,10 +148,7 @@ const Name = TopicName.check(
 
 const Settings = Schema.Struct({ topic: Name, capacity: integer(16_384, { minimum: 1, maximum: 1_000_000 }) })
 
-/**
- * Maximum total size of the payloads that wait for a slow subscriber. The value equals the default of
- * `BroadcastOptions.maxBytes`.
- */
+/** Maximum total size of the payloads that wait for a slow subscriber. */
 const maxBufferedBytes = 16 * 1024 * 1024
 
 /**
@@ -199,9 +199,7 @@ export const Service =
 // internals
 // -----------------------------------------------------------------------------
 
-/**
- * A rumor that all subscribers of the topic get. `isCounted` makes sure that an invalid payload is counted only once.
- */
+/** A rumor that all subscribers of the topic get. `isCounted` makes sure that invalid messages are counted only once. */
 interface Delivery {
   readonly payload: Uint8Array
   readonly rumor: Rumor
@@ -227,37 +225,45 @@ const make = Effect.fnUntraced(function*<S extends Codec>(id: string, options: O
     onRumor: (rumor) => subscriptions.publish({ payload: rumor.payload, rumor, isCounted: false })
   })
 
+  const skip = (delivery: Delivery, count: number, problem: unknown): void => {
+    if (delivery.isCounted) return
+    delivery.isCounted = true
+    for (let i = 0; i < count; i++) broadcast.drop("InvalidPayload")
+    const reason = `it does not fit the schema of topic ${topic}: ${shorten(String(problem))}`
+    warn("InvalidPayload", `skipped a message of ${delivery.rumor.origin}, because ${reason}`)
+  }
+
   const read = Effect.fnUntraced(function*(deliveries: ReadonlyArray<Delivery>) {
     const messages: Array<Message<A>> = []
     for (const delivery of deliveries) {
-      const { hops, origin, publishedAt } = delivery.rumor
-      const exit = yield* Effect.exit(decoded(delivery.payload))
-      if (Exit.isSuccess(exit)) {
-        messages.push({ payload: exit.value, origin, publishedAt: DateTime.makeUnsafe(publishedAt), hops })
-        continue
+      const { hops, origin } = delivery.rumor
+      const publishedAt = DateTime.makeUnsafe(delivery.rumor.publishedAt)
+      const batch = splitBatch(delivery.payload)
+      const problems: Array<unknown> = batch === undefined ? ["the payload is malformed"] : []
+      for (const bytes of batch ?? []) {
+        const exit = yield* Effect.exit(decoded(bytes))
+        if (Exit.isSuccess(exit)) messages.push({ payload: exit.value, origin, publishedAt, hops })
+        else if (Cause.hasInterrupts(exit.cause)) return yield* Effect.failCause(Cause.interrupt())
+        else problems.push(Cause.squash(exit.cause))
       }
-      if (Cause.hasInterrupts(exit.cause)) return yield* Effect.failCause(Cause.interrupt())
-      if (delivery.isCounted) continue
-      delivery.isCounted = true
-      broadcast.drop("InvalidPayload")
-      const problem = shorten(String(Cause.squash(exit.cause)))
-      warn(
-        "InvalidPayload",
-        `skipped a message of ${origin}, because it does not fit the schema of topic ${topic}: ${problem}`
-      )
+      if (problems.length > 0) skip(delivery, problems.length, problems[0])
     }
     return messages
   })
 
+  const onOverflow = ({ payload }: Delivery): void => {
+    for (const _ of splitBatch(payload) ?? [payload]) broadcast.drop("TopicBufferFull")
+  }
+
   return {
-    publish: Effect.fn("Topic.publish", { attributes: { topic } })(function*(payload: A) {
+    publish: Effect.fnUntraced(function*(payload: A) {
       const bytes = yield* Effect.catch(
         encode(payload),
         ({ message }) => fail(new InvalidPayload({ topic, problem: message }))
       )
       // copy the payload, because the codec reuses its buffer
       yield* broadcast.publish(topic, bytes.slice())
-    }),
-    messages: subscriptions.stream(() => new DropOldest(limits, () => broadcast.drop("TopicBufferFull")), read)
+    }, Effect.withSpan("Topic.publish", { attributes: { topic } }, { captureStackTrace: false })),
+    messages: subscriptions.stream(() => new DropOldest(limits, onOverflow), read)
   } satisfies Topic<A>
 })

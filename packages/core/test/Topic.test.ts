@@ -48,7 +48,7 @@ const makeFake = (limit = 1000) => {
     publish: (topic, payload) =>
       payload.length > limit
         ? Effect.fail(failed(new PayloadTooLarge({ size: payload.length, limit })))
-        : Effect.sync(() => (deliver(topic, payload, { origin: "a", hops: 0 }), 1)),
+        : Effect.sync(() => deliver(topic, payload, { origin: "a", hops: 0 })),
     subscribe: (topic, subscription) =>
       subscriptions.has(topic)
         ? Effect.fail(failed(new TopicTaken({ topic })))
@@ -182,6 +182,22 @@ describe("Topic", () => {
         assert.deepStrictEqual(collected.map(({ payload }) => payload.key), ["right"])
       }
       assert.deepStrictEqual(fake.drops, wrong.map(() => "InvalidPayload"))
+    }).pipe(Effect.provide(Layer.provide(Evict.layer, fake.layer)))
+  })
+
+  it.effect("skips the invalid messages of a batch, and a whole batch that is truncated or too long", () => {
+    const fake = makeFake()
+    const deliver = (messages: ReadonlyArray<Uint8Array>) =>
+      fake.deliver("test/Evict", Uint8Array.from(messages.flatMap((bytes) => [...bytes])))
+    return Effect.gen(function*() {
+      const { collected } = yield* collect((yield* Evict).messages)
+      const [first, last] = [encodeEvict({ key: "first" }), encodeEvict({ key: "last" })]
+      deliver([first, Uint8Array.of(0), Uint8Array.of(1, 255), last])
+      deliver([first, last.subarray(0, -1)])
+      deliver(Array.from({ length: 257 }, () => first))
+      yield* settle
+      assert.deepStrictEqual(collected.map(({ payload }) => payload.key), ["first", "last"])
+      assert.deepStrictEqual(fake.drops, Array.from({ length: 4 }, () => "InvalidPayload"))
     }).pipe(Effect.provide(Layer.provide(Evict.layer, fake.layer)))
   })
 

@@ -357,7 +357,7 @@ describe("BroadcastOptions", () => {
           [{ dedupWindow: "30 seconds" }, "dedupWindow"],
           [{ maxRumors: 0 }, "maxRumors"],
           [{ maxSeen: 4000 }, "maxSeen"],
-          [{ maxPayloadSize: 32 * 1024 * 1024 }, "maxBytes"],
+          [{ maxPayloadSize: 64 * 1024 * 1024 }, "maxBytes"],
           [{ maxPayloadSize: 0 }, "maxPayloadSize"],
           [{ maxPendingRequests: 70_000 }, "maxPendingRequests"],
           [{ antiEntropy: "both" as never }, "antiEntropy"],

@@ -19,6 +19,7 @@ import * as sim from "./sim.ts"
 import * as sizing from "./sizing.ts"
 import * as soak from "./soak/measure.ts"
 import * as spread from "./spread.ts"
+import * as topics from "./topics/measure.ts"
 import * as workloads from "./workloads.ts"
 
 const seed = Flag.String("seed").pipe(
@@ -81,6 +82,19 @@ const broadcasting = Command.make(
     yield* print(`what ${options.nodes} nodes on UDP are told, and when`, figures, options.json)
   })
 ).pipe(Command.withDescription("How soon all nodes have what one publishes, over UDP on this machine: milliseconds"))
+
+const publishing = Command.make(
+  "topics",
+  {
+    seconds: int("seconds", "Seconds for which each set-up is measured in each case", 1, 3600, 8),
+    warmUp: int("warm-up", "Seconds of load before the first case, which fill the stores", 0, 3600, 10),
+    json
+  },
+  Effect.fn(function*({ json, ...options }) {
+    const figures = yield* topics.measure(options)
+    if (json) yield* Console.log(JSON.stringify(figures))
+  })
+).pipe(Command.withDescription("A topic in three processes, against Redis pub/sub: about 2 minutes, with redis-server"))
 
 const replicating = Command.make(
   "replication",
@@ -260,6 +274,7 @@ const bench = Command.make("bench").pipe(
     simulation,
     spreading,
     broadcasting,
+    publishing,
     replicating,
     calling,
     clustering,

@@ -40,6 +40,8 @@ class Subscriber<A> {
 
   /** Waits until {@link wake} is called. */
   readonly sleep: Effect.Effect<void> = Effect.callback((resume) => {
+    // the fiber may have yielded since it found the buffer empty
+    if (this.buffer.size > 0) return resume(Effect.void)
     this.#resume = resume
   })
 
@@ -139,11 +141,11 @@ export interface Limits {
 export class DropOldest<A extends { readonly payload: Uint8Array }> implements Buffer<A> {
   readonly #events = MutableList.make<A>()
   readonly #limits: Limits
-  readonly #onDrop: () => void
+  readonly #onDrop: (event: A) => void
   #bytes = 0
 
   /** @param onDrop called for each dropped event */
-  constructor(limits: Limits, onDrop: () => void) {
+  constructor(limits: Limits, onDrop: (event: A) => void) {
     this.#limits = limits
     this.#onDrop = onDrop
   }
@@ -157,8 +159,7 @@ export class DropOldest<A extends { readonly payload: Uint8Array }> implements B
     this.#bytes += event.payload.length
     const { capacity, maxBytes } = this.#limits
     while (this.size > capacity || this.#bytes > maxBytes && this.size > 1) {
-      this.#takeN(1)
-      this.#onDrop()
+      this.#onDrop(this.#takeN(1)[0]!)
     }
   }
 

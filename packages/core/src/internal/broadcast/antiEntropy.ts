@@ -181,9 +181,16 @@ export class AntiEntropy {
     if (wants) this.#send(from, surplus.filter((id) => this.#isSettledAtPeers(id)))
     if (offers) this.#requests.add(from, lacking.filter(isId), [], true)
     if (unknown.length > 0) {
-      const ranges = unknown.slice(0, maxRanges).map((path) => describe(settled, path))
+      const ranges = this.#choose(unknown).map((path) => describe(settled, path))
       this.#sendDigest(from, settled, ranges, direction)
     }
+  }
+
+  /** Chooses at most `maxRanges` ranges. The start is random, because under load the first ranges always differ. */
+  #choose(paths: ReadonlyArray<Path>): ReadonlyArray<Path> {
+    if (paths.length <= maxRanges) return paths
+    const start = Math.floor(this.#environment.context.random.nextDoubleUnsafe() * paths.length)
+    return [...paths, ...paths].slice(start, start + maxRanges)
   }
 
   /**

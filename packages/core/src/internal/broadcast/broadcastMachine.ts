@@ -22,14 +22,35 @@ import type { SpreadReport } from "./spreadReport.ts"
 // -----------------------------------------------------------------------------
 
 /**
- * The result of publishing: the id of the rumor, or the reason why nothing was published. Sizes are in bytes.
+ * The result of publishing: the id of the rumor, or the reason why nothing was published.
  *
  * @category models
  * @since 0.1.0
  */
-export type PublishResult =
-  | { readonly _tag: "Published"; readonly id: number }
-  | { readonly _tag: "TooLarge"; readonly size: number; readonly limit: number }
+export type PublishResult = { readonly _tag: "Published"; readonly id: number } | TooLarge
+
+/**
+ * A payload exceeds the limit. Sizes are in bytes.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export interface TooLarge {
+  readonly _tag: "TooLarge"
+  readonly size: number
+  readonly limit: number
+}
+
+/**
+ * A batch that the state machine will send. Adding a message sends nothing and sets no timer, so it needs no step.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export interface OpenBatch {
+  /** Adds a message. Returns false if the batch has no room for it. */
+  readonly offer: (message: Uint8Array) => boolean
+}
 
 /**
  * The state machine of one node.
@@ -44,6 +65,14 @@ export interface BroadcastMachine extends Machine<Message> {
    * @param onPublished called when the node has begun to spread the rumor
    */
   readonly publish: (topic: string, payload: Uint8Array, onPublished: (result: PublishResult) => void) => void
+  /**
+   * Like `publish`, for a `SchemaBinary` frame. Under load, several such messages share one rumor.
+   *
+   * @param onDone called when the node has sent the message, added it to a batch, or refused it
+   */
+  readonly publishMessage: (topic: string, message: Uint8Array, onDone: (refusal: TooLarge | undefined) => void) => void
+  /** Returns the batch that collects the messages of a topic, if the topic is busy. */
+  readonly openBatch: (topic: string) => OpenBatch | undefined
   /** Call this function after changing {@link Options.topics}. */
   readonly updateTopics: () => void
   /**

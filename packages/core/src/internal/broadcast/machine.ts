@@ -6,6 +6,7 @@ import { chunkSize, type MemberChange, type Protocol, type ProtocolContext, type
 import { ActiveStrategies } from "./activeStrategies.ts"
 import type { ActiveStrategy } from "./activeStrategy.ts"
 import { AntiEntropy } from "./antiEntropy.ts"
+import { Batcher } from "./batcher.ts"
 import type * as Public from "./broadcastMachine.ts"
 import { minPieceSize } from "./bulkPull.ts"
 import { type Content, contentId, hashId } from "./contentId.ts"
@@ -16,6 +17,7 @@ import type * as Wire from "./messages.ts"
 import { maxPulledRumors, Message, unpackIds } from "./messages.ts"
 import { maxRumorSize, pulledRumorOverhead, pullResponseSize, sizeOf } from "./messageSizes.ts"
 import { PendingRequests } from "./pendingRequests.ts"
+import { PublishQueue } from "./publishQueue.ts"
 import { PublishRate } from "./publishRate.ts"
 import { RumorSender } from "./rumorSender.ts"
 import { type HeldRumor, replicaTopicPrefix, RumorStore } from "./rumorStore.ts"
@@ -38,12 +40,6 @@ const maxLastAge = 2000
 /** The name that metrics use for rumors with an unknown strategy. */
 const unknownStrategy = "unknown"
 
-/** A rumor that waits to be published. */
-interface Publication {
-  readonly payload: Uint8Array
-  readonly onPublished: (result: Public.PublishResult) => void
-}
-
 /** The state that every restart keeps. Without the ids in `store`, the node would deliver rumors a second time. */
 interface Kept {
   /** The start time of the node. A restart does not change it. */
@@ -53,6 +49,7 @@ interface Kept {
   readonly counts: SpreadCounts
   readonly unreachable: ReadonlySet<string>
   readonly signed: SignedRumors | undefined
+  readonly batches: Batcher["batches"]
 }
 
 class BroadcastMachine implements Public.BroadcastMachine {
@@ -64,8 +61,8 @@ class BroadcastMachine implements Public.BroadcastMachine {
   readonly #strategies: ActiveStrategies
   readonly #requests: PendingRequests
   readonly #publishRate: PublishRate
-  /** Rumors that wait to be published. The key is the topic. */
-  readonly #publications = new Map<string, Set<Publication>>()
+  readonly #queue: PublishQueue
+  readonly #batcher: Batcher
   /** Dead members, which may have missed rumors. */
   readonly #unreachable: Set<string>
   #antiEntropy: AntiEntropy | undefined
@@ -100,6 +97,12 @@ class BroadcastMachine implements Public.BroadcastMachine {
     this.#process = fnv1a(`${context.id} ${context.address} ${context.wallClock}`)
     this.#signed = kept?.signed ?? (options.proofs && new SignedRumors(options.proofs, this.#process))
     this.#publishRate = new PublishRate(options, clock.now)
+    this.#queue = new PublishQueue(environment, this.#publishRate)
+    this.#batcher = new Batcher(environment, {
+      publish: (topic, payload) => this.#publish(topic, payload),
+      limit: (topic) => this.#payloadLimit(topic),
+      isDelayed: (topic) => this.#queue.has(topic)
+    }, kept?.batches)
     this.#strategies = new ActiveStrategies(environment, new LazyPush(environment))
     this.#requests = new PendingRequests(
       environment,
@@ -111,8 +114,15 @@ class BroadcastMachine implements Public.BroadcastMachine {
 
   get kept(): Kept {
     const { clock, counts, store } = this.#environment
-    const { slept } = clock
-    return { startedAt: this.#startedAt, slept, store, counts, unreachable: this.#unreachable, signed: this.#signed }
+    return {
+      store,
+      counts,
+      startedAt: this.#startedAt,
+      slept: clock.slept,
+      unreachable: this.#unreachable,
+      signed: this.#signed,
+      batches: this.#batcher.batches
+    }
   }
 
   reports(): ReadonlyMap<string, SpreadReport> {
@@ -150,14 +160,14 @@ class BroadcastMachine implements Public.BroadcastMachine {
       store.restore({ rumor, strategy: this.#strategies.ofRumor(rumor.topic, rumor.strategy) })
     }
     this.#inherited = none
-    this.#publishBatch()
+    this.#flush()
     this.#requestSweep()
     this.#antiEntropy?.request()
   }
 
   /** Pushes this node's latest rumors once more, in case no other node has received them yet. */
   onStop(): void {
-    this.#publishBatch()
+    this.#flush()
     const { clock, store } = this.#environment
     let left = maxLastRumors
     for (const { rumor, strategy } of store.held()) {
@@ -253,42 +263,46 @@ class BroadcastMachine implements Public.BroadcastMachine {
   // publishing
   // ---------------------------------------------------------------------------
 
-  publish(topic: string, payload: Uint8Array, onPublished: Publication["onPublished"]): void {
-    const isFirst = this.#publications.size === 0
-    const publications = this.#publications.get(topic)
-    if (publications === undefined) this.#publications.set(topic, new Set([{ payload, onPublished }]))
-    else publications.add({ payload, onPublished })
-    // if other rumors are waiting, a timer is already set
-    if (isFirst) this.#publishWaiting()
+  publish(topic: string, payload: Uint8Array, onPublished: (result: Public.PublishResult) => void): void {
+    const refusal = this.#checkSize(topic, payload)
+    if (refusal !== undefined) return onPublished(refusal)
+    this.#queue.add(topic, () => onPublished({ _tag: "Published", id: this.#publish(topic, payload) }))
   }
 
-  /**
-   * Publishes waiting rumors as fast as the rate limit allows. Topics take turns, so that many rumors in one topic do
-   * not delay the others.
-   */
-  #publishWaiting(): void {
-    const { clock, context } = this.#environment
-    // deleting and adding a topic moves it to the end of the map, so that the other topics come first
-    for (const [topic, publications] of this.#publications) {
-      const delay = this.#publishRate.delay(clock.now, context.members.size + 1)
-      if (delay > 0) {
-        context.setTimer(delay, () => this.#publishWaiting())
-        return
-      }
-      const [publication] = publications
-      publications.delete(publication!)
-      this.#publications.delete(topic)
-      if (publications.size > 0) this.#publications.set(topic, publications)
-      publication!.onPublished(this.#publish(topic, publication!.payload))
-    }
+  publishMessage(topic: string, message: Uint8Array, onDone: (refusal: Public.TooLarge | undefined) => void): void {
+    const refusal = this.#checkSize(topic, message)
+    if (refusal !== undefined) return onDone(refusal)
+    this.#queue.add(topic, () => {
+      this.#batcher.add(topic, message)
+      onDone(undefined)
+    })
   }
 
-  #publish(topic: string, payload: Uint8Array): Public.PublishResult {
+  openBatch(topic: string): Public.OpenBatch | undefined {
+    return this.#batcher.batches.get(topic)
+  }
+
+  #checkSize(topic: string, { length: size }: Uint8Array): Public.TooLarge | undefined {
+    const limit = this.#payloadLimit(topic)
+    return size > limit ? { _tag: "TooLarge", size, limit } : undefined
+  }
+
+  #payloadLimit(topic: string): number {
     const { context, options } = this.#environment
+    const overhead = this.#signedOf(topic) === undefined ? 0 : signatureOverhead
+    return Math.max(0, Math.min(options.maxPayloadSize, maxPayloadSize(context, topic)) - overhead)
+  }
+
+  /** Spreads all messages that wait in a batch or for a signature. */
+  #flush(): void {
+    this.#batcher.flush()
+    this.#publishBatch()
+  }
+
+  /** Publishes a payload as one rumor, and returns its id. */
+  #publish(topic: string, payload: Uint8Array): number {
+    const { context } = this.#environment
     const signed = this.#signedOf(topic)
-    const overhead = signed === undefined ? 0 : signatureOverhead
-    const limit = Math.max(0, Math.min(options.maxPayloadSize, maxPayloadSize(context, topic)) - overhead)
-    if (payload.length > limit) return { _tag: "TooLarge", size: payload.length, limit }
     const content = {
       topic,
       origin: context.id,
@@ -296,10 +310,10 @@ class BroadcastMachine implements Public.BroadcastMachine {
       strategy: this.#strategies.ofTopic(topic).strategy.kind,
       payload
     }
-    if (signed === undefined) return { _tag: "Published", id: this.#spread(this.#withId(content)) }
+    if (signed === undefined) return this.#spread(this.#withId(content))
     const id = signed.add(content)
     if (!this.#isBatching || signed.isFull) this.#publishBatch()
-    return { _tag: "Published", id }
+    return id
   }
 
   /** Returns `undefined` if the rumors of a topic need no signature. Replicas sign their writes themselves. */
@@ -423,6 +437,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
     this.#requestSweep()
     this.#antiEntropy?.request()
     if (rumor.bornAt < this.#startedAt) return
+    if (!rumor.topic.startsWith(replicaTopicPrefix)) this.#batcher.recordRumor()
     const counts = this.#countsOf(strategy)
     counts.delivered++
     if (rumor.hops > 0) {
@@ -535,9 +550,17 @@ const countFitting = (room: number, rumors: ReadonlyArray<HeldRumor>): number =>
 
 /** Returns the maximum size of a payload that fits into one response, in bytes. */
 const maxPayloadSize = ({ id, maxRequestSize }: ProtocolContext<Message>, topic: string): number => {
-  const head = { id: Number.MAX_SAFE_INTEGER, topic, origin: id, publishedAt: 2 ** 48, hops: 0, strategy: 255 }
+  const empty = {
+    id: Number.MAX_SAFE_INTEGER,
+    topic,
+    origin: id,
+    publishedAt: 2 ** 48,
+    hops: 0,
+    strategy: 255,
+    payload: nothing
+  }
   // the payload's length prefix takes up to four more bytes
-  const overhead = maxRumorSize({ ...head, payload: nothing }) + 8
+  const overhead = maxRumorSize(empty) + 8
   return Math.max(0, maxRequestSize - pullResponseSize - pulledRumorOverhead - overhead)
 }
 

@@ -44,6 +44,9 @@ const maxAttempts = 4
 /** Maximum fraction of the pending requests that a single peer can take up with its announcements. */
 const shareOfAnnouncer = 1 / 4
 
+/** The fraction of these limits that anti-entropy can use. A node that catches up needs the rest for new rumors. */
+const shareOfRepairs = 3 / 4
+
 /**
  * Requests announced rumors, and repeats requests that time out. For each rumor, the node asks only one peer at a time.
  *
@@ -121,7 +124,8 @@ export class PendingRequests {
       return undefined
     }
     const load = this.#load.get(from) ?? 0
-    if (this.#pending.size >= options.maxPendingRequests || load >= options.maxPendingRequests * shareOfAnnouncer) {
+    const limit = options.maxPendingRequests * (isRepair ? shareOfRepairs : 1)
+    if (this.#pending.size >= limit || load >= limit * shareOfAnnouncer) {
       context.count("drops", "RequestsFull")
       return undefined
     }

@@ -48,10 +48,11 @@ export class PublishRate {
     const time = Math.min(holdTime, this.#settings.retention)
     const drained = (now - this.#drainedAt) / time
     this.#drainedAt = now
-    this.#all = Math.max(0, this.#all - drained)
-    this.#own = Math.max(0, this.#own - drained / nodes)
     // do not limit a node without peers, because no other node needs its rumors
-    if (nodes === 1 || this.#all < burst || this.#own < burst / nodes) return 0
+    this.#all = nodes === 1 ? 0 : Math.max(0, this.#all - drained)
+    // a node that has used the shares of idle nodes does not have to pay them back
+    this.#own = Math.min(this.#all, Math.max(0, this.#own - drained / nodes))
+    if (this.#all < burst || this.#own < burst / nodes) return 0
     const all = this.#all - burst * resumeAt
     const own = (this.#own - burst * resumeAt / nodes) * nodes
     return Math.min(all, own) * time

@@ -13,6 +13,8 @@ export interface RecentRumor {
   readonly bornAt: number
   /** Whether the index of settled rumors contains this rumor. */
   isSettled?: boolean
+  /** The time at which the full store dropped the payload. */
+  displacedAt?: number | undefined
 }
 
 /** A rumor with its payload. */
@@ -31,6 +33,12 @@ export interface HeldRumor {
  * anti-entropy. Without this exception, a new replica would get each recent write twice.
  */
 export const replicaTopicPrefix = "replica:"
+
+/**
+ * Maximum retention of the rumors of replicas, in milliseconds. Only their strategy needs them, so they soon make room
+ * for the messages of topics.
+ */
+const replicaRetention = 8000
 
 /**
  * Ratio of remembered rumor ids to stored rumors. Remembering an id is cheap, and avoids transferring the payload
@@ -114,6 +122,9 @@ export class RumorStore {
   /**
    * Returns an index of the settled rumors, which anti-entropy compares with a peer. A rumor is settled if its age is
    * between `settling` and the retention period.
+   *
+   * A rumor leaves the index soon after its payload was displaced. A new node can never get such rumors, so they would
+   * differ in every comparison, and hide the losses that anti-entropy can still repair.
    */
   settled(settling: number, now: number): ItemIndex<number> {
     // reuse the last result for a short time, because a busy node would otherwise spend most of its CPU time here
@@ -122,7 +133,8 @@ export class RumorStore {
     this.#settled ??= new ItemIndex(0, this.#salt, 0)
     for (const rumor of this.#recent.values()) {
       const age = now - rumor.bornAt
-      const isSettled = age >= settling && age < this.#settings.retention
+      const isGone = rumor.displacedAt !== undefined && now - rumor.displacedAt >= slack
+      const isSettled = age >= settling && age < this.#settings.retention && !isGone
       if (isSettled === (rumor.isSettled === true)) continue
       rumor.isSettled = isSettled
       const item = itemOf(rumor.id)
@@ -155,6 +167,8 @@ export class RumorStore {
     while (this.#held.size > 0 && (this.#held.size >= this.#settings.maxRumors || this.#bytes > room)) {
       const oldest: HeldRumor = this.#held.values().next().value
       this.#drop(oldest)
+      const recent = this.#recent.get(oldest.rumor.id)
+      if (recent !== undefined) recent.displacedAt = now
       if (displaced === undefined) displaced = [oldest]
       else displaced.push(oldest)
     }
@@ -167,7 +181,9 @@ export class RumorStore {
    * the recent rumors that anti-entropy compares.
    */
   addDuplicate(rumor: RecentRumor & { readonly topic: string }, now: number): void {
-    if (!this.#recent.has(rumor.id) && now - rumor.bornAt < this.#settings.retention) this.#addRecent(rumor)
+    const recent = this.#recent.get(rumor.id)
+    if (recent !== undefined) recent.displacedAt = undefined
+    else if (now - rumor.bornAt < this.#settings.retention) this.#addRecent(rumor)
   }
 
   /** Records the id of a rumor that this node refuses, so that it does not request the rumor again. */
@@ -190,11 +206,14 @@ export class RumorStore {
   /** Removes rumors that are older than the retention period. Returns the removed rumors that still had a payload. */
   sweep(now: number): ReadonlyArray<HeldRumor> {
     for (const { bornAt, id } of this.#recent.values()) if (now - bornAt >= this.#keep) this.#forget(id)
-    const expired = [...this.#held.values()].filter((held) =>
-      now - held.rumor.bornAt >= this.#keep && !this.#isPulled(held, now)
-    )
+    const expired = [...this.#held.values()].filter((held) => this.#isExpired(held, now) && !this.#isPulled(held, now))
     for (const held of expired) this.#drop(held)
     return expired
+  }
+
+  #isExpired({ rumor: { bornAt, topic } }: HeldRumor, now: number): boolean {
+    const age = now - bornAt
+    return age >= this.#keep || age >= replicaRetention && topic.startsWith(replicaTopicPrefix)
   }
 
   // do not keep a rumor beyond `dedupWindow`, because peers refuse rumors that old
@@ -215,7 +234,7 @@ export class RumorStore {
   /** Copies the rumor ids from another store, without the payloads. */
   inherit(other: RumorStore): void {
     this.#seen.inherit(other.#seen)
-    for (const { bornAt, id } of other.#recent.values()) this.#recent.set(id, { id, bornAt })
+    for (const rumor of other.#recent.values()) this.#recent.set(rumor.id, { ...rumor, isSettled: false })
   }
 
   /** Restores a rumor from another store, including its payload. */

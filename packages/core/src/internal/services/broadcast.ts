@@ -11,12 +11,12 @@ import * as Option from "effect/Option"
 import type * as Scope from "effect/Scope"
 import { BroadcastOptions } from "../../BroadcastOptions.ts"
 import { Cipher } from "../../Cipher.ts"
-import { GossipError, PayloadTooLarge, TopicTaken } from "../../GossipError.ts"
+import { fail, GossipError, PayloadTooLarge, TopicTaken } from "../../GossipError.ts"
 import * as GossipMetrics from "../../GossipMetrics.ts"
 import { Identity } from "../../Identity.ts"
 import { PeerSelection } from "../../PeerSelection.ts"
 import { type Rumor, Strategy } from "../../Strategy.ts"
-import { type BroadcastMachine, makeProtocol, type PublishResult } from "../broadcast/broadcastMachine.ts"
+import { type BroadcastMachine, makeProtocol, type TooLarge } from "../broadcast/broadcastMachine.ts"
 import type { SpreadReport } from "../broadcast/spreadReport.ts"
 import { type Attached, Node } from "../node/node.ts"
 import { Proofs } from "../security/proofs.ts"
@@ -66,10 +66,11 @@ const maxWaitingBytes = 16 * 1024 * 1024
  */
 export class Broadcast extends Context.Service<Broadcast, {
   /**
-   * Publishes a payload. Do not change the bytes afterwards. Completes when the node has begun to spread the rumor, and
-   * returns its id. Fails with `PayloadTooLarge`, or if the node ends.
+   * Publishes a `SchemaBinary` frame. Do not change the bytes afterwards. Under load, several messages share a rumor,
+   * and `splitBatch` separates them. Completes when the node has sent the message or added it to a batch. Fails with
+   * `PayloadTooLarge`, or if the node ends.
    */
-  readonly publish: (topic: string, payload: Uint8Array) => Effect.Effect<number, GossipError>
+  readonly publish: (topic: string, message: Uint8Array) => Effect.Effect<void, GossipError>
 
   /**
    * Publishes a payload on behalf of another protocol on this node. The node sends the rumor immediately after the
@@ -162,15 +163,20 @@ export const make: Effect.Effect<Broadcast["Service"], never, Node | HandOver | 
     complete()
   }))
 
+  const openBatch = (topic: string) => attached.machine().openBatch(topic)
+
+  const publishMessage = Effect.fnUntraced(function*(topic: string, message: Uint8Array) {
+    const refusal = yield* attached.run<TooLarge | undefined>((machine, complete) =>
+      machine.publishMessage(topic, message, complete)
+    )
+    if (refusal !== undefined) return yield* fail(new PayloadTooLarge({ size: refusal.size, limit: refusal.limit }))
+    // without this pause, publishers would fill many batches in one turn of the node, faster than peers can fetch them
+    if (openBatch(topic) !== undefined) yield* Effect.yieldNow
+  })
+
   return Broadcast.of({
-    publish: Effect.fnUntraced(function*(topic, payload) {
-      const result = yield* attached.run<PublishResult>((machine, complete) =>
-        machine.publish(topic, payload, complete)
-      )
-      if (result._tag === "Published") return result.id
-      const { limit, size } = result
-      return yield* new GossipError({ reason: new PayloadTooLarge({ size, limit }) })
-    }),
+    publish: (topic, message) =>
+      Effect.suspend(() => openBatch(topic)?.offer(message) === true ? Effect.void : publishMessage(topic, message)),
     publishInStep: (topic, payload) => {
       const { length } = payload
       if (waitingBytes + length > maxWaitingBytes) return node.drop("PublishQueueFull")

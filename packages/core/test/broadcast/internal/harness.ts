@@ -264,6 +264,11 @@ export class Cluster {
     )
   }
 
+  /** Replaces a node with a new process, which knows no rumors. */
+  replace(index: number): void {
+    this.#add(new Lab({ ...this.options, index, now: this.now, wallClock: wallClock + this.now - bornAt }), index)
+  }
+
   publish(index: number, payload?: Uint8Array | string, topic?: string): number {
     return this.labs[index]!.publish(payload, topic)
   }

@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { Cluster, Lab, rumor } from "./harness.ts"
+import { addressOf, Cluster, Lab, Members, rumor } from "./harness.ts"
 
 const publish = (lab: Lab, count: number, size = 1) => {
   for (let i = 0; i < count; i++) {
@@ -54,6 +54,24 @@ describe("the rate of publishing", () => {
     const lab = new Lab({ nodes: 1, maxRumors: 320 })
     publish(lab, 1000)
     assert.strictEqual(lab.published.length, 1000)
+  })
+
+  it("a node keeps its share of the rate after it has used the whole rate for a long time", () => {
+    const lab = new Lab({ maxRumors: 320 })
+    publish(lab, 1000)
+    lab.advance(25_000)
+    publish(lab, 1)
+    lab.advance(2000)
+    for (let id = 0; id < 200; id++) lab.receive(rumor(id))
+    assert.isDefined(lab.tryPublish())
+  })
+
+  it("the rumors that a node has published alone do not delay it after a peer joins", () => {
+    const members = new Members([])
+    const lab = new Lab({ members, maxRumors: 320 })
+    publish(lab, 1000)
+    members.set("n1", addressOf(1))
+    assert.isDefined(lab.tryPublish())
   })
 
   it("every rumor of a burst reaches all nodes, even if 10% of the messages are lost", () => {

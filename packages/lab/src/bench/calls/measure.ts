@@ -5,10 +5,10 @@
  * affects all of them. Each figure is the median of the turns.
  */
 import { Console, Effect, Record } from "effect"
-import { fork } from "node:child_process"
 import { randomBytes } from "node:crypto"
 import * as Path from "node:path"
 import { freePort } from "../freePort.ts"
+import { startWorker } from "../worker.ts"
 import { type Case, type Order, type Report, type Setup, setups } from "./cases.ts"
 
 /** Lower bounds for the geometric mean of the rates, relative to Effect's sockets. */
@@ -27,30 +27,8 @@ interface Figures {
   readonly cpuPerCall: number
 }
 
-/** Starts a process, and waits until it is ready. Returns a function that gives it an order. */
-const start = Effect.fnUntraced(function*(env: Record<string, string>) {
-  const child = yield* Effect.acquireRelease(
-    // the process writes its log to standard error
-    Effect.sync(() =>
-      fork(Path.join(import.meta.dirname, "process.ts"), {
-        env: { ...process.env, ...env },
-        stdio: ["ignore", 2, 2, "ipc"]
-      })
-    ),
-    (child) => Effect.sync(() => child.kill())
-  )
-  const ask = (order: Order) =>
-    Effect.callback<Report>((resume) => {
-      const fail = () => resume(Effect.die(`the ${env["ROLE"]} of the set-up ${env["SETUP"]} has ended`))
-      child.once("exit", fail).once("message", (report: Report) => {
-        child.off("exit", fail)
-        resume(Effect.succeed(report))
-      })
-      child.send(order, (error) => error && fail())
-    }).pipe(Effect.timeout("2 minutes"))
-  yield* ask({})
-  return ask
-})
+const start = (env: Record<string, string>) =>
+  startWorker<Order, Report>(Path.join(import.meta.dirname, "process.ts"), env)
 
 /** Starts both processes of a set-up. Returns a function that measures one turn. */
 const startSetup = Effect.fnUntraced(function*(setup: Setup) {

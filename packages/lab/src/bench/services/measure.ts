@@ -2,36 +2,16 @@
  * `pnpm bench services`: runs one application as three processes. It does so with Effect's layers, with gossip, and
  * with Redis.
  */
-import { Console, Effect, FileSystem, Option, Schedule, Schema } from "effect"
+import { Console, Effect, FileSystem, Option, Schedule } from "effect"
 import { HttpClient } from "effect/http"
 import * as Path from "node:path"
-import { start, startCommand } from "../../../../../examples/processes.ts"
-import { run } from "../../../../../scripts/release/run.ts"
+import { start } from "../../../../../examples/processes.ts"
 import { freePort } from "../freePort.ts"
+import { startRedis } from "../redis.ts"
 import type { Setup } from "./app.ts"
 
 const limit = 100
 const requests = 600
-
-export class RedisMissing extends Schema.TaggedError<RedisMissing>()("RedisMissing", {}) {
-  override get message() {
-    return "this bench needs redis-server: on Debian run `apt-get install redis-server`"
-  }
-}
-
-const startRedis = Effect.gen(function*() {
-  const port = String(yield* freePort)
-  const server = yield* Effect.mapError(
-    startCommand("redis-server", ["--port", port, "--bind", "127.0.0.1", "--save", ""], { env: {} }),
-    () => new RedisMissing()
-  )
-  yield* server.wrote(/Ready to accept/)
-  const cpuMicros = Effect.map(
-    run("redis-cli", ["-p", port, "info", "cpu"]),
-    (info) => 1e6 * sum(Array.from(info.matchAll(/used_cpu_(?:sys|user):(\S+)/g), ([, seconds]) => Number(seconds)))
-  )
-  return { ...server, url: `redis://127.0.0.1:${port}`, cpuMicros }
-})
 
 const sum = (values: ReadonlyArray<number>): number => values.reduce((total, value) => total + value, 0)
 
