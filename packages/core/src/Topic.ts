@@ -51,6 +51,7 @@ import * as Exit from "effect/Exit"
 import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import type * as Stream from "effect/Stream"
+import * as Tracer from "effect/Tracer"
 import { fail, type GossipError, InvalidPayload } from "./GossipError.ts"
 import { shorten } from "./internal/base/binary.ts"
 import { decode, integer } from "./internal/base/optionSchema.ts"
@@ -98,7 +99,7 @@ export interface Topic<A> {
    *
    * If messages are published too fast, this effect waits, so that all nodes can keep up. Dead or slow nodes never
    * delay a publisher. Fails with `InvalidPayload` if the schema rejects the value, with `PayloadTooLarge`, or if the
-   * node has ended.
+   * node has ended. Within a trace, the effect has the span `Topic.publish`.
    */
   readonly publish: (payload: A) => Effect.Effect<void, GossipError>
 
@@ -255,15 +256,20 @@ const make = Effect.fnUntraced(function*<S extends Codec>(id: string, options: O
     for (const _ of splitBatch(payload) ?? [payload]) broadcast.drop("TopicBufferFull")
   }
 
-  return {
-    publish: Effect.fnUntraced(function*(payload: A) {
-      const bytes = yield* Effect.catch(
-        encode(payload),
-        ({ message }) => fail(new InvalidPayload({ topic, problem: message }))
-      )
+  const publish = (payload: A) =>
+    Effect.matchEffect(encode(payload), {
+      onFailure: ({ message }) => fail(new InvalidPayload({ topic, problem: message })),
       // copy the payload, because the codec reuses its buffer
-      yield* broadcast.publish(topic, bytes.slice())
-    }, Effect.withSpan("Topic.publish", { attributes: { topic } }, { captureStackTrace: false })),
+      onSuccess: (bytes) => broadcast.publish(topic, bytes.slice())
+    })
+  const traced = Effect.withSpan("Topic.publish", { attributes: { topic } }, { captureStackTrace: false })
+
+  return {
+    // a message does not start a trace of its own, because a span is a large part of its cost
+    publish: (payload) =>
+      Effect.withFiber(({ context }) =>
+        Context.getOrUndefined(context, Tracer.ParentSpan) === undefined ? publish(payload) : traced(publish(payload))
+      ),
     messages: subscriptions.stream(() => new DropOldest(limits, onOverflow), read)
   } satisfies Topic<A>
 })

@@ -43,6 +43,24 @@ describe("a topic", () => {
     )
   })
 
+  it("delivers the batches of a node that stops immediately after its last message", () => {
+    Simulation.runUnsafe(
+      { nodes: 3, seed: 1, layer: Reports.layer, protocol: BroadcastOptions.layer({ maxRumors: 512 }) },
+      (sim) =>
+        Effect.gen(function*() {
+          yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
+          const heard = yield* listen(sim)
+          const start = sim.now()
+          yield* sim.on("n0", Reports.use(({ publish }) => Effect.replicateEffect(publish("x".repeat(100)), 1000)))
+          // without batches, this store allows 64 messages per second
+          assert.isBelow(sim.now() - start, 1000)
+          yield* sim.stop("n0")
+          yield* sim.advance("5 seconds")
+          assert.deepStrictEqual([heard.get("n1"), heard.get("n2")], [1000, 1000])
+        })
+    )
+  })
+
   it("large messages cross a slow link only once, even if its streams break and the publisher crashes", () => {
     const nodes = ["n0", "n1", "n2", "branch"]
     const bandwidth = 62_500

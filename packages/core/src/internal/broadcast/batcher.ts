@@ -7,6 +7,9 @@ export const lingerTime = 20
 /** Time for which a topic uses no batches after a batch has collected only one message, in milliseconds. */
 const pauseTime = 250
 
+/** A topic keeps using batches while each of them collects at least this number of messages. */
+const worthwhileSize = 4
+
 /** The fraction of `maxRumors` that topics can use in one retention period. The rest is for bursts and replicas. */
 const steadyShare = 2 / 3
 
@@ -28,7 +31,7 @@ export interface Publisher {
 /**
  * Combines the messages of a busy topic into fewer rumors.
  *
- * A node batches only while rumors arrive too fast for the store to keep them for the retention period. A leaky bucket
+ * A node begins to batch when rumors arrive too fast for the store to keep them for the retention period. A leaky bucket
  * measures this load. Even then, the first message of a topic leaves immediately, and only the following ones wait.
  */
 export class Batcher {
@@ -79,8 +82,12 @@ export class Batcher {
   }
 
   #openIfBusy(topic: string): void {
+    if (this.#load >= 1 && !this.#paused.has(topic)) this.#open(topic)
+  }
+
+  #open(topic: string): void {
     const { context } = this.#environment
-    if (this.#load < 1 || context.members.size === 0 || this.#paused.has(topic)) return
+    if (context.members.size === 0) return
     const batch = new MessageBatch(this.#publisher.limit(topic))
     this.batches.set(topic, batch)
     context.setTimer(lingerTime, () => {
@@ -91,6 +98,7 @@ export class Batcher {
   #close(topic: string, batch: MessageBatch): void {
     this.batches.delete(topic)
     this.#publish(topic, batch)
+    if (batch.added >= worthwhileSize) return this.#open(topic)
     if (batch.added > 1 || this.#publisher.isDelayed(topic)) return this.#openIfBusy(topic)
     if (batch.added === 0) return
     // the publisher may wait for a reply to each message, and then batches would only slow it down

@@ -2,7 +2,7 @@
  * `pnpm bench topics`: compares a topic with default options to Redis pub/sub, for messages of 100 bytes.
  *
  * Each set-up has three processes, and all of them subscribe. A case ends when the last process has the last message.
- * The warm-up and the cases follow each other without a pause, so that the cases run with full stores and get no burst.
+ * The warm-up fills the stores. A case can begin with a burst, which equals half a second at the rate limit.
  */
 import { Array, Console, Effect, Number, Schedule } from "effect"
 import { randomBytes } from "node:crypto"
