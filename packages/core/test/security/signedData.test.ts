@@ -56,6 +56,15 @@ describe("signed topics", () => {
       assert.lengthOf(mock.calls.filter(([purpose]) => purpose === "rumor"), 4)
     }))
 
+  it("deliver messages that share rumors under load [slow]", () =>
+    run({ mode: "new keys" }, function*(sim) {
+      const received = yield* listen(sim)
+      const payloads = Array.from({ length: 2000 }, (_, i) => String(i))
+      yield* sim.on("n0", News.use(({ publish }) => Effect.forEach(payloads, (payload) => publish(payload))))
+      yield* sim.advance("3 seconds")
+      assert.deepStrictEqual(received.toSorted(), payloads.map((payload) => `n0 ${payload}`).toSorted())
+    }))
+
   for (const mode of ["new keys", "certificates"] as const) {
     it(`refuse forged and changed messages, which do not hide the real one, with ${mode}`, () =>
       run({ mode }, function*(sim, { proofs, rumor }) {
