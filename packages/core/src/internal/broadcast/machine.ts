@@ -74,7 +74,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
   readonly #process: number
   readonly #signed: SignedRumors | undefined
   /** Whether a timer for the next signature is set. New rumors wait for this timer. */
-  #isBatching = false
+  #isSigningLater = false
 
   constructor(
     context: ProtocolContext<Message>,
@@ -135,11 +135,12 @@ class BroadcastMachine implements Public.BroadcastMachine {
   }
 
   get hasUnsent(): boolean {
-    return this.#isBatching
+    return this.#isSigningLater || this.#batcher.batches.size > 0
   }
 
   flush(): void {
-    this.#publishBatch()
+    this.#batcher.flush()
+    this.#signWaiting()
   }
 
   get pendingRequests(): number {
@@ -160,14 +161,14 @@ class BroadcastMachine implements Public.BroadcastMachine {
       store.restore({ rumor, strategy: this.#strategies.ofRumor(rumor.topic, rumor.strategy) })
     }
     this.#inherited = none
-    this.#flush()
+    this.flush()
     this.#requestSweep()
     this.#antiEntropy?.request()
   }
 
   /** Pushes this node's latest rumors once more, in case no other node has received them yet. */
   onStop(): void {
-    this.#flush()
+    this.flush()
     const { clock, store } = this.#environment
     let left = maxLastRumors
     for (const { rumor, strategy } of store.held()) {
@@ -293,12 +294,6 @@ class BroadcastMachine implements Public.BroadcastMachine {
     return Math.max(0, Math.min(options.maxPayloadSize, maxPayloadSize(context, topic)) - overhead)
   }
 
-  /** Spreads all messages that wait in a batch or for a signature. */
-  #flush(): void {
-    this.#batcher.flush()
-    this.#publishBatch()
-  }
-
   /** Publishes a payload as one rumor, and returns its id. */
   #publish(topic: string, payload: Uint8Array): number {
     const { context } = this.#environment
@@ -312,7 +307,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
     }
     if (signed === undefined) return this.#spread(this.#withId(content))
     const id = signed.add(content)
-    if (!this.#isBatching || signed.isFull) this.#publishBatch()
+    if (!this.#isSigningLater || signed.isFull) this.#signWaiting()
     return id
   }
 
@@ -322,14 +317,14 @@ class BroadcastMachine implements Public.BroadcastMachine {
   }
 
   /** Signs and spreads the waiting rumors. Later rumors wait for `batchInterval`, so that they share a signature. */
-  #publishBatch(): void {
+  #signWaiting(): void {
     const rumors = this.#signed?.take() ?? none
     for (const rumor of rumors) this.#spread(rumor)
-    if (rumors.length === 0 || this.#isBatching) return
-    this.#isBatching = true
+    if (rumors.length === 0 || this.#isSigningLater) return
+    this.#isSigningLater = true
     this.#environment.context.setTimer(batchInterval, () => {
-      this.#isBatching = false
-      this.#publishBatch()
+      this.#isSigningLater = false
+      this.#signWaiting()
     })
   }
 
