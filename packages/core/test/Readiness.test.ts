@@ -80,6 +80,21 @@ describe("Readiness", () => {
     }, (sim) => Effect.asVoid(sim.until(sim.on("n1", isReady), { atMost: "32 seconds", every: "1 second" })))
   })
 
+  it("starting nodes wait while a partition hides a seed", () =>
+    run(
+      { nodes: 3, layer, gossip: { seeds: ["n0", "n1", "n2"] } },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.on("n0", Effect.andThen(size, fill(3)))
+        yield* Effect.forEach(["n1", "n2"], sim.stop)
+        yield* sim.partition(["n0"])
+        for (const name of ["n1", "n2"]) yield* sim.start(name)
+        yield* sim.advance("15 seconds")
+        assert.isFalse(yield* sim.on("n1", isReady))
+        yield* sim.heal
+        assert.strictEqual(yield* sim.on("n1", size), 3)
+      })
+    ))
+
   it("a ready node stays ready when its peers fail", () =>
     run(
       { nodes: 2, layer },

@@ -99,7 +99,7 @@ describe("the first sync", () => {
     ))
 
   it("finds the only member that has opened the collection", () =>
-    run(
+    run<never, never, unknown>(
       { nodes: 6 },
       Effect.fnUntraced(function*(sim) {
         yield* sim.advance("3 seconds")

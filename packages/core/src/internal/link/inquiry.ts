@@ -9,8 +9,12 @@ import { inquiryPurpose } from "./handshake.ts"
 export type Answer =
   | { readonly _tag: "Accepted"; readonly id: string; readonly isReady: boolean }
   | { readonly _tag: "Refused"; readonly address: Address; readonly problem: string } & Mismatch
+  /** The connection has failed, so probably no node runs at the address. */
+  | { readonly _tag: "Absent" }
+  /** A partition may hide a node at the address. */
   | { readonly _tag: "Silent" }
 
+export const absent: Answer = { _tag: "Absent" }
 export const noAnswer: Answer = { _tag: "Silent" }
 
 /** Neither node becomes a member of the other. Only a cluster key authenticates an answer, and only `Accepted`. */
@@ -27,7 +31,8 @@ export const inquire = (connections: Connections, address: Address): Effect.Effe
     return Effect.sync(() => connection.close(ended("its answer is no longer needed")))
   })
 
-const answerOf = (address: Address, remote: Remote | undefined, { mismatch, problem }: End): Answer => {
+const answerOf = (address: Address, remote: Remote | undefined, { kind, mismatch, problem }: End): Answer => {
   if (remote !== undefined) return { _tag: "Accepted", id: remote.id, isReady: remote.isReady === true }
-  return mismatch === undefined ? noAnswer : { _tag: "Refused", address, problem, ...mismatch }
+  if (kind === "Silent") return noAnswer
+  return mismatch === undefined ? absent : { _tag: "Refused", address, problem, ...mismatch }
 }

@@ -11,7 +11,7 @@ import type { Address } from "../../Address.ts"
 import { Membership } from "../../Membership.ts"
 import { Transport } from "../../Transport.ts"
 import { monotonicMillis } from "../base/monotonicTime.ts"
-import { type Answer, inquire, noAnswer } from "../link/inquiry.ts"
+import { absent, type Answer, inquire, noAnswer } from "../link/inquiry.ts"
 import { Node } from "../node/node.ts"
 import { shuffled, survey } from "./survey.ts"
 
@@ -47,7 +47,7 @@ const askAround = Effect.fnUntraced(function*(seeds: ReadonlyArray<Address>, tim
   const atMembers = (yield* shuffled(node.members)).slice(0, maxMembers).map(({ address }) => address)
   const addresses = [...new Set([...atSeeds, ...atMembers])].filter((address) => address !== node.address)
   const answers = yield* survey(addresses, ask, isReadyPeer)
-  if (resolved.some((addresses) => addresses.length === 0)) answers.push(noAnswer)
+  if (resolved.some((addresses) => addresses.length === 0)) answers.push(absent)
   return answers.filter((answer) => answer._tag !== "Accepted" || answer.id !== node.id || answer.isReady)
 })
 
@@ -98,7 +98,9 @@ class Evidence {
       return undefined
     }
     if (this.#isRefusedNow || this.refusal !== undefined && !isLate) return undefined
-    if (this.#answers.length === 0 || accepting.some(({ id }) => this.#isMember(id))) return { isAlone: false }
+    const hasMet = this.#answers.length === 0 || accepting.some(({ id }) => this.#isMember(id))
+    // starting nodes must not form an empty cluster while a partition hides the ready ones
+    if (hasMet && this.#answers.every(({ _tag }) => _tag !== "Silent")) return { isAlone: false }
     return isLate ? { isAlone: true } : undefined
   }
 

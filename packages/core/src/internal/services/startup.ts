@@ -89,7 +89,7 @@ const make = Effect.fnUntraced(function*(options: Options) {
 })
 
 const describeAlone = (timeout: number): string =>
-  `no seed has answered within ${timeout / 1000} s, so this node goes on alone. `
+  `no ready seed has answered within ${timeout / 1000} s, so this node goes on alone. `
   + "Its collections may lack data of the cluster. Check the option `seeds`"
 
 export const layer = (options: Options) => Layer.effectContext(make(options))

@@ -13,8 +13,8 @@ it("queues at most 1 MiB of bulk frames for a peer, and still accepts control fr
       // the connection never opens, so all frames wait
       open: () => new Connection({ fork: Effect.runFork, schedule: constVoid, onBytes: constVoid }),
       isProven: constTrue,
-      isReady: constFalse,
-      isCutOff: constFalse,
+      isReady: () => false,
+      isCutOff: () => false,
       isHeardSince: constTrue,
       disconnect: constVoid,
       close: constVoid,
