@@ -73,14 +73,12 @@ export class AwaitedWrites {
 
   /** Accepts as much of an acknowledgement as two relays agree on. */
   receiveRelayed(id: string, second: Relayed): void {
-    const { members, proofs } = this.#context
+    const { members } = this.#context
     const member = members.live.get(id)
     if (member === undefined || !this.isCurrent(second, member)) return
-    // three nodes have no second relay, and without identities a faulty relay could use the member's name anyway
-    const isTrusted = members.size === 2 && proofs === undefined
-    const first = isTrusted ? second : this.#relayed.get(id)
+    const first = this.#relayed.get(id)
     this.#relayed.set(id, second)
-    if (first === undefined || !isTrusted && !members.areIndependent(first.relay, second.relay)) return
+    if (first === undefined || !members.areIndependent(first.relay, second.relay)) return
     const until = earlier(first.until, second.until)
     if (isAfter(this.acknowledgedUntil(member), until)) return
     this.receive(member, { until, incarnation: Math.min(first.incarnation, second.incarnation), lag: second.lag })

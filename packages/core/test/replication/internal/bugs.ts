@@ -24,8 +24,7 @@ export const bugs: ReadonlyArray<Bug> = [
     name: "a node believes one member about the writes of others",
     plant: method(ObservedWrites.prototype, "confirm", () => (_, reported) => reported),
     finds: /lost|no agreement|as stable/,
-    hasLiar: true,
-    from: 80
+    hasLiar: true
   },
   {
     name: "a node collects a tombstone that other members lack",
