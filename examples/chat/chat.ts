@@ -67,7 +67,7 @@ const make = Effect.gen(function*() {
     /** Sends a message to all users who are in its room now. */
     say: messages.publish,
 
-    /** Sends a message to one user, who may have tabs at several processes. */
+    /** Sends a message to all tabs of one user. */
     whisper: Effect.fn("Chat.whisper")(function*(whisper: Whisper) {
       const seats = yield* online.get({ room: whisper.room, user: whisper.to })
       yield* whispers.send(seats.map(({ owner }) => owner), whisper)

@@ -25,7 +25,7 @@ export const Node = Layer.unwrap(
       Gossip.layerFromEnv({ cluster: "chat", name, keys }).pipe(
         Layer.provide([Swim.layer(), UdpTransport.layer({ host, port }), ReplicaStore.layerFileSystem({ directory })]),
         Layer.provide(NodeServices.layer),
-Layer.tap((node) => Effect.provide(logAddress, node))
+        Layer.tap((node) => Effect.provide(logAddress, node))
       )
   )
 )

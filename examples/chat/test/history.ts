@@ -42,6 +42,8 @@ export class History {
   readonly risks = new Risks()
   /** The last time at which a fault was active, or at which the nodes had not agreed since a fault. */
   troubledAt = -Infinity
+  /** The end of the last fault in which the DNS tells a node that it is its only seed. */
+  misledUntil = -Infinity
   /** The time at which the users have stopped acting. */
   overAt = Infinity
 

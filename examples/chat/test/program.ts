@@ -26,6 +26,9 @@ const watchFaults = Effect.fnUntraced(function*(sim: Sim) {
     const { at, fault } = event
     history.troubledAt = at
     faultsEnd = Math.max(faultsEnd ?? 0, Fault.endOf([fault]))
+    if (fault._tag === "Lookups" && fault.lookups.answer === "self") {
+      history.misledUntil = Math.max(history.misledUntil, Fault.endOf([fault]))
+    }
     if (fault._tag === "Disk" || fault._tag === "Crash" && fault.disk === "lost") history.risks.badDisks.add(fault.node)
   })
   const update = Effect.gen(function*() {
@@ -56,8 +59,10 @@ const serve = Effect.fnUntraced(function*(sim: Sim, node: string) {
   history.synced.add(node)
   history.risks.restarted(node)
   // a node that has waited in vain warns, goes on without the data, and then opens the lobby again
-  const hasGivenUp = history.troubledAt > start && (yield* ExitStatus).warnings.some((line) => line.includes("may lack data"))
-  if (!rooms.has(lobby) && (hasGivenUp || history.risks.hasRoom(lobby))) history.subjects.delete(lobby)
+  const hasGivenUp = history.troubledAt > start &&
+    (yield* ExitStatus).warnings.some((line) => line.includes("may lack data"))
+  const mayLackData = hasGivenUp || start <= history.misledUntil || history.risks.hasRoom(lobby)
+  if (!rooms.has(lobby) && mayLackData) history.subjects.delete(lobby)
   yield* startUsers(sim, node)
 })
 

@@ -389,6 +389,8 @@ const span = (options: Lasting | undefined): { readonly at: number; readonly for
  * Without `for` the node stays down. With `disk: "lost"` it restarts with an empty disk, with `address: "new"` at an
  * unused address, and with `id: "new"` under another id.
  *
+ * If the node cannot start during a {@link disk} fault, it tries again every second.
+ *
  * Peers get no notice: their connections stall, and are reset when they send to the restarted node.
  *
  * @category constructors

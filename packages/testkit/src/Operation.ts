@@ -154,7 +154,7 @@ export const rollingDeploy = (
      */
     readonly names?: "same" | "new" | undefined
     /**
-     * Number of new nodes that become ready before as many old nodes stop, 0 to 1000. A surge needs new names.
+     * Number of new nodes that become ready before their predecessors stop, 0 to 1000. A surge needs new names.
      * Default: 0, so each old node stops first.
      */
     readonly surge?: number | undefined

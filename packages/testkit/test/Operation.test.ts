@@ -3,6 +3,7 @@ import { assert, describe } from "@effect/vitest"
 import * as Arbitrary from "effect/Arbitrary"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import { KeyValueStore } from "effect/persistence/KeyValueStore"
 import * as Fault from "../src/Fault.ts"
 import * as Invariant from "../src/Invariant.ts"
 import * as Operation from "../src/Operation.ts"
@@ -99,6 +100,16 @@ describe("an operation", () => {
       assert.strictEqual(error.reason._tag, "InvalidFault")
     }))
 })
+
+it.simulation("a crashed node restarts when its disk works again", {
+  nodes: 1,
+  layer: Layer.effectDiscard(KeyValueStore.use((store) => store.set("key", "value")))
+}, (sim) =>
+  Effect.gen(function*() {
+    yield* sim.inject([Fault.disk("n0", { for: "5 seconds" }), Fault.crash("n0", { for: "1 second" })])
+    yield* sim.advance("7 seconds")
+    assert.deepStrictEqual(sim.running(), ["n0"])
+  }))
 
 describe("a search", () => {
   it("shrinks, prints and replays the operation that breaks an invariant", () => {

@@ -98,12 +98,12 @@ export const measure = Effect.fnUntraced(function*(seconds: number) {
   const sleepUntil = (period: number) =>
     Effect.sleep(Math.max(0, startedAt + period / periods * seconds * 1000 - performance.now()))
 
-  // a deploy takes several seconds, so a short run has fewer of them
-  const deployPeriods = Arr.range(1, periods).filter((period) => seconds >= 180 || period % 2 === 0)
-  const deploy = Effect.fnUntraced(function*(period: number, index: number) {
+  // a deploy takes several seconds, so a short run has only one
+  const deployPeriods = Arr.range(1, seconds >= 180 ? periods : 1)
+  const deploy = Effect.fnUntraced(function*(period: number) {
     // early in the period, so that each period contains one whole deploy
     yield* sleepUntil(period - 0.75)
-    for (const slot of [1, 2]) yield* replace(slot, index + 1)
+    for (const slot of [1, 2]) yield* replace(slot, period)
   })
   const takeSample = Effect.fnUntraced(function*(number: number) {
     yield* sleepUntil(number / samplesPerPeriod)

@@ -43,3 +43,8 @@ export interface Orders {
   /** Leaves the cluster, and returns the longest stall of the event loop since the node started, in milliseconds. */
   readonly leave: () => number
 }
+
+export interface Order {
+  readonly order?: keyof Orders
+  readonly load?: Load | undefined
+}

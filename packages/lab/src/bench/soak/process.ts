@@ -1,9 +1,9 @@
 /** A process of `pnpm bench soak`: the layers of the chat, with a load generator in place of the web server. */
-import { type GossipError, Membership, Readiness } from "@effect-gossip/core"
+import { Membership, Readiness } from "@effect-gossip/core"
 import { Effect, Fiber, Layer, ManagedRuntime, References, Scope, Stream } from "effect"
 import { Chat, Visits } from "../../../../../examples/chat/chat.ts"
 import { Node } from "../../../../../examples/chat/node.ts"
-import type { Load, Orders, Work } from "./orders.ts"
+import type { Load, Order, Orders, Work } from "./orders.ts"
 import { watchUsage } from "./usage.ts"
 
 const App = Chat.layer.pipe(Layer.provideMerge(Node), Layer.provide(Layer.succeed(References.MinimumLogLevel, "Warn")))
@@ -15,7 +15,7 @@ const seat = { room: "lobby", user: `user${process.pid}` }
 const work: Work = { messages: 0, writes: 0, visits: 0, subjects: {} }
 let received = 0
 let isFinished = false
-let generator: Fiber.Fiber<unknown, GossipError.GossipError>
+let generator: Fiber.Fiber<unknown, Error>
 
 /** Limit of concurrent requests of one kind. It is below the number of rooms, so the writes to a room are in order. */
 const maxConcurrent = 50
@@ -75,5 +75,8 @@ const handlers: { [K in keyof Orders]: (load: Load) => ReturnType<Orders[K]> | P
 }
 
 // a failed order ends the process, and with it the benchmark
-process.on("message", async ([order, load]: [keyof Orders, Load]) => process.send!([await handlers[order](load)]))
+process.on("message", async ({ load, order }: Order) => {
+  const answer = order && await handlers[order](load!)
+  process.send!([answer], () => order === "leave" && process.disconnect?.())
+})
 process.on("disconnect", () => process.exit())

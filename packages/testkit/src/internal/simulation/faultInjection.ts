@@ -160,11 +160,16 @@ export const make = Effect.fnUntraced(function*<R>(
     crashes.add(entry)
     if (isUp(node)) yield* nodes.crash(fault.node)
     if (fault.disk === "lost") node.disk.wipeUnsafe()
-    const end = Effect.suspend(() => {
+    const hasBadDisk = () => Boolean(stacks.get(`Disk ${fault.node}`)?.size)
+    const end: Step = Effect.suspend(() => {
       crashes.delete(entry)
       if (crashes.size > 0 || isUp(node) || !node.isWanted) return Effect.void
       const id = fault.id === undefined ? undefined : `${fault.node}-${node.starts + 1}`
-      return Effect.ensuring(nodes.start(fault.node, { address: fault.address, id }), Effect.sync(disturb))
+      return nodes.start(fault.node, { address: fault.address, id }).pipe(
+        // a process may refuse to start on a failing disk, so try again as a supervisor does
+        Effect.catch((error) => hasBadDisk() ? Effect.sync(() => void schedule(1000, end)) : Effect.fail(error)),
+        Effect.ensuring(Effect.sync(disturb))
+      )
     })
     return { end }
   })
