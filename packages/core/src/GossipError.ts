@@ -588,6 +588,21 @@ export class NoMajority extends Schema.TaggedError<NoMajority>()("NoMajority", {
   }
 }
 
+/**
+ * The lease store has failed, or has not answered in time. A failed write may still take effect.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export class LeaseStoreFailed extends Schema.TaggedError<LeaseStoreFailed>()("LeaseStoreFailed", {
+  operation: Schema.Literals(["open", "read", "list", "compareAndSet", "delete"]),
+  cause: Schema.Defect()
+}) {
+  override get message() {
+    return `the operation ${this.operation} of the lease store failed: ${describe(this.cause)}`
+  }
+}
+
 // -----------------------------------------------------------------------------
 // cluster keys
 // -----------------------------------------------------------------------------
@@ -748,6 +763,7 @@ export const GossipErrorReason = Schema.Union([
   CounterOverflow,
   LeaseLost,
   NoMajority,
+  LeaseStoreFailed,
   StoreFailed,
   StoreFull,
   StoreInUse,

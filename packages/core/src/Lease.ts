@@ -43,26 +43,20 @@ import * as Context from "effect/Context"
 import * as DateTime from "effect/DateTime"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import * as Random from "effect/Random"
 import * as Schedule from "effect/Schedule"
 import * as Schema from "effect/Schema"
 import type * as Stream from "effect/Stream"
-import { fail, type GossipError, LeaseLost, NoMajority } from "./GossipError.ts"
+import { fail, type GossipError, LeaseLost } from "./GossipError.ts"
 import * as GossipMetrics from "./GossipMetrics.ts"
 import { NodeId } from "./internal/base/fields.ts"
 import { KeyLocks } from "./internal/base/keyLocks.ts"
 import { monotonicMillis } from "./internal/base/monotonicTime.ts"
 import { decode, duration, Texts, toConfig } from "./internal/base/optionSchema.ts"
 import { KeepNewest, Subscriptions } from "./internal/base/subscription.ts"
-import {
-  type Acquired,
-  type Change,
-  type Holding,
-  makeProtocol,
-  type Refreshed
-} from "./internal/lease/leaseMachine.ts"
+import type { Change, Grantor, Holding } from "./internal/lease/grantor.ts"
 import { LeaseName, maxVoters } from "./internal/lease/messages.ts"
 import { Node } from "./internal/node/node.ts"
+import * as VoterGrantor from "./internal/services/voterGrantor.ts"
 
 // -----------------------------------------------------------------------------
 // options
@@ -175,6 +169,14 @@ export class Lease extends Context.Service<Lease, {
   readonly held: Effect.Effect<ReadonlyArray<HeldLease>>
 
   /**
+   * Returns the leases of all nodes whose names start with `prefix`, as a map from the lease to the name of its holder.
+   * The answer can be a quarter of `duration` old, so it never gives the right to act. Frequent calls are cheap.
+   *
+   * Fails if the voters or the store have not answered recently.
+   */
+  readonly holders: (prefix?: string) => Effect.Effect<ReadonlyMap<string, string>, GossipError>
+
+  /**
    * Emits the list of leases that this node holds, first on subscription and then after each change. A slow subscriber
    * gets only the latest list. The stream ends when the node is closed, and fails if the node gives up restarting after
    * defects.
@@ -186,9 +188,6 @@ export class Lease extends Context.Service<Lease, {
 // constructors
 // -----------------------------------------------------------------------------
 
-/** Bounds for the random delay between two attempts to get a lease, as fractions of the lease duration. */
-const retryDelay = [0.2, 0.4] as const
-
 /** A lease is extended after this fraction of its duration. */
 const refreshInterval = 0.25
 
@@ -197,14 +196,10 @@ const checkInterval = 0.1
 
 const Names = Schema.Struct({ names: Schema.Array(LeaseName) })
 
-/**
- * Makes the lease service of a node. The node also votes if it is one of the voters.
- *
- * @category constructors
- * @since 0.1.0
- */
-export const make = Effect.fnUntraced(function*(options: Options) {
-  const settings = yield* decode(Options, options)
+const makeService = Effect.fnUntraced(function*<R>(
+  settings: { readonly duration: number },
+  makeGrantor: (onChange: (change: Change) => void) => Effect.Effect<Grantor, GossipError, R>
+) {
   const node = yield* Node
   const clock = yield* Clock.Clock
   const locks = new KeyLocks()
@@ -216,9 +211,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     counts[_tag] += names.length
     subscriptions.publish(held())
   }
-  const { machine, run } = yield* node.attach(
-    makeProtocol({ ...settings, unixTime: () => clock.currentTimeMillisUnsafe(), onChange })
-  )
+  const grantor = yield* makeGrantor(onChange)
+  const { acquire, refresh, release } = grantor
   const now = (): number => monotonicMillis(clock)
   // the lease ends earlier than `expiresAtUnix` if the wall clock was set back
   const toHeldLease = ({ expiresAt, expiresAtUnix, name, token }: Holding, at = wallClockAt0()): HeldLease => ({
@@ -229,22 +223,14 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   const wallClockAt0 = (): number => clock.currentTimeMillisUnsafe() - now()
   const held = () => {
     const at = wallClockAt0()
-    return machine().held(now()).map((holding) => toHeldLease(holding, at))
+    return grantor.held().map((holding) => toHeldLease(holding, at))
   }
-  node.gauge(GossipMetrics.leases, {}, () => machine().held(now()).length)
+  node.gauge(GossipMetrics.leases, {}, () => grantor.held().length)
   for (const change of ["Granted", "Lost", "Released"] as const) {
     node.counter(GossipMetrics.leaseChanges, { change }, () => counts[change])
   }
 
   const check = (names: ReadonlyArray<string>) => decode(Names, { names })
-  const acquire = (names: ReadonlyArray<string>) =>
-    run<Acquired>((machine, complete) => machine.acquire(names, complete))
-  const refresh = Effect.fnUntraced(function*(names: ReadonlyArray<string>) {
-    const result = yield* run<Refreshed>((machine, complete) => machine.refresh(names, complete))
-    if (result._tag === "Refreshed") return result.names
-    return yield* fail(new NoMajority({ voters: settings.voters, answered: result.answered }))
-  })
-  const release = (names: ReadonlyArray<string>) => run<void>((machine, complete) => machine.release(names, complete))
 
   /** Names of the leases that `withLease` uses. This service extends them until `withLease` ends. */
   const kept = new Set<string>()
@@ -257,16 +243,15 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   const obtain = Effect.fnUntraced(function*(name: string) {
     let isLogged = false
     while (true) {
-      const { holder } = yield* acquire([name])
-      const holding = machine().holding(name, now())
+      const { holder } = yield* grantor.acquireInTurn(name)
+      const holding = grantor.holding(name)
       if (holding !== undefined) return holding
       if (!isLogged && holder !== undefined) {
         isLogged = true
         const line = Effect.logInfo(`waiting for the lease ${name}, which ${holder} holds`)
         yield* Effect.annotateLogs(line, { node: node.id })
       }
-      const [min, max] = retryDelay
-      yield* Effect.sleep(settings.duration * (yield* Random.nextBetween(min, max)))
+      yield* grantor.awaitTurn(name)
     }
   })
 
@@ -275,7 +260,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
    */
   const lost = Effect.fnUntraced(function*({ name, token }: Holding) {
     while (true) {
-      const holding = machine().holding(name, now())
+      const holding = grantor.holding(name)
       if (holding?.token !== token) return yield* fail(new LeaseLost({ lease: name }))
       // Check the lease at short intervals. Timers pause while the computer is suspended, so a single long timer could
       // fire after the lease has ended.
@@ -307,10 +292,22 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     acquire: (names) => Effect.map(Effect.andThen(check(names), acquire(names)), ({ granted }) => granted),
     refresh: (names) => Effect.andThen(check(names), refresh(names)),
     release: (names) => Effect.andThen(check(names), release(names)),
-    holds: (name) => machine().holding(name, now()) !== undefined,
+    holds: (name) => grantor.holding(name) !== undefined,
     held: Effect.sync(held),
+    holders: (prefix = "") => grantor.holders(prefix),
     changes: subscriptions.stream(() => new KeepNewest<ReadonlyArray<HeldLease>>(held()), Effect.succeed)
   })
+})
+
+/**
+ * Makes the lease service of a node. The node also votes if it is one of the voters.
+ *
+ * @category constructors
+ * @since 0.1.0
+ */
+export const make = Effect.fnUntraced(function*(options: Options) {
+  const settings = yield* decode(Options, options)
+  return yield* makeService(settings, (onChange) => VoterGrantor.make(settings, onChange))
 })
 
 // -----------------------------------------------------------------------------

@@ -11,6 +11,7 @@
  */
 import { fnv1a } from "../base/hash.ts"
 import type { Machine, Peer, Protocol, ProtocolContext, Sender } from "../base/protocol.ts"
+import type { Acquired, Change, Holding } from "./grantor.ts"
 import {
   leaseActions,
   type LeaseRequest,
@@ -23,26 +24,6 @@ import {
 import { Round } from "./round.ts"
 import { type Ballot, clockFactor, Voter } from "./voter.ts"
 
-/** A lease that this node holds. */
-export interface Holding {
-  readonly name: string
-  /** The fencing token, which is higher than the tokens of all former holders. */
-  readonly token: number
-  /** The time at which the lease ends, in milliseconds on the node's monotonic clock. */
-  readonly expiresAt: number
-  /**
-   * The end of the lease as Unix time. Some systems stop the monotonic clock while the computer is suspended, whereas
-   * the wall clock is corrected on wake-up.
-   */
-  readonly expiresAtUnix: number
-}
-
-/** A change to the leases that this node holds. */
-export interface Change {
-  readonly _tag: "Granted" | "Lost" | "Released"
-  readonly names: ReadonlyArray<string>
-}
-
 export interface Options {
   /** The names of the voters. */
   readonly voters: ReadonlyArray<string>
@@ -52,12 +33,6 @@ export interface Options {
   readonly unixTime: () => number
   /** Called after the step in which the leases have changed. */
   readonly onChange: (change: Change) => void
-}
-
-export interface Acquired {
-  readonly granted: ReadonlyArray<string>
-  /** A node that holds one of the leases that were not granted. Undefined if no such node is known. */
-  readonly holder: string | undefined
 }
 
 export type Refreshed =

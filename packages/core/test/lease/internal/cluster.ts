@@ -1,6 +1,7 @@
 /** A cluster of lease machines. Each message arrives after 1 ms. */
 import * as Address from "../../../src/Address.ts"
-import type { Acquired, Change, LeaseMachine, Refreshed } from "../../../src/internal/lease/leaseMachine.ts"
+import type { Acquired, Change } from "../../../src/internal/lease/grantor.ts"
+import type { LeaseMachine, Refreshed } from "../../../src/internal/lease/leaseMachine.ts"
 import { makeProtocol } from "../../../src/internal/lease/leaseMachine.ts"
 import type { Message as LeaseMessage } from "../../../src/internal/lease/messages.ts"
 import { MemberList } from "../../../src/internal/link/memberList.ts"

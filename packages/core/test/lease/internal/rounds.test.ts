@@ -1,5 +1,6 @@
 import { assert, describe, it, vi } from "@effect/vitest"
-import { type Acquired, makeProtocol } from "../../../src/internal/lease/leaseMachine.ts"
+import type { Acquired } from "../../../src/internal/lease/grantor.ts"
+import { makeProtocol } from "../../../src/internal/lease/leaseMachine.ts"
 import { type LeaseResponse, packLeaseNames, unpackLeaseNames } from "../../../src/internal/lease/messages.ts"
 import { clockFactor } from "../../../src/internal/lease/voter.ts"
 import { Cluster, duration, type Node, senderOf } from "./cluster.ts"

@@ -1,0 +1,44 @@
+/** The interface between the `Lease` service and the source of its leases: voters or a store. */
+import type * as Effect from "effect/Effect"
+import type { GossipError } from "../../GossipError.ts"
+
+/** A lease that this node holds. */
+export interface Holding {
+  readonly name: string
+  /** The fencing token, which is higher than the tokens of all former holders. */
+  readonly token: number
+  /** The time at which the lease ends, in milliseconds on the node's monotonic clock. */
+  readonly expiresAt: number
+  /**
+   * The end of the lease as Unix time. Some systems stop the monotonic clock while the computer is suspended, whereas
+   * the wall clock is corrected on wake-up.
+   */
+  readonly expiresAtUnix: number
+}
+
+/** A change to the leases that this node holds. */
+export interface Change {
+  readonly _tag: "Granted" | "Lost" | "Released"
+  readonly names: ReadonlyArray<string>
+}
+
+export interface Acquired {
+  readonly granted: ReadonlyArray<string>
+  /** A node that holds one of the leases that were not granted. Undefined if no such node is known. */
+  readonly holder: string | undefined
+}
+
+/** The names are already validated. The `Lease` service documents the operations that have the same name there. */
+export interface Grantor {
+  /** Returns a lease if this node holds it now. */
+  readonly holding: (name: string) => Holding | undefined
+  readonly held: () => ReadonlyArray<Holding>
+  readonly acquire: (names: ReadonlyArray<string>) => Effect.Effect<Acquired, GossipError>
+  /** Like `acquire`, but a refused node keeps its place among the waiters until it releases the name. */
+  readonly acquireInTurn: (name: string) => Effect.Effect<Acquired, GossipError>
+  /** Waits until the next call of `acquireInTurn` is due. */
+  readonly awaitTurn: (name: string) => Effect.Effect<void>
+  readonly refresh: (names: ReadonlyArray<string>) => Effect.Effect<ReadonlyArray<string>, GossipError>
+  readonly release: (names: ReadonlyArray<string>) => Effect.Effect<void, GossipError>
+  readonly holders: (prefix: string) => Effect.Effect<ReadonlyMap<string, string>, GossipError>
+}
