@@ -31,14 +31,14 @@ const sharedEncoding = (points: ReadonlyArray<Point>) => {
   }
 }
 
-/** Writes a text above each of the points. */
+/** Writes a text at each point: below the start of a line and above its end, where a rising line leaves space. */
 const labels = (points: ReadonlyArray<Point>, align: "left" | "right", textOf: (point: Point) => string) => ({
   data: { values: points.map((point) => ({ ...point, text: textOf(point) })) },
-  mark: { type: "text", align, dy: -14, fontSize: 12, fontWeight: "bold" },
+  mark: { type: "text", align, dy: align === "left" ? 16 : -14, fontSize: 12, fontWeight: "bold" },
   encoding: { text: { field: "text" } }
 })
 
-const panel = ({ axis, isLogarithmic, points, title }: Measured, encoding: object) => {
+const panel = ({ axis, points, title }: Measured, encoding: object) => {
   const values = [...new Set(points.map(({ x }) => x))].sort((a, b) => a - b)
   const at = (index: number) => points.filter(({ x }) => x === values.at(index))
   return {
@@ -51,8 +51,8 @@ const panel = ({ axis, isLogarithmic, points, title }: Measured, encoding: objec
         field: "x",
         type: "quantitative",
         title: axis,
-        scale: { type: isLogarithmic ? "log" : "linear", nice: false, padding: 16 },
-        axis: { ...axisStyle, values, format: ",d", grid: false, labelFlush: false, titlePadding: 8 }
+        scale: { type: "log", nice: false, padding: 16 },
+        axis: { ...axisStyle, values, format: ",~f", grid: false, labelFlush: false, titlePadding: 8 }
       }
     },
     layer: [
@@ -66,5 +66,6 @@ const panel = ({ axis, isLogarithmic, points, title }: Measured, encoding: objec
 /** Draws the curves side by side. */
 export const growth = (curves: ReadonlyArray<Measured>): Effect.Effect<string> => {
   const encoding = sharedEncoding(curves.flatMap(({ points }) => points))
-  return renderRow(curves.map((curve) => panel(curve, encoding)), { padding: 12 })
+  const untitled = { ...encoding, y: { ...encoding.y, title: null } }
+  return renderRow(curves.map((curve, index) => panel(curve, index === 0 ? encoding : untitled)), { padding: 12 })
 }

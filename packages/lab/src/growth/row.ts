@@ -41,9 +41,7 @@ export interface Curve {
   /** Name for `--only`, and key in the JSON. */
   readonly name: string
   readonly title: string
-  /** The meaning of `Point.x`. */
+  /** The meaning of `Point.x`. The scale is logarithmic. */
   readonly axis: string
-  /** Whether the plot shows `Point.x` on a logarithmic scale. */
-  readonly isLogarithmic?: boolean
   readonly measure: (options: Options) => Effect.Effect<ReadonlyArray<Point>>
 }

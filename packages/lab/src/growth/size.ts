@@ -37,7 +37,6 @@ const size: Curve = {
   name: "size",
   title: "A cluster gets larger",
   axis: "nodes",
-  isLogarithmic: true,
   measure: ({ quick, seed }) =>
     Effect.sync(() =>
       (quick ? [8, 32, 128] : [8, 32, 128, 500, 2000])

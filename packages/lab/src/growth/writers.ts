@@ -145,7 +145,7 @@ export const rows: ReadonlyArray<Row> = [
 
 export const curves: ReadonlyArray<Curve> = [{
   name: "age",
-  title: "Traffic of a node against the age of the cluster",
+  title: "A cluster of 3 nodes gets older",
   axis: "days, with 100 new writers a day",
   measure: ({ quick, seed }) =>
     Effect.sync(() =>
