@@ -19,7 +19,7 @@ const sharedEncoding = (points: ReadonlyArray<Point>) => {
     y: {
       field: "bytesPerSecond",
       type: "quantitative",
-      title: "bytes per second that one node sends",
+      title: "sent by one node, in B/s",
       scale: { type: "log", nice: false, domain: [Math.min(...rates) / 2, Math.max(...rates) * 2.5] },
       axis: { ...axisStyle, format: ",d", values: [1, 2, 3, 4, 5].flatMap((power) => [10 ** power, 3 * 10 ** power]) }
     },
