@@ -218,6 +218,7 @@ export const replicationMessage: Arbitrary.Arbitrary<Message.Message> = oneOf<Me
   ),
   struct("SessionClosed", state),
   struct("CollectionNotReady", {}),
+  struct("VersionsNeeded", {}),
   struct("CopiesRequest", { collections: Arbitrary.array(name, { maxLength: 4 }) }),
   struct("CopiesResponse", { states: Arbitrary.array(Arbitrary.schema(CopyState), { maxLength: 4 }) }),
   struct(

@@ -89,6 +89,7 @@ describe("Message", () => {
         "SyncResponse",
         "Verified",
         "Verify",
+        "VersionsNeeded",
         "Welcome"
       ]
     )

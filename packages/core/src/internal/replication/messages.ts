@@ -38,6 +38,9 @@ const Summaries = Schema.Uint8Array.check(
 /** A packed version vector. */
 const Versions = Schema.Uint8Array
 
+/** The hash of the whole version vector. Present if `versions` omits rows: see `partialVersions.ts`. */
+const VersionsHash = Schema.optionalKey(Uint32)
+
 // -----------------------------------------------------------------------------
 // anti-entropy
 // -----------------------------------------------------------------------------
@@ -59,6 +62,7 @@ export const SessionOpen = Schema.TaggedStruct("SessionOpen", {
   collection: CollectionName.pipe(fieldId(1)),
   request: SessionRequest.pipe(fieldId(3)),
   versions: Versions.pipe(fieldId(4)),
+  versionsHash: VersionsHash.pipe(fieldId(6)),
   /** The garbage-collection watermark: the time of the latest tombstone that the sender has removed. */
   watermark: Schema.optionalKey(Time).pipe(fieldId(5))
 })
@@ -70,6 +74,7 @@ export const SessionOpen = Schema.TaggedStruct("SessionOpen", {
 export const SessionOpened = Schema.TaggedStruct("SessionOpened", {
   response: SessionResponse.pipe(fieldId(1)),
   versions: Versions.pipe(fieldId(2)),
+  versionsHash: VersionsHash.pipe(fieldId(9)),
   watermark: Schema.optionalKey(Time).pipe(fieldId(3)),
   /** A number that changes when the responder opens the collection again. */
   instance: Uint32.pipe(fieldId(4)),
@@ -84,6 +89,9 @@ export const SessionOpened = Schema.TaggedStruct("SessionOpened", {
   /** Whether the first sync of the responder is incomplete. */
   syncing: Schema.optionalKey(Schema.Boolean).pipe(fieldId(15))
 })
+
+/** Answers a {@link SessionOpen} whose partial version vector the responder cannot complete. */
+export const VersionsNeeded = Schema.TaggedStruct("VersionsNeeded", {})
 
 /** A request within a session. */
 export const ReconcileRequest = Schema.TaggedStruct("ReconcileRequest", {
@@ -108,6 +116,7 @@ export const SessionClose = Schema.TaggedStruct("SessionClose", {
    * responder lacked.
    */
   versions: Schema.optionalKey(Versions).pipe(fieldId(6)),
+  versionsHash: VersionsHash.pipe(fieldId(8)),
   watermark: Schema.optionalKey(Time).pipe(fieldId(7))
 })
 
@@ -178,6 +187,7 @@ export const Message = Schema.Union([
   ReplicaSummary,
   SessionOpen,
   SessionOpened,
+  VersionsNeeded,
   ReconcileRequest,
   ReconcileResponse,
   SessionClose,

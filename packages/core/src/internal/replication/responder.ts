@@ -9,6 +9,7 @@ import type { ReplicatedCollection } from "./collection.ts"
 import type { ReplicaContext } from "./context.ts"
 import type { Member } from "./members.ts"
 import type { Message } from "./messages.ts"
+import { completeVersions, packVersions } from "./partialVersions.ts"
 import { maxBytesOf, timeOfField, watermarkField } from "./session.ts"
 
 type Of<Tag extends Message["_tag"]> = Extract<Message, { readonly _tag: Tag }>
@@ -54,14 +55,16 @@ export class Responder {
     from: Member,
     limit: number | undefined
   ): Message | undefined {
-    const theirs = collection.readVersions(message.versions, from.id)
-    if (theirs === undefined) return undefined
+    const received = collection.readVersions(message.versions, from.id)
+    if (received === undefined) return undefined
+    const theirs = completeVersions(received, message.versionsHash, collection.writes.committed)
+    if (theirs === undefined) return { _tag: "VersionsNeeded" }
     const watermark = timeOfField(message.watermark)
     if (collection.refusesWatermark(watermark, from.id)) return undefined
     const { entries, refused, tombstones, writes } = collection
     const opened = {
       _tag: "SessionOpened",
-      versions: writes.committed.pack(),
+      ...packVersions(writes.committed, this.#context.clock, theirs),
       instance: entries.index.instance,
       collected: tombstones.collected,
       refused,
@@ -112,9 +115,11 @@ export class Responder {
 
   #close(collection: ReplicatedCollection, message: Of<"SessionClose">, from: Member): Message | undefined {
     const { instance, missed } = collection.entries.index
-    if (message.versions !== undefined) {
-      const theirs = collection.readVersions(message.versions, from.id)
-      if (theirs === undefined) return undefined
+    const received = message.versions && collection.readVersions(message.versions, from.id)
+    if (message.versions !== undefined && received === undefined) return undefined
+    // if the omitted rows have changed during this session, a later session transfers the vector
+    const theirs = received && completeVersions(received, message.versionsHash, collection.writes.committed)
+    if (theirs !== undefined) {
       const watermark = timeOfField(message.watermark)
       if (collection.refusesWatermark(watermark, from.id)) return undefined
       if (!collection.writes.observed.holds(theirs, watermark)) this.#onBehind(collection, from)

@@ -21,6 +21,7 @@ import { packTime, unpackTime } from "./encoding.ts"
 import type { StoredEntry } from "./entries.ts"
 import type { Member } from "./members.ts"
 import type { Message } from "./messages.ts"
+import { completeVersions, packVersions } from "./partialVersions.ts"
 import { isZero, type Time, zero } from "./timestamp.ts"
 import type { VersionVector } from "./versionVector.ts"
 
@@ -86,6 +87,8 @@ export class Session {
   readonly #collected: number
   readonly #missed: number
   readonly #isModeFixed: boolean
+  /** The first message, until the peer has answered it. */
+  #opening: Of<"SessionOpen"> | undefined
   #theirs: PeerState | undefined
   #report: Report | undefined
   /** The entries that this node has received from the peer. */
@@ -133,18 +136,25 @@ export class Session {
   open(): Message {
     const { entries, name, tombstones: { watermark } } = this.collection
     entries.refresh()
-    return {
+    return this.#opening = {
       _tag: "SessionOpen",
       collection: name,
       request: this.#reconciliation.next()!,
-      versions: this.#versions.pack(),
+      ...packVersions(this.#versions, this.#context.clock),
       ...watermarkField(watermark)
     }
   }
 
   /** Handles a response. Returns the next message, or the result of the session. */
   receive(response: Message | undefined): Message | Outcome {
+    const opening = this.#opening
+    this.#opening = undefined
     switch (response?._tag) {
+      case "VersionsNeeded": {
+        if (opening === undefined) return broken
+        const { versionsHash: _, ...rest } = opening
+        return { ...rest, versions: this.#versions.pack() }
+      }
       case "SessionOpened":
         return this.#theirs === undefined ? this.#opened(response) : broken
       case "ReconcileResponse": {
@@ -163,7 +173,8 @@ export class Session {
 
   #opened({ response, ...state }: Of<"SessionOpened">): Message | Outcome {
     const { collection } = this
-    const versions = collection.readVersions(state.versions, this.peer)
+    const received = collection.readVersions(state.versions, this.peer)
+    const versions = received && completeVersions(received, state.versionsHash, this.#versions)
     if (versions === undefined) return broken
     const watermark = timeOfField(state.watermark)
     if (collection.refusesWatermark(watermark, this.peer)) return broken
@@ -236,14 +247,15 @@ export class Session {
 
   #close(): Message {
     const { name, tombstones: { watermark } } = this.collection
-    const { instance, postponed, refused } = this.#theirs!
+    const { instance, postponed, refused, versions } = this.#theirs!
+    const hasSentAll = this.#reconciliation.mode !== "pull" && this.isWhole()
     return {
       _tag: "SessionClose",
       collection: name,
       instance,
       refused,
       postponed,
-      ...(this.#reconciliation.mode !== "pull" && this.isWhole() ? { versions: this.#versions.pack() } : undefined),
+      ...(hasSentAll ? packVersions(this.#versions, this.#context.clock, versions) : undefined),
       ...watermarkField(watermark)
     }
   }

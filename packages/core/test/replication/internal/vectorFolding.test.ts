@@ -41,6 +41,34 @@ describe("a version vector with former writers", () => {
     assert.deepStrictEqual(cluster.nodes.map(({ sent }) => sent.exchanges), [0, 0, 0])
   })
 
+  const withWriters = (writers: number) => {
+    const cluster = new Cluster(3, { hasRumors: false, isEncoded: true }).open()
+    const time = atMillis(cluster.wallClockOf(0) - 100_000)
+    const rows = Array.from({ length: writers }, (_, i) => ({ replica: replicaId("pod", i), ...time }))
+    for (const vector of vectorsOf(cluster)) vector.raiseAll(rows)
+    return cluster
+  }
+
+  it("adds no traffic to sessions within the retention", () => {
+    const [fresh, old] = [withWriters(0), withWriters(200)].map((cluster) => {
+      for (let i = 0; i < 40; i++) {
+        if (i === 10) cluster.nodes.forEach(({ sent }) => sent.bytes = 0)
+        cluster.nodes[0]!.set("key", `${i}`)
+        cluster.advance(1000)
+      }
+      return cluster.nodes.reduce((sum, { sent }) => sum + sent.bytes, 0)
+    })
+    assert.isBelow(old!, 1.5 * fresh!)
+  })
+
+  it("becomes equal at all nodes if the omitted rows differ", () => {
+    const cluster = withWriters(20)
+    const vectors = vectorsOf(cluster)
+    for (const vector of vectors.slice(1)) vector.raise(replicaId("other", 1), atMillis(1))
+    cluster.advance(10_000)
+    assert.deepStrictEqual(vectors.map(({ size }) => size), [21, 21, 21])
+  })
+
   it("keeps a key deleted when an old store returns after all processes were replaced", () => {
     const cluster = new Cluster(4, { retention, isDurable: true }).open()
     for (const key of ["deleted", "kept"]) cluster.nodes[3]!.write(key, "1")
