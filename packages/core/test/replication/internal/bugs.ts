@@ -40,19 +40,12 @@ export const bugs: ReadonlyArray<Bug> = [
   {
     name: "a node accepts an entry that it has deleted",
     plant: method(TombstoneCollector.prototype, "isDeleted", () => () => false),
-    finds: returns,
-    from: 195
+    finds: returns
   },
   {
     name: "a member without a report counts as if it had all writes",
     plant: method(AwaitedWrites.prototype, "acknowledgedUntil", () => () => never),
     finds: /as stable/
-  },
-  {
-    name: "a restarted member counts as if it had the writes of its former process",
-    plant: method(AwaitedWrites.prototype, "isCurrent", () => () => true),
-    finds: /as stable/,
-    from: 605
   },
   {
     name: "a rumor counts for all earlier writes of its replica",

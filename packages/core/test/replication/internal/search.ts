@@ -12,6 +12,9 @@ import { Cluster, type ClusterOptions, type Event, type Node, textOf } from "./c
 
 const keys = ["a", "b", "c"]
 
+/** A key that is written once, and deleted when a long absence begins. So its tombstone gets old enough to go. */
+const coldKey = "cold"
+
 /** The retention period and the duration of a run, in milliseconds. */
 const retention = 2500
 const duration = 5000
@@ -246,10 +249,9 @@ export class Search {
   // operations and faults
   // ---------------------------------------------------------------------------
 
-  #write(node: Node): void {
+  #write(node: Node, key = this.cluster.random.pick(keys), isDelete = this.cluster.random.int(5) < 2): void {
     const { random } = this.cluster
-    const key = random.pick(keys)
-    const value = random.int(5) < 2 ? undefined : `v${this.#values++}`
+    const value = isDelete ? undefined : `v${this.#values++}`
     this.#isWriting = true
     let write: Recorded | undefined
     let isAcknowledged = false
@@ -303,6 +305,7 @@ export class Search {
     if (isLong) this.#hasLongAbsence = true
     if (random.int(2) === 0) this.#cutOff(index, length)
     else this.#crash(index, length)
+    if (isLong) this.#write(cluster.nodes.find((node) => ![index, this.#liar].includes(node.index))!, coldKey, true)
   }
 
   #cutOff(index: number, length: number): void {
@@ -377,6 +380,7 @@ export class Search {
     const { cluster } = this
     const { random } = cluster
     const end = cluster.now + duration
+    this.#write(cluster.nodes[1]!, coldKey, false)
     while (cluster.now < end && this.problems.length === 0) {
       cluster.advance(20 + random.int(100))
       const node = random.pick(cluster.nodes)
@@ -403,7 +407,7 @@ export class Search {
    */
   #checkEnd(): void {
     const nodes = this.cluster.nodes.filter(({ index }) => index !== this.#liar)
-    for (const key of keys) {
+    for (const key of [...keys, coldKey]) {
       const entry = nodes[0]!.handle.read(new TextEncoder().encode(key))
       const held = entry?.version === undefined ? undefined : this.#writes.get(nameOfVersion(entry.version))
       const seen = new Set(nodes.flatMap((node) => [...this.#seenBy(node, key).names]))
