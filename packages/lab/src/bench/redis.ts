@@ -1,7 +1,7 @@
 import { Effect, Number as Numbers, Schema } from "effect"
 import { startCommand } from "../../../../examples/processes.ts"
 import { run } from "../../../../scripts/release/run.ts"
-import { freePort } from "./freePort.ts"
+import { freePort } from "../../../../scripts/servers/freePort.ts"
 
 export class RedisMissing extends Schema.TaggedError<RedisMissing>()("RedisMissing", {}) {
   override get message() {

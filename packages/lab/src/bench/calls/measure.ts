@@ -7,7 +7,7 @@
 import { Console, Effect, Record } from "effect"
 import { randomBytes } from "node:crypto"
 import * as Path from "node:path"
-import { freePort } from "../freePort.ts"
+import { freePort } from "../../../../../scripts/servers/freePort.ts"
 import { startWorker } from "../worker.ts"
 import { type Case, type Order, type Report, type Setup, setups } from "./cases.ts"
 

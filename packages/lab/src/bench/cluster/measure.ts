@@ -10,7 +10,7 @@ import { cpus } from "node:os"
 import * as Path from "node:path"
 import { Worker } from "node:worker_threads"
 import { type Example, start } from "../../../../../examples/processes.ts"
-import * as Postgres from "./postgres.ts"
+import * as Postgres from "../../../../../scripts/servers/postgres.ts"
 import type { Setup } from "./runner.ts"
 
 const names = ["r0", "r1", "r2"]

@@ -7,7 +7,7 @@
 import { Array, Console, Effect, Number, Schedule } from "effect"
 import { randomBytes } from "node:crypto"
 import * as Path from "node:path"
-import { freePort } from "../freePort.ts"
+import { freePort } from "../../../../../scripts/servers/freePort.ts"
 import { startRedis } from "../redis.ts"
 import { startWorker } from "../worker.ts"
 import { type Order, processes, type Report, type Setup } from "./orders.ts"

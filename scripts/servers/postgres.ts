@@ -1,14 +1,20 @@
-/** Starts a PostgreSQL server for one run of the bench. PostgreSQL must be installed on the system. */
-import { Effect, FileSystem, Schema } from "effect"
+/** Starts a PostgreSQL server for a test or a benchmark. PostgreSQL must be installed on the system. */
+import * as NodeServices from "@effect/platform-node/NodeServices"
+import { type Duration, Effect, FileSystem, Schema } from "effect"
 import * as NodeFS from "node:fs"
-import { run } from "../../../../../scripts/release/run.ts"
-import { freePort } from "../freePort.ts"
+import { run } from "../release/run.ts"
+import { freePort } from "./freePort.ts"
 
 export class PostgresMissing extends Schema.TaggedError<PostgresMissing>()("PostgresMissing", {}) {
   override get message() {
-    return "this bench needs the server programs of PostgreSQL: on Debian run `apt-get install postgresql`"
+    return "the server programs of PostgreSQL are missing: on Debian run `apt-get install postgresql`"
   }
 }
+
+const bin = NodeFS.globSync("/usr/lib/postgresql/*/bin").at(-1)
+
+/** Whether tests that need a server are skipped. In CI they fail instead. */
+export const isSkipped = bin === undefined && process.env["CI"] === undefined
 
 /** PostgreSQL refuses to run as root. */
 const isRoot = process.getuid?.() === 0
@@ -18,7 +24,6 @@ const asUser = (command: string, args: ReadonlyArray<string>): readonly [string,
 /** Starts a server with an empty database. When the scope closes, the server stops and its data is deleted. */
 export const start = Effect.gen(function*() {
   const fs = yield* FileSystem.FileSystem
-  const bin = NodeFS.globSync("/usr/lib/postgresql/*/bin").at(-1)
   if (bin === undefined) return yield* new PostgresMissing()
   const folder = yield* fs.makeTempDirectoryScoped({ prefix: "effect-gossip-postgres-" })
   if (isRoot) yield* run("chown", ["postgres", folder])
@@ -31,13 +36,18 @@ export const start = Effect.gen(function*() {
     () => Effect.ignore(run(...asUser(`${bin}/pg_ctl`, ["stop", "-D", data, "-m", "immediate"])))
   )
   const url = (database: string) => `postgres://bench@127.0.0.1:${port}/${database}`
-  const psql = (sql: string) => run(`${bin}/psql`, [url("postgres"), "--tuples-only", "--no-align", "--command", sql])
+  const psql = (sql: string) =>
+    run(`${bin}/psql`, [url("postgres"), "--tuples-only", "--no-align", "--command", sql]).pipe(
+      Effect.provide(NodeServices.layer)
+    )
   /** Sends a signal to all processes of the server. */
   const signal = (name: "STOP" | "CONT") =>
     Effect.sync(() => {
       const main = NodeFS.readFileSync(`${data}/postmaster.pid`, "utf8").split("\n")[0]!
+      // signal the main process first, so that it starts and removes no process meanwhile
+      if (name === "STOP") process.kill(Number(main), "SIGSTOP")
       const children = NodeFS.readFileSync(`/proc/${main}/task/${main}/children`, "utf8").trim().split(" ")
-      for (const pid of [main, ...children]) process.kill(Number(pid), `SIG${name}`)
+      for (const pid of [...children, main]) process.kill(Number(pid), `SIG${name}`)
     })
 
   return {
@@ -47,7 +57,10 @@ export const start = Effect.gen(function*() {
     transactions: (name: string) =>
       Effect.map(psql(`SELECT xact_commit + xact_rollback FROM pg_stat_database WHERE datname = '${name}'`), Number),
     /** Freezes the server for some time, as a failing disk would. */
-    stall: (duration: string) =>
-      Effect.acquireUseRelease(signal("STOP"), () => Effect.sleep(duration as "1 second"), () => signal("CONT"))
+    stall: (duration: Duration.Input) =>
+      Effect.acquireUseRelease(signal("STOP"), () => Effect.sleep(duration), () => signal("CONT"))
   }
-})
+}).pipe(Effect.provide(NodeServices.layer))
+
+/** A running server. */
+export type Server = Effect.Success<typeof start>
