@@ -556,7 +556,7 @@ export class CounterOverflow extends Schema.TaggedError<CounterOverflow>()("Coun
 // -----------------------------------------------------------------------------
 
 /**
- * The node has lost the lease, because it could not get a majority of the voters to extend the lease in time. The
+ * The node has lost the lease, because the voters or the store have not extended it in time. The
  * effect was interrupted.
  *
  * @category errors
@@ -566,7 +566,7 @@ export class LeaseLost extends Schema.TaggedError<LeaseLost>()("LeaseLost", {
   lease: Schema.String
 }) {
   override get message() {
-    return `this node has lost the lease ${this.lease}, because no majority of the voters has extended it in time`
+    return `this node has lost the lease ${this.lease}, because it was not extended in time`
   }
 }
 
@@ -585,6 +585,21 @@ export class NoMajority extends Schema.TaggedError<NoMajority>()("NoMajority", {
     return `only ${this.answered.length} of the ${this.voters.length} voters answered (${
       this.voters.join(", ")
     }): a majority of them must run with Lease.layer, and be reachable`
+  }
+}
+
+/**
+ * A node has two lease layers with different options.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export class LeaseLayerConflict extends Schema.TaggedError<LeaseLayerConflict>()("LeaseLayerConflict", {
+  first: Schema.String,
+  second: Schema.String
+}) {
+  override get message() {
+    return `this node gets ${this.first}, and a second layer asks for ${this.second}: provide one Lease layer to the whole application`
   }
 }
 
@@ -763,6 +778,7 @@ export const GossipErrorReason = Schema.Union([
   CounterOverflow,
   LeaseLost,
   NoMajority,
+  LeaseLayerConflict,
   LeaseStoreFailed,
   StoreFailed,
   StoreFull,

@@ -1,5 +1,6 @@
 /**
- * A lease gives one node the right to do a job for a limited time. A majority of a fixed set of voters grants leases.
+ * A lease gives one node the right to do a job for a limited time. Leases come from a shared store
+ * ({@link layerStore}), or from a majority of named voters ({@link layer}).
  *
  * **When to use**
  *
@@ -40,13 +41,15 @@
 import * as Clock from "effect/Clock"
 import * as Config from "effect/Config"
 import * as Context from "effect/Context"
+import type * as Cron from "effect/Cron"
 import * as DateTime from "effect/DateTime"
+import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Schedule from "effect/Schedule"
 import * as Schema from "effect/Schema"
 import type * as Stream from "effect/Stream"
-import { fail, type GossipError, LeaseLost } from "./GossipError.ts"
+import { fail, GossipError, LeaseLost, Stopped } from "./GossipError.ts"
 import * as GossipMetrics from "./GossipMetrics.ts"
 import { NodeId } from "./internal/base/fields.ts"
 import { KeyLocks } from "./internal/base/keyLocks.ts"
@@ -54,16 +57,23 @@ import { monotonicMillis } from "./internal/base/monotonicTime.ts"
 import { decode, duration, Texts, toConfig } from "./internal/base/optionSchema.ts"
 import { KeepNewest, Subscriptions } from "./internal/base/subscription.ts"
 import type { Change, Grantor, Holding } from "./internal/lease/grantor.ts"
+import type { LastRuns } from "./internal/lease/lastRun.ts"
 import { LeaseName, maxVoters } from "./internal/lease/messages.ts"
 import { Node } from "./internal/node/node.ts"
+import * as LeaseCron from "./internal/services/leaseCron.ts"
+import { oneLeaseService } from "./internal/services/oneLeaseService.ts"
+import { within } from "./internal/services/pause.ts"
+import * as StoreGrantor from "./internal/services/storeGrantor.ts"
 import * as VoterGrantor from "./internal/services/voterGrantor.ts"
+import * as VoterLastRuns from "./internal/services/voterLastRuns.ts"
+import { LeaseStore } from "./LeaseStore.ts"
 
 // -----------------------------------------------------------------------------
 // options
 // -----------------------------------------------------------------------------
 
 /**
- * Options for leases. All nodes must use the same options, because a voter refuses requests from nodes whose options
+ * Options for voters. All nodes must use the same options, because a voter refuses requests from nodes whose options
  * differ from its own.
  *
  * @category options
@@ -91,6 +101,26 @@ export const Options = Schema.Struct({
  */
 export type Options = typeof Options.Encoded
 
+/**
+ * Options for leases in a store. They may differ between nodes, so a rolling deploy can change them.
+ *
+ * @category options
+ * @since 0.1.0
+ */
+export const StoreOptions = Schema.Struct({
+  /**
+   * How long a lease stays valid without contact with the store, 300 ms to 10 min. Default: 3 s. A longer duration
+   * lets leases survive longer outages and lowers the load on the store, but delays the takeover after a crash.
+   */
+  duration: Options.fields.duration
+})
+
+/**
+ * @category options
+ * @since 0.1.0
+ */
+export type StoreOptions = typeof StoreOptions.Encoded
+
 // -----------------------------------------------------------------------------
 // models
 // -----------------------------------------------------------------------------
@@ -107,6 +137,19 @@ export interface HeldLease {
   readonly token: number
   /** The time at which the lease ends if it is not extended, according to this node's wall clock. */
   readonly expiresAt: DateTime.Utc
+}
+
+/**
+ * One run of a job that {@link cron} has started.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export interface CronRun {
+  /** The time for which the run was scheduled. A repeated run has the same time, so it can be an idempotency key. */
+  readonly scheduledAt: DateTime.Utc
+  /** The fencing token of the job's lease. */
+  readonly token: number
 }
 
 // -----------------------------------------------------------------------------
@@ -139,26 +182,34 @@ export class Lease extends Context.Service<Lease, {
     effect: Effect.Effect<A, E, R> | ((lease: HeldLease) => Effect.Effect<A, E, R>)
   ) => Effect.Effect<A, E | GossipError, R>
 
+  /** See {@link cron}. */
+  readonly cron: <A, E, R>(
+    name: string,
+    schedule: Cron.Cron | string,
+    effect: Effect.Effect<A, E, R> | ((run: CronRun) => Effect.Effect<A, E, R>)
+  ) => Effect.Effect<never, GossipError, R>
+
   /**
-   * Makes one attempt to get the given leases from the voters. Returns the names of the leases that this node now
+   * Makes one attempt to get the given leases. Returns the names of the leases that this node now
    * holds. The leases expire unless `refresh` extends them.
    *
-   * Returns an empty list if too few voters answer to form a majority. Wait for a random time before you try again, so
+   * Returns an empty list if the voters or the store do not answer. Wait for a random time before you try again, so
    * that nodes do not always ask at the same moment.
    */
   readonly acquire: (names: ReadonlyArray<string>) => Effect.Effect<ReadonlyArray<string>, GossipError>
 
   /**
-   * Extends the given leases. Returns the names of the leases that a majority of the voters has extended. The call
+   * Extends the given leases. Returns the names of the leases that were extended. The call
    * takes at most a third of `duration`. Call `refresh` at least three times per `duration`.
    *
    * Fails with `NoMajority` if too few voters answer. In that case, the leases remain valid until they expire.
+   * With a store the call is local, and extends the leases at most to the end of the session.
    */
   readonly refresh: (names: ReadonlyArray<string>) => Effect.Effect<ReadonlyArray<string>, GossipError>
 
   /**
    * Releases the given leases. This node stops holding them immediately. The call completes when other nodes can get
-   * the leases, or after a third of `duration` if too few voters answer.
+   * the leases, or after a third of `duration` without an answer.
    */
   readonly release: (names: ReadonlyArray<string>) => Effect.Effect<void, GossipError>
 
@@ -198,7 +249,9 @@ const Names = Schema.Struct({ names: Schema.Array(LeaseName) })
 
 const makeService = Effect.fnUntraced(function*<R>(
   settings: { readonly duration: number },
-  makeGrantor: (onChange: (change: Change) => void) => Effect.Effect<Grantor, GossipError, R>
+  makeGrantor: (
+    onChange: (change: Change) => void
+  ) => Effect.Effect<Grantor & { readonly lastRuns: LastRuns }, GossipError, R>
 ) {
   const node = yield* Node
   const clock = yield* Clock.Clock
@@ -212,7 +265,13 @@ const makeService = Effect.fnUntraced(function*<R>(
     subscriptions.publish(held())
   }
   const grantor = yield* makeGrantor(onChange)
-  const { acquire, refresh, release } = grantor
+  const { acquire, refresh } = grantor
+  // finalizers release leases, and must also end while a `TestClock` stands still
+  const release = (names: ReadonlyArray<string>) => within(settings.duration / 3, grantor.release(names))
+  // this finalizer interrupts the remaining effects before the grantor gives their leases away
+  const closed = yield* Deferred.make<never, GossipError>()
+  yield* Effect.addFinalizer(() => Deferred.fail(closed, new GossipError({ reason: new Stopped() })))
+  const ended = Effect.raceFirst(node.failure, Deferred.await(closed))
   const now = (): number => monotonicMillis(clock)
   // the lease ends earlier than `expiresAtUnix` if the wall clock was set back
   const toHeldLease = ({ expiresAt, expiresAtUnix, name, token }: Holding, at = wallClockAt0()): HeldLease => ({
@@ -276,23 +335,27 @@ const makeService = Effect.fnUntraced(function*<R>(
       const holding = yield* obtain(name)
       kept.add(name)
       const running = typeof effect === "function" ? effect(toHeldLease(holding)) : effect
-      return yield* Effect.raceFirst(running, Effect.raceFirst(lost(holding), node.failure))
+      return yield* Effect.raceFirst(running, lost(holding))
     })
     const end = Effect.suspend(() => {
       kept.delete(name)
       return Effect.ignore(release([name]))
     })
     // effects on this node that need the same lease run one after another
-    return yield* locks.hold(name)(Effect.ensuring(use, end))
+    return yield* locks.hold(name)(Effect.ensuring(Effect.raceFirst(ended, use), end))
   })
+
+  const holds = (name: string) => grantor.holding(name) !== undefined
+  const cron = LeaseCron.make({ holds, withLease }, grantor.lastRuns)
 
   return Lease.of({
     duration: settings.duration,
     withLease,
+    cron: (name, schedule, effect) => Effect.andThen(check([name]), cron(name, schedule, effect)),
     acquire: (names) => Effect.map(Effect.andThen(check(names), acquire(names)), ({ granted }) => granted),
     refresh: (names) => Effect.andThen(check(names), refresh(names)),
     release: (names) => Effect.andThen(check(names), release(names)),
-    holds: (name) => grantor.holding(name) !== undefined,
+    holds,
     held: Effect.sync(held),
     holders: (prefix = "") => grantor.holders(prefix),
     changes: subscriptions.stream(() => new KeepNewest<ReadonlyArray<HeldLease>>(held()), Effect.succeed)
@@ -307,7 +370,22 @@ const makeService = Effect.fnUntraced(function*<R>(
  */
 export const make = Effect.fnUntraced(function*(options: Options) {
   const settings = yield* decode(Options, options)
-  return yield* makeService(settings, (onChange) => VoterGrantor.make(settings, onChange))
+  const makeGrantor = Effect.fnUntraced(function*(onChange: (change: Change) => void) {
+    const lastRuns = yield* VoterLastRuns.make(settings)
+    return { ...yield* VoterGrantor.make(settings, onChange), lastRuns }
+  })
+  return yield* oneLeaseService(settings, makeService(settings, makeGrantor))
+})
+
+/**
+ * Makes the lease service of a node from a `LeaseStore`.
+ *
+ * @category constructors
+ * @since 0.1.0
+ */
+export const makeStore = Effect.fnUntraced(function*(options: StoreOptions = {}) {
+  const settings = { ...yield* decode(StoreOptions, options), store: yield* LeaseStore }
+  return yield* oneLeaseService(settings, makeService(settings, (onChange) => StoreGrantor.make(settings, onChange)))
 })
 
 // -----------------------------------------------------------------------------
@@ -316,7 +394,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
 
 /**
  * Provides the leases of a node. Add this layer with the same options to all nodes that use leases, and to all voters.
- * Add the layer only once to each node.
+ *
+ * Layers of one node share one service if their options are equal. Otherwise the second fails with `LeaseLayerConflict`.
  *
  * @category layers
  * @since 0.1.0
@@ -340,6 +419,29 @@ export const config: Config.Config<Options> = toConfig(Options.fields)
 export const layerConfig = (
   options: Config.Wrap<Options> = config
 ): Layer.Layer<Lease, GossipError | Config.ConfigError, Node> => Layer.unwrap(Effect.map(Config.unwrap(options), layer))
+
+/**
+ * Provides leases from a `LeaseStore` that all nodes share. The names and the number of the nodes do not matter.
+ *
+ * Layers of one node share one service if they have the same store and options. Otherwise the second fails with
+ * `LeaseLayerConflict`.
+ *
+ * @category layers
+ * @since 0.1.0
+ */
+export const layerStore = (options?: StoreOptions): Layer.Layer<Lease, GossipError, Node | LeaseStore> =>
+  Layer.effect(Lease, makeStore(options))
+
+/**
+ * {@link layerStore} with options from `Config`. By default, the option names are the keys.
+ *
+ * @category layers
+ * @since 0.1.0
+ */
+export const layerStoreConfig = (
+  options: Config.Wrap<StoreOptions> = toConfig(StoreOptions.fields)
+): Layer.Layer<Lease, GossipError | Config.ConfigError, Node | LeaseStore> =>
+  Layer.unwrap(Effect.map(Config.unwrap(options), layerStore))
 
 // -----------------------------------------------------------------------------
 // accessors
@@ -378,3 +480,37 @@ export const withLease = <A, E, R>(
   name: string,
   effect: Effect.Effect<A, E, R> | ((lease: HeldLease) => Effect.Effect<A, E, R>)
 ): Effect.Effect<A, E | GossipError, R | Lease> => Lease.use((lease) => lease.withLease(name, effect))
+
+/**
+ * Runs a job on a schedule, at the node that holds the lease `name`. Start it at every node. It runs until it is
+ * interrupted, and waits for the lease again after losing it.
+ *
+ * **Details**
+ *
+ * A schedule in a string uses UTC. For another time zone, pass a `Cron`. An invalid schedule fails with `InvalidOption`.
+ * If scheduled times pass during a failover or a long run, the job runs once for the latest of them. A run that fails
+ * is logged, and is not repeated.
+ *
+ * **Gotchas**
+ *
+ * A run repeats if its node stops, crashes or loses the lease before the end of the run is recorded.
+ *
+ * **Example** (Writing a report every night)
+ *
+ * ```ts import.meta.vitest check
+ * import { Lease } from "@effect-gossip/core"
+ * import { Effect, Layer } from "effect"
+ *
+ * const Report = Layer.effectDiscard(
+ *   Effect.forkScoped(Lease.cron("report", "0 3 * * *", Effect.log("writing the report")))
+ * )
+ * ```
+ *
+ * @category accessors
+ * @since 0.1.0
+ */
+export const cron = <A, E, R>(
+  name: string,
+  schedule: Cron.Cron | string,
+  effect: Effect.Effect<A, E, R> | ((run: CronRun) => Effect.Effect<A, E, R>)
+): Effect.Effect<never, GossipError, R | Lease> => Lease.use((lease) => lease.cron(name, schedule, effect))

@@ -37,6 +37,7 @@ import * as FaultGenerator from "./internal/simulation/faultGenerator.ts"
 import * as FaultText from "./internal/simulation/faultText.ts"
 import * as Latency from "./Latency.ts"
 import * as Operation from "./Operation.ts"
+import { OutageMode } from "./SimulatedLeaseStore.ts"
 import type * as SimulatedNetwork from "./SimulatedNetwork.ts"
 
 // -----------------------------------------------------------------------------
@@ -277,6 +278,18 @@ export const Disk = Schema.TaggedStruct("Disk", {
  */
 export const Lying = Schema.TaggedStruct("Lying", { ...lasting, node: Name })
 
+/**
+ * The lease store is not available. See {@link storeOutage}.
+ *
+ * @category schemas
+ * @since 0.1.0
+ */
+export const StoreOutage = Schema.TaggedStruct("StoreOutage", {
+  ...lasting,
+  group: Schema.optionalKey(Group),
+  mode: OutageMode
+})
+
 const faults = [
   Crash,
   Join,
@@ -292,7 +305,8 @@ const faults = [
   Nat,
   Lookups,
   Disk,
-  Lying
+  Lying,
+  StoreOutage
 ] as const
 
 /**
@@ -635,6 +649,22 @@ export const disk = (
  */
 export const lying = (node: string, options?: Lasting): Fault => ({ _tag: "Lying", node, ...span(options) })
 
+/**
+ * Makes the lease store unavailable, for all nodes or for a group. `SimulatedLeaseStore.OutageMode` describes the modes.
+ * Default: `stall`.
+ *
+ * @category constructors
+ * @since 0.1.0
+ */
+export const storeOutage = (
+  options?: Lasting & { readonly group?: Group | undefined; readonly mode?: OutageMode | undefined }
+): Fault => ({
+  _tag: "StoreOutage",
+  mode: options?.mode ?? "stall",
+  ...span(options),
+  ...defined({ group: options?.group })
+})
+
 // -----------------------------------------------------------------------------
 // random schedules
 // -----------------------------------------------------------------------------
@@ -824,6 +854,7 @@ export const nodes = (fault: Fault): ReadonlyArray<string> => {
     case "Link":
     case "Block":
       return [...fault.group, ...fault.to ?? []]
+    case "StoreOutage":
     case "Lookups":
       return fault.group ?? []
     default:

@@ -297,6 +297,7 @@ const touchedBy = (fault: Fault.Fault, all: ReadonlyArray<string>): ReadonlySet<
       return fault.to === undefined ? new Set(fault.group) : smaller(fault.group, fault.to)
     // no node is affected: members open new connections, and they do not look up host names again
     case "ResetConnections":
+    case "StoreOutage":
     case "Lookups":
       return new Set()
     default:

@@ -32,6 +32,7 @@
 import type * as Address from "@effect-gossip/core/Address"
 import type * as Gossip from "@effect-gossip/core/Gossip"
 import type { GossipError } from "@effect-gossip/core/GossipError"
+import type { LeaseStore } from "@effect-gossip/core/LeaseStore"
 import { isLive, type Member, type MembershipEvent } from "@effect-gossip/core/Membership"
 import type * as PhiDetector from "@effect-gossip/core/PhiDetector"
 import type * as Quorum from "@effect-gossip/core/Quorum"
@@ -241,7 +242,8 @@ export interface SimulatedNode {
 export type SeenEvent = MembershipEvent & { readonly at: number }
 
 /**
- * Services of every node: those of `Gossip.layer`, and a `KeyValueStore` on the node's simulated disk.
+ * Services of every node: those of `Gossip.layer`, a `KeyValueStore` on the node's simulated disk, and the shared
+ * `LeaseStore`.
  *
  * `PhiDetector`, `Quorum` exist only if the option `protocol` provides them.
  *
@@ -251,6 +253,7 @@ export type SeenEvent = MembershipEvent & { readonly at: number }
 export type Services =
   | Gossip.Services
   | KeyValueStore.KeyValueStore
+  | LeaseStore
   | PhiDetector.PhiDetector
   | Quorum.Quorum
   | Nodes.SharedLayers

@@ -257,6 +257,8 @@ export const message: Arbitrary.Arbitrary<Message.Message> = oneOf<Message.Messa
     { session: incarnation, sequence: uint32, seat: uint32 },
     { refused: some, holder: name, token: incarnation }
   ),
+  struct("LastRunRequest", { nonce: uint32, name }, { run: Arbitrary.all({ version: uint32, time: incarnation }) }),
+  struct("LastRunResponse", { nonce: uint32, name }, { run: Arbitrary.all({ version: uint32, time: incarnation }) }),
   struct("LeaseMismatch", { voters: Arbitrary.array(name, { maxLength: 15 }), duration: uint32 }),
   struct("PresenceDigest", { hash: uint32 }),
   struct("PresenceCounts", { counts: some }),

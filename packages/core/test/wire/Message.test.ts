@@ -50,6 +50,8 @@ describe("Message", () => {
         "Hello",
         "IHave",
         "IWant",
+        "LastRunRequest",
+        "LastRunResponse",
         "LeaseMismatch",
         "LeaseRequest",
         "LeaseResponse",

@@ -22,6 +22,10 @@ export interface Change {
   readonly names: ReadonlyArray<string>
 }
 
+/** Names some leases in a log line. */
+export const describeLeases = (names: ReadonlyArray<string>): string =>
+  names.length > 3 ? `${names.length} leases ${names.slice(0, 3).join(", ")} and so on` : `lease ${names.join(", ")}`
+
 export interface Acquired {
   readonly granted: ReadonlyArray<string>
   /** A node that holds one of the leases that were not granted. Undefined if no such node is known. */

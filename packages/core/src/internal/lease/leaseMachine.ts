@@ -11,7 +11,7 @@
  */
 import { fnv1a } from "../base/hash.ts"
 import type { Machine, Peer, Protocol, ProtocolContext, Sender } from "../base/protocol.ts"
-import type { Acquired, Change, Holding } from "./grantor.ts"
+import { type Acquired, type Change, describeLeases, type Holding } from "./grantor.ts"
 import {
   leaseActions,
   type LeaseRequest,
@@ -188,9 +188,7 @@ export class LeaseMachine implements Machine<Message> {
 
   #changed(_tag: Change["_tag"], names: ReadonlyArray<string>): void {
     if (names.length === 0) return
-    const leases = names.length > 3
-      ? `${names.length} leases ${names.slice(0, 3).join(", ")} and so on`
-      : `lease ${names.join(", ")}`
+    const leases = describeLeases(names)
     if (_tag === "Granted") this.#log(`this node got the ${leases}`)
     if (_tag === "Lost") this.#log(`this node lost the ${leases}: no majority of the voters has extended it in time`)
     this.#context.defer(() => this.#options.onChange({ _tag, names }))

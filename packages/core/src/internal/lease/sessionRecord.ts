@@ -7,6 +7,8 @@ import { NodeId } from "../base/fields.ts"
 /** The key of a session is this prefix and a random id. */
 export const sessionPrefix = "session-"
 
+export const SessionKey = Schema.String.check(Schema.isPattern(/^session-[a-z0-9]{1,32}$/))
+
 /** The longest duration of a lease, in milliseconds. */
 export const maxDuration = 600_000
 

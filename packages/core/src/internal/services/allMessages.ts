@@ -3,6 +3,7 @@ import * as Schema from "effect/Schema"
 import { codecOf } from "../base/codec.ts"
 import * as Frame from "../base/frame.ts"
 import * as Broadcast from "../broadcast/messages.ts"
+import * as LastRun from "../lease/lastRunMachine.ts"
 import * as Lease from "../lease/messages.ts"
 import { HandshakeMessage } from "../link/handshakeMessages.ts"
 import * as Link from "../link/messages.ts"
@@ -14,7 +15,9 @@ import * as probeCodec from "../membership/swim/probeCodec.ts"
 import * as Presence from "../presence/messages.ts"
 import * as Replication from "../replication/messages.ts"
 
-const modules = [Swim, Phi, Bus, Broadcast, Link, Lease, Identity, Replication, Presence, { Message: HandshakeMessage }]
+const modules = [Swim, Phi, Bus, Broadcast, Link, Lease, LastRun, Identity, Replication, Presence, {
+  Message: HandshakeMessage
+}]
 
 type Member = typeof modules[number]["Message"]["members"][number]
 

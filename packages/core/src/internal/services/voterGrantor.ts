@@ -18,7 +18,7 @@ export const make = Effect.fnUntraced(function*(
   const node = yield* Node
   const clock = yield* Clock.Clock
   const { machine, run } = yield* node.attach(
-    makeProtocol({ ...settings, unixTime: () => clock.currentTimeMillisUnsafe(), onChange })
+    makeProtocol({ ...settings, unixTime: () => Math.floor(clock.currentTimeMillisUnsafe()), onChange })
   )
   const held = () => machine().held(monotonicMillis(clock))
   const acquire = (names: ReadonlyArray<string>) =>

@@ -3,6 +3,7 @@ import * as Arbitrary from "effect/Arbitrary"
 import * as Schema from "effect/Schema"
 import type { Fault, Group, Kind, Schedule } from "../../Fault.ts"
 import * as Operation from "../../Operation.ts"
+import { OutageMode } from "../../SimulatedLeaseStore.ts"
 import * as OperationGenerator from "./operationGenerator.ts"
 
 /** Bounds of the generated schedules. Times are in milliseconds. */
@@ -134,7 +135,8 @@ const faults = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
       writes: probability,
       reads: Schema.optionalKey(probability)
     }),
-    Lying: Schema.TaggedStruct("Lying", lasting)
+    Lying: Schema.TaggedStruct("Lying", lasting),
+    StoreOutage: Schema.TaggedStruct("StoreOutage", { at, for: span, group: other, mode: OutageMode })
   }
   const missingLink = () =>
     Schema.Union(

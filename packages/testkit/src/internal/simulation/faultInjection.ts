@@ -261,6 +261,8 @@ export const make = Effect.fnUntraced(function*<R>(
         }
         case "ResetConnections":
           return yield* onNetwork(fault.group, fault.from, "all", network.resetConnections)
+        case "StoreOutage":
+          return yield* nodes.leaseStore.outage(fault.mode, fault.group)
         case "Lookups": {
           const group = yield* addresses(fault.group, "all")
           const { reset } = yield* orInvalid(withoutNotes(network.setLookups(group, fault.lookups)))

@@ -59,6 +59,8 @@ export const format = (fault: Fault): string => {
     }
     case "Lying":
       return `${fault.node} reports false versions of its replicas ${during(fault)}`
+    case "StoreOutage":
+      return `the lease store ${outages[fault.mode]} calls of ${names(fault.group ?? ["all nodes"])} ${during(fault)}`
     case "RollingDeploy": {
       const surge = fault.surge ? ` and a surge of ${fault.surge}` : ""
       return `rolling deploy${toVersion(fault)} with ${fault.names === "new" ? "new" : "the same"} names${surge}`
@@ -71,6 +73,8 @@ export const format = (fault: Fault): string => {
       return `full restart${toVersion(fault)}${withTime("a downtime", fault.downtime)}`
   }
 }
+
+const outages = { stall: "stalls", refuse: "refuses", mute: "does not answer", slow: "delays" }
 
 const toVersion = ({ version }: { readonly version?: number }): string =>
   version === undefined ? "" : ` to version ${version}`

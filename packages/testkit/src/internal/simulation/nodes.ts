@@ -6,6 +6,7 @@ import * as Address from "@effect-gossip/core/Address"
 import { Cipher } from "@effect-gossip/core/Cipher"
 import * as Gossip from "@effect-gossip/core/Gossip"
 import type { GossipError } from "@effect-gossip/core/GossipError"
+import { LeaseStore } from "@effect-gossip/core/LeaseStore"
 import { Membership, type MembershipEvent } from "@effect-gossip/core/Membership"
 import type { MembershipProtocol } from "@effect-gossip/core/MembershipProtocol"
 import type { PhiDetector } from "@effect-gossip/core/PhiDetector"
@@ -32,6 +33,7 @@ import * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 import * as Lying from "../../Lying.ts"
 import * as SimulatedDisk from "../../SimulatedDisk.ts"
+import * as SimulatedLeaseStore from "../../SimulatedLeaseStore.ts"
 import type { SimulatedNetwork } from "../../SimulatedNetwork.ts"
 import type { Families, Host, Options, SeenEvent, Services, SimulatedNode, StartOptions } from "../../Simulation.ts"
 import { isSameFamily } from "../network/routes.ts"
@@ -116,6 +118,7 @@ export const isUp = <R>({ process, starting }: Node<R>): boolean => process !== 
 /** Operations on the nodes of a simulation. */
 export interface Nodes<R> {
   readonly all: ReadonlyArray<Node<R>>
+  readonly leaseStore: SimulatedLeaseStore.SimulatedLeaseStore
   /** The version that added nodes get. */
   version: number
   /** Whether an operation has begun. The first node may then go away, so all wanted nodes are the default seeds. */
@@ -224,6 +227,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
     build: (layer) =>
       Effect.suspend(() => Fiber.join(forkOutside(Layer.buildWithMemoMap(layer, memoMap, simulationScope))))
   })
+  const leaseStore = yield* SimulatedLeaseStore.make({ seed: `${seed}/lease store` })
   let fibers = 0
   const fiberMetrics = {
     recordFiberStart: () => void fibers++,
@@ -408,7 +412,10 @@ export const make = Effect.fnUntraced(function*<R, E>(
       Context.add(Metric.FiberRuntimeMetrics, fiberMetrics),
       Context.add(References.MinimumLogLevel, options.minimumLogLevel ?? "None")
     )
-    const edges = Context.add(yield* Scope.provide(node.disk.open, socket), SharedLayers, sharedLayers)
+    const edges = (yield* Scope.provide(node.disk.open, socket)).pipe(
+      Context.add(SharedLayers, sharedLayers),
+      Context.add(LeaseStore, yield* Scope.provide(leaseStore.connect(name), socket))
+    )
     const fiber = yield* Effect.forkDetach(
       Layer.buildWithScope(Layer.fresh(layerOf(node)), scope).pipe(
         Effect.provideContext(Context.add(
@@ -520,6 +527,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
 
   const nodes: Nodes<R> = {
     all,
+    leaseStore,
     version: firstVersion,
     isOrchestrated: false,
     add: (name) => add(name, nodes.version),

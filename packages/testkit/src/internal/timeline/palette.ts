@@ -40,6 +40,7 @@ const faults: Readonly<Record<string, Colour>> = {
   Block: "faultCut",
   ResetConnections: "faultLink",
   Nat: "faultCut",
+  StoreOutage: "faultLink",
   Lookups: "faultLink",
   Pause: "faultPause",
   Slow: "faultPause",

@@ -1,0 +1,173 @@
+/**
+ * Gets leases from a `LeaseStore`. One fiber renews the session of the process. Another one updates the table of leases
+ * in rounds, so that concurrent calls share one write.
+ */
+import * as Clock from "effect/Clock"
+import * as Deferred from "effect/Deferred"
+import * as Effect from "effect/Effect"
+import * as Latch from "effect/Latch"
+import * as Random from "effect/Random"
+import { fail, type GossipError, LeaseStoreFailed } from "../../GossipError.ts"
+import { LeaseStore } from "../../LeaseStore.ts"
+import { monotonicMillis } from "../base/monotonicTime.ts"
+import { makeWarn } from "../base/warnings.ts"
+import { type Acquired, type Change, describeLeases, type Grantor } from "../lease/grantor.ts"
+import type { LastRuns } from "../lease/lastRun.ts"
+import { holdersOf, type LeaseTable } from "../lease/leaseTable.ts"
+import { SessionLeases } from "../lease/sessionLeases.ts"
+import { Node } from "../node/node.ts"
+import { withDeadline } from "./storeDeadline.ts"
+import * as StoreSession from "./storeSession.ts"
+import * as StoreTable from "./storeTable.ts"
+
+/** Returns the intervals and timeouts for a lease duration, in milliseconds. */
+const timesOf = (duration: number) => ({
+  renewal: duration / 5,
+  /** Adds to the failover time, because a process notices the last renewal of another one this much later. */
+  poll: duration / 10,
+  retry: duration / 20,
+  /** Leaves time for a second renewal if one hangs. */
+  timeout: duration / 3,
+  /** The age at which `holders` no longer uses a table. */
+  stale: duration / 2
+})
+
+export const make = Effect.fnUntraced(function*(
+  { duration }: { readonly duration: number },
+  onChange: (change: Change) => void
+) {
+  const node = yield* Node
+  const clock = yield* Clock.Clock
+  const warnAbout = yield* makeWarn({ node: node.id })
+  const times = timesOf(duration)
+  const store = withDeadline(yield* LeaseStore, times.timeout)
+  const now = () => monotonicMillis(clock)
+  const timing = { duration, now: () => ({ monotonic: now(), unix: clock.currentTimeMillisUnsafe() }) }
+  const leases = new SessionLeases({
+    ...timing,
+    node: node.id,
+    onChange: (change, cause) => {
+      if (cause !== undefined) warnAbout(cause, `this node lost the ${describeLeases(change.names)}: ${cause}`)
+      onChange(change)
+    }
+  })
+  const session = yield* StoreSession.make(store, leases, timing)
+  const table = yield* StoreTable.make(store, leases, now)
+  const warn = (error: GossipError) => Effect.sync(() => warnAbout("lease store", error.message))
+
+  // ---------------------------------------------------------------------------
+  // rounds
+  // ---------------------------------------------------------------------------
+
+  const hasWork = Latch.makeUnsafe()
+  const hasTriedSession = Latch.makeUnsafe()
+  const roundEnded = Latch.makeUnsafe()
+  /** The result of the round that starts next: the table, or `undefined` if the store has failed. */
+  let nextRound = Deferred.makeUnsafe<LeaseTable | undefined>()
+  let latest: { readonly table: LeaseTable; readonly at: number } | undefined
+  yield* Effect.addFinalizer(() => Deferred.succeed(nextRound, undefined))
+
+  const update = Effect.gen(function*() {
+    for (let conflicts = 1;; conflicts++) {
+      const startedAt = now()
+      const updated = yield* table.update
+      if (updated !== undefined) {
+        latest = { table: updated, at: now() }
+        return updated
+      }
+      // the first retries are immediate, so that a test with a stopped clock makes progress
+      const spread = Math.min(times.timeout, (now() - startedAt) * conflicts + Math.max(0, conflicts - 10))
+      if (spread > 0) yield* Effect.sleep(yield* Random.nextBetween(0, spread))
+    }
+  })
+
+  const runRound = Effect.gen(function*() {
+    const result = nextRound
+    nextRound = Deferred.makeUnsafe()
+    hasWork.closeUnsafe()
+    const updated = yield* Effect.catch(update, (error) => Effect.as(warn(error), undefined))
+    if (updated === undefined) leases.giveUp()
+    yield* Deferred.succeed(result, updated)
+    yield* roundEnded.release
+    if (updated === undefined) return yield* Effect.sleep(times.retry)
+    yield* Effect.timeoutOption(hasWork.await, Math.min(times.poll, Math.ceil(table.nextExpiry() - now())))
+  })
+
+  /** Starts a round, and waits for its result. */
+  const round = (timeout: number) =>
+    Effect.suspend(() => Effect.andThen(hasWork.open, Deferred.await(nextRound))).pipe(
+      Effect.timeoutOrElse({ duration: timeout, orElse: () => Effect.undefined })
+    )
+
+  /** Waits until a new round has succeeded. */
+  const freshTable: Effect.Effect<LeaseTable> = Effect.flatMap(
+    round(duration),
+    (table) => table === undefined ? Effect.delay(freshTable, times.retry) : Effect.succeed(table)
+  )
+
+  const renew = Effect.gen(function*() {
+    const startedAt = now()
+    const isRenewed = yield* Effect.catch(session.renew, (error) => Effect.as(warn(error), false))
+    yield* hasTriedSession.open
+    yield* Effect.sleep(Math.max(1, startedAt + (isRenewed ? times.renewal : times.retry) - now()))
+  })
+
+  /** Reports the end of leases on time, even while the store hangs. */
+  const expire = Effect.suspend(() => {
+    leases.expire()
+    const next = leases.held().reduce((next, { expiresAt }) => Math.min(next, expiresAt), now() + times.timeout)
+    return Effect.sleep(Math.max(1, Math.ceil(next - now())))
+  })
+
+  // a node that has given up lets its session expire
+  const loops = [Effect.forever(renew), hasTriedSession.whenOpen(Effect.forever(runRound)), Effect.forever(expire)]
+  yield* Effect.raceAllFirst([...loops, node.failure]).pipe(
+    Effect.tapDefect((defect) => Effect.logError("the lease service has stopped because of a defect", defect)),
+    Effect.ignore,
+    Effect.forkScoped
+  )
+
+  // ---------------------------------------------------------------------------
+  // operations
+  // ---------------------------------------------------------------------------
+
+  const isHeld = (name: string) => leases.holding(name) !== undefined
+  const acquired = (names: ReadonlyArray<string>): Acquired => {
+    const refused = names.find((name) => !isHeld(name))
+    const holder = latest?.table.holders.find(({ names }) => refused !== undefined && names.includes(refused))
+    return { granted: names.filter(isHeld), holder: holder?.node }
+  }
+
+  const grantor: Grantor = {
+    holding: (name) => leases.holding(name),
+    held: () => leases.held(),
+    acquire: Effect.fnUntraced(function*(names) {
+      const missing = names.filter((name) => !isHeld(name))
+      leases.ask(missing)
+      if (missing.length > 0) yield* round(duration)
+      return acquired(names)
+    }),
+    acquireInTurn: Effect.fnUntraced(function*(name) {
+      if (leases.wait(name)) yield* round(duration)
+      return acquired([name])
+    }),
+    awaitTurn: (name) => Effect.suspend(() => isHeld(name) ? Effect.void : roundEnded.await),
+    refresh: (names) => Effect.sync(() => leases.refresh(names)),
+    release: (names) => Effect.suspend(() => leases.release(names) ? Effect.asVoid(round(times.timeout)) : Effect.void),
+    holders: Effect.fnUntraced(function*(prefix) {
+      if (latest === undefined) yield* round(times.timeout)
+      if (latest !== undefined && now() - latest.at < times.stale) return holdersOf(latest.table, prefix)
+      return yield* fail(new LeaseStoreFailed({ operation: "list", cause: "the store has not answered recently" }))
+    })
+  }
+  const lastRuns: LastRuns = {
+    record: (name, run) => leases.record(name, run),
+    exchange: (name) => Effect.map(freshTable, ({ runs }) => new Map(runs).get(name)),
+    preserve: () => Effect.never
+  }
+  /** The random id of the store. Waits until the store has answered once. */
+  const storeId = Effect.suspend(() => latest === undefined ? freshTable : Effect.succeed(latest.table)).pipe(
+    Effect.map(({ id }) => id)
+  )
+  return { ...grantor, lastRuns, storeId }
+})

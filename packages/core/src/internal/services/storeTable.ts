@@ -1,0 +1,87 @@
+/** Reads and writes the table of leases in a lease store, and ends the sessions of failed processes. */
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import { fail, LeaseStoreFailed } from "../../GossipError.ts"
+import { type Entry, type LeaseStore, maxValueSize } from "../../LeaseStore.ts"
+import { toUtf8 } from "../base/bytes.ts"
+import * as Table from "../lease/leaseTable.ts"
+import type { SessionLeases } from "../lease/sessionLeases.ts"
+import { sessionPrefix } from "../lease/sessionRecord.ts"
+import { SessionWatch } from "../lease/sessionWatch.ts"
+import { Node } from "../node/node.ts"
+import { randomId } from "./storeSession.ts"
+
+/** The size in bytes above which the table takes no new entries. The rest is for numbers that get more digits. */
+const maxTableSize = maxValueSize - 10_000
+
+/** Maximum number of sessions that a process ends at the same time. */
+const concurrency = 8
+
+export const make = Effect.fnUntraced(
+  function*(store: LeaseStore["Service"], leases: SessionLeases, now: () => number) {
+    const node = yield* Node
+    const watch = new SessionWatch()
+    /** The table that this process has last read or written. */
+    let known = { value: "", table: Table.emptyTable(yield* randomId) }
+
+    const decode = Effect.fnUntraced(function*(entry: Entry | undefined) {
+      // a deleted table gets its id and its token back
+      if (entry === undefined) return { ...known.table, holders: [], waiters: [] }
+      if (entry.value === known.value) return known.table
+      const result = Table.decodeTable(entry.value)
+      if (result._tag === "Failure") {
+        const cause = `the record "${entry.key}" is malformed. Stop all nodes, and delete it. ${result.failure.message}`
+        return yield* fail(new LeaseStoreFailed({ operation: "list", cause }))
+      }
+      known = { value: entry.value, table: result.success }
+      return known.table
+    })
+
+    /** Deletes expired sessions. Returns the sessions that have ended for good. */
+    const endSessions = Effect.fnUntraced(function*(entries: ReadonlyArray<Entry>, table: Table.LeaseTable) {
+      watch.observe(entries.filter(({ key }) => key.startsWith(sessionPrefix)), now())
+      const expired = watch.expired(now())
+      yield* Effect.forEach(expired, ({ key, version }) => store.delete(key, version), { concurrency })
+      const live = new Set(entries.map(({ key }) => key))
+      for (const { key } of expired) live.delete(key)
+      // A renewal can win against the deletion. A list is no snapshot, so it can also lack a new session.
+      const doubtful = [...Table.sessionsOf(table)].filter((key) => !live.has(key))
+      return new Set(
+        yield* Effect.filter(doubtful, (key) => Effect.map(store.read(key), Option.isNone), { concurrency })
+      )
+    })
+
+    const planWithinLimit = (table: Table.LeaseTable) => {
+      const plan = leases.plan(table, true)
+      if (plan === undefined || Table.isSameTable(plan.table, table)) return plan
+      if (toUtf8(Table.encodeTable(plan.table)).length <= maxTableSize) return plan
+      node.warn(
+        "lease table",
+        `leases are refused, because they need over ${maxTableSize} bytes. Use fewer or shorter names`
+      )
+      return leases.plan(table, false)
+    }
+
+    /** Writes all local changes at once. Returns the table, or `undefined` if another process has written first. */
+    const update = Effect.gen(function*() {
+      const entries = yield* store.list
+      const entry = entries.find(({ key }) => key === Table.tableKey)
+      const stored = yield* decode(entry)
+      const plan = planWithinLimit(Table.withoutSessions(stored, yield* endSessions(entries, stored)))
+      if (plan === undefined) {
+        return yield* fail(
+          new LeaseStoreFailed({ operation: "compareAndSet", cause: "the session was not renewed in time" })
+        )
+      }
+      if (entry === undefined || !Table.isSameTable(plan.table, stored)) {
+        const value = Table.encodeTable(plan.table)
+        if (Option.isNone(yield* store.compareAndSet(Table.tableKey, entry?.version, value))) return undefined
+        known = { value, table: plan.table }
+      }
+      leases.confirm(plan)
+      return plan.table
+    })
+
+    return { update, nextExpiry: () => watch.nextExpiry(now()) }
+  }
+)

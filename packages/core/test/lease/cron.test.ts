@@ -1,0 +1,117 @@
+import * as Lease from "@effect-gossip/core/Lease"
+import * as Fault from "@effect-gossip/testkit/Fault"
+import * as Simulation from "@effect-gossip/testkit/Simulation"
+import { assert, describe, it } from "@effect/vitest"
+import * as DateTime from "effect/DateTime"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+
+type Sim = Simulation.Simulation<Lease.Lease>
+type Leases = Layer.Layer<Lease.Lease, unknown, Simulation.Services>
+
+const voters = ["n0", "n1", "n2"]
+
+/** Schedules a job for every 20 s. Returns the scheduled times of its runs, in seconds since midnight. */
+const runsOf = (
+  leases: Leases,
+  program: (sim: Sim, lastRunner: () => string) => Effect.fn.Return<void, unknown>,
+  work: Effect.Effect<void, string> = Effect.void
+) => {
+  const times: Array<number> = []
+  let runner = ""
+  const layer = ({ name }: Simulation.SimulatedNode) => {
+    const job = Lease.cron("report", "*/20 * * * * *", ({ scheduledAt }) => {
+      runner = name
+      times.push(DateTime.toEpochMillis(scheduledAt) / 1000 % 86_400)
+      return work
+    })
+    return Layer.provideMerge(Layer.effectDiscard(Effect.forkScoped(job)), leases)
+  }
+  Simulation.runUnsafe(
+    { nodes: 3, gossip: { seeds: voters }, layer },
+    (sim) => Effect.gen(() => program(sim, () => runner))
+  )
+  return times
+}
+
+describe.each<[string, Leases]>([["voters", Lease.layer({ voters })], ["a store", Lease.layerStore()]])(
+  "Lease.cron with %s",
+  (_, leases) => {
+    it.each([["makes up a run after a crash just before it", 39_000], ["does not repeat a run after a crash", 40_500]])(
+      "%s",
+      (_, at) => {
+        const runs = runsOf(leases, function*(sim, lastRunner) {
+          yield* sim.advance(at)
+          yield* sim.crash(lastRunner())
+          yield* sim.advance("25 seconds")
+        })
+        assert.deepStrictEqual(runs, [20, 40, 60])
+      }
+    )
+
+    it("repeats a run that a crash has cut short", () => {
+      const runs = runsOf(leases, function*(sim, lastRunner) {
+        yield* sim.advance("21 seconds")
+        yield* sim.crash(lastRunner())
+        yield* sim.advance("20 seconds")
+      }, Effect.sleep("2 seconds"))
+      assert.deepStrictEqual(runs, [20, 20, 40])
+    })
+
+    it("starts no run at a holder that wakes from a long pause", () => {
+      const runs = runsOf(leases, function*(sim, lastRunner) {
+        yield* sim.advance(39_990)
+        yield* sim.inject(Fault.pause(lastRunner(), { for: "10 seconds" }))
+        yield* sim.advance("15 seconds")
+      })
+      assert.deepStrictEqual(runs, [20, 40])
+    })
+
+    it("continues after a run has failed", () => {
+      const runs = runsOf(leases, function*(sim) {
+        yield* sim.advance("45 seconds")
+      }, Effect.fail("no paper"))
+      assert.deepStrictEqual(runs, [20, 40])
+    })
+
+    it("runs once for each time while the nodes restart one by one", () => {
+      const runs = runsOf(leases, function*(sim) {
+        yield* sim.advance("22 seconds")
+        for (const name of [...voters, ...voters]) {
+          yield* Effect.all([sim.stop(name), sim.start(name), sim.advance(7000)])
+        }
+      })
+      assert.deepStrictEqual(runs, [20, 40, 60])
+    })
+
+    it("continues after the clocks were an hour ahead", () => {
+      const runs = runsOf(leases, function*(sim) {
+        yield* sim.inject(voters.map((name) => Fault.clockJump(name, "1 hour", { at: "21 seconds" })))
+        yield* sim.inject(voters.map((name) => Fault.clockJump(name, "-1 hour", { at: "38 seconds" })))
+        yield* sim.advance("65 seconds")
+      })
+      assert.includeMembers(runs, [3620, 60])
+    })
+  }
+)
+
+describe("Lease.cron", () => {
+  it("makes up only the latest run after a downtime, at a node with a new name", () => {
+    const runs = runsOf(Lease.layerStore(), function*(sim) {
+      yield* sim.advance("25 seconds")
+      yield* Effect.forEach(voters, sim.stop)
+      yield* sim.advance("56 seconds")
+      yield* sim.start("n0", { id: "new" })
+      yield* sim.advance("20 seconds")
+    })
+    assert.deepStrictEqual(runs, [20, 80, 100])
+  })
+
+  it.each(["every day", "0 0 30 2 *"])("fails for the schedule %s", (schedule) => {
+    const { reason } = Simulation.runUnsafe(
+      { nodes: 1, layer: Lease.layerStore() },
+      (sim) => sim.on("n0", Effect.flip(Lease.cron("report", schedule, Effect.void)))
+    )
+    assert.strictEqual(reason._tag, "InvalidOption")
+  })
+})

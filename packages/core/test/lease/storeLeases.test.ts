@@ -1,0 +1,254 @@
+import * as Lease from "@effect-gossip/core/Lease"
+import * as LeaseStore from "@effect-gossip/core/LeaseStore"
+import * as Fault from "@effect-gossip/testkit/Fault"
+import * as Invariant from "@effect-gossip/testkit/Invariant"
+import { OutageMode } from "@effect-gossip/testkit/SimulatedLeaseStore"
+import * as Simulation from "@effect-gossip/testkit/Simulation"
+import { assert, describe, it } from "@effect/vitest"
+import * as Clock from "effect/Clock"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Logger from "effect/Logger"
+import * as Option from "effect/Option"
+
+type Sim = Simulation.Simulation<Lease.Lease>
+type Store = LeaseStore.LeaseStore["Service"]
+type Options = Partial<Simulation.Options<Lease.Lease, unknown>>
+
+const simulate = (program: (sim: Sim) => Effect.fn.Return<void, unknown>, options?: Options) =>
+  Simulation.runUnsafe(
+    { nodes: 3, layer: Lease.layerStore(), invariants: [Invariant.leases], ...options },
+    (sim) => Effect.andThen(sim.advance("3 seconds"), Effect.gen(() => program(sim)))
+  )
+
+/** Replaces operations of the store. */
+const withStore = (change: (store: Store) => Partial<Store>): Options => ({
+  layer: Layer.provide(
+    Lease.layerStore(),
+    Layer.effect(LeaseStore.LeaseStore, LeaseStore.LeaseStore.useSync((store) => ({ ...store, ...change(store) })))
+  )
+})
+
+const withLog = (lines: Array<string>): Options => ({
+  minimumLogLevel: "Warn",
+  layer: Layer.provide(Lease.layerStore(), Logger.layer([Logger.make(({ message }) => lines.push(String(message)))]))
+})
+
+const token = Lease.withLease("job", ({ token }) => Effect.succeed(token))
+const hold = (sim: Sim, node: string) =>
+  Effect.tap(sim.on(node, Effect.forkScoped(Effect.flip(Lease.withLease("job", Effect.never)))), sim.advance(500))
+const timeToGet = Effect.fnUntraced(function*(sim: Sim, node: string) {
+  const start = sim.now()
+  return (yield* sim.on(node, Effect.timeout(Lease.withLease("job", Effect.sync(sim.now)), "1 minute"))) - start
+})
+const acquire = (names: ReadonlyArray<string>) => Lease.Lease.use((lease) => lease.acquire(names))
+const holders = (prefix?: string) => Lease.Lease.use((lease) => lease.holders(prefix))
+const records = LeaseStore.LeaseStore.use(({ list }) => list)
+const shards = Array.from({ length: 300 }, (_, index) => `shard:${index}`)
+
+describe("leases in a store", () => {
+  it.each([0, 130, 260, 390, 520])(
+    "fails over within 3.7 s if two of three nodes crash after %d ms",
+    (delay) =>
+      simulate(function*(sim) {
+        yield* hold(sim, "n0")
+        yield* hold(sim, "n1")
+        yield* sim.advance(delay)
+        yield* Effect.forEach(["n0", "n1"], sim.crash)
+        assert.isBelow(yield* timeToGet(sim, "n2"), 3700)
+      }, { seed: delay })
+  )
+
+  it("hands a lease over at once in a deploy with new names, down to one process", () =>
+    simulate(function*(sim) {
+      yield* sim.join("m0")
+      yield* sim.advance("3 seconds")
+      for (const name of ["n0", "n1", "n2"]) {
+        yield* hold(sim, name)
+        yield* sim.stop(name)
+        assert.isBelow(yield* timeToGet(sim, "m0"), 50)
+      }
+      assert.deepStrictEqual((yield* sim.on("m0", LeaseStore.sessions)).map(({ node }) => node), ["m0"])
+    }))
+
+  it("keeps a lease through a pause or an outage of 1.5 s", () =>
+    simulate(function*(sim) {
+      const job = yield* hold(sim, "n0")
+      const outages = OutageMode.literals.map((mode) => Fault.storeOutage({ mode, for: 1500 }))
+      for (const fault of [Fault.pause("n0", { for: 1500 }), ...outages]) {
+        for (const rest of [3100, 3300, 3500]) yield* Effect.andThen(sim.inject(fault), sim.advance(rest))
+      }
+      assert.isUndefined(job.pollUnsafe())
+    }))
+
+  it.each(["stall", "refuse", "mute"] as const)(
+    "ends leases in an outage of 5 s (%s), and recovers within 1.5 s",
+    (mode) =>
+      simulate(function*(sim) {
+        const job = yield* hold(sim, "n0")
+        yield* sim.inject(Fault.storeOutage({ mode, for: 5000 }))
+        yield* sim.advance(5000)
+        assert.isDefined(job.pollUnsafe())
+        assert.isBelow(yield* timeToGet(sim, "n1"), 1500)
+      })
+  )
+
+  it("waits for the duration of the holder, not for its own", () =>
+    simulate(function*(sim) {
+      yield* hold(sim, "n0")
+      yield* sim.inject(Fault.storeOutage({ group: ["n0"] }))
+      assert.isAbove(yield* timeToGet(sim, "n1"), 8000)
+    }, { layer: ({ name }) => Lease.layerStore({ duration: name === "n0" ? "10 seconds" : "1 second" }) }))
+
+  it("gives waiters a lease in turn", () =>
+    simulate(function*(sim) {
+      const turns: Array<string> = []
+      for (const name of sim.running()) {
+        const batch = Effect.delay(Effect.sync(() => turns.push(name)), 200)
+        yield* sim.on(name, Effect.forkScoped(Effect.forever(Lease.withLease("outbox", batch))))
+      }
+      yield* sim.advance("15 seconds")
+      assert.sameMembers(turns.slice(0, 3), ["n0", "n1", "n2"])
+      assert.deepStrictEqual(turns.slice(3, 30), turns.slice(0, 27))
+    }))
+
+  it("skips a waiter that has given up", () =>
+    simulate(function*(sim) {
+      yield* hold(sim, "n0")
+      yield* sim.on("n1", Effect.timeoutOption(token, 500))
+      yield* sim.stop("n0")
+      assert.isBelow(yield* timeToGet(sim, "n2"), 50)
+    }))
+
+  it("starts tokens at the Unix time, and raises them whatever the clocks show", () =>
+    simulate(function*(sim) {
+      const now = yield* sim.on("n0", Clock.currentTimeMillis)
+      const first = yield* sim.on("n0", token)
+      assert.isAtLeast(first, now)
+      yield* sim.crash("n0")
+      yield* sim.inject(Fault.clockJump("n1", "-1 hour"))
+      assert.isAbove(yield* sim.on("n1", token), first)
+    }))
+
+  it("names the clock if its step ends a lease", () => {
+    const lines: Array<string> = []
+    simulate(function*(sim) {
+      yield* hold(sim, "n0")
+      yield* sim.inject(Fault.clockJump("n0", "1 minute"))
+      yield* sim.advance(1000)
+    }, withLog(lines))
+    assert.include(lines.join(), "lost the lease job: the wall clock has jumped")
+  })
+
+  it("takes and releases 300 leases with at most three writes", () => {
+    let writes = 0
+    const counting = withStore((store) => ({
+      compareAndSet: (key, version, value) => {
+        if (key === "leases") writes++
+        return store.compareAndSet(key, version, value)
+      }
+    }))
+    simulate(function*(sim) {
+      writes = 0
+      assert.lengthOf(yield* sim.on("n0", acquire(shards)), 300)
+      yield* sim.advance(2000)
+      assert.isEmpty(yield* sim.on("n1", acquire(shards)))
+      const release = (name: string) => Lease.Lease.use((lease) => lease.release([name]))
+      yield* sim.on("n0", Effect.forEach(shards, release, { concurrency: "unbounded" }))
+      assert.isAtMost(writes, 3)
+      assert.lengthOf(yield* sim.on("n1", acquire(shards)), 300)
+    }, counting)
+  })
+
+  it("serves 30 nodes that ask at the same moment", () =>
+    simulate(function*(sim) {
+      for (const name of sim.running()) yield* sim.on(name, Effect.forkScoped(acquire([name])))
+      yield* sim.advance(1000)
+      assert.strictEqual((yield* sim.on("n0", holders())).size, 30)
+    }, { nodes: 30 }))
+
+  it("ends a lease that is not refreshed", () =>
+    simulate(function*(sim) {
+      yield* sim.on("n0", acquire(["job"]))
+      assert.approximately(yield* timeToGet(sim, "n1"), 3300, 350)
+    }))
+
+  it("lists holders, and fails if the list is old", () =>
+    simulate(function*(sim) {
+      yield* sim.on("n0", acquire(["a:1", "b:1"]))
+      yield* sim.advance(400)
+      assert.deepStrictEqual([...yield* sim.on("n1", holders("a:"))], [["a:1", "n0"]])
+      yield* sim.inject(Fault.storeOutage())
+      yield* sim.advance(2000)
+      assert.strictEqual((yield* sim.on("n1", Effect.flip(holders()))).reason._tag, "LeaseStoreFailed")
+    }))
+
+  it("leaves nothing of crashed processes in the store", () =>
+    simulate(function*(sim) {
+      for (const name of ["m0", "m1", "m2", "m3", "m4"]) {
+        yield* Effect.all([sim.join(name), hold(sim, name), sim.advance(1000), sim.crash(name)])
+      }
+      yield* sim.advance(4000)
+      const all = yield* sim.on("n0", records)
+      assert.lengthOf(all, 4)
+      assert.notInclude(all.find(({ key }) => key === "leases")!.value, "session")
+    }))
+
+  it("frees a lease that a write without an answer has taken", () => {
+    const losing = withStore((store) => ({
+      compareAndSet: (key, version, value) =>
+        Effect.tap(store.compareAndSet(key, version, value), value.includes("unlucky") ? Effect.never : Effect.void)
+    }))
+    simulate(function*(sim) {
+      assert.isEmpty(yield* sim.on("n0", acquire(["job", "unlucky"])))
+      assert.isBelow(yield* timeToGet(sim, "n1"), 2000)
+    }, losing)
+  })
+
+  it.each(
+    [
+      ["hangs and ignores interruption", Effect.uninterruptible(Effect.never)],
+      ["has a defect", Effect.die("bug")]
+    ] as const
+  )(
+    "keeps a lease if a renewal %s",
+    (_, broken) => {
+      let calls = 0
+      const flaky = withStore((store) => ({
+        compareAndSet: (...write) => ++calls === 12 ? broken : store.compareAndSet(...write)
+      }))
+      simulate(function*(sim) {
+        const job = yield* hold(sim, "n0")
+        yield* sim.advance("10 seconds")
+        assert.isUndefined(job.pollUnsafe())
+      }, { ...flaky, nodes: 1 })
+    }
+  )
+
+  it("does not end a session that is only missing from a list", () =>
+    simulate(function*(sim) {
+      const job = yield* hold(sim, "n0")
+      assert.isEmpty(yield* sim.on("n1", acquire(["job"])))
+      assert.isUndefined(job.pollUnsafe())
+    }, withStore(({ list }) => ({ list: Effect.map(list, (all) => all.filter(({ key }) => key === "leases")) }))))
+
+  it("grants nothing from a malformed table, and says so", () => {
+    const lines: Array<string> = []
+    const damage = Effect.gen(function*() {
+      const store = yield* LeaseStore.LeaseStore
+      yield* store.compareAndSet("leases", Option.getOrThrow(yield* store.read("leases")).version, `{"token":-1}`)
+    })
+    simulate(function*(sim) {
+      yield* sim.on("n0", damage)
+      assert.isEmpty(yield* sim.on("n0", acquire(["job"])))
+    }, withLog(lines))
+    assert.include(lines.join(), `the record "leases" is malformed`)
+  })
+
+  it("refuses leases that do not fit into the table", () =>
+    simulate(function*(sim) {
+      const names = Array.from({ length: 1600 }, (_, index) => String(index).padEnd(128, "x"))
+      assert.isEmpty(yield* sim.on("n0", acquire(names)))
+      assert.lengthOf(yield* sim.on("n0", acquire(shards)), 300)
+    }))
+})
