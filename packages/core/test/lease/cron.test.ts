@@ -107,6 +107,18 @@ describe("Lease.cron", () => {
     assert.deepStrictEqual(runs, [20, 80, 100])
   })
 
+  it("repeats an unfinished run although the other voters have restarted during it", () => {
+    const runs = runsOf(Lease.layer({ voters, duration: "1 second" }), function*(sim, lastRunner) {
+      yield* sim.advance("21 seconds")
+      const holder = lastRunner()
+      const others = voters.filter((name) => name !== holder)
+      for (const name of others) yield* Effect.all([sim.stop(name), sim.start(name), sim.advance(5000)])
+      yield* sim.crash(holder)
+      yield* sim.advance("12 seconds")
+    }, Effect.sleep("15 seconds"))
+    assert.deepStrictEqual(runs, [20, 20])
+  })
+
   it.each(["every day", "0 0 30 2 *"])("fails for the schedule %s", (schedule) => {
     const { reason } = Simulation.runUnsafe(
       { nodes: 1, layer: Lease.layerStore() },

@@ -245,6 +245,18 @@ describe("leases in a store", () => {
     assert.include(lines.join(), `the record "leases" is malformed`)
   })
 
+  it("ends a lease at once if the store is emptied, and continues with a higher token", () =>
+    simulate(function*(sim) {
+      const first = yield* sim.on("n0", token)
+      const job = yield* hold(sim, "n0")
+      for (const { key, version } of yield* sim.on("n0", records)) {
+        yield* sim.on("n0", LeaseStore.LeaseStore.use((store) => store.delete(key, version)))
+      }
+      yield* sim.advance(700)
+      assert.isDefined(job.pollUnsafe())
+      assert.isAbove(yield* sim.on("n1", token), first)
+    }))
+
   it("refuses leases that do not fit into the table", () =>
     simulate(function*(sim) {
       const names = Array.from({ length: 1600 }, (_, index) => String(index).padEnd(128, "x"))

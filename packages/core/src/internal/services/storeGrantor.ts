@@ -39,6 +39,7 @@ export const make = Effect.fnUntraced(function*(
   const node = yield* Node
   const clock = yield* Clock.Clock
   const warnAbout = yield* makeWarn({ node: node.id })
+  const inform = yield* makeWarn({ node: node.id }, Effect.logInfo)
   const times = timesOf(duration)
   const store = withDeadline(yield* LeaseStore, times.timeout)
   const now = () => monotonicMillis(clock)
@@ -47,7 +48,9 @@ export const make = Effect.fnUntraced(function*(
     ...timing,
     node: node.id,
     onChange: (change, cause) => {
-      if (cause !== undefined) warnAbout(cause, `this node lost the ${describeLeases(change.names)}: ${cause}`)
+      const described = describeLeases(change.names)
+      if (change._tag === "Granted") inform(described, `this node got the ${described}`)
+      if (cause !== undefined) warnAbout(cause, `this node lost the ${described}: ${cause}`)
       onChange(change)
     }
   })
