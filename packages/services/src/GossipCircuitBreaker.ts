@@ -1,91 +1,99 @@
 /**
- * Effect's `CircuitBreakerStore` for a cluster: when a circuit opens at one node, it opens at all nodes a few
- * milliseconds later. Each node counts only its own failures. When the open period ends, each node lets one trial call
- * through. A failed trial call opens the circuit everywhere again. If a node's clock is ahead, that node retries too
- * early on circuits that other nodes have opened.
+ * Effect's `CircuitBreakerStore` for a cluster. Each node counts its own failures, and opens its own circuit. While a
+ * majority of the nodes have opened a circuit, it is open at all nodes. So a node with a bad network stops only its own
+ * calls.
  *
- * **Gotchas**
+ * **Details**
  *
- * A single node that cannot reach the dependency opens the circuit for all nodes.
+ * Only a node's own failures count as its vote. The vote ends with its open period, or with its process. When too few
+ * votes remain, each other node lets one trial call through. No call waits for the cluster.
  *
  * @since 0.1.0
  */
 import type * as Gossip from "@effect-gossip/core/Gossip"
 import type { GossipError } from "@effect-gossip/core/GossipError"
-import * as ReplicaStore from "@effect-gossip/core/ReplicaStore"
-import * as ReplicatedMap from "@effect-gossip/core/ReplicatedMap"
-import * as Clock from "effect/Clock"
+import * as OptionSchema from "@effect-gossip/core/OptionSchema"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import * as Option from "effect/Option"
 import * as CircuitBreaker from "effect/persistence/CircuitBreaker"
 import * as Schema from "effect/Schema"
-import * as Stream from "effect/Stream"
-import { timeToLiveOf } from "./internal/timeToLive.ts"
+import * as CircuitVotes from "./internal/circuitVotes.ts"
 
-/** The open circuits. An entry expires when the circuit's open period ends. */
-class Openings extends ReplicatedMap.Service<Openings>()("@effect-gossip/services/CircuitBreaker", {
-  // a call must not wait for the cluster
-  waitForSync: false,
-  key: Schema.String,
-  value: Schema.Struct({ openedAt: Schema.Finite, openFor: Schema.Duration, consecutiveOpenings: Schema.Int })
-}) {}
-
-const make = Effect.gen(function*() {
-  const local = yield* CircuitBreaker.CircuitBreakerStore
-  const openings = yield* Openings
-
-  /** Returns the state of a circuit if any node has opened it, and otherwise `undefined`. */
-  const opening = Effect.fnUntraced(function*(key: string) {
-    const found = Option.flatten(yield* Effect.option(openings.get(key)))
-    if (Option.isNone(found)) return undefined
-    const { consecutiveOpenings, openedAt, openFor } = found.value
-    const left = Duration.toMillis(openFor) - Math.max(0, (yield* Clock.currentTimeMillis) - openedAt)
-    return left > 0 ? { _tag: "Open", key, retryAfter: Duration.millis(left), consecutiveOpenings } as const : undefined
-  })
-
+/**
+ * The options of the store.
+ *
+ * @category options
+ * @since 0.1.0
+ */
+export const Options = Schema.Struct({
   /**
-   * Opens the local circuit if any node has opened it. This node then ignores the outcomes of calls in progress, and
-   * makes a trial call when the open period ends.
+   * Number of nodes that must open a circuit before this node follows, 2 to 10,000. Default: a majority of the live
+   * nodes that have this store, and at least 2. Choose more nodes than one bad host or zone can contain.
    */
-  const follow = Effect.fnUntraced(function*(key: string) {
-    const open = yield* opening(key)
-    if (open === undefined) return
-    const { generation } = yield* local.admit(key)
-    const tripPolicy = CircuitBreaker.consecutive(1)
-    yield* local.record({ key, generation, outcome: "Failure", tripPolicy, openFor: open.retryAfter })
-  }, Effect.scoped)
+  quorum: Schema.optional(OptionSchema.requiredInteger({ minimum: 2, maximum: 10_000 }))
+})
 
-  yield* openings.changes({ withPresent: true }).pipe(
-    // `follow` fails if the local circuit already refuses calls
-    Stream.runForEach((change) => change._tag === "Set" ? Effect.ignore(follow(change.key)) : Effect.void),
-    Effect.ignore,
-    Effect.forkScoped
+/**
+ * @category options
+ * @since 0.1.0
+ */
+export type Options = typeof Options.Encoded
+
+const make = Effect.fnUntraced(function*(options: Options) {
+  const { quorum } = yield* OptionSchema.decode(Options, options)
+  const local = yield* CircuitBreaker.CircuitBreakerStore
+
+  /** Makes this node ignore the outcomes of its running calls, and continue with a trial call after the votes. */
+  const follow = Effect.fnUntraced(
+    function*(key: string) {
+      if ((yield* local.state(key))._tag !== "Closed") return
+      const { generation } = yield* local.admit(key)
+      const tripPolicy = CircuitBreaker.consecutive(1)
+      yield* local.record({ key, generation, outcome: "Failure", tripPolicy, openFor: Duration.zero })
+    },
+    Effect.scoped,
+    Effect.ignore()
   )
+  const votes = yield* CircuitVotes.make(quorum, follow)
+
+  const state = (key: string) =>
+    Effect.map(local.state(key), (own): CircuitBreaker.State => {
+      const shared = Duration.millis(votes.openFor(key))
+      if (Duration.isZero(shared)) return own
+      const retryAfter = own._tag === "Open" ? Duration.max(own.retryAfter, shared) : shared
+      return { _tag: "Open", key, retryAfter, consecutiveOpenings: own._tag === "Closed" ? 1 : own.consecutiveOpenings }
+    })
 
   return CircuitBreaker.CircuitBreakerStore.of({
-    admit: Effect.fnUntraced(function*(key) {
-      const open = yield* opening(key)
-      if (open === undefined) return yield* local.admit(key)
-      const reason = new CircuitBreaker.CircuitOpen({ key, retryAfter: open.retryAfter })
-      return yield* new CircuitBreaker.CircuitBreakerError({ reason })
-    }),
-    record: Effect.fnUntraced(function*(options) {
-      const openedAt = yield* Clock.currentTimeMillis
-      const transition = yield* local.record(options)
-      if (transition?.to !== "Open") return transition
-      const { consecutiveOpenings, key, retryAfter: openFor } = transition
-      yield* openings.set(key, { openedAt, openFor, consecutiveOpenings }, { timeToLive: timeToLiveOf(openFor) }).pipe(
-        Effect.catch(({ message }) => Effect.logWarning(`the circuit ${key} opens only at this node: ${message}`))
+    state,
+    admit: (key) =>
+      Effect.flatMap(state(key), (current) => {
+        if (current._tag !== "Open" || Duration.isZero(current.retryAfter)) return local.admit(key)
+        const reason = new CircuitBreaker.CircuitOpen({ key, retryAfter: current.retryAfter })
+        return Effect.fail(new CircuitBreaker.CircuitBreakerError({ reason }))
+      }),
+    record: (options) =>
+      Effect.tap(
+        local.record(options),
+        (transition) => transition?.to === "Open" ? votes.cast(options.key, transition.retryAfter) : Effect.void
       )
-      return transition
-    }),
-    state: Effect.fnUntraced(function*(key) {
-      return (yield* opening(key)) ?? (yield* local.state(key))
-    })
   })
 })
+
+/**
+ * Like {@link layerStore}, with options. Fails with `InvalidOption`.
+ *
+ * @category layers
+ * @since 0.1.0
+ */
+export const layerStoreWith = (
+  options: Options
+): Layer.Layer<CircuitBreaker.CircuitBreakerStore, GossipError, Gossip.Services> =>
+  Layer.provide(
+    Layer.effect(CircuitBreaker.CircuitBreakerStore, make(options)),
+    [CircuitBreaker.layerStoreMemory(), CircuitVotes.layer]
+  )
 
 /**
  * Use this layer in place of `CircuitBreaker.layerStoreMemory` or `CircuitBreaker.layerStoreRedis`.
@@ -93,7 +101,6 @@ const make = Effect.gen(function*() {
  * @category layers
  * @since 0.1.0
  */
-export const layerStore: Layer.Layer<CircuitBreaker.CircuitBreakerStore, GossipError, Gossip.Services> = Layer.provide(
-  Layer.effect(CircuitBreaker.CircuitBreakerStore, make),
-  [CircuitBreaker.layerStoreMemory(), Layer.provide(Openings.layer, ReplicaStore.layerMemory)]
+export const layerStore: Layer.Layer<CircuitBreaker.CircuitBreakerStore, GossipError, Gossip.Services> = layerStoreWith(
+  {}
 )

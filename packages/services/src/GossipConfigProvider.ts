@@ -1,7 +1,7 @@
 /**
- * Live configuration: a setting that one node writes overrides `Config` at all nodes a few milliseconds later. A new
- * node uses its environment variables until it has received the settings. Of two concurrent writes, the later one wins.
- * Each member can read and change all settings, so keep secrets elsewhere.
+ * Live configuration: a setting that one node writes overrides `Config` at all nodes a few milliseconds later. The
+ * application lists the names that the cluster may set. At a new node, a read of such a name waits for the first sync.
+ * Of two concurrent writes, the later one wins. Each member can read all settings, so keep secrets elsewhere.
  *
  * **Gotchas**
  *
@@ -19,6 +19,8 @@
  * const size = Config.Int("POOL_SIZE").pipe(Config.withDefault(10))
  *
  * // at all nodes
+ * const LiveConfig = GossipConfigProvider.layer({ names: ["POOL_SIZE"] })
+ *
  * const livePool = Effect.gen(function*() {
  *   const pool = yield* LayerRef.make(Layer.effect(Pool, Config.all({ size })), { idleTimeToLive: Infinity })
  *   yield* Effect.forkScoped(Stream.runForEach(GossipConfigProvider.changes(size), () => pool.refresh))
@@ -33,9 +35,11 @@
  */
 import type * as Gossip from "@effect-gossip/core/Gossip"
 import type { GossipError } from "@effect-gossip/core/GossipError"
+import * as OptionSchema from "@effect-gossip/core/OptionSchema"
 import * as ReplicatedMap from "@effect-gossip/core/ReplicatedMap"
 import type * as Config from "effect/Config"
 import * as ConfigProvider from "effect/ConfigProvider"
+import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
@@ -43,38 +47,89 @@ import * as Stream from "effect/Stream"
 
 /**
  * The settings of the cluster, at most 10,000. Names and values have the form of environment variables: `DATABASE_PORT`
- * is the setting `PORT` within `DATABASE`.
+ * is the setting `PORT` within `DATABASE`. A write fails with `InvalidKey` if this node does not list the name.
  *
  * @category services
  * @since 0.1.0
  */
-export class Settings extends ReplicatedMap.Service<Settings>()("@effect-gossip/services/Settings", {
-  key: Schema.String,
-  value: Schema.String,
-  maxKeys: 10_000
-}) {}
-
-const provider = Effect.map(Settings, (settings) =>
-  ConfigProvider.make(Effect.fnUntraced(function*(path) {
-    const prefix = path.join("_")
-    const all = yield* Effect.mapError(
-      settings.entries,
-      (cause) => new ConfigProvider.SourceError({ message: cause.message, cause })
-    )
-    const entries = all.filter(ReplicatedMap.isReadable).filter(([name]) => name.startsWith(prefix))
-    return yield* ConfigProvider.fromEnvRecord(Object.fromEntries(entries)).load(path)
-  })))
+export class Settings extends Context.Service<Settings, ReplicatedMap.ReplicatedMap<string, string>>()(
+  "@effect-gossip/services/Settings"
+) {}
 
 /**
- * Provides the {@link Settings}, and makes `Config` read them before the current `ConfigProvider`.
+ * The options of the provider.
+ *
+ * @category options
+ * @since 0.1.0
+ */
+export interface Options {
+  /**
+   * The names that the cluster may set at this node. `FEATURE_*` allows all names that begin with `FEATURE_`. The node
+   * ignores other settings, and logs a warning.
+   */
+  readonly names: ReadonlyArray<string>
+  /** The members that may change settings, as in a `ReplicatedMap`. The nodes need an `Identity`. Default: all. */
+  readonly writers?: typeof ReplicatedMap.Settings.Encoded["writers"]
+}
+
+const Names = Schema.Struct({
+  names: Schema.Array(OptionSchema.text((name) => /^[^*]+(_\*)?$/.test(name), "a name like POOL_SIZE or FEATURE_*"))
+})
+
+const isListed = (names: Options["names"], name: string): boolean =>
+  names.some((listed) => listed.endsWith("*") ? name.startsWith(listed.slice(0, -1)) : name === listed)
+
+const layerSettings = ({ names, writers }: Options) => {
+  const key = Schema.String.check(
+    Schema.makeFilter((name: string) => isListed(names, name), { expected: "a name that the option `names` lists" })
+  )
+  return ReplicatedMap.Service<Settings>()(Settings.key, { key, value: Schema.String, maxKeys: 10_000, writers }).layer
+}
+
+const childrenOf = (node: ConfigProvider.Node): Iterable<string> => {
+  if (node._tag === "Array") return Array.from({ length: node.length }, (_, index) => String(index))
+  return node._tag === "Record" ? node.keys : []
+}
+
+/** Combines two nodes, so that a setting such as `DB_POOL` hides neither `DB` nor `DB_HOST`. */
+const overlay = (shared: ConfigProvider.Node, local: ConfigProvider.Node): ConfigProvider.Node => {
+  const value = shared.value ?? local.value
+  if (shared._tag === "Value") return local._tag === "Record" ? { ...local, value } : shared
+  if (local._tag === "Value") return { ...shared, value }
+  return shared._tag === "Array" && local._tag === "Array"
+    ? ConfigProvider.makeArray(Math.max(shared.length, local.length), value)
+    : ConfigProvider.makeRecord(new Set([...childrenOf(local), ...shared._tag === "Record" ? shared.keys : []]), value)
+}
+
+const makeProvider = Effect.fnUntraced(function*(names: Options["names"]) {
+  const fallback = yield* ConfigProvider.ConfigProvider
+  const readAll = Effect.mapError(
+    (yield* Settings).entries,
+    (cause) => new ConfigProvider.SourceError({ message: cause.message, cause })
+  )
+  return ConfigProvider.make(Effect.fnUntraced(function*(path) {
+    const local = yield* fallback.load(path)
+    const prefix = path.join("_")
+    const isParent = prefix === "" || names.some((name) => name.startsWith(`${prefix}_`))
+    if (!isParent && !isListed(names, prefix)) return local
+    const entries = (yield* readAll).filter(ReplicatedMap.isReadable).filter(([name]) => name.startsWith(prefix))
+    const shared = yield* ConfigProvider.fromEnvRecord(Object.fromEntries(entries)).load(path)
+    return shared && local ? overlay(shared, local) : shared ?? local
+  }))
+})
+
+/**
+ * Provides the {@link Settings}, and makes `Config` read the listed names from them before the current
+ * `ConfigProvider`. Other names never depend on the cluster. Fails with `InvalidOption`.
  *
  * @category layers
  * @since 0.1.0
  */
-export const layer: Layer.Layer<Settings, GossipError, Gossip.Services> = Layer.provideMerge(
-  ConfigProvider.layerAdd(provider, { asPrimary: true }),
-  Settings.layer
-)
+export const layer = (options: Options): Layer.Layer<Settings, GossipError, Gossip.Services> =>
+  Layer.unwrap(Effect.map(
+    OptionSchema.decode(Names, options),
+    ({ names }) => Layer.provideMerge(ConfigProvider.layer(makeProvider(names)), layerSettings(options))
+  ))
 
 /**
  * Emits the current value of a `Config`, and then each new value. The stream logs a warning for a missing or invalid

@@ -1,12 +1,14 @@
 /**
  * Effect's `PersistedCache` for a cluster: `invalidate` clears the key at all nodes. Other nodes can return the old
- * value for a few more milliseconds. After a partition, a node catches up on the invalidations from the last 10
- * minutes. As in Effect's own cache, a lookup that began before the invalidation can still store an old value.
+ * value for a few more milliseconds. An invalidation also voids a running lookup: its callers get the result, but the
+ * cache does not keep it.
  *
  * **Details**
  *
- * Each node also removes the key from its `Persistence`, so the nodes do not have to share a store. A joining node also
- * removes the keys that were invalidated in the last 10 minutes. A primary key can have up to 4096 characters.
+ * Each node also removes the key from its `Persistence`, so the nodes do not have to share a store. A node that may have
+ * missed invalidations drops the whole cache. That happens after a partition, a long pause, or the crash of another
+ * node. A join or an orderly stop evicts nothing. If an invalidated key has over 4096 characters, the other nodes drop
+ * the whole cache.
  *
  * @since 0.1.0
  */
@@ -15,11 +17,30 @@ import * as Cache from "effect/Cache"
 import * as Effect from "effect/Effect"
 import type * as Persistable from "effect/persistence/Persistable"
 import * as PersistedCache from "effect/persistence/PersistedCache"
-import { Persistence, PersistenceError } from "effect/persistence/Persistence"
+import { Persistence } from "effect/persistence/Persistence"
 import * as PrimaryKey from "effect/PrimaryKey"
 import * as Schedule from "effect/Schedule"
 import type * as Scope from "effect/Scope"
+import * as CacheStore from "./internal/cacheStore.ts"
 import * as Invalidations from "./internal/invalidations.ts"
+
+/**
+ * The options that this cache adds to those of `PersistedCache.make`.
+ *
+ * @category options
+ * @since 0.1.0
+ */
+export interface Options {
+  /**
+   * Tells the cache where its `Persistence` keeps the values. The default suits memory stores and `GossipPersistence`.
+   *
+   * - `"shared"`: all nodes use one server, such as Redis. After missed invalidations, a node drops only its memory.
+   * - `"local"`: each node has its own store on disk. A starting node clears it, because it has missed invalidations.
+   */
+  readonly store?: "shared" | "local" | undefined
+}
+
+const retry = { times: 5, schedule: Schedule.exponential("50 millis") }
 
 /**
  * Use this function in place of `PersistedCache.make`. Caches with the same `storeId` invalidate each other.
@@ -29,48 +50,53 @@ import * as Invalidations from "./internal/invalidations.ts"
  */
 export const make = <K extends Persistable.Any, R = never, ServiceMode extends "lookup" | "construction" = never>(
   lookup: (key: K) => Effect.Effect<Persistable.Success<K>, Persistable.Error<K>, R>,
-  options: Parameters<typeof PersistedCache.make<K, R, ServiceMode>>[1]
+  options: Parameters<typeof PersistedCache.make<K, R, ServiceMode>>[1] & Options
 ): Effect.Effect<
   PersistedCache.PersistedCache<K, "lookup" extends ServiceMode ? R : never>,
   never,
   ("lookup" extends ServiceMode ? never : R) | Persistence | Scope.Scope | Gossip.Services
 > =>
   Effect.gen(function*() {
-    const cache = yield* PersistedCache.make(lookup, options)
-    const store = yield* (yield* Persistence).make({ storeId: options.storeId })
+    const persisted = yield* (yield* Persistence).make({
+      storeId: options.storeId,
+      timeToLive: (exit, key) => options.timeToLive(exit as never, key as K)
+    })
+    if (options.store === "local") yield* Effect.orDie(Effect.retry(persisted.clear, retry))
+    const store = CacheStore.make(persisted)
 
-    // the store reads only the primary key of a request
-    const removeStored = (id: string) =>
-      store.remove({ [PrimaryKey.symbol]: () => id } as Persistable.Any).pipe(
-        Effect.retry({ times: 5, schedule: Schedule.exponential("50 millis") }),
-        Effect.catch(({ message }) =>
-          Effect.logWarning(`the store ${options.storeId} keeps an invalidated value: ${message}`)
-        )
-      )
-    const clearMemory = Effect.fnUntraced(function*(ids: ReadonlySet<string>) {
+    // Effect's cache keeps only the memory. Its type already includes the errors and the services of the store.
+    const load = ((key) => store.load(key, Effect.suspend(() => lookup(key)))) as typeof lookup
+    const cache = yield* Effect.provideService(PersistedCache.make(load, options), Persistence, {
+      make: () => Effect.succeed({ ...persisted, get: () => Effect.undefined, set: () => Effect.void })
+    })
+
+    const clearMemory = Effect.fnUntraced(function*(selection: CacheStore.Selection) {
       for (const key of Array.from(yield* Cache.keys(cache.inMemory))) {
-        if (ids.has(PrimaryKey.value(key))) yield* Cache.invalidate(cache.inMemory, key)
+        if (CacheStore.selects(selection, PrimaryKey.value(key))) yield* Cache.invalidate(cache.inMemory, key)
       }
     })
 
-    const send = yield* Effect.orDie(Invalidations.make({
-      channel: `PersistedCache ${options.storeId}`,
-      retention: "10 minutes",
-      onRemote: (ids) =>
-        Effect.ensuring(Effect.forEach(ids, removeStored, { concurrency: 16 }), clearMemory(new Set(ids)))
+    // A new node also gets invalidations from before its start. So it leaves the values of other nodes in the store.
+    const evict = (selection: CacheStore.Selection, isNew: boolean) =>
+      Effect.suspend(() => {
+        store.voidLookups(selection)
+        if (selection === "All" && options.store === "shared") return Effect.void
+        return store.remove(isNew ? store.writtenOf(selection) : selection)
+      }).pipe(Effect.ensuring(clearMemory(selection)), Effect.retry(retry))
+
+    const send = yield* Effect.orDie(Invalidations.make(`PersistedCache ${options.storeId}`, {
+      onKeys: (ids, isNew) => evict(new Set(ids), isNew),
+      onMissed: (isNew) => evict("All", isNew)
     }))
 
     return {
       ...cache,
       invalidate: (key) =>
-        // tell the other nodes even after an error or an interruption
-        Effect.onExit(
-          cache.invalidate(key),
-          () =>
-            Effect.mapError(
-              send([PrimaryKey.value(key)]),
-              (cause) => new PersistenceError({ message: cause.message, cause })
-            )
-        )
+        Effect.suspend(() => {
+          const id = PrimaryKey.value(key)
+          store.voidLookups(new Set([id]))
+          // tell the other nodes even after an error or an interruption
+          return Effect.ensuring(cache.invalidate(key), Effect.sync(() => send(id)))
+        })
     }
   })

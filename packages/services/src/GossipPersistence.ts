@@ -2,7 +2,8 @@
  * Effect's `Persistence` for a cluster: persisted caches and requests share their results between nodes. Other nodes
  * see a result a few milliseconds later, so two nodes can compute the same result. Of two concurrent writes, the later
  * one wins. `clear` removes only the keys that this node knows. Every node keeps all values in memory: at most 256 KiB
- * for a value, 1 KiB for a key, and 256 MiB in total. A value can expire up to 10 ms late.
+ * for a value, 1 KiB for a key, and 256 MiB in total. The store skips a value beyond these limits with a warning, so
+ * a cache still returns it. A value can expire up to 10 ms late.
  *
  * **Details**
  *
@@ -19,24 +20,43 @@ import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import * as Persistence from "effect/persistence/Persistence"
 import * as Schema from "effect/Schema"
-import { timeToLiveOf } from "./internal/timeToLive.ts"
 
 class Values extends ReplicatedMap.Service<Values>()("@effect-gossip/services/Persistence", {
   key: Schema.Struct({ storeId: Schema.String, key: Schema.String }),
   value: Schema.fromJsonString(Schema.ObjectKeyword)
 }) {}
 
+/** Returns the nearest finite time to live that a `ReplicatedMap` accepts. */
+const timeToLiveOf = (duration: Duration.Duration): Duration.Duration =>
+  Duration.clamp(duration, { minimum: Duration.millis(1), maximum: Duration.days(3650) })
+
 const refail = Effect.mapError((cause: GossipError) =>
   new Persistence.PersistenceError({ message: cause.message, cause })
 )
 
-const makeStore = (values: Values["Service"], storeId: string): Persistence.BackingPersistenceStore => {
+const doesNotFit = ({ reason }: GossipError) => reason._tag === "EntryTooLarge" || reason._tag === "ReplicaFull"
+
+const makeStore = Effect.fnUntraced(function*(values: Values["Service"], storeId: string) {
+  const warn = yield* Effect.cachedWithTTL(
+    Effect.logWarning(
+      `the store ${storeId} skips a value. The limits are 256 KiB for a value, 1 KiB for a key, and 256 MiB in total`
+    ),
+    "1 minute"
+  )
   const get = (key: string) => refail(Effect.map(values.get({ storeId, key }), Option.getOrUndefined))
-  const remove = (key: string) => refail(Effect.asVoid(values.delete({ storeId, key })))
+  // if a tombstone does not fit, the map does not have its key
+  const erase = (key: string) =>
+    Effect.catchIf(Effect.asVoid(values.delete({ storeId, key })), doesNotFit, () => Effect.void)
+  const remove = (key: string) => refail(erase(key))
   const set = (key: string, value: object, ttl: Duration.Duration | undefined) =>
     ttl !== undefined && Duration.toMillis(ttl) <= 0
       ? remove(key)
-      : refail(Effect.asVoid(values.set({ storeId, key }, value, { timeToLive: ttl && timeToLiveOf(ttl) })))
+      : values.set({ storeId, key }, value, { timeToLive: ttl && timeToLiveOf(ttl) }).pipe(
+        Effect.asVoid,
+        // an older value must not stay in place of the skipped one
+        Effect.catchIf(doesNotFit, () => Effect.andThen(warn, erase(key))),
+        refail
+      )
   return {
     get,
     getMany: (keys) => Effect.forEach(keys, get),
@@ -48,8 +68,8 @@ const makeStore = (values: Values["Service"], storeId: string): Persistence.Back
         if (id.storeId === storeId) yield* remove(id.key)
       }
     })
-  }
-}
+  } satisfies Persistence.BackingPersistenceStore
+})
 
 /**
  * Use this layer in place of `Persistence.layerMemory` or `Persistence.layerRedis`, or of their backing layers.
@@ -64,7 +84,7 @@ export const layer: Layer.Layer<
 > = Persistence.layer.pipe(
   Layer.provideMerge(Layer.effect(
     Persistence.BackingPersistence,
-    Effect.map(Values, (values) => ({ make: (storeId) => Effect.succeed(makeStore(values, storeId)) }))
+    Effect.map(Values, (values) => ({ make: (storeId) => makeStore(values, storeId) }))
   )),
   Layer.provide(Values.layer)
 )

@@ -1,133 +1,141 @@
 /**
  * Effect's `RateLimiterStore` for a cluster: one limit for all nodes. One node owns each key, and the others ask that
- * node, so the limit is exact while all nodes reach the owner. When a node joins or fails, some keys get a new owner.
- * The new owner continues from the last count that it has seen, or from zero. During a partition, each side can use up
- * the limit. Do not use this store for quotas that customers pay for.
+ * node in batches. Counts move with their keys when a node joins or stops. During a partition, each side can use up the
+ * limit. Do not use this store for quotas that customers pay for.
  *
  * **Details**
  *
- * The owner uses Effect's memory store, so fixed windows, token buckets and adaptive limits behave as in one process. A
- * request never fails because of the network: a node that reaches no owner decides with its own counts. Adaptive limits
- * start from scratch when the owner changes.
+ * A check never fails because of the network. If the owner is silent for half of the `timeout`, the check goes to
+ * another node. That node passes the check on, or replaces the owner. After the whole `timeout`, a node decides with the
+ * last count that it has seen. If a node decides in place of a slow owner, the check can count twice.
+ *
+ * After a crash or a partition, the owner continues from the strictest count that a live node has seen. Adaptive limits
+ * start from scratch when their owner changes. A node keeps 1,000,000 counts, and then drops the oldest with a warning.
  *
  * @since 0.1.0
  */
 import type * as Gossip from "@effect-gossip/core/Gossip"
 import type { GossipError } from "@effect-gossip/core/GossipError"
-import * as MemberRpc from "@effect-gossip/core/MemberRpc"
-import * as Presence from "@effect-gossip/core/Presence"
+import * as OptionSchema from "@effect-gossip/core/OptionSchema"
+import { Readiness } from "@effect-gossip/core/Readiness"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { layerStoreMemory, RateLimiterStore } from "effect/persistence/RateLimiter"
-import * as Rpc from "effect/rpc/Rpc"
-import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
-import * as KeyOwners from "./internal/keyOwners.ts"
-
-const endpoint = "@effect-gossip/services/RateLimiter"
+import { Counts, keyOf } from "./internal/limiter/counts.ts"
+import * as HandOver from "./internal/limiter/handOver.ts"
+import * as Peers from "./internal/limiter/peers.ts"
+import * as Router from "./internal/limiter/router.ts"
+import * as Server from "./internal/limiter/server.ts"
+import { monotonicTime } from "./internal/monotonicTime.ts"
 
 /**
- * How long a node waits for the owner of a key before probing it, in milliseconds. If the probe fails, the node asks
- * the next owner.
+ * The options of the store. All nodes should have the same options.
+ *
+ * @category options
+ * @since 0.1.0
  */
-const ownerTimeout = 2000
+export const Options = Schema.Struct({
+  /**
+   * Deadline of a check, 20 ms to 1 minute. Default: 1 s. It should be at least eight round trips. With a higher value,
+   * limits stay exact through longer stalls of an owner, but checks wait for these stalls.
+   */
+  timeout: OptionSchema.duration("1 second", { minimum: "20 millis", maximum: "1 minute" })
+})
 
-/** The nodes that have this store. Reads do not wait for the first sync, so they cannot fail. */
-class Stores extends Presence.Service<Stores>()(endpoint, {
-  key: Schema.Literal("store"),
-  value: Schema.Struct({}),
-  waitForSync: false
-}) {}
+/**
+ * @category options
+ * @since 0.1.0
+ */
+export type Options = typeof Options.Encoded
 
-// Effect accepts infinite limits and windows
-const Count = Schema.Number
-const request = { key: Schema.String, tokens: Count }
-const Pair = Schema.Tuple([Count, Count])
+const maxCounts = 1_000_000
 
-class Requests extends RpcGroup.make(
-  Rpc.make("fixedWindow", {
-    payload: { ...request, refillRate: Schema.Duration, limit: Schema.UndefinedOr(Count) },
-    success: Pair
-  }),
-  Rpc.make("tokenBucket", {
-    payload: { ...request, refillRate: Schema.Duration, limit: Count, allowOverflow: Schema.Boolean },
-    success: Pair
-  }),
-  Rpc.make("adaptiveConsume", {
-    payload: { ...request, fallbackLimit: Count, fallbackWindow: Schema.Duration },
-    success: Schema.Struct({
-      delay: Schema.Duration,
-      epoch: Schema.Int,
-      phase: Schema.Literals(["inactive", "cooldown", "learning", "learned"])
-    })
-  }),
-  Rpc.make("adaptiveFeedback", {
-    payload: { ...request, epoch: Schema.Int, status: Schema.Int, retryAfter: Schema.UndefinedOr(Schema.Duration) }
+const makeCounts = Effect.gen(function*() {
+  const now = yield* monotonicTime
+  const counts = new Counts(maxCounts)
+  const sweep = Effect.gen(function*() {
+    counts.removeExpired(now())
+    if (counts.evicted === 0) return
+    yield* Effect.logWarning(`${counts.evicted} rate limits were reset, because this node has over ${maxCounts} keys`)
+    counts.evicted = 0
   })
-) {}
+  yield* sweep.pipe(Effect.delay("1 minute"), Effect.forever, Effect.forkScoped)
+  return counts
+})
 
-const make = Effect.gen(function*() {
-  const store = yield* RateLimiterStore
-  yield* Layer.build(Layer.provide(
-    MemberRpc.layerServer(Requests, { endpoint }),
-    Requests.toLayer({
-      fixedWindow: (options) => Effect.orDie(store.fixedWindow(options)),
-      tokenBucket: (options) => Effect.orDie(store.tokenBucket(options)),
-      adaptiveConsume: (options) => Effect.orDie(store.adaptiveConsume(options)),
-      adaptiveFeedback: (options) => Effect.orDie(store.adaptiveFeedback(options))
-    })
-  ))
-  const { to } = yield* MemberRpc.client(Requests, { endpoint })
-  const stores = yield* Stores
-  yield* stores.set("store", {})
-  const names = Effect.map(Effect.orDie(stores.entries), (entries) => entries.map(({ owner }) => owner))
-  const atOwner = yield* KeyOwners.make(names, ownerTimeout)
+/** Makes this node an owner until the scope closes. */
+const takePart = Effect.fnUntraced(
+  function*(peers: Peers.Peers, handOver: HandOver.HandOver, drain: Effect.Effect<void>) {
+    const condition = yield* (yield* Readiness).add("rate limits", "the counts of this node's keys have not arrived")
+    yield* peers.become("Joining")
+    yield* Effect.addFinalizer(() =>
+      Effect.timeoutOrElse(Effect.andThen(handOver.leave, drain), {
+        duration: HandOver.handOverTimeout,
+        orElse: () => Effect.logWarning("could not hand over all rate limits in time, so some of them may reset")
+      })
+    )
+    yield* Effect.forkScoped(Effect.all([peers.awaitSynced, handOver.join, condition.met]))
+  }
+)
 
-  // Each answer from the owner also updates the local count. A request for 0 tokens reads the local count.
+const make = Effect.fnUntraced(function*(options: Options) {
+  const { timeout } = yield* OptionSchema.decode(Options, options)
+  const callTime = Router.shares.call * timeout
+  const adaptive = yield* RateLimiterStore
+  const counts = yield* makeCounts
+  const peers = yield* Peers.make(callTime)
+  const handOver = yield* HandOver.make(counts, peers, timeout)
+  const router = yield* Router.make(counts, peers, handOver, timeout)
+  const server = yield* Server.make({ adaptive, counts, handOver, peers, router })
+  yield* takePart(peers, handOver, server.drain)
+
+  /** Tries two owners of an adaptive limit, and then this node. */
+  const atOwner = <A, E>(key: string, local: Effect.Effect<A, E>, remote: Parameters<typeof peers.call<A>>[2]) =>
+    Effect.suspend((): Effect.Effect<A, E | { readonly message: string }> => {
+      const owner = peers.owners().ownerOf(key)
+      return owner === peers.self ? local : peers.call(owner, callTime, remote)
+    }).pipe(Effect.retry({ times: 1 }), Effect.catch(() => local))
+
   return RateLimiterStore.of({
-    fixedWindow: (options) =>
-      atOwner(
-        options.key,
-        store.fixedWindow(options),
-        Effect.fnUntraced(function*(owner) {
-          const { key, limit, tokens } = options
-          const [count, ttl] = yield* to(owner).fixedWindow(options)
-          const [ownCount, ownTtl] = yield* store.fixedWindow({ ...options, tokens: 0 })
-          const missing = (count > (limit ?? Infinity) ? count - tokens : count) - ownCount
-          // choose the rate so that the local window ends at the same time as the owner's window
-          const refillRate = Duration.millis(Math.max(0, ttl - ownTtl) / (limit ?? Math.max(1, missing)))
-          if (missing > 0) yield* store.fixedWindow({ key, limit, refillRate, tokens: missing })
-          return [count, ttl] as const
-        })
-      ),
-    tokenBucket: (options) =>
-      atOwner(
-        options.key,
-        store.tokenBucket(options),
-        Effect.fnUntraced(function*(owner) {
-          const [remaining, elapsed] = yield* to(owner).tokenBucket(options)
-          const [ownRemaining] = yield* store.tokenBucket({ ...options, tokens: 0 })
-          const missing = ownRemaining -
-            (remaining < 0 && !options.allowOverflow ? remaining + options.tokens : remaining)
-          if (missing > 0) yield* store.tokenBucket({ ...options, tokens: missing, allowOverflow: true })
-          return [remaining, elapsed] as const
-        })
-      ),
+    fixedWindow: ({ key, limit, refillRate, tokens }) =>
+      router.check({
+        key: keyOf("window", key),
+        tokens,
+        limit: limit ?? 0,
+        refillMillis: Duration.toMillis(refillRate),
+        allowOverflow: limit === undefined
+      }).pipe(Effect.map(({ result, timeToLive }) => [result, timeToLive])),
+    tokenBucket: ({ allowOverflow, key, limit, refillRate, tokens }) =>
+      router.check({
+        key: keyOf("bucket", key),
+        tokens,
+        limit,
+        refillMillis: Duration.toMillis(refillRate),
+        allowOverflow
+      }).pipe(Effect.map(({ age, result }) => [result, age])),
     adaptiveConsume: (options) =>
-      atOwner(options.key, store.adaptiveConsume(options), (owner) => to(owner).adaptiveConsume(options)),
+      atOwner(options.key, adaptive.adaptiveConsume(options), (peer) => peer.adaptiveConsume(options)),
     adaptiveFeedback: (options) =>
-      atOwner(options.key, store.adaptiveFeedback(options), (owner) => to(owner).adaptiveFeedback(options))
+      atOwner(options.key, adaptive.adaptiveFeedback(options), (peer) => peer.adaptiveFeedback(options))
   })
 })
 
 /**
- * Use this layer in place of `RateLimiter.layerStoreMemory` or `RateLimiter.layerStoreRedis`.
+ * Like {@link layerStore}, with options. Fails with `InvalidOption`.
  *
  * @category layers
  * @since 0.1.0
  */
-export const layerStore: Layer.Layer<RateLimiterStore, GossipError, Gossip.Services> = Layer.provide(
-  Layer.effect(RateLimiterStore, make),
-  [Stores.layer, Layer.fresh(layerStoreMemory)]
-)
+export const layerStoreWith = (options: Options): Layer.Layer<RateLimiterStore, GossipError, Gossip.Services> =>
+  Layer.provide(Layer.effect(RateLimiterStore, make(options)), [Peers.Roles.layer, Layer.fresh(layerStoreMemory)])
+
+/**
+ * Use this layer in place of `RateLimiter.layerStoreMemory` or `RateLimiter.layerStoreRedis`. `Readiness` waits until
+ * the node has the counts of its keys. When the layer closes, it hands them over for at most 10 s.
+ *
+ * @category layers
+ * @since 0.1.0
+ */
+export const layerStore: Layer.Layer<RateLimiterStore, GossipError, Gossip.Services> = layerStoreWith({})

@@ -1,8 +1,8 @@
 /**
  * Effect's `Reactivity` for a cluster: an invalidation at one node reruns queries, atoms and `SqlClient.reactive` at
- * all nodes. Other nodes get the invalidation a few milliseconds later. After a partition, a node catches up on the
- * invalidations from the last hour. A key is sent to other nodes only if it is a string, a number, a boolean or plain
- * JSON data.
+ * all nodes. Other nodes get the invalidation a few milliseconds later. A node that may have missed invalidations
+ * reruns all its queries. That happens after a partition, a long pause, or the crash of another node. A key is sent to
+ * other nodes only if it is a string, a number, a boolean or plain JSON data.
  *
  * **Gotchas**
  *
@@ -18,12 +18,12 @@ import type { GossipError } from "@effect-gossip/core/GossipError"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Hash from "effect/Hash"
-import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import * as Reactivity from "effect/reactivity/Reactivity"
 import * as Schema from "effect/Schema"
 import * as Invalidations from "./internal/invalidations.ts"
+import { rerunQueries } from "./internal/rerunQueries.ts"
 
 type Keys = Parameters<Reactivity.Reactivity["invalidate"]>[0]
 
@@ -56,10 +56,10 @@ const Batch = Context.Reference<Array<Keys> | undefined>("@effect-gossip/service
 
 const make = Effect.gen(function*() {
   const local = yield* Reactivity.Reactivity
-  const send = yield* Invalidations.make({
-    channel: "Reactivity",
-    retention: "1 hour",
-    onRemote: (texts) =>
+  const rerunAll = rerunQueries(local)
+  const send = yield* Invalidations.make("Reactivity", {
+    onMissed: () => rerunAll,
+    onKeys: (texts) =>
       local.withBatch(Effect.forEach(texts.flatMap((text) => Option.toArray(decode(text))), local.invalidate))
   })
   const fork = Effect.runForkWith(yield* Effect.context<never>())
@@ -70,25 +70,12 @@ const make = Effect.gen(function*() {
     "1 minute"
   )
 
-  // `invalidateUnsafe` cannot wait, so a fiber sends the keys
-  const unsent = new Set<string>()
-  const hasUnsent = yield* Latch.make()
   const publish = (keys: Keys): void => {
     for (const text of split(keys).map(encode)) {
-      if (Option.isSome(text)) unsent.add(text.value)
+      if (Option.isSome(text)) send(text.value)
       else fork(warnOfKey)
     }
-    hasUnsent.openUnsafe()
   }
-  const flush = Effect.suspend(() => {
-    const texts = [...unsent]
-    unsent.clear()
-    hasUnsent.closeUnsafe()
-    return Effect.catch(send(texts), ({ message }) => Effect.logWarning(`other nodes miss an invalidation: ${message}`))
-  })
-  yield* Effect.addFinalizer(() => flush)
-  // yield first, so that all keys of a batch are sent together
-  yield* hasUnsent.whenOpen(Effect.andThen(Effect.yieldNow, flush)).pipe(Effect.forever, Effect.forkScoped)
 
   const invalidate = Effect.fnUntraced(function*(keys: Keys) {
     const batch = yield* Batch

@@ -1,5 +1,6 @@
 import { Membership } from "@effect-gossip/core/Membership"
 import { GossipConfigProvider } from "@effect-gossip/services"
+import { Operation } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import { Config, ConfigProvider, Context, Effect, Layer, LayerRef, Schema, Stream } from "effect"
@@ -15,7 +16,10 @@ const writeAtFirstNode = Layer.effectDiscard(Effect.gen(function*() {
 
 suite<never>({
   effect: Layer.provide(ConfigProvider.layerAdd(ConfigProvider.fromEnv({ env }), { asPrimary: true }), fallback),
-  gossip: writeAtFirstNode.pipe(Layer.provideMerge(GossipConfigProvider.layer), Layer.provide(fallback))
+  gossip: writeAtFirstNode.pipe(
+    Layer.provideMerge(GossipConfigProvider.layer({ names: ["DB_*", "ZONES_*", "MODE", "REGION"] })),
+    Layer.provide(fallback)
+  )
 }, {
   *"reads nested values, records and lists"({ b, spread }) {
     yield* spread
@@ -37,7 +41,7 @@ class Pool extends Context.Service<Pool, number>()("test/Pool") {}
 
 it.simulation(
   "a LayerRef is rebuilt for each valid change of its setting",
-  { nodes: 2, layer: Layer.provide(GossipConfigProvider.layer, fallback) },
+  { nodes: 2, layer: Layer.provide(GossipConfigProvider.layer({ names: ["SIZE", "OTHER"] }), fallback) },
   Effect.fnUntraced(function*(sim) {
     const size = Config.withDefault(Config.Int("SIZE"), 10)
     const built: Array<number> = []
@@ -56,5 +60,33 @@ it.simulation(
       yield* sim.advance("2 seconds")
     }
     assert.deepStrictEqual(built, [10, 20, 30])
+  })
+)
+
+const listing = (names: ReadonlyArray<string>) =>
+  Layer.provide(GossipConfigProvider.layer({ names }), ConfigProvider.layer(ConfigProvider.fromEnv({ env })))
+
+it.simulation(
+  "a member can neither replace nor hide a name that this node does not list",
+  { nodes: 2, layer: ({ name }) => listing(name === "n0" ? ["DB_PORT", "DB_HOST_TTL"] : ["DB_*"]) },
+  Effect.fnUntraced(function*(sim) {
+    const written = { DB_HOST: "other", DB_HOST_TTL: "5", DB_PORT: "1", DB_USER: "root" }
+    yield* sim.on("n1", Settings.use(({ setAll }) => setAll(Object.entries(written))))
+    yield* sim.advance("5 seconds")
+    assert.strictEqual(yield* sim.on("n0", Config.String("DB_HOST")), "db")
+    const all = Config.schema(Schema.Record(Schema.String, Schema.String), "DB")
+    assert.deepStrictEqual(yield* sim.on("n0", all), { HOST: "db", PORT: "1" })
+    const { reason } = yield* sim.on("n0", Effect.flip(Settings.use(({ set }) => set("MODE", "other"))))
+    assert.strictEqual(reason._tag, "InvalidKey")
+  })
+)
+
+it.simulation(
+  "a setting survives a deploy with new names",
+  { nodes: 1, layer: listing(["MODE"]) },
+  Effect.fnUntraced(function*(sim) {
+    yield* sim.on("n0", Settings.use(({ set }) => set("MODE", "shared")))
+    yield* sim.perform(Operation.blueGreen())
+    assert.strictEqual(yield* sim.on(sim.running()[0]!, Config.String("MODE")), "shared")
   })
 )

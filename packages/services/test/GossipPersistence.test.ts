@@ -1,4 +1,5 @@
 import { GossipPersistence } from "@effect-gossip/services"
+import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import { Duration, Effect } from "effect"
 import { Persistence } from "effect/persistence"
@@ -36,4 +37,16 @@ suite(
       assert.isUndefined(yield* a(use(({ get }) => get("y"), "second")))
     }
   }
+)
+
+it.simulation(
+  "skips a key or a value that is too large, and keeps no older value",
+  { nodes: 2, layer: GossipPersistence.layer },
+  Effect.fnUntraced(function*(sim) {
+    const long = "x".repeat(1100)
+    const entries = [["x", value], ["x", ["x".repeat(300_000)]], [long, value]] as const
+    for (const [key, value] of entries) yield* sim.on("n0", use(({ set }) => set(key, value, undefined)))
+    assert.deepStrictEqual(yield* sim.on("n0", use(({ getMany }) => getMany(["x", long]))), [undefined, undefined])
+    yield* sim.on("n0", use(({ remove }) => remove(long)))
+  })
 )

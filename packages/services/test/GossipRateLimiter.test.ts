@@ -1,8 +1,9 @@
+import { ClusterBus, Heartbeat, Readiness, Swim } from "@effect-gossip/core"
 import { GossipRateLimiter } from "@effect-gossip/services"
-import { Fault } from "@effect-gossip/testkit"
+import { Fault, Operation } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
-import { Duration, Effect, Layer } from "effect"
+import { Duration, Effect, Layer, Schedule } from "effect"
 import { RateLimiter } from "effect/persistence"
 import { suite } from "./suite.ts"
 
@@ -105,8 +106,8 @@ for (const algorithm of algorithms) {
 }
 
 it.simulation(
-  "an owner that stalls for 1.5 s keeps its key",
-  { nodes: 3, layer },
+  "an owner that stalls for less than half of the timeout keeps its key",
+  { nodes: 3, layer: Layer.provide(RateLimiter.layer, GossipRateLimiter.layerStoreWith({ timeout: "4 seconds" })) },
   Effect.fnUntraced(function*(sim) {
     for (const name of sim.running()) {
       const options = { key: "x", limit: 10, window: "10 seconds" } as const
@@ -132,5 +133,99 @@ it.simulation(
     yield* partition.heal
     yield* sim.advance("1 minute")
     for (let key = 0; key < 20; key++) assert.deepStrictEqual(yield* admitted(`${key} after`), [1, 0])
+  })
+)
+
+/** Sends one request for each of 40 users, and returns the number of admitted ones. */
+const round = (limit: number) =>
+  Effect.forEach(
+    Array.from({ length: 40 }, (_, user) => ({ key: `user ${user}`, algorithm: algorithms[user % 2] })),
+    (user) => burst(1, { ...user, limit, window: "1000 days" }),
+    { concurrency: "unbounded" }
+  ).pipe(Effect.map((counts) => counts.filter(Boolean).length))
+
+const deploys = [
+  ["a deploy of one node", 1, Swim, [Operation.rollingDeploy({ surge: 1 })]],
+  ["a deploy with the same names", 2, Swim, [Operation.rollingDeploy({ names: "same" })]],
+  ["a deploy with new names", 3, Heartbeat, [Operation.rollingDeploy()]],
+  ["blue/green", 3, ClusterBus, [Operation.blueGreen()]],
+  ["scaling from 3 to 6 to 1", 3, Swim, [Operation.scale(6), Operation.scale(1)]]
+] as const
+
+for (const [title, nodes, protocol, operations] of deploys) {
+  it.simulation(
+    `counts survive ${title}`,
+    { nodes, layer, protocol: protocol.layer() },
+    Effect.fnUntraced(function*(sim) {
+      yield* sim.advance("5 seconds")
+      yield* sim.on("n0", round(2))
+      yield* Effect.forEach(operations, sim.perform)
+      assert.deepStrictEqual(yield* sim.on(sim.running()[0]!, Effect.all([round(2), round(2)])), [40, 0])
+    })
+  )
+
+  const seen = Array.from({ length: 6 }, (): Array<number> => [])
+  const count = (numbers: Array<number>, key: number) =>
+    Store.use(({ fixedWindow }) => fixedWindow({ key: `${key}`, tokens: 1, limit: 1e6, refillRate: Duration.hours(1) }))
+      .pipe(Effect.map(([number]) => numbers.push(number)))
+  const calls = Effect.uninterruptible(Effect.forEach(seen, count, { concurrency: "unbounded" }))
+  const load = Readiness.Readiness.use((ready) =>
+    Effect.andThen(ready.await, Effect.repeat(calls, Schedule.spaced(30)))
+  )
+
+  it.simulation(
+    `each check counts exactly once during ${title} [slow]`,
+    { nodes, layer: Layer.provide(Layer.effectDiscard(Effect.forkScoped(load)), layer), protocol: protocol.layer() },
+    Effect.fnUntraced(function*(sim) {
+      yield* sim.advance("3 seconds")
+      yield* Effect.forEach(operations, sim.perform)
+      yield* sim.advance("1 second")
+      for (const numbers of seen) {
+        const sorted = numbers.toSorted((a, b) => a - b).slice(0, -nodes)
+        assert.isAbove(sorted.length, 50)
+        assert.deepStrictEqual(sorted.filter((number, index) => number !== (sorted[index - 1] ?? 0) + 1), [])
+      }
+    })
+  )
+}
+
+for (const fault of [Fault.crash("n1"), Fault.pause("n1"), Fault.partition(["n0"], ["n1"]), Fault.partition(["n0"])]) {
+  it.simulation(
+    `blocked users stay blocked, and checks keep their deadline: ${JSON.stringify(fault)}`,
+    { nodes: 4, layer },
+    Effect.fnUntraced(function*(sim) {
+      yield* sim.advance("3 seconds")
+      yield* sim.on("n0", round(1))
+      yield* sim.inject(fault)
+      for (const atMost of [1001, 500, 100, 100]) {
+        const [time, admitted] = yield* sim.on("n0", Effect.timed(round(1)))
+        assert.isAtMost(Duration.toMillis(time), atMost)
+        assert.strictEqual(admitted, 0)
+        yield* sim.advance("10 seconds")
+      }
+    })
+  )
+}
+
+it.simulation(
+  "a limit stays exact over a missing link",
+  { nodes: 3, layer },
+  Effect.fnUntraced(function*(sim) {
+    yield* sim.advance("3 seconds")
+    yield* sim.partition(["n0"], ["n1"])
+    const admitted = yield* Effect.forEach(["n0", "n1", "n0", "n1"], (name) => sim.on(name, round(3)))
+    assert.deepStrictEqual(admitted, [40, 40, 40, 0])
+  })
+)
+
+it.simulation(
+  "unusual keys are counted at their owner",
+  { nodes: 2, layer },
+  Effect.fnUntraced(function*(sim) {
+    yield* sim.advance("3 seconds")
+    for (const key of ["", "\ud800", "x".repeat(511), `${"x".repeat(9000)}a`, `${"x".repeat(9000)}b`]) {
+      const request = burst(1, { key, limit: 1, window: "1 day" })
+      assert.deepStrictEqual([yield* sim.on("n0", request), yield* sim.on("n1", request)], [1, 0])
+    }
   })
 )

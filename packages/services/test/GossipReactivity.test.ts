@@ -69,8 +69,9 @@ it.simulation(
     yield* sim.partition(["n2"])
     yield* sim.on("n0", Reactivity.invalidate(["x"]))
     yield* sim.advance("10 minutes")
+    const { reruns } = query
     yield* sim.heal
-    yield* sim.until(Effect.sync(() => query.reruns === 1), { atMost: "1 minute" })
+    yield* sim.until(Effect.sync(() => query.reruns === reruns + 1), { atMost: "1 minute" })
   })
 )
 

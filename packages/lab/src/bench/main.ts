@@ -14,6 +14,7 @@ import * as cluster from "./cluster/measure.ts"
 import * as costs from "./costs.ts"
 import * as replication from "./replication.ts"
 import * as sealing from "./sealing.ts"
+import * as limiting from "./services/limiter.ts"
 import * as services from "./services/measure.ts"
 import * as sim from "./sim.ts"
 import * as sizing from "./sizing.ts"
@@ -254,9 +255,17 @@ const clustering = Command.make(
 
 const serving = Command.make(
   "services",
-  { json },
-  Effect.fn(function*({ json }) {
-    const figures = yield* services.measure
+  {
+    only: Flag.Literals("only", ["application", "limiter"]).pipe(
+      Flag.withDescription("Runs only this part"),
+      Flag.optional
+    ),
+    json
+  },
+  Effect.fn(function*({ json, only }) {
+    const application = Option.contains(only, "limiter") ? undefined : yield* services.measure
+    const limiter = Option.contains(only, "application") ? undefined : yield* limiting.measure
+    const figures = { ...application, limiter, holds: application?.holds !== false && limiter?.holds !== false }
     if (json) yield* Console.log(JSON.stringify(figures))
   })
 ).pipe(

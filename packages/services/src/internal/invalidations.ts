@@ -1,70 +1,156 @@
-/**
- * Sends invalidated keys to all nodes.
- *
- * The keys are entries of a replicated map, and not messages of a topic. So a node that was cut off still gets the keys
- * that it has missed, and frequent invalidations of one key take the space of one entry.
- */
+/** Sends invalidated keys to all nodes, and tells a node when it may have missed some: see `ledger.ts`. */
 import { Membership } from "@effect-gossip/core/Membership"
-import * as ReplicaStore from "@effect-gossip/core/ReplicaStore"
-import * as ReplicatedMap from "@effect-gossip/core/ReplicatedMap"
-import * as Arr from "effect/Array"
-import * as Context from "effect/Context"
-import type * as Duration from "effect/Duration"
+import * as Presence from "@effect-gossip/core/Presence"
+import * as Topic from "@effect-gossip/core/Topic"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import * as Random from "effect/Random"
+import * as Metric from "effect/Metric"
+import * as Schedule from "effect/Schedule"
 import * as Schema from "effect/Schema"
 import * as Stream from "effect/Stream"
+import { Ledger } from "./ledger.ts"
+import { monotonicTime } from "./monotonicTime.ts"
+import { uniqueId } from "./uniqueId.ts"
+import { makeWorker } from "./worker.ts"
 
-/** Maximum number of characters in a key. */
+/** Maximum number of characters in a key. A longer key makes the other nodes drop everything. */
 export const maxKeyLength = 4096
 
-/** Above this number of entries, new entries expire after a minute, so that the map does not become full. */
-const crowded = 100_000
+/** A batch ends after this number of characters. */
+const batchLength = 8192
 
-class Invalidations extends ReplicatedMap.Service<Invalidations>()("@effect-gossip/services/Invalidations", {
-  // each sender has its own entries, so that the write of one sender cannot hide a concurrent write of another
-  key: Schema.Struct({ channel: Schema.String, sender: Schema.Int, key: Schema.String }),
-  value: Schema.Struct({}),
-  maxKeySize: 4 * maxKeyLength,
-  // a new node has nothing to invalidate
+/** Maximum number of keys that wait to be sent. More keys make the other nodes drop everything. */
+const maxUnsent = 100_000
+
+const everySecond = Schedule.spaced("1 second")
+
+const Sender = Schema.Struct({ channel: Schema.String, id: Schema.Int })
+type Sender = typeof Sender.Type
+
+class Batches extends Topic.Service<Batches>()("@effect-gossip/services/Invalidations", {
+  payload: Schema.Struct({
+    ...Sender.fields,
+    number: Schema.Int,
+    isLast: Schema.Boolean,
+    keys: Schema.Array(Schema.String)
+  })
+}) {}
+
+/** The number of each sender's latest batch. */
+class Senders extends Presence.Service<Senders>()("@effect-gossip/services/InvalidationSenders", {
+  key: Sender,
+  value: Schema.Int,
   waitForSync: false
 }) {}
 
-const layer = Layer.provide(Invalidations.layer, ReplicaStore.layerMemory)
+const drops = Metric.counter("gossip_invalidation_resets", {
+  description: "Times that a node has dropped a cache or rerun all queries, because it may have missed invalidations",
+  incremental: true
+})
 
-// A node can open a map only once, and caches are made outside of layers. So all callers on one node share a `MemoMap`.
+interface Subscriber<E> {
+  /** Gets the keys of other senders. `isNew` means that they can be older than this node. A failure counts as a miss. */
+  readonly onKeys: (keys: ReadonlyArray<string>, isNew: boolean) => Effect.Effect<unknown, E>
+  /** Runs when this node may have missed keys. After a failure, it runs again. */
+  readonly onMissed: (isNew: boolean) => Effect.Effect<unknown, E>
+}
+
+const takeBatch = (unsent: Set<string>): Array<string> => {
+  const keys: Array<string> = []
+  let length = 0
+  for (const key of unsent) {
+    unsent.delete(key)
+    keys.push(key)
+    length += key.length + 1
+    if (length >= batchLength) break
+  }
+  return keys
+}
+
+const makeSender = Effect.fnUntraced(function*(self: Sender) {
+  const batches = yield* Batches
+  const senders = yield* Senders
+  const unsent = new Set<string>()
+  let latest = 0
+
+  // a batch that fails leaves a gap, which the other nodes notice
+  const publish = (isLast: boolean) =>
+    Effect.suspend(() => Effect.ignore(batches.publish({ ...self, number: ++latest, isLast, keys: takeBatch(unsent) })))
+  const flush = Effect.whileLoop({
+    while: () => unsent.size > 0,
+    body: () => Effect.uninterruptible(Effect.timeoutOption(publish(false), "5 seconds")),
+    step: () => {}
+  })
+
+  yield* senders.track(self, latest)
+  yield* Effect.addFinalizer(() => Effect.timeoutOption(Effect.andThen(flush, publish(true)), "5 seconds"))
+  const list = yield* makeWorker(
+    Effect.suspend(() => senders.set(self, latest)).pipe(Effect.ignore, Effect.delay(1000))
+  )
+  // yield first, so that the keys of one tick are sent together
+  const send = yield* makeWorker(Effect.yieldNow.pipe(Effect.andThen(flush), Effect.map(list)))
+
+  return (key: string): void => {
+    if (key.length <= maxKeyLength && unsent.size < maxUnsent) unsent.add(key)
+    else latest++
+    send()
+  }
+})
+
+const subscribe = Effect.fnUntraced(function*<E>(self: Sender, { onKeys, onMissed }: Subscriber<E>) {
+  const batches = yield* Batches
+  const senders = yield* Senders
+  const now = yield* monotonicTime
+  const { id: name } = yield* (yield* Membership).self
+  const { channel } = self
+  const ledger = new Ledger()
+  const isOther = (node: string, sender: Sender) =>
+    sender.channel === channel && (sender.id !== self.id || node !== name)
+  const start = <X>(task: Effect.Effect<unknown, X>) =>
+    Effect.forkScoped(Effect.ignore(task), { startImmediately: true })
+
+  const apply = (handle: (isNew: boolean) => Effect.Effect<unknown, E>) =>
+    Effect.catchCause(Effect.suspend(() => handle(ledger.isNew(now()))), (cause) => {
+      ledger.miss()
+      return Effect.logWarning(`could not apply an invalidation to ${channel}. The node tries again`, cause)
+    })
+
+  yield* start(Stream.runForEachArray(batches.messages, (messages) => {
+    const keys = messages.flatMap(({ origin, payload }) =>
+      isOther(origin, payload) && ledger.receive(origin, payload.id, payload, now()) ? payload.keys : []
+    )
+    return keys.length === 0 ? Effect.void : apply((isNew) => onKeys(keys, isNew))
+  }))
+
+  const follow = (change: Presence.Change<Sender, number>): void => {
+    if (!isOther(change.owner, change.key)) return
+    if (change._tag === "Left") ledger.unlist(change.owner, change.key.id, now())
+    else ledger.list(change.owner, change.key.id, change.value, now())
+  }
+  yield* start(Stream.runForEachArray(senders.changes, (changes) => Effect.sync(() => changes.forEach(follow))))
+
+  const drop = yield* makeWorker(
+    Effect.andThen(Metric.update(Metric.withAttributes(drops, { channel }), 1), apply(onMissed))
+  )
+  yield* start(Effect.gen(function*() {
+    yield* Effect.retry(senders.awaitSynced, everySecond)
+    for (const entry of yield* senders.entries) follow({ _tag: "Joined", ...entry })
+    ledger.synced(now())
+    yield* Effect.repeat(Effect.sync(() => ledger.check(now()) && drop()), everySecond)
+  }))
+})
+
+const layer = Layer.merge(Batches.layer, Senders.layer)
+
+// A node can open a topic only once, and caches are made outside of layers. So all callers on one node share a `MemoMap`.
 const memoMaps = new WeakMap<Membership["Service"], Layer.MemoMap>()
 
-/** Calls `onRemote` with the keys that other senders invalidate in a channel. Returns the function that sends keys. */
-export const make = Effect.fnUntraced(function*<E>({ channel, onRemote, retention }: {
-  readonly channel: string
-  readonly retention: Duration.Input
-  readonly onRemote: (keys: ReadonlyArray<string>) => Effect.Effect<unknown, E>
-}) {
+/** Joins a channel until the scope closes. Returns the function that sends a key. */
+export const make = Effect.fnUntraced(function*<E>(channel: string, subscriber: Subscriber<E>) {
   const node = yield* Membership
   const memoMap = memoMaps.get(node) ?? Layer.makeMemoMapUnsafe()
   memoMaps.set(node, memoMap)
-  const map = Context.get(yield* Layer.buildWithMemoMap(layer, memoMap, yield* Effect.scope), Invalidations)
-  const sender = yield* Random.nextIntBetween(0, 2 ** 48)
-
-  yield* map.changes({ withPresent: true }).pipe(
-    Stream.filter((change) => change._tag === "Set"),
-    Stream.filter(({ key }) => key.channel === channel && key.sender !== sender),
-    Stream.runForEachArray((changes) =>
-      Effect.catchCause(
-        onRemote(changes.map(({ key }) => key.key)),
-        (cause) => Effect.logWarning(`could not apply an invalidation from another node to ${channel}`, cause)
-      )
-    ),
-    Effect.ignore,
-    Effect.forkScoped({ startImmediately: true })
-  )
-
-  return Effect.fnUntraced(function*(keys: Iterable<string>) {
-    const timeToLive = (yield* map.size) < crowded ? retention : "1 minute"
-    for (const chunk of Arr.chunksOf(keys, 1000)) {
-      yield* map.setAll(chunk.map((key) => [{ channel, sender, key }, {}]), { timeToLive })
-    }
-  }, Effect.uninterruptible)
+  const services = yield* Layer.buildWithMemoMap(layer, memoMap, yield* Effect.scope)
+  const self = { channel, id: yield* uniqueId }
+  return yield* Effect.provideContext(Effect.andThen(subscribe(self, subscriber), makeSender(self)), services)
 })

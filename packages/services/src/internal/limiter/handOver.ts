@@ -1,0 +1,107 @@
+/** Moves counts to the owners of their keys. The same rule serves a join, a stop, a crash and the end of a partition. */
+import * as Arr from "effect/Array"
+import * as Effect from "effect/Effect"
+import * as FiberMap from "effect/FiberMap"
+import * as Iterable from "effect/Iterable"
+import * as Schedule from "effect/Schedule"
+import * as Semaphore from "effect/Semaphore"
+import { monotonicTime } from "../monotonicTime.ts"
+import { makeWorker } from "../worker.ts"
+import type { Counts, Entry } from "./counts.ts"
+import { maxBatch } from "./messages.ts"
+import type { Peers } from "./peers.ts"
+
+/** Maximum duration of a hand-over, in milliseconds. */
+export const handOverTimeout = 10_000
+
+/** A former owner stays a source for this time. If several nodes join at once, a count can take a detour. */
+const detourTime = "1 second"
+
+/** Minimum time between two scans of the counts in the background. */
+const scanInterval = "200 millis"
+
+const concurrently = { concurrency: "unbounded", discard: true } as const
+
+export type HandOver = Effect.Success<ReturnType<typeof make>>
+
+export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, timeout: number) {
+  const now = yield* monotonicTime
+  const lock = yield* Semaphore.make(1)
+  const runForPeer = yield* FiberMap.makeRuntime<never, string>()
+  const formerOwners = new Set<string>()
+
+  const send = Effect.fnUntraced(function*(owner: string, entries: ReadonlyArray<readonly [string, Entry]>) {
+    const batch = counts.read(entries.map(([key]) => key), now())
+    const role = yield* peers.call(owner, Math.max(timeout, 1000), (peer, role) => peer.merge({ role, counts: batch }))
+    if (role === "Leaving") return yield* peers.hear(owner, role)
+    for (const [, entry] of entries) entry.knownTo = owner
+  }, Effect.ignore())
+
+  const scan = Effect.gen(function*() {
+    for (const page of Iterable.chunksOf(Iterable.take(counts.entries, counts.entries.size), maxBatch)) {
+      const owners = peers.owners()
+      const misplaced = page.filter(([key, { knownTo }]) => ![peers.self, knownTo].includes(owners.ownerOf(key)))
+      const groups = Object.entries(Arr.groupBy(misplaced, ([key]) => owners.ownerOf(key)))
+      yield* Effect.forEach(groups, ([owner, entries]) => send(owner, entries), concurrently)
+      yield* Effect.yieldNow
+    }
+  })
+
+  /** Sends each count that its owner may lack. Starts again if the owners change in the meantime. */
+  const push = lock.withPermit(Effect.gen(function*() {
+    for (let scanned; scanned !== peers.owners();) {
+      scanned = peers.owners()
+      yield* scan
+    }
+  }))
+  const schedule = yield* makeWorker(Effect.andThen(push, Effect.sleep(scanInterval)))
+
+  const request = (name: string) =>
+    Effect.ignore(peers.call(name, handOverTimeout, (peer, role) => peer.handOver({ role })))
+  const release = (name: string) => Effect.delay(Effect.sync(() => formerOwners.delete(name)), detourTime)
+
+  peers.onChange((newOwner) => {
+    schedule()
+    if (newOwner === undefined || peers.role() !== "Owner") return
+    formerOwners.add(newOwner)
+    runForPeer(newOwner, Effect.andThen(request(newOwner), release(newOwner)))
+  })
+
+  // a member refuses calls until it has learned of this node
+  const introduce = (name: string) =>
+    peers.greet(name).pipe(
+      Effect.repeat({
+        until: (hasAnswered) => hasAnswered || !peers.owners().peers.includes(name),
+        schedule: Schedule.spaced("100 millis")
+      }),
+      Effect.timeoutOption("3 seconds")
+    )
+
+  return {
+    push,
+    schedule,
+
+    /** Returns the peers that may have a newer count for a key of this node. */
+    sources: (): ReadonlyArray<string> => {
+      const { leaving, peers: all } = peers.owners()
+      return formerOwners.size === 0 ? leaving : all.filter((name) => formerOwners.has(name) || leaving.includes(name))
+    },
+
+    /** Makes this node an owner, and waits for the counts of its keys. */
+    join: Effect.gen(function*() {
+      yield* Effect.forEach(peers.owners().peers, introduce, concurrently)
+      const names = peers.owners().peers
+      for (const name of names) formerOwners.add(name)
+      yield* peers.become("Owner")
+      const takeOver = (name: string) => Effect.map(request(name), () => runForPeer(name, release(name)))
+      yield* Effect.forEach(names, takeOver, concurrently)
+    }),
+
+    /** Gives up the keys of this node, and waits until their next owners have the counts. */
+    leave: Effect.gen(function*() {
+      yield* peers.become("Leaving")
+      yield* Effect.forEach(peers.owners().peers, peers.greet, concurrently)
+      yield* push
+    })
+  }
+})

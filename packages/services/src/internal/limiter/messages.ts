@@ -1,0 +1,88 @@
+/** The calls between the rate limiters of the nodes. All times are relative, so the clocks may differ. */
+import * as Rpc from "effect/rpc/Rpc"
+import * as RpcGroup from "effect/rpc/RpcGroup"
+import * as Schema from "effect/Schema"
+
+export const endpoint = "@effect-gossip/services/RateLimiter"
+
+/** Maximum number of checks or counts in one call. */
+export const maxBatch = 1024
+
+export const maxKeyLength = 512
+
+/** Maximum number of times that a check travels to another node. */
+export const maxHops = 3
+
+const batchOf = <S extends Schema.Top>(item: S) => Schema.Array(item).check(Schema.isMaxLength(maxBatch))
+
+// Effect accepts infinite limits and windows
+const Amount = Schema.Number
+
+/** The first character names the algorithm: see `keyOf`. */
+const Key = Schema.String.check(Schema.isMaxLength(maxKeyLength))
+
+export const Role = Schema.Literals(["Joining", "Owner", "Leaving"])
+export type Role = typeof Role.Type
+
+const Check = Schema.Struct({
+  key: Key,
+  tokens: Amount,
+  limit: Amount,
+  refillMillis: Amount,
+  allowOverflow: Schema.Boolean
+})
+export type Check = typeof Check.Type
+
+/** The id of a trip and the index identify a check, whichever path it takes. */
+const NumberedCheck = Schema.Struct({
+  index: Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: maxBatch - 1 })),
+  check: Check
+})
+export type NumberedCheck = typeof NumberedCheck.Type
+
+const Count = Schema.Struct({
+  /** The used tokens of a window, or the remaining tokens of a bucket. */
+  level: Amount,
+  /** Milliseconds until the window ends, or the bucket is full. */
+  timeToLive: Amount,
+  /** Milliseconds since the last refill of a bucket. */
+  age: Amount
+})
+export type Count = typeof Count.Type
+
+/** `result` is the level with the tokens of the check, even if the check was refused. */
+const Answer = Schema.Struct({ ...Count.fields, result: Amount })
+export type Answer = typeof Answer.Type
+
+const KeyedCount = Schema.Struct({ ...Count.fields, key: Key })
+export type KeyedCount = typeof KeyedCount.Type
+
+const adaptive = { key: Schema.String, tokens: Amount }
+
+/** A call carries the role of its sender, so the receiver never acts on an older role. */
+export class Requests extends RpcGroup.make(
+  Rpc.make("greet", { payload: { role: Role } }),
+  Rpc.make("check", {
+    payload: {
+      role: Role,
+      hops: Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: maxHops })),
+      trip: Schema.String.check(Schema.isMaxLength(64)),
+      checks: batchOf(NumberedCheck)
+    },
+    success: batchOf(Answer)
+  }),
+  Rpc.make("read", { payload: { role: Role, keys: batchOf(Key) }, success: batchOf(KeyedCount) }),
+  Rpc.make("merge", { payload: { role: Role, counts: batchOf(KeyedCount) }, success: Role }),
+  Rpc.make("handOver", { payload: { role: Role } }),
+  Rpc.make("adaptiveConsume", {
+    payload: { ...adaptive, fallbackLimit: Amount, fallbackWindow: Schema.Duration },
+    success: Schema.Struct({
+      delay: Schema.Duration,
+      epoch: Schema.Int,
+      phase: Schema.Literals(["inactive", "cooldown", "learning", "learned"])
+    })
+  }),
+  Rpc.make("adaptiveFeedback", {
+    payload: { ...adaptive, epoch: Schema.Int, status: Schema.Int, retryAfter: Schema.UndefinedOr(Schema.Duration) }
+  })
+) {}

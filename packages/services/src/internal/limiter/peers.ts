@@ -1,0 +1,124 @@
+/** Tracks the nodes that have a rate limiter: their roles, and whether they answer calls. */
+import * as MemberRpc from "@effect-gossip/core/MemberRpc"
+import { Membership } from "@effect-gossip/core/Membership"
+import * as Presence from "@effect-gossip/core/Presence"
+import * as Effect from "effect/Effect"
+import * as FiberMap from "effect/FiberMap"
+import * as Schema from "effect/Schema"
+import * as Stream from "effect/Stream"
+import { KeyOwners } from "./keyOwners.ts"
+import { endpoint, Requests, Role } from "./messages.ts"
+
+export class Roles extends Presence.Service<Roles>()(endpoint, {
+  key: Schema.Literal("role"),
+  value: Role,
+  waitForSync: false
+}) {}
+
+/** For this time, a role from a call overrides the role from `Presence`. */
+const hintLifetime = "10 seconds"
+
+const retryInterval = "500 millis"
+
+/** Waits in two steps. If this process was blocked, it can then read an answer that has arrived in the meantime. */
+const silence = (millis: number) =>
+  Effect.sleep(0.8 * millis).pipe(
+    Effect.andThen(Effect.sleep(0.2 * millis)),
+    Effect.andThen(Effect.fail({ message: `no answer within ${Math.round(millis)} ms` }))
+  )
+
+/** `newOwner` is a node that was an owner before this node knew it, for example beyond a partition. */
+type Listener = (newOwner: string | undefined) => void
+
+export type Peers = Effect.Success<ReturnType<typeof make>>
+
+/** @param answerTime milliseconds within which an unreachable peer must answer to get its keys back */
+export const make = Effect.fnUntraced(function*(answerTime: number) {
+  const { id: self } = yield* (yield* Membership).self
+  const presence = yield* Roles
+  const { to } = yield* MemberRpc.client(Requests, { endpoint })
+  const hints = yield* FiberMap.make<string>()
+  const recoveries = yield* FiberMap.make<string>()
+  const roles = new Map<string, Role>([[self, "Joining"]])
+  const unreachable = new Set<string>()
+  const listeners: Array<Listener> = []
+  let owners: KeyOwners | undefined
+  const role = () => roles.get(self)!
+
+  const changed = (newOwner?: string) => {
+    owners = undefined
+    for (const listener of listeners) listener(newOwner)
+  }
+
+  const set = (name: string, next: Role | undefined) => {
+    const previous = roles.get(name)
+    if (next === previous) return
+    if (next === undefined) roles.delete(name)
+    else roles.set(name, next)
+    unreachable.delete(name)
+    changed(previous === undefined && next === "Owner" ? name : undefined)
+  }
+
+  const refresh = (name: string) =>
+    name === self ? Effect.void : Effect.map(Effect.orDie(presence.of(name)), ([entry]) => set(name, entry?.value))
+  yield* presence.changes.pipe(Stream.runForEach(({ owner }) => refresh(owner)), Effect.ignore, Effect.forkScoped)
+
+  const greet = (name: string) =>
+    Effect.suspend(() => Effect.isSuccess(Effect.raceFirst(to(name).greet({ role: role() }), silence(answerTime))))
+
+  // only a call shows that calls work: a probe can succeed through other members
+  const recover = Effect.fnUntraced(function*(name: string) {
+    while (unreachable.has(name) && !(yield* greet(name))) yield* Effect.sleep(retryInterval)
+    if (unreachable.delete(name)) changed()
+  })
+
+  const skip = Effect.fnUntraced(function*(name: string, problem: string) {
+    if (unreachable.has(name) || !roles.has(name)) return
+    unreachable.add(name)
+    changed()
+    if (roles.get(name) === "Owner" && role() === "Owner") {
+      yield* Effect.logWarning(`checks of rate limits avoid ${name} until it answers again: ${problem}`)
+    }
+    yield* FiberMap.run(recoveries, name, Effect.delay(recover(name), answerTime / 10))
+  }, Effect.uninterruptible)
+
+  return {
+    self,
+    role,
+    greet,
+    owners: () => owners ??= new KeyOwners(self, roles, unreachable),
+    onChange: (listener: Listener) => void listeners.push(listener),
+
+    /** Waits until this node knows the roles of the members. */
+    awaitSynced: presence.awaitSynced.pipe(
+      Effect.tapError(() => Effect.sleep(retryInterval)),
+      Effect.eventually,
+      Effect.andThen(Effect.orDie(presence.entries)),
+      Effect.flatMap(Effect.forEach(({ owner }) => refresh(owner)))
+    ),
+
+    become: Effect.fnUntraced(function*(next: Role) {
+      set(self, next)
+      yield* Effect.ignore(presence.set("role", next))
+    }),
+
+    /** Records the role that a peer has stated in a call. */
+    hear: Effect.fnUntraced(function*(name: string, stated: Role) {
+      if (name === self || roles.get(name) === stated) return
+      set(name, stated)
+      yield* FiberMap.run(hints, name, Effect.delay(refresh(name), hintLifetime))
+    }),
+
+    /** Calls a peer. If the call fails or takes more than `millis`, the peer counts as unreachable. */
+    call: <A>(
+      name: string,
+      millis: number,
+      request: (client: ReturnType<typeof to>, role: Role) => Effect.Effect<A, { readonly message: string }>
+    ) =>
+      Effect.suspend(() => request(to(name), role())).pipe(
+        Effect.raceFirst(silence(millis)),
+        Effect.tapError(({ message }) => skip(name, message)),
+        Effect.withTracerEnabled(false)
+      )
+  }
+})

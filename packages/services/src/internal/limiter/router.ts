@@ -1,0 +1,154 @@
+/** Brings each check to the owner of its key. The checks of one tick travel together, and share their timers. */
+import * as Arr from "effect/Array"
+import * as Effect from "effect/Effect"
+import { monotonicTime } from "../monotonicTime.ts"
+import { uniqueId } from "../uniqueId.ts"
+import { makeWorker } from "../worker.ts"
+import type { Counts } from "./counts.ts"
+import type { HandOver } from "./handOver.ts"
+import { type Answer, type Check, maxBatch, maxHops, type NumberedCheck } from "./messages.ts"
+import type { Peers } from "./peers.ts"
+import { RecentAnswers } from "./recentAnswers.ts"
+
+interface Waiting extends NumberedCheck {
+  readonly complete: (answer: Answer) => void
+}
+
+type Batch = ReadonlyArray<Waiting>
+
+/** The checks that have started together. */
+interface Trip {
+  readonly id: string
+  readonly hops: number
+  readonly deadline: number
+}
+
+/** Parts of the timeout. A node that serves a call gives up before its caller, so the caller blames the right node. */
+export const shares = { call: 0.5, serving: 0.4, nestedCall: 0.25 }
+
+const concurrently = { concurrency: "unbounded", discard: true } as const
+
+export type Router = Effect.Success<ReturnType<typeof make>>
+
+export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, handOver: HandOver, timeout: number) {
+  const now = yield* monotonicTime
+  const scope = yield* Effect.scope
+  const recent = new RecentAnswers()
+  const timeFor = (share: number, { deadline }: Trip) => Math.min(share * timeout, deadline - now())
+
+  const nextHop = ({ key }: Check, hops: number): string => {
+    if (hops === 0) return peers.owners().firstHopOf(key)
+    return hops < maxHops ? peers.owners().ownerOf(key) : peers.self
+  }
+
+  const countHere = (batch: Batch, trip: Trip): void => {
+    const time = now()
+    const answers = recent.of(trip.id, batch.length)
+    for (const { check, complete, index } of batch) {
+      const answer = answers.get(index) ?? counts.consume(check, time)
+      answers.set(index, answer)
+      complete(answer)
+    }
+  }
+
+  /** Decides in place of the owners, which get the counts later. */
+  const substitute = (batch: Batch, trip: Trip): void => {
+    countHere(batch, trip)
+    handOver.schedule()
+  }
+
+  const readFrom = Effect.fnUntraced(function*(source: string, keys: ReadonlyArray<string>, trip: Trip) {
+    const found = yield* peers.call(source, timeFor(shares.nestedCall, trip), (peer, role) => peer.read({ role, keys }))
+    for (const count of found) counts.merge(count.key, count, source, now())
+  }, Effect.ignore())
+
+  const decide = Effect.fnUntraced(function*(batch: Batch, trip: Trip, owners: ReturnType<Peers["owners"]>) {
+    const sources = handOver.sources()
+    if (sources.length > 0) {
+      const keys = [...new Set(batch.map(({ check }) => check.key))]
+      yield* Effect.forEach(sources, (source) => readFrom(source, keys, trip), concurrently)
+    }
+    if (owners !== peers.owners()) return yield* route(batch, trip)
+    return trip.hops === maxHops ? substitute(batch, trip) : countHere(batch, trip)
+  })
+
+  const forward = (owner: string, batch: Batch, trip: Trip) => {
+    const checks = batch.map(({ check, index }) => ({ index, check }))
+    const millis = timeFor(trip.hops === 0 ? shares.call : shares.nestedCall, trip)
+    const call = peers.call(owner, millis, (peer, role) =>
+      Effect.filterOrFail(
+        peer.check({ role, trip: trip.id, hops: trip.hops + 1, checks }),
+        (answers) => answers.length === checks.length,
+        () => ({ message: "it has sent the wrong number of answers" })
+      ))
+    const accept = (answers: ReadonlyArray<Answer>) => {
+      const time = now()
+      batch.forEach(({ check, complete }, index) => {
+        counts.merge(check.key, answers[index]!, owner, time)
+        complete(answers[index]!)
+      })
+    }
+    return Effect.catch(Effect.map(call, accept), () => route(batch, trip))
+  }
+
+  const route = (batch: Batch, trip: Trip): Effect.Effect<void> =>
+    Effect.suspend(() => {
+      if (now() >= trip.deadline) return Effect.succeed(substitute(batch, trip))
+      const owners = peers.owners()
+      return Effect.forEach(
+        Object.entries(Arr.groupBy(batch, ({ check }) => nextHop(check, trip.hops))),
+        ([next, group]) => next === peers.self ? decide(group, trip, owners) : forward(next, group, trip),
+        concurrently
+      )
+    })
+
+  const queue: Array<Waiting> = []
+  const unanswered = new Set<Waiting>()
+  const origin = (yield* uniqueId).toString(36)
+  let trips = 0
+  let isClosed = false
+  yield* Effect.addFinalizer(() =>
+    Effect.sync(() => {
+      isClosed = true
+      for (const { check, complete } of unanswered) complete(counts.consume(check, now()))
+    })
+  )
+  const flush = yield* makeWorker(Effect.suspend(() => {
+    const newTrip = () => ({ id: `${origin} ${trips++}`, hops: 0, deadline: now() + timeout })
+    const start = (batch: Batch) => Effect.forkIn(route(batch, newTrip()), scope, { startImmediately: true })
+    return Effect.forEach(Arr.chunksOf(queue.splice(0), maxBatch), start)
+  }))
+
+  const enqueue = (check: Check) =>
+    Effect.callback<Answer>((resume) => {
+      const waiting: Waiting = {
+        index: queue.length % maxBatch,
+        check,
+        complete: (answer) => unanswered.delete(waiting) && resume(Effect.succeed(answer))
+      }
+      unanswered.add(waiting)
+      queue.push(waiting)
+      flush()
+    })
+
+  return {
+    /** Answers a check of this node within the timeout. */
+    check: (check: Check): Effect.Effect<Answer> =>
+      Effect.suspend(() => {
+        const isOwn = nextHop(check, 0) === peers.self && handOver.sources().length === 0
+        return isOwn || isClosed ? Effect.succeed(counts.consume(check, now())) : enqueue(check)
+      }),
+
+    /** Answers the checks of a peer. */
+    serve: Effect.fnUntraced(function*(id: string, checks: ReadonlyArray<NumberedCheck>, hops: number) {
+      const answers: Array<Answer> = []
+      const batch = checks.map(({ check, index }, at): Waiting => ({
+        index,
+        check,
+        complete: (answer) => answers[at] = answer
+      }))
+      yield* route(batch, { id, hops, deadline: now() + shares.serving * timeout })
+      return answers
+    })
+  }
+})

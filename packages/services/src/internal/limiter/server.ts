@@ -1,0 +1,55 @@
+/** Serves the calls of other rate limiters. */
+import * as MemberRpc from "@effect-gossip/core/MemberRpc"
+import * as Effect from "effect/Effect"
+import * as FiberSet from "effect/FiberSet"
+import type * as Headers from "effect/http/Headers"
+import * as Layer from "effect/Layer"
+import type { RateLimiterStore } from "effect/persistence/RateLimiter"
+import { monotonicTime } from "../monotonicTime.ts"
+import type { Counts } from "./counts.ts"
+import type { HandOver } from "./handOver.ts"
+import { endpoint, type KeyedCount, Requests, type Role } from "./messages.ts"
+import type { Peers } from "./peers.ts"
+import type { Router } from "./router.ts"
+
+export const make = Effect.fnUntraced(function*({ adaptive, counts, handOver, peers, router }: {
+  readonly adaptive: RateLimiterStore["Service"]
+  readonly counts: Counts
+  readonly handOver: HandOver
+  readonly peers: Peers
+  readonly router: Router
+}) {
+  const now = yield* monotonicTime
+  const running = yield* FiberSet.make()
+  const track = Effect.withFiber((fiber) => FiberSet.add(running, fiber))
+
+  /** Records the role of the caller, and returns its name. */
+  const hear = (role: Role, { headers }: { readonly headers: Headers.Headers }) => {
+    const name = MemberRpc.caller(headers)
+    return Effect.as(peers.hear(name, role), name)
+  }
+
+  const merge = (batch: ReadonlyArray<KeyedCount>, sender: string): Role => {
+    for (const count of batch) counts.merge(count.key, count, sender, now())
+    if (batch.some(({ key }) => peers.owners().ownerOf(key) !== peers.self)) handOver.schedule()
+    return peers.role()
+  }
+
+  const handlers = Requests.toLayer({
+    greet: ({ role }, call) => Effect.asVoid(hear(role, call)),
+    check: ({ checks, hops, role, trip }, call) =>
+      hear(role, call).pipe(Effect.andThen(track), Effect.andThen(router.serve(trip, checks, hops))),
+    read: ({ keys, role }, call) => Effect.map(hear(role, call), () => counts.read(keys, now())),
+    merge: ({ counts, role }, call) => Effect.map(hear(role, call), (sender) => merge(counts, sender)),
+    handOver: ({ role }, call) =>
+      hear(role, call).pipe(Effect.map((name) => counts.forget(name)), Effect.andThen(handOver.push)),
+    adaptiveConsume: (options) => Effect.orDie(adaptive.adaptiveConsume(options)),
+    adaptiveFeedback: (options) => Effect.orDie(adaptive.adaptiveFeedback(options))
+  })
+  yield* Layer.build(Layer.provide(MemberRpc.layerServer(Requests, { endpoint }), handlers))
+
+  return {
+    /** Waits for the running checks. If the server closed earlier, their callers would count them again. */
+    drain: FiberSet.awaitEmpty(running)
+  }
+})

@@ -1,0 +1,181 @@
+import { BroadcastOptions, Swim } from "@effect-gossip/core"
+import { GossipPersistedCache, GossipPersistence, GossipReactivity } from "@effect-gossip/services"
+import { Fault, Operation, Simulation } from "@effect-gossip/testkit"
+import { it } from "@effect-gossip/testkit/Vitest"
+import { assert } from "@effect/vitest"
+import { Context, Effect, Layer, Schema, Stream } from "effect"
+import { Persistable, Persistence } from "effect/persistence"
+import { Reactivity } from "effect/reactivity"
+
+class Price extends Persistable.Class<{ payload: { readonly id: string } }>()("Price", {
+  primaryKey: ({ id }) => id,
+  success: Schema.Int
+}) {}
+
+class Database extends Context.Service<Database, { price: number; reads: number }>()("test/Database") {}
+
+const lookup = (_: Price) =>
+  Database.use((database) => {
+    database.reads++
+    return Effect.as(Effect.sleep(50), database.price)
+  })
+
+class Prices extends Context.Service<Prices>()("test/Prices", {
+  make: (options: GossipPersistedCache.Options) =>
+    GossipPersistedCache.make(lookup, {
+      ...options,
+      storeId: "p",
+      timeToLive: () => "1 day",
+      inMemoryTTL: () => "1 day"
+    })
+}) {}
+
+/** Like a SQL client, this query uses Effect's own instance, and starts before `GossipReactivity`. */
+class Query extends Context.Service<Query>()("test/Query", {
+  make: Effect.gen(function*() {
+    const result = { price: 0 }
+    const read = Database.useSync(({ price }) => result.price = price)
+    yield* Effect.forkScoped(Stream.runDrain(Reactivity.stream(read, ["prices"])), { startImmediately: true })
+    return result
+  })
+}) {}
+
+const app = (
+  store: Layer.Layer<Persistence.Persistence, Error, Simulation.Services>,
+  options: GossipPersistedCache.Options = {}
+) =>
+  Layer.merge(Layer.effect(Prices, Prices.make(options)), GossipReactivity.layer).pipe(
+    Layer.provideMerge(Layer.provide(Layer.effect(Query, Query.make), Reactivity.layer)),
+    Layer.provideMerge([store, Simulation.shared(Layer.sync(Database, () => ({ price: 1, reads: 0 })))])
+  )
+
+const get = (id = "tea") => Prices.use((prices) => prices.get(new Price({ id })))
+const both = Effect.all([get(), Query.useSync(({ price }) => price)])
+const reads = Database.useSync(({ reads }) => reads)
+const change = (id = "tea") =>
+  Database.useSync((database) => database.price++).pipe(
+    Effect.andThen(Prices.use((prices) => prices.invalidate(new Price({ id })))),
+    Reactivity.mutation(["prices"])
+  )
+
+const memory = Persistence.layerMemory
+const shared = Simulation.shared(memory)
+
+for (const [title, store] of Object.entries({ memory, shared, gossip: GossipPersistence.layer })) {
+  const layer = app(store)
+
+  it.simulation(
+    `${title}: an invalidation voids running lookups`,
+    { nodes: 3, layer },
+    Effect.fnUntraced(function*(sim) {
+      yield* sim.advance("3 seconds")
+      for (const name of ["n0", "n1"]) yield* sim.on(name, Effect.forkScoped(get()))
+      yield* sim.advance(5)
+      yield* sim.on("n0", change())
+      yield* sim.advance("1 second")
+      for (const name of sim.running()) assert.strictEqual(yield* sim.on(name, get()), 2)
+    })
+  )
+
+  for (const fault of [Fault.partition(["n1"]), Fault.pause("n1")]) {
+    it.simulation(
+      `${title}: a node catches up after a long ${fault._tag}`,
+      { nodes: 2, layer },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.advance("3 seconds")
+        yield* sim.on("n1", get())
+        const { end } = yield* sim.inject(fault)
+        yield* sim.advance("130 seconds")
+        if (fault._tag === "Partition") yield* sim.on("n1", get())
+        yield* sim.on("n0", change())
+        yield* sim.advance("70 seconds")
+        yield* end
+        yield* sim.advance("40 seconds")
+        assert.deepStrictEqual(yield* sim.on("n1", both), [2, 2])
+      })
+    )
+  }
+
+  if (store === memory) continue
+  it.simulation(
+    `${title}: a deploy with new names evicts nothing`,
+    { nodes: 3, layer },
+    Effect.fnUntraced(function*(sim) {
+      yield* sim.advance("70 seconds")
+      yield* sim.on("n0", change())
+      yield* sim.advance("2 seconds")
+      yield* sim.on("n0", get())
+      for (const operation of [Operation.scale(4), Operation.scale(2), Operation.rollingDeploy()]) {
+        yield* sim.perform(operation)
+        yield* sim.advance("10 seconds")
+      }
+      yield* sim.advance("70 seconds")
+      assert.strictEqual(yield* sim.on(sim.running()[0]!, Effect.andThen(get(), reads)), 1)
+    })
+  )
+}
+
+const pair = { nodes: 2, layer: app(memory) }
+
+for (const delay of ["0 seconds", "30 seconds"] as const) {
+  it.simulation(
+    `a publisher is cut off, changes data after ${delay}, and dies`,
+    pair,
+    Effect.fnUntraced(function*(sim) {
+      yield* sim.advance("3 seconds")
+      yield* sim.partition(["n0"])
+      yield* sim.advance(delay)
+      yield* sim.on("n1", get())
+      yield* sim.on("n0", change())
+      yield* sim.crash("n0")
+      yield* sim.advance("1 minute")
+      assert.deepStrictEqual(yield* sim.on("n1", both), [2, 2])
+    })
+  )
+}
+
+it.simulation(
+  "a node notices a lost message, although no member has failed",
+  {
+    ...pair,
+    protocol: Layer.merge(Swim.layer(), BroadcastOptions.layer({ antiEntropy: "off", retention: "1 second" }))
+  },
+  Effect.fnUntraced(function*(sim) {
+    yield* sim.advance("3 seconds")
+    yield* sim.on("n1", get())
+    const cut = yield* sim.partition(["n0"])
+    yield* sim.on("n0", change())
+    yield* sim.advance("2500 millis")
+    yield* cut.heal
+    yield* sim.advance("2 seconds")
+    assert.deepStrictEqual(yield* sim.on("n1", both), [1, 1])
+    yield* sim.advance("15 seconds")
+    assert.deepStrictEqual(yield* sim.on("n1", both), [2, 2])
+  })
+)
+
+it.simulation(
+  "a key that is too long to send is invalidated too",
+  pair,
+  Effect.fnUntraced(function*(sim) {
+    const id = "x".repeat(5000)
+    yield* sim.advance("3 seconds")
+    yield* sim.on("n1", get(id))
+    yield* sim.on("n0", change(id))
+    yield* sim.advance("10 seconds")
+    assert.strictEqual(yield* sim.on("n1", get(id)), 2)
+  })
+)
+
+for (const [store, expected] of [["shared", 1], ["local", 2]] as const) {
+  it.simulation(
+    `a restart ${store === "shared" ? "keeps" : "clears"} a ${store} store`,
+    { nodes: store === "shared" ? 2 : 1, layer: app(shared, { store }) },
+    Effect.fnUntraced(function*(sim) {
+      yield* sim.advance("70 seconds")
+      yield* sim.on("n0", get())
+      yield* Effect.all([sim.crash("n0"), sim.start("n0"), sim.advance("30 seconds")])
+      assert.strictEqual(yield* sim.on("n0", Effect.andThen(get(), reads)), expected)
+    })
+  )
+}

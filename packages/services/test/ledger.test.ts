@@ -1,0 +1,36 @@
+import { assert, it } from "@effect/vitest"
+import { Ledger } from "../src/internal/ledger.ts"
+
+type Event = (ledger: Ledger, now: number) => void
+
+/** Runs events at their seconds, with the listed senders `a` and `b`. Returns the seconds of all drops. */
+const drops = (events: Record<number, Event>, seconds = 600) => {
+  const ledger = new Ledger()
+  for (const node of ["a", "b"]) ledger.list(node, 1, 0, 0)
+  ledger.synced(0)
+  return Array.from({ length: seconds }, (_, second) => second).filter((second) => {
+    events[second]?.(ledger, 1000 * second)
+    return ledger.check(1000 * second)
+  })
+}
+
+const batch = (number: number, isLast = false, node = "a"): Event => (ledger, now) =>
+  ledger.receive(node, 1, { number, isLast }, now)
+const list = (latest: number, id = 1, node = "a"): Event => (ledger, now) => ledger.list(node, id, latest, now)
+const unlist = (node = "a"): Event => (ledger, now) => ledger.unlist(node, 1, now)
+
+it.each<[string, Record<number, Event>, Array<number>]>([
+  ["accepts batches out of order", { 1: batch(2), 4: batch(1) }, []],
+  ["accepts an orderly stop", { 1: unlist(), 3: batch(1, true) }, []],
+  ["ignores a sender from before the join", { 1: batch(7, true, "old") }, []],
+  ["drops once for a gap", { 1: batch(2), 9: batch(3) }, [6]],
+  ["drops once for a missing latest batch", { 1: list(1) }, [6]],
+  ["drops at doubling intervals for a lost sender", { 5: unlist() }, [10, 70, 130, 250, 490]],
+  ["drops a last time when the sender returns", { 5: unlist(), 20: list(0) }, [10, 20]],
+  ["drops a last time when the sender's node restarts", { 5: unlist(), 20: list(0, 2) }, [10, 20]]
+])("%s", (_, events, expected) => assert.deepStrictEqual(drops(events), expected))
+
+it("drops when a cut-off node meets only new senders", () =>
+  assert.include(drops({ 1: unlist("a"), 2: unlist("b"), 20: list(0, 1, "new") }), 20))
+
+it("gives up a lost sender after a day", () => assert.strictEqual(drops({ 0: unlist() }, 130_000).at(-1), 86_401))
