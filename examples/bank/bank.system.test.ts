@@ -23,7 +23,9 @@ const search = (options: { readonly checksPayments: boolean }) =>
   Simulation.explore({
     nodes: 3,
     protocol: ClusterTest.protocol,
-    layer: ClusterTest.layer(Layer.provide(Accounts.layer(options), Accounts.States.layer)),
+    layer: ClusterTest.layer(Layer.provide(Accounts.layer(options), Accounts.States.layer), {
+      voters: ["n0", "n1", "n2"]
+    }),
     link: { latency: { _tag: "Uniform", min: 20, max: 40 } },
     seeds: 3,
     maxShrinks: 3,

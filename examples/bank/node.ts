@@ -1,6 +1,6 @@
 /** The processes of the bank. */
 import { GossipCluster } from "@effect-gossip/cluster"
-import { ClusterBus, Gossip, Membership } from "@effect-gossip/core"
+import { Gossip, Membership, Swim } from "@effect-gossip/core"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import { Console, Effect, Layer } from "effect"
 import { States } from "./accounts.ts"
@@ -15,7 +15,7 @@ export const layer = (
   States.layer.pipe(
     Layer.provideMerge(GossipCluster.layer({ storage: "none", voters: runners, clientOnly: options.clientOnly })),
     Layer.provideMerge(Gossip.layer({ name: options.name, seeds: options.seeds })),
-    Layer.provide(ClusterBus.layer({ nodeTimeout: "1 second", votes: options.clientOnly !== true })),
+    Layer.provide(Swim.layer()),
     Layer.provide(UdpTransport.layer({ host: "127.0.0.1", port: 0 }))
   )
 

@@ -7,17 +7,21 @@ import type { GossipError } from "@effect-gossip/core/GossipError"
 import { Lease } from "@effect-gossip/core/Lease"
 import { Membership, Status as MemberStatus } from "@effect-gossip/core/Membership"
 import * as Presence from "@effect-gossip/core/Presence"
+import type { RunnerAddress } from "effect/cluster/RunnerAddress"
 import { RunnerStorage } from "effect/cluster/RunnerStorage"
 import type { ShardId } from "effect/cluster/ShardId"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
+import * as Equal from "effect/Equal"
 import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
+import * as Metric from "effect/Metric"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import * as Stream from "effect/Stream"
-import { machinePrefix } from "./internal/leaseLocks.ts"
-import { RunnerInfo, runnerOf } from "./internal/runnerInfo.ts"
+import * as SubscriptionRef from "effect/SubscriptionRef"
+import { machinePrefix } from "./internal/leases/runnerLease.ts"
+import { formerRunnerOf, RunnerInfo } from "./internal/runnerInfo.ts"
 
 // -----------------------------------------------------------------------------
 // models
@@ -62,11 +66,27 @@ export type Runner = typeof Runner.Type
  * @since 0.1.0
  */
 export class ClusterStatus extends Context.Service<ClusterStatus, {
-  /** All live runners, ordered by name. */
+  /** All registered runners, ordered by name. */
   readonly runners: Effect.Effect<ReadonlyArray<Runner>>
   /** Emits the current list of runners, and then the full list again after each change. */
   readonly changes: Stream.Stream<ReadonlyArray<Runner>, GossipError>
+  /**
+   * Returns whether a member is no runner of `GossipCluster` anymore, and all its shards have new owners. A runner that
+   * stops in order keeps each shard until its calls have ended.
+   */
+  readonly isReplaced: (member: string) => Effect.Effect<boolean>
 }>()("@effect-gossip/cluster/ClusterStatus") {}
+
+/**
+ * Number of shards that no runner hosts, as seen by the node in the attribute `node`. `GossipCluster.layer` updates the
+ * gauge once a second. It is above 0 for a moment whenever shards move.
+ *
+ * @category metrics
+ * @since 0.1.0
+ */
+export const shardsWithoutOwner = Metric.gauge("gossip_shards_without_owner", {
+  description: "Shards that no runner hosts"
+})
 
 // -----------------------------------------------------------------------------
 // layers
@@ -89,6 +109,8 @@ const make = Effect.gen(function*() {
   const published = yield* Published
   const lease = yield* Effect.serviceOption(Lease)
   const shards = new Set<string>()
+  /** The addresses of the runners that Effect Cluster has last read from the storage. */
+  const registered = yield* SubscriptionRef.make<ReadonlyArray<RunnerAddress>>([])
   const isChanged = yield* Latch.make(true)
 
   const add = (ids: Iterable<ShardId>) => {
@@ -126,27 +148,48 @@ const make = Effect.gen(function*() {
     Effect.forkScoped
   )
 
+  const getRunners = Effect.tap(storage.getRunners, (runners) => {
+    const addresses = runners.map(([{ address }]) => address)
+    const before = SubscriptionRef.getUnsafe(registered)
+    const isSame = addresses.length === before.length && addresses.every((one, at) => Equal.equals(one, before[at]))
+    return isSame ? Effect.void : SubscriptionRef.set(registered, addresses)
+  })
+
+  // the read cannot fail, because it does not wait for the first sync
+  const readHoldings = Effect.map(
+    Effect.orDie(published.entries),
+    (entries) => new Map(entries.map(({ owner, value }) => [owner, value] as const))
+  )
+
   const runners = Effect.gen(function*() {
-    // the read cannot fail, because it does not wait for the first sync
-    const holdings = new Map(
-      (yield* Effect.orDie(published.entries)).map(({ owner, value }) => [owner, value] as const)
-    )
+    const holdings = yield* readHoldings
+    const addresses = SubscriptionRef.getUnsafe(registered)
     return (yield* membership.members).flatMap((member): Array<Runner> => {
-      const runner = runnerOf(info, member)
-      if (runner === undefined) return []
+      const runner = formerRunnerOf(info, member)
+      if (runner === undefined || !addresses.some(Equal.equals(runner.address))) return []
       const { leases, shards } = holdings.get(member.id) ?? { leases: [], shards: [] }
       return [{ name: member.id, status: member.status, groups: runner.groups, shards, leases }]
     }).toSorted((a, b) => a.name < b.name ? -1 : 1)
   })
 
+  const isReplaced = Effect.fnUntraced(function*(member: string) {
+    if (SubscriptionRef.getUnsafe(registered).some(({ host }) => host === member)) return false
+    const { shards = [] } = (yield* readHoldings).get(member) ?? {}
+    const hasOwner = new Set((yield* runners).flatMap((runner) => runner.shards))
+    return shards.every((shard) => hasOwner.has(shard))
+  })
+
   return Context.make(ClusterStatus, {
     runners,
+    isReplaced,
     changes: Stream.merge(membership.changes, published.changes).pipe(
+      Stream.merge(SubscriptionRef.changes(registered)),
       Stream.groupedWithin(1024, publishDelay),
       Stream.mapEffect(() => runners)
     )
   }).pipe(Context.add(RunnerStorage, {
     ...storage,
+    getRunners,
     acquire: (address, ids) =>
       Effect.tap(storage.acquire(address, ids), (acquired) => Effect.sync(() => add(acquired))),
     release: (address, id) => {

@@ -41,10 +41,10 @@
  *
  * @since 0.1.0
  */
-import * as ClusterBus from "@effect-gossip/core/ClusterBus"
 import type { GossipError } from "@effect-gossip/core/GossipError"
-import type { Lease } from "@effect-gossip/core/Lease"
+import * as Lease from "@effect-gossip/core/Lease"
 import { Membership } from "@effect-gossip/core/Membership"
+import * as Swim from "@effect-gossip/core/Swim"
 import * as Invariant from "@effect-gossip/testkit/Invariant"
 import type { SimulatedNetworkError } from "@effect-gossip/testkit/SimulatedNetwork"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
@@ -69,8 +69,9 @@ import * as Layer from "effect/Layer"
 import type { ClusterStatus } from "./ClusterStatus.ts"
 import type { WithoutDatabase } from "./GossipCluster.ts"
 import { lockTimes } from "./internal/locks.ts"
-import { config, layerLeases } from "./internal/runner.ts"
+import { layerLeases, leaseConfig } from "./internal/runner.ts"
 import { RunnerInfo, runnerOf as registeredRunner } from "./internal/runnerInfo.ts"
+import { shardsOf } from "./internal/unownedShards.ts"
 
 // -----------------------------------------------------------------------------
 // options
@@ -83,7 +84,7 @@ import { RunnerInfo, runnerOf as registeredRunner } from "./internal/runnerInfo.
  * @since 0.1.0
  */
 export interface ClusterOptions {
-  /** Names of the nodes that grant shard locks: see `Lease.Options`. Default: `n0`, `n1` and `n2`. */
+  /** Names of the nodes that grant shard locks: see `Lease.Options`. By default, the simulation's lease store does. */
   readonly voters?: ReadonlyArray<string> | undefined
   /** Time until the shards of a failed runner can move: see `Lease.Options`. Default: 3 s. */
   readonly leaseDuration?: Duration.Input | undefined
@@ -114,7 +115,7 @@ export interface RunOptions<R = never, E = never>
  * @category models
  * @since 0.1.0
  */
-export type Services = Sharding | Runners | ClusterStatus | MessageStorage.MessageStorage | Lease | Runner
+export type Services = Sharding | Runners | ClusterStatus | MessageStorage.MessageStorage | Lease.Lease | Runner
 
 // -----------------------------------------------------------------------------
 // layers
@@ -136,9 +137,7 @@ class Runner extends Context.Service<Runner, {
       const config = yield* ShardingConfig
       return {
         config,
-        shards: config.assignedShardGroups.flatMap((group) =>
-          Array.from({ length: config.shardsPerGroup }, (_, index) => ShardId.make(group, index + 1))
-        ),
+        shards: shardsOf(config.assignedShardGroups, config.shardsPerGroup),
         registration: Effect.map(membership.self, (self) => registeredRunner(info, self))
       }
     })
@@ -155,13 +154,12 @@ const sharedMessages = Layer.effect(
 ).pipe(Layer.provide([Simulation.shared(MessageStorage.MemoryDriver.layer), Snowflake.layerGenerator]))
 
 /**
- * The membership protocol that the guide recommends for Effect Cluster. Use it as the option `protocol` of a
- * simulation.
+ * The membership protocol that the guide recommends: `Swim` with its defaults. Simulations use it by default.
  *
  * @category layers
  * @since 0.1.0
  */
-export const protocol: Layer.Layer<never, GossipError> = ClusterBus.layer({ nodeTimeout: "1 second" })
+export const protocol: Layer.Layer<never, GossipError> = Swim.layer()
 
 /**
  * Runs your entities, singletons and crons on a simulated node. Use it as the option `layer` of a simulation.
@@ -173,11 +171,16 @@ export const layer = <R, E>(
   application: Layer.Layer<R, E, Simulation.Services | Services>,
   options: ClusterOptions = {}
 ): Layer.Layer<R | Services, E | GossipError | ConfigError, Simulation.Services> => {
-  const cluster: WithoutDatabase = { ...options, storage: "none", voters: options.voters ?? ["n0", "n1", "n2"] }
-  const runner = Layer.provide(Runner.layer, config(cluster))
+  const { leaseDuration: duration, shardingConfig, voters } = options
+  const cluster: WithoutDatabase = { storage: "none", shardingConfig }
+  const leases = voters === undefined ?
+    Lease.layerStore({ duration })
+    : Lease.layer({ voters, duration })
+  const runner = Layer.provide(Runner.layer, leaseConfig(cluster))
   const messages = options.persistMessages === true ? sharedMessages : MessageStorage.layerNoop
   return application.pipe(
-    Layer.provideMerge(Layer.merge(runner, layerLeases(cluster, messages)))
+    Layer.provideMerge(Layer.merge(runner, layerLeases(cluster, messages))),
+    Layer.provideMerge(leases)
   )
 }
 
@@ -187,9 +190,6 @@ export const layer = <R, E>(
 
 /**
  * Like `Simulation.run`, with Effect Cluster on each node.
- *
- * By default, the nodes detect failures with `ClusterBus` and a `nodeTimeout` of one second. The `protocol` option
- * overrides this default.
  *
  * @category running
  * @since 0.1.0

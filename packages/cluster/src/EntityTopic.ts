@@ -43,7 +43,6 @@ import * as Presence from "@effect-gossip/core/Presence"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import { toCodec } from "effect/encoding/SchemaBinary"
-import * as Exit from "effect/Exit"
 import * as Layer from "effect/Layer"
 import * as PubSub from "effect/PubSub"
 import * as Rpc from "effect/rpc/Rpc"
@@ -51,6 +50,7 @@ import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
+import * as Outboxes from "./internal/outboxes.ts"
 
 // -----------------------------------------------------------------------------
 // models
@@ -70,8 +70,11 @@ export interface EntityTopic<A> {
   readonly subscribe: (channel: string) => Effect.Effect<Stream.Stream<A>, never, Scope.Scope>
 
   /**
-   * Sends a message to all subscribers of a channel. Returns the number of runners that have received it. A runner that
-   * dies, or does not answer within 10 s, may miss the message. Fails with `InvalidPayload` or `NotSynced`.
+   * Sends a message to all subscribers of a channel, in order. Returns the number of runners that have subscribers.
+   * Fails with `InvalidPayload` or `NotSynced`.
+   *
+   * The call waits up to 250 ms for the runners. Later calls do not wait for a runner that has missed this deadline,
+   * until it has caught up. Such a runner may miss messages if it is 10 s, 1024 messages or 8 MiB behind.
    */
   readonly publish: (channel: string, payload: A) => Effect.Effect<number, GossipError>
 }
@@ -99,9 +102,9 @@ export interface Definition<Self, S extends Presence.Codec>
 /** Maximum number of messages that wait for a slow subscriber. */
 const capacity = 1024
 
-class Requests extends RpcGroup.make(
-  Rpc.make("Deliver", { payload: { channel: Schema.String, payload: Schema.Uint8Array } })
-) {}
+const Message = Schema.Struct({ channel: Schema.String, payload: Schema.Uint8Array })
+
+class Requests extends RpcGroup.make(Rpc.make("Deliver", { payload: { messages: Schema.Array(Message) } })) {}
 
 /** The subscribers of a channel at this runner. */
 interface Local<A> {
@@ -155,13 +158,18 @@ const make = Effect.fnUntraced(function*<I, A>(
       if (--local.count === 0) subscribers.delete(channel)
     })
 
-  yield* Layer.build(
-    MemberRpc.layerServer(Requests, { endpoint: id }).pipe(Layer.provide(Requests.toLayer({
-      Deliver: Effect.fnUntraced(function*({ channel, payload }) {
-        const local = subscribers.get(channel)
-        if (local !== undefined) yield* PubSub.publish(local.messages, yield* Effect.orDie(decode(payload)))
-      })
-    })))
+  const receive = Effect.fnUntraced(function*({ channel, payload }: typeof Message.Type) {
+    const local = subscribers.get(channel)
+    if (local !== undefined) yield* PubSub.publish(local.messages, yield* decode(payload))
+  })
+
+  // an invalid message does not affect the rest of its batch
+  const handlers = Requests.toLayer({
+    Deliver: ({ messages }) => Effect.orDie(Effect.validate(messages, receive, { discard: true }))
+  })
+  yield* Layer.build(Layer.provide(MemberRpc.layerServer(Requests, { endpoint: id }), handlers))
+  const send = yield* Outboxes.make((runner, messages: ReadonlyArray<typeof Message.Type>) =>
+    client.to(runner).Deliver({ messages })
   )
 
   return {
@@ -178,11 +186,10 @@ const make = Effect.fnUntraced(function*<I, A>(
         ({ message }) => new GossipError({ reason: new InvalidPayload({ topic: id, problem: message }) })
       )).slice()
       const runners = yield* channels.get(channel)
-      const results = yield* client.toEach(
-        runners.map(({ owner }) => owner),
-        (runner) => Effect.timeout(runner.Deliver({ channel, payload: bytes }), "10 seconds")
-      )
-      return [...results.values()].filter(Exit.isSuccess).length
+      yield* Effect.forEach(runners, ({ owner }) => send(owner, { channel, payload: bytes }), {
+        concurrency: "unbounded"
+      })
+      return runners.length
     })
   } satisfies EntityTopic<A>
 })

@@ -11,14 +11,14 @@
  *
  * ```ts import.meta.vitest check
  * import { GossipCluster } from "@effect-gossip/cluster"
- * import { ClusterBus, Gossip } from "@effect-gossip/core"
+ * import { Gossip, Swim } from "@effect-gossip/core"
  * import { UdpTransport } from "@effect-gossip/transport-udp"
  * import * as PgClient from "@effect/sql-pg/PgClient"
  * import { Config, Layer } from "effect"
  *
  * const Runner = GossipCluster.layer({ storage: "sql" }).pipe(
  *   Layer.provide(Gossip.layer({ name: "bank-0", seeds: ["10.0.0.1:7946"] })),
- *   Layer.provide(ClusterBus.layer({ nodeTimeout: "1 second" })),
+ *   Layer.provide(Swim.layer()),
  *   Layer.provide(UdpTransport.layer({ host: "0.0.0.0", port: 7946 })),
  *   Layer.provide(PgClient.layerConfig({
  *     url: Config.Redacted("DATABASE_URL"),
@@ -31,7 +31,7 @@
  */
 import type * as Gossip from "@effect-gossip/core/Gossip"
 import type { GossipError } from "@effect-gossip/core/GossipError"
-import type * as Lease from "@effect-gossip/core/Lease"
+import * as Lease from "@effect-gossip/core/Lease"
 import * as MessageStorage from "effect/cluster/MessageStorage"
 import type * as Runners from "effect/cluster/Runners"
 import type { RunnerStorage } from "effect/cluster/RunnerStorage"
@@ -83,18 +83,27 @@ export interface Sql extends Common {
 }
 
 /**
- * Needs no database. A majority of the voters grants shard locks as leases.
+ * Takes shard locks from the node's `Lease` service, which uses a store or named voters.
  *
  * **Gotchas**
  *
  * Messages are lost when their runner dies, so `ClusterCron`, workflows and persisted RPCs do not work. Use
- * `Lease.withLease` for scheduled jobs.
+ * `Lease.cron` for scheduled jobs.
  *
  * @category options
  * @since 0.1.0
  */
 export interface WithoutDatabase extends Common {
   readonly storage: "none"
+}
+
+/**
+ * Like {@link WithoutDatabase}, but the layer includes `Lease.layer({ voters, duration })` and provides its service.
+ *
+ * @category options
+ * @since 0.1.0
+ */
+export interface WithVoters extends WithoutDatabase {
   /** Names of the nodes that grant the locks. The list must be the same on all nodes: see `Lease.Options`. */
   readonly voters: ReadonlyArray<string>
   /** Time until the shards of a failed runner can move: see `Lease.Options`. Default: 3 s. */
@@ -117,7 +126,7 @@ export interface Custom extends Common {
  * @category options
  * @since 0.1.0
  */
-export type Options = Sql | WithoutDatabase | Custom
+export type Options = Sql | WithoutDatabase | WithVoters | Custom
 
 export {
   /**
@@ -140,6 +149,11 @@ const layerSql = (options: Sql) =>
     Layer.provide(config(options))
   )
 
+const layerVoters = (options: WithVoters) =>
+  layerLeases(options, MessageStorage.layerNoop).pipe(
+    Layer.provideMerge(Lease.layer({ voters: options.voters, duration: options.leaseDuration }))
+  )
+
 const layerCustom = (options: Custom) =>
   runner(options, GossipRunnerStorage.layerOver).pipe(Layer.provide(config(options)))
 
@@ -155,10 +169,15 @@ export const layer: {
     GossipError | ConfigError | SqlError,
     Gossip.Services | SqlClient
   >
-  (options: WithoutDatabase): Layer.Layer<
+  (options: WithVoters): Layer.Layer<
     Sharding | Runners.Runners | ClusterStatus.ClusterStatus | MessageStorage.MessageStorage | Lease.Lease,
     GossipError | ConfigError,
     Gossip.Services
+  >
+  (options: WithoutDatabase): Layer.Layer<
+    Sharding | Runners.Runners | ClusterStatus.ClusterStatus | MessageStorage.MessageStorage,
+    GossipError | ConfigError,
+    Gossip.Services | Lease.Lease
   >
   (options: Custom): Layer.Layer<
     Sharding | Runners.Runners | ClusterStatus.ClusterStatus,
@@ -171,7 +190,7 @@ export const layer: {
     case "sql":
       return layerSql(options)
     case "none":
-      return layerLeases(options, MessageStorage.layerNoop)
+      return "voters" in options ? layerVoters(options) : layerLeases(options, MessageStorage.layerNoop)
     case "byo":
       return layerCustom(options)
   }

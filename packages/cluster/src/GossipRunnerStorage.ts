@@ -19,7 +19,7 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import type { SqlClient } from "effect/sql/SqlClient"
 import { endDeadSessions } from "./internal/deadSessions.ts"
-import * as LeaseLocks from "./internal/leaseLocks.ts"
+import * as LeaseStorage from "./internal/leases/leaseStorage.ts"
 import { RunnerInfo } from "./internal/runnerInfo.ts"
 import * as Runners from "./internal/runnerStorage.ts"
 import * as SqlLocks from "./internal/sqlLocks.ts"
@@ -102,7 +102,7 @@ export const layerSqlMixed: Layer.Layer<RunnerStorage, GossipError, SqlClient | 
 )
 
 /**
- * Takes the runners from the membership, and keeps locks and machine ids as leases. No database is necessary.
+ * Keeps locks and machine ids as leases. A process is a runner while it holds the lease on its machine id.
  *
  * **Details**
  *
@@ -111,8 +111,5 @@ export const layerSqlMixed: Layer.Layer<RunnerStorage, GossipError, SqlClient | 
  * @category layers
  * @since 0.1.0
  */
-export const layerLeases: Layer.Layer<RunnerStorage, GossipError, Lease | ShardingConfig | Gossip.Services> = Layer
-  .effect(
-    RunnerStorage,
-    Effect.flatMap(LeaseLocks.make, (locks) => Runners.make(locks))
-  ).pipe(Layer.provide([RunnerInfo.layer, Runners.Unhealthy.layer]))
+export const layerLeases: Layer.Layer<RunnerStorage, GossipError, Lease | ShardingConfig | Gossip.Services> =
+  LeaseStorage.layer

@@ -6,6 +6,7 @@ import { Entity, MessageStorage, RunnerStorage } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import * as ClusterTest from "../src/ClusterTest.ts"
 import * as GossipCluster from "../src/GossipCluster.ts"
+import { voters } from "./rooms.ts"
 
 const isScale = process.env["TEST_SCALE"] === "true"
 const { protocol } = ClusterTest
@@ -14,7 +15,7 @@ it.simulation("no shard has two owners, and all shards are served 30 s after the
   nodes: 4,
   protocol,
   gossip: { seeds: ["n0", "n1", "n2"] },
-  layer: ClusterTest.layer(Layer.empty, { shardingConfig: { shardsPerGroup: 30 } }),
+  layer: ClusterTest.layer(Layer.empty, { voters, shardingConfig: { shardsPerGroup: 30 } }),
   seeds: isScale ? 100 : 2,
   faults: {
     kinds: ["Crash", "Pause", "Partition", "OneWayPartition", "ClockDrift", "ClockJump"],
@@ -32,10 +33,9 @@ it.simulation("no shard moves while 5% of the datagrams are lost", {
   nodes: 3,
   protocol,
   link: { loss: 0.05 },
-  layer: ClusterTest.layer(Layer.empty, { shardingConfig: { shardsPerGroup: 30 } }),
+  layer: ClusterTest.layer(Layer.empty, { voters, shardingConfig: { shardsPerGroup: 30 } }),
   invariants: [ClusterTest.allServed({ within: "15 seconds" }), Invariant.leases],
-  // a runner needs a second to get a shard back
-  checkEvery: "500 millis"
+  checkEvery: "250 millis"
 }, (sim) => sim.advance(isScale ? "1 hour" : "2 minutes"))
 
 /** The number of calls that a node is handling. */
@@ -94,7 +94,7 @@ const busy = Effect.fnUntraced(function*(sim: Simulation.Simulation<Calls | Effe
 it.simulation("a runner stops its entities before its leases end, even if its clock was set back", {
   nodes: 3,
   protocol,
-  layer: ClusterTest.layer(Workers)
+  layer: ClusterTest.layer(Workers, { voters })
 }, (sim) =>
   Effect.gen(function*() {
     const calls = yield* busy(sim)

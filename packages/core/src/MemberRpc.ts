@@ -69,7 +69,7 @@ import type * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 import type { GossipError } from "./GossipError.ts"
 import { Node } from "./internal/node/node.ts"
-import * as ClientProtocol from "./internal/services/rpcClient.ts"
+import * as Calls from "./internal/services/rpcClient.ts"
 import * as ServerProtocol from "./internal/services/rpcServer.ts"
 import { isLive, Membership } from "./Membership.ts"
 
@@ -119,6 +119,17 @@ export const caller = (headers: Headers.Headers): string => headers[callerHeader
 // -----------------------------------------------------------------------------
 
 /**
+ * Effect's client protocol for one member.
+ *
+ * @category protocols
+ * @since 0.1.0
+ */
+export type ClientProtocol = RpcClient.Protocol["Service"] & {
+  /** Ends the connection, and fails all open requests. Their error contains the text `problem`. */
+  readonly reset: (problem: string) => Effect.Effect<void>
+}
+
+/**
  * Makes a client protocol that sends all requests to one member. `RpcClient.make` uses it. Most applications use
  * {@link client}.
  *
@@ -136,10 +147,10 @@ export const makeClientProtocol = (
   member: string,
   { endpoint = defaultEndpoint }: Options = {}
 ): Effect.Effect<
-  RpcClient.Protocol["Service"],
+  ClientProtocol,
   never,
   Node | RpcSerialization.RpcSerialization | Scope.Scope
-> => ClientProtocol.make(member, endpoint)
+> => Calls.make(member, endpoint)
 
 /**
  * Makes a server protocol that receives requests from members. `RpcServer.make` uses it. Most applications use
@@ -236,7 +247,7 @@ const typed = <E>(member: string, cause: Cause.Cause<E>): Cause.Cause<E | RpcCli
   if (Cause.hasFails(cause)) return cause
   const reason = Cause.hasDies(cause)
     ? new RpcClientDefect({ message: `the handler at ${member} has a defect`, cause: Cause.squash(cause) })
-    : ClientProtocol.lostCall(member, "it has stopped the handler")
+    : Calls.lostCall(member, "it has stopped the handler")
   return Cause.fail(new RpcClientError({ reason }))
 }
 

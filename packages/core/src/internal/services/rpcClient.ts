@@ -31,6 +31,12 @@ interface Session {
 }
 
 export const make = (member: string, endpoint: string) =>
+  // `Protocol.make` keeps additional fields, but its type does not
+  Effect.map(makeProtocol(member, endpoint), (protocol) => protocol as typeof protocol & { readonly reset: Reset })
+
+type Reset = (problem: string) => Effect.Effect<void>
+
+const makeProtocol = (member: string, endpoint: string) =>
   RpcClient.Protocol.make(Effect.fnUntraced(function*(respond, clientIds) {
     const node = yield* Node
     const serialization = yield* RpcSerialization.RpcSerialization
@@ -128,9 +134,11 @@ export const make = (member: string, endpoint: string) =>
       current.connection.send(RecordType.Data, encode(current.parser, message))
     }
 
-    yield* Effect.addFinalizer(() => Effect.sync(() => current?.connection.reset(ended("the client was closed"))))
+    const reset: Reset = (problem) => Effect.sync(() => current?.connection.reset(ended(problem)))
+    yield* Effect.addFinalizer(() => reset("the client was closed"))
 
     return {
+      reset,
       send: (clientId, message) =>
         message._tag === "Request" ? Effect.suspend(() => call(clientId, message)) : Effect.sync(() => signal(message)),
       supportsAck: true,

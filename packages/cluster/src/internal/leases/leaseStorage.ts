@@ -1,0 +1,76 @@
+/** `RunnerStorage` on leases. The voters or the lease store decide who is a runner, and who hosts a shard. */
+import { fail, InvalidOption } from "@effect-gossip/core/GossipError"
+import { Lease } from "@effect-gossip/core/Lease"
+import * as MachineId from "effect/cluster/MachineId"
+import type { Runner } from "effect/cluster/Runner"
+import { RunnerStorage } from "effect/cluster/RunnerStorage"
+import { ShardingConfig } from "effect/cluster/ShardingConfig"
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Equal from "effect/Equal"
+import * as Latch from "effect/Latch"
+import * as Layer from "effect/Layer"
+import * as Schedule from "effect/Schedule"
+import { HoldsLock } from "../holdsLock.ts"
+import { lockTimes } from "../locks.ts"
+import { RunnerInfo } from "../runnerInfo.ts"
+import * as OtherRunners from "./otherRunners.ts"
+import * as RunnerHealth from "./runnerHealth.ts"
+import * as RunnerLease from "./runnerLease.ts"
+import * as ShardLeases from "./shardLeases.ts"
+
+const make = Effect.gen(function*() {
+  const lease = yield* Lease
+  const { expiration, interval } = lockTimes(yield* ShardingConfig)
+  if (expiration !== lease.duration) {
+    const problem = `got ${expiration} ms, expected the duration of the leases (${lease.duration} ms)`
+    return yield* fail(new InvalidOption({ option: "shardLockExpiration", problem }))
+  }
+  const health = yield* RunnerHealth.make
+  const others = yield* OtherRunners.make
+  const own = yield* RunnerLease.make
+  const shards = yield* ShardLeases.make(interval)
+  const isUnregistered = Latch.makeUnsafe()
+  let registered: { readonly runner: Runner; readonly machineId: number } | undefined
+
+  const extend = Effect.suspend(() => Effect.ignore(lease.refresh([...own.names(), ...shards.names()])))
+  yield* Effect.forkScoped(Effect.repeat(extend, Schedule.fixed(expiration / 4)))
+  yield* Effect.forkScoped(Effect.repeat(shards.releaseUnwanted, Schedule.spaced(2 * interval)))
+
+  const getRunners = Effect.gen(function*() {
+    const isHealthy = yield* health.read
+    const runners = (yield* others.list).map((runner) => [runner, isHealthy(runner.address)] as const)
+    // Effect Cluster registers a missing runner again, and so learns its new machine id
+    if (registered?.machineId !== own.machineId()) return runners
+    // Effect Cluster logs ten warnings a second if no runner is healthy
+    const wantsShards = own.isHeld.isOpen() || runners.length === 0
+    return [...runners, [registered.runner, wantsShards && isHealthy(registered.runner.address)] as const]
+  })
+
+  const storage = RunnerStorage.of({
+    // This call does not wait for the lease. While it runs, Effect Cluster can neither route calls nor shut down.
+    register: Effect.fnUntraced(function*(runner, isHealthy) {
+      yield* health.set(runner.address, isHealthy)
+      yield* isUnregistered.close
+      yield* own.start(runner)
+      registered = { runner, machineId: own.machineId() }
+      return MachineId.make(registered.machineId)
+    }),
+    unregister: Effect.fnUntraced(function*(address) {
+      if (!Equal.equals(registered?.runner.address, address)) return
+      registered = undefined
+      yield* isUnregistered.open
+      yield* own.stop
+    }),
+    getRunners,
+    setRunnerHealth: health.set,
+    acquire: (_, asked) =>
+      Effect.raceFirst(own.isHeld.whenOpen(shards.acquire([...asked])), Effect.as(isUnregistered.await, [])),
+    refresh: (_, asked) => shards.refresh([...asked]),
+    release: (_, shard) => shards.release(shard),
+    releaseAll: () => shards.releaseAll
+  })
+  return Context.make(RunnerStorage, storage).pipe(Context.add(HoldsLock, shards.holds))
+})
+
+export const layer = Layer.effectContext(make).pipe(Layer.provide([RunnerInfo.layer, RunnerHealth.Unhealthy.layer]))

@@ -1,0 +1,28 @@
+/** The results of Effect's health check. A runner with its own port fails the check if that port is blocked. */
+import * as ReplicatedMap from "@effect-gossip/core/ReplicatedMap"
+import { PersistenceError } from "effect/cluster/ClusterError"
+import type { RunnerAddress } from "effect/cluster/RunnerAddress"
+import * as Effect from "effect/Effect"
+import * as Schema from "effect/Schema"
+
+/** The addresses of the runners that have failed the check. */
+export class Unhealthy extends ReplicatedMap.Service<Unhealthy>()("@effect-gossip/cluster/Unhealthy", {
+  key: Schema.String,
+  value: Schema.Struct({}),
+  timeToLive: "1 hour",
+  // Effect Cluster reads the runners again and again
+  waitForSync: false
+}) {}
+
+export const make = Effect.map(Unhealthy, (unhealthy) => {
+  const read = Effect.map(PersistenceError.refail(unhealthy.entries), (entries) => {
+    const marked = entries.filter(ReplicatedMap.isReadable)
+    return (address: RunnerAddress) => !marked.some(([key]) => key === String(address))
+  })
+  const set = Effect.fnUntraced(function*(address: RunnerAddress, isHealthy: boolean) {
+    // each start calls this function, and must not depend on a write to the disk
+    if ((yield* read)(address) === isHealthy) return
+    yield* PersistenceError.refail(isHealthy ? unhealthy.delete(String(address)) : unhealthy.set(String(address), {}))
+  })
+  return { read, set }
+})

@@ -1,0 +1,104 @@
+/**
+ * Shard locks as leases.
+ *
+ * The runner extends the leases in the background. This module answers Effect Cluster's frequent lock checks locally, by
+ * comparing expiry times with the clock. A lease therefore survives lost messages for nearly its whole duration.
+ */
+import { Lease } from "@effect-gossip/core/Lease"
+import * as Clock from "effect/Clock"
+import type { ShardId } from "effect/cluster/ShardId"
+import * as DateTime from "effect/DateTime"
+import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
+import { lockError } from "../locks.ts"
+
+/** How long Effect Cluster retries a failed refresh before it stops the entities, in milliseconds. */
+const retryTime = 300
+
+/** @param interval the time between two refreshes by Effect Cluster, and its timeout for `acquire`, in milliseconds */
+export const make = Effect.fnUntraced(function*(interval: number) {
+  const lease = yield* Lease
+  const scope = yield* Effect.scope
+  const margin = interval + Math.min(interval, retryTime)
+  /** The shards that Effect Cluster has got, and has not released. */
+  const hosted = new Set<string>()
+  /** The shards that Effect Cluster has asked for in vain. Their leases can still arrive after its timeout. */
+  const requested = new Set<string>()
+  /** The shards that Effect Cluster has asked for since the last call of `releaseUnwanted`. */
+  const wanted = new Set<string>()
+  let request: Fiber.Fiber<void> | undefined
+  let isFailing = false
+
+  const isRequesting = () => request !== undefined && request.pollUnsafe() === undefined
+
+  /** The leases that last long enough for Effect Cluster to check them again, and to stop the entities. */
+  const safe = Effect.gen(function*() {
+    const until = (yield* Clock.currentTimeMillis) + margin
+    const names = new Set<string>()
+    for (const { expiresAt, name } of yield* lease.held) {
+      if (DateTime.toEpochMillis(expiresAt) > until) names.add(name)
+    }
+    return names
+  })
+
+  const release = (names: ReadonlyArray<string>) => {
+    for (const name of names) {
+      hosted.delete(name)
+      requested.delete(name)
+    }
+    return names.length === 0 ? Effect.void : Effect.ignore(lease.release(names))
+  }
+
+  /** Asks for leases in a fiber that outlives the caller, because a store can be slower than Effect's timeout. */
+  const ask = Effect.fnUntraced(function*(names: ReadonlyArray<string>) {
+    const hasLateGrant = names.some((name) => requested.has(name) && lease.holds(name))
+    for (const name of names) {
+      wanted.add(name)
+      if (!hosted.has(name)) requested.add(name)
+    }
+    if (hasLateGrant) return
+    if (!isRequesting()) request = yield* Effect.forkIn(Effect.ignore(lease.acquire(names)), scope)
+    yield* Fiber.await(request!)
+  })
+
+  return {
+    /** Returns the leases that the runner must extend. */
+    names: () => [...hosted, ...requested].filter(lease.holds),
+
+    holds: (shard: ShardId) => !isFailing && lease.holds(shard.toString()),
+
+    acquire: Effect.fnUntraced(function*(shards: ReadonlyArray<ShardId>) {
+      yield* ask(shards.map(String))
+      const isSafe = yield* safe
+      const acquired = shards.filter((shard) => isSafe.has(String(shard)))
+      if (hosted.size === 0) isFailing = false
+      for (const name of acquired.map(String)) {
+        hosted.add(name)
+        requested.delete(name)
+      }
+      return acquired
+    }),
+
+    /** Fails if a lease is about to end. If the result only left out the shard, its entities could run for 15 s more. */
+    refresh: Effect.fnUntraced(function*(shards: ReadonlyArray<ShardId>) {
+      if (shards.length === 0) return []
+      const isSafe = yield* safe
+      isFailing = [...hosted].some((name) => !isSafe.has(name))
+      if (isFailing) return yield* lockError("the leases of this runner were not extended in time")
+      return shards.filter((shard) => hosted.has(String(shard)))
+    }),
+
+    release: (shard: ShardId) => Effect.suspend(() => release([String(shard)])),
+
+    releaseAll: Effect.suspend(() => release([...hosted, ...requested])),
+
+    /** Releases late grants that Effect Cluster no longer asks for, so that the right runner can take them. */
+    releaseUnwanted: Effect.suspend(() => {
+      if (isRequesting()) return Effect.void
+      const unwanted = [...requested].filter((name) => !wanted.has(name))
+      wanted.clear()
+      for (const name of unwanted) requested.delete(name)
+      return release(unwanted.filter(lease.holds))
+    })
+  }
+})
