@@ -1,0 +1,70 @@
+/**
+ * Decides when a starting runner may register.
+ *
+ * A runner with a wrong key or wrong seeds reaches the database, but no other runner. If it registered, it would get
+ * shards that nobody can call.
+ */
+import { Membership } from "@effect-gossip/core/Membership"
+import type { RunnerAddress } from "effect/cluster/RunnerAddress"
+import type { RunnerStorage } from "effect/cluster/RunnerStorage"
+import * as Effect from "effect/Effect"
+import * as Equal from "effect/Equal"
+import * as Fiber from "effect/Fiber"
+import { formerRunnerOf, RunnerInfo } from "../runnerInfo.ts"
+
+/** How long a node that has met no member waits before it becomes the first runner, in milliseconds. */
+const joinTimeout = 3000
+
+/** Time between two looks at the members and at the copy of the list of runners, in milliseconds. */
+const pause = 50
+
+/**
+ * Returns a function that waits until this node knows one of the registered runners, or until none is registered.
+ *
+ * @param recoveryTime how long the list must stay empty after it had unknown runners, in milliseconds
+ */
+export const make = Effect.fnUntraced(function*(runners: RunnerStorage["Service"]["getRunners"], recoveryTime: number) {
+  const membership = yield* Membership
+  const info = yield* RunnerInfo
+  const scope = yield* Effect.scope
+
+  // a dead member also shows that this node is in the right cluster
+  const knowsOneOf = (addresses: ReadonlyArray<RunnerAddress>) =>
+    Effect.map(membership.members, (members) =>
+      members.some((member) => {
+        const announced = formerRunnerOf(info, member)?.address
+        return addresses.some((address) => address.host === member.id || Equal.equals(address, announced))
+      }))
+
+  const wait = Effect.fnUntraced(function*(own: RunnerAddress) {
+    let refusedAt = -Infinity
+    let hasWarned = false
+    for (let waited = 0;; waited += pause) {
+      const others = (yield* runners).map(([{ address }]) => address).filter((address) => !Equal.equals(address, own))
+      if (yield* knowsOneOf(others)) return
+      if (others.length === 0) {
+        if (waited - refusedAt > recoveryTime && (waited >= joinTimeout || (yield* membership.hasJoined))) return
+      } else {
+        refusedAt = waited
+        if (!hasWarned && waited >= joinTimeout) {
+          hasWarned = true
+          yield* warn(others)
+        }
+      }
+      yield* Effect.sleep(pause)
+    }
+  })
+
+  // the wait continues in the background, because Effect Cluster interrupts a registration after 5 s
+  let waiting: Fiber.Fiber<void, Effect.Error<typeof runners>> | undefined
+  return Effect.fnUntraced(function*(own: RunnerAddress) {
+    if (waiting === undefined || waiting.pollUnsafe()?._tag === "Failure") waiting = yield* Effect.forkIn(wait(own), scope)
+    yield* Fiber.join(waiting)
+  })
+})
+
+const warn = (runners: ReadonlyArray<RunnerAddress>) =>
+  Effect.logWarning(
+    `this runner takes no shards, because it has joined none of the ${runners.length} runners in the database, ` +
+      `such as ${runners[0]!.host}: check the seeds, the cluster key and the firewall`
+  )

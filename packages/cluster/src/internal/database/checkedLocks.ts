@@ -1,0 +1,144 @@
+/**
+ * Shard locks that are kept in another `RunnerStorage`, and checked in the background.
+ *
+ * Effect Cluster uses one setting as the interval of its refreshes and as the timeout of all calls. The interval must be
+ * short, so that entities stop in time. This module therefore answers refreshes from the clock, and lets slow calls
+ * continue after the timeout.
+ */
+import * as Clock from "effect/Clock"
+import type { PersistenceError } from "effect/cluster/ClusterError"
+import type { RunnerAddress } from "effect/cluster/RunnerAddress"
+import type { RunnerStorage } from "effect/cluster/RunnerStorage"
+import type { ShardId } from "effect/cluster/ShardId"
+import { ShardingConfig } from "effect/cluster/ShardingConfig"
+import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
+import * as Schedule from "effect/Schedule"
+import * as Semaphore from "effect/Semaphore"
+import { lockError, lockTimes } from "../locks.ts"
+import { poll } from "./polling.ts"
+import type { Times } from "./times.ts"
+
+/** A lock that the storage has granted. Each grant is a new object, so a late answer cannot change a newer grant. */
+interface Grant {
+  readonly shard: ShardId
+  /** Monotonic time in milliseconds. An expired grant is never extended, because the runner has refused work. */
+  expiresAt: number
+  /** Whether Effect Cluster knows of the grant. It does not if its call has timed out. */
+  isDelivered: boolean
+}
+
+/** How long a late grant waits for the next call of Effect Cluster, before it is released. */
+const deliveryTimeout = "2 seconds"
+
+const expire = (grants: Iterable<Grant>) => {
+  for (const grant of grants) grant.expiresAt = -Infinity
+}
+
+export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"], times: Times) {
+  const clock = yield* Clock.Clock
+  const scope = yield* Effect.scope
+  const { expiration, interval } = lockTimes(yield* ShardingConfig)
+  const now = () => Number(clock.monotonicTimeNanosUnsafe()) / 1_000_000
+
+  const grants = new Map<string, Grant>()
+  const acquiring = yield* Semaphore.make(1)
+  /** The address of this runner. It stays after `unregister`, because stopping entities still need their locks. */
+  let own: RunnerAddress | undefined
+  /** Until this time, the storage counts as available. */
+  let availableUntil = Infinity
+
+  const holds = (shard: ShardId) => now() < (grants.get(String(shard))?.expiresAt ?? -Infinity)
+  const grantsOf = (shards: ReadonlyArray<ShardId>) => shards.flatMap((shard) => grants.get(String(shard)) ?? [])
+
+  /** Extends the grants that the storage confirms, and ends the others. */
+  const check = Effect.fnUntraced(function*(address: RunnerAddress, asked: ReadonlyArray<Grant>) {
+    const until = now() + times.lockTimeout
+    const confirmed = yield* storage.refresh(address, asked.map(({ shard }) => shard)).pipe(
+      Effect.retry({ times: 5, schedule: Schedule.spaced("50 millis") }),
+      Effect.timeout(expiration),
+      Effect.onError(() =>
+        Effect.sync(() => {
+          availableUntil = -Infinity
+          expire(asked)
+        })
+      )
+    )
+    availableUntil = until
+    const kept = new Set(confirmed.map(String))
+    for (const grant of asked) {
+      const isKept = kept.has(String(grant.shard)) && now() < grant.expiresAt
+      grant.expiresAt = isKept ? Math.max(grant.expiresAt, until) : -Infinity
+    }
+  })
+
+  const checks = yield* poll(
+    Effect.suspend(() => own === undefined ? Effect.void : check(own, [...grants.values()])),
+    times.checkInterval
+  )
+
+  // after an error or an interruption, SQL storage replaces its session, which releases all locks
+  const detached = <A>(call: Effect.Effect<A, PersistenceError>) =>
+    Effect.flatMap(Effect.forkIn(Effect.onError(call, () => checks.runSoon), scope), Fiber.join)
+
+  const release = (address: RunnerAddress, shard: ShardId) =>
+    Effect.suspend(() => {
+      grants.delete(String(shard))
+      return detached(storage.release(address, shard))
+    })
+
+  const releaseUndelivered = Effect.fnUntraced(function*(address: RunnerAddress, granted: ReadonlyArray<Grant>) {
+    for (const grant of granted) {
+      if (grant.isDelivered || grants.get(String(grant.shard)) !== grant) continue
+      yield* Effect.ignore(release(address, grant.shard))
+    }
+  }, (effect) => Effect.delay(acquiring.withPermit(effect), deliveryTimeout))
+
+  const request = Effect.fnUntraced(function*(address: RunnerAddress, shards: ReadonlyArray<ShardId>) {
+    // deliver late grants first, because the next request may time out too
+    if (grantsOf(shards).some(({ isDelivered, shard }) => !isDelivered && holds(shard))) return
+    const expiresAt = now() + times.lockTimeout
+    const granted = (yield* storage.acquire(address, shards)).map((shard) => ({ shard, expiresAt, isDelivered: false }))
+    for (const grant of granted) grants.set(String(grant.shard), grant)
+    yield* Effect.forkIn(releaseUndelivered(address, granted), scope)
+  })
+
+  return {
+    holds,
+    release,
+    /** Starts the checks, which are also the runner's heartbeat. */
+    start: (address: RunnerAddress) => Effect.sync(() => void (own = address)),
+    acquire: Effect.fnUntraced(function*(address: RunnerAddress, shards: Iterable<ShardId>) {
+      const asked = [...shards]
+      // wait here, where a timeout can interrupt the call, so that requests do not pile up during a stall
+      yield* acquiring.withPermit(Effect.void)
+      yield* detached(acquiring.withPermit(request(address, asked))).pipe(
+        // Effect Cluster tries again after 1 s if it gets no lock, but only after 10 s if the call fails
+        Effect.catch((error) => Effect.logWarning("could not acquire shard locks in the database", error))
+      )
+      const acquired = asked.filter(holds)
+      for (const grant of grantsOf(acquired)) grant.isDelivered = true
+      return acquired
+    }),
+    refresh: Effect.fnUntraced(function*(address: RunnerAddress, shards: Iterable<ShardId>) {
+      const asked = [...shards]
+      // Effect Cluster refreshes a single shard before it stores a reply. It drops the reply after a timeout, so the
+      // clock decides if the storage is slow.
+      if (asked.length === 1 && holds(asked[0]!)) {
+        const answer = yield* Effect.forkIn(check(address, grantsOf(asked)), scope)
+        yield* Effect.timeoutOption(Fiber.await(answer), interval / 2)
+      }
+      const hasLostOne = grantsOf(asked).some(({ shard }) => !holds(shard))
+      if (asked.length === 0 ? now() < availableUntil : !hasLostOne) return asked.filter(holds)
+      // after a failure, Effect Cluster stops all entities at once. If the shard were only left out of the result, its
+      // entities could run for 15 more seconds.
+      expire(grants.values())
+      return yield* lockError(`the database has ended this runner's locks, or has not confirmed them for ${times.lockTimeout} ms`)
+    }),
+    releaseAll: (address: RunnerAddress) =>
+      acquiring.withPermit(Effect.suspend(() => {
+        grants.clear()
+        return storage.releaseAll(address)
+      }))
+  }
+})

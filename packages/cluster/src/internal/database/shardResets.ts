@@ -1,0 +1,47 @@
+/**
+ * Completes each `resetShards` of a `MessageStorage`, however slow the database is.
+ *
+ * The new owner of a shard resets it, so that it gets the messages that the former owner had read. Effect Cluster tries
+ * this only once, with a timeout. After a failure, these messages would wait for 10 minutes.
+ */
+import * as MessageStorage from "effect/cluster/MessageStorage"
+import type { ShardId } from "effect/cluster/ShardId"
+import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
+import * as Layer from "effect/Layer"
+import * as Schedule from "effect/Schedule"
+import * as Semaphore from "effect/Semaphore"
+
+/** How long a reset can delay the reading of messages. After a slower reset, the next regular read finds its messages. */
+const readDelay = "10 seconds"
+
+const make = Effect.gen(function*() {
+  const storage = yield* MessageStorage.MessageStorage
+  // Effect Cluster recognizes this storage by its identity
+  if (storage === MessageStorage.noop) return storage
+  const scope = yield* Effect.scope
+  const resetting = yield* Semaphore.make(1)
+  const pending = new Map<string, ShardId>()
+  let awaitResets: Effect.Effect<unknown> = Effect.void
+
+  const resetPending = resetting.withPermit(Effect.suspend(() => {
+    const shards = [...pending.values()]
+    pending.clear()
+    return Effect.retry(Effect.sandbox(storage.resetShards(shards)), Schedule.spaced("1 second"))
+  }))
+
+  return MessageStorage.MessageStorage.of({
+    ...storage,
+    resetShards: Effect.fnUntraced(function*(shards) {
+      const isScheduled = pending.size > 0
+      for (const shard of shards) pending.set(String(shard), shard)
+      if (isScheduled || pending.size === 0) return
+      const reset = yield* Effect.forkIn(resetPending, scope)
+      awaitResets = Fiber.await(yield* Effect.forkIn(Effect.timeoutOption(Fiber.await(reset), readDelay), scope))
+    }),
+    unprocessedMessages: (shards, options) =>
+      Effect.suspend(() => Effect.flatMap(awaitResets, () => storage.unprocessedMessages(shards, options)))
+  })
+})
+
+export const layer = Layer.effect(MessageStorage.MessageStorage, make)
