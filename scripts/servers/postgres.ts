@@ -53,9 +53,6 @@ export const start = Effect.gen(function*() {
   return {
     /** Creates an empty database, and returns its URL. */
     create: (name: string) => Effect.as(psql(`CREATE DATABASE ${name}`), url(name)),
-    /** The number of finished transactions in a database. */
-    transactions: (name: string) =>
-      Effect.map(psql(`SELECT xact_commit + xact_rollback FROM pg_stat_database WHERE datname = '${name}'`), Number),
     /** Freezes the server for some time, as a failing disk would. */
     stall: (duration: Duration.Input) =>
       Effect.acquireUseRelease(signal("STOP"), () => Effect.sleep(duration), () => signal("CONT"))

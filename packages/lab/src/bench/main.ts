@@ -10,7 +10,9 @@ import { int, json, plot, write } from "../commonFlags.ts"
 import * as broadcast from "./broadcast.ts"
 import { kinds, payloads } from "./calls/cases.ts"
 import * as calls from "./calls/measure.ts"
-import * as cluster from "./cluster/measure.ts"
+import * as deploys from "./deploys/measure.ts"
+import { names as deployRows } from "./deploys/rows.ts"
+import { setups } from "./deploys/setups.ts"
 import * as costs from "./costs.ts"
 import * as replication from "./replication.ts"
 import * as sealing from "./sealing.ts"
@@ -239,19 +241,18 @@ const calling = Command.make(
   Command.withDescription("RPCs and entity calls between two processes, against Effect's sockets: about 3 minutes")
 )
 
-const clustering = Command.make(
-  "cluster",
-  { trials: int("trials", "How often each runner is killed and frozen", 1, 100, 1), json },
-  Effect.fn(function*({ json, trials }) {
-    const figures = yield* cluster.measure({ trials })
+const deploying = Command.make(
+  "deploys",
+  {
+    rows: oneOrAll("only", "Measure this row alone", deployRows),
+    setups: oneOrAll("setup", "Measure this set-up alone. `none` has a lease store, and `plain` has no gossip", setups),
+    json
+  },
+  Effect.fn(function*({ json, rows, setups }) {
+    const figures = yield* deploys.measure(rows, setups)
     if (json) yield* Console.log(JSON.stringify(figures))
   })
-).pipe(
-  Command.withDescription(
-    "How long the entities of Effect Cluster do not answer after a crash: about 10 minutes, with PostgreSQL"
-  ),
-  Command.provide(FetchHttpClient.layer)
-)
+).pipe(Command.withDescription("How long entities stall in deploys and faults: about 15 minutes, with PostgreSQL"))
 
 const serving = Command.make(
   "services",
@@ -286,7 +287,7 @@ const bench = Command.make("bench").pipe(
     publishing,
     replicating,
     calling,
-    clustering,
+    deploying,
     serving
   ])
 )

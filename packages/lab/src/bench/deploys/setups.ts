@@ -1,0 +1,75 @@
+/** The configurations of Effect Cluster that `pnpm bench deploys` compares. All options have their defaults. */
+import { GossipCluster } from "@effect-gossip/cluster"
+import { Gossip, Lease, SqlLeaseStore, Swim } from "@effect-gossip/core"
+import { UdpTransport } from "@effect-gossip/transport-udp"
+import * as NodeClusterSocket from "@effect/platform-node/NodeClusterSocket"
+import * as PgClient from "@effect/sql-pg/PgClient"
+import { Layer, Option, Redacted, Schema } from "effect"
+import { ClusterSchema, Entity, RunnerAddress, type Sharding } from "effect/cluster"
+import { Rpc } from "effect/rpc"
+import type { SqlClient } from "effect/sql"
+
+/** `none` has a lease store in PostgreSQL, `voters` has named voters, and `plain` has no gossip. */
+export const setups = ["sql", "none", "voters", "plain"] as const
+export type Setup = typeof setups[number]
+
+export const persistsMessages = (setup: Setup) => setup === "sql" || setup === "plain"
+
+/** How long a runner blocks its event loop when it gets `SIGUSR2`, in milliseconds. */
+export const blockTime = (setup: Setup) => persistsMessages(setup) ? 2000 : 1500
+
+/** The settings of one process. */
+export const Settings = Schema.Struct({
+  setup: Schema.Literals(setups),
+  name: Schema.String,
+  port: Schema.Int,
+  seedPorts: Schema.Array(Schema.Int),
+  key: Schema.String,
+  database: Schema.String
+})
+export type Settings = typeof Settings.Type
+
+/** `instance` changes whenever the entity starts again. */
+export const Answer = Schema.Struct({ runner: Schema.String, instance: Schema.String })
+
+export const Account = Entity.make("Account", [
+  Rpc.make("Read", { success: Answer }),
+  Rpc.make("Pay").annotate(ClusterSchema.Persisted, true)
+])
+
+const host = "127.0.0.1"
+
+const sharding = (
+  { key, name, port, seedPorts, setup }: Settings,
+  clientOnly: boolean
+): Layer.Layer<Sharding.Sharding, never, SqlClient.SqlClient> => {
+  const node = Gossip.layer({ name, keys: Redacted.make(key), seeds: seedPorts.map((port) => `${host}:${port}`) }).pipe(
+    Layer.provide([Swim.layer(), UdpTransport.layer({ host, port })])
+  )
+  const withLeases = GossipCluster.layer({ storage: "none", clientOnly })
+  switch (setup) {
+    case "sql":
+      return GossipCluster.layer({ storage: "sql", clientOnly }).pipe(Layer.provide(node), Layer.orDie)
+    case "none":
+      return withLeases.pipe(
+        Layer.provide(Lease.layerStore({ duration: "3 seconds" })),
+        Layer.provide([node, SqlLeaseStore.layer()]),
+        Layer.orDie
+      )
+    case "voters":
+      return withLeases.pipe(
+        Layer.provide(Lease.layer({ voters: ["r0", "r1", "r2"], duration: "3 seconds" })),
+        Layer.provide(node),
+        Layer.orDie
+      )
+    case "plain": {
+      const runnerAddress = clientOnly ? Option.none() : Option.some(RunnerAddress.make(host, port))
+      return Layer.orDie(NodeClusterSocket.layer({ clientOnly, shardingConfig: { runnerAddress } }))
+    }
+  }
+}
+
+export const layer = (settings: Settings, role: "runner" | "client") =>
+  sharding(settings, role === "client").pipe(
+    Layer.provideMerge(PgClient.layer({ url: Redacted.make(settings.database) }))
+  )
