@@ -20,10 +20,7 @@
  *   Layer.provide(Gossip.layer({ name: "bank-0", seeds: ["10.0.0.1:7946"] })),
  *   Layer.provide(Swim.layer()),
  *   Layer.provide(UdpTransport.layer({ host: "0.0.0.0", port: 7946 })),
- *   Layer.provide(PgClient.layerConfig({
- *     url: Config.Redacted("DATABASE_URL"),
- *     applicationName: Config.succeed(GossipCluster.applicationName("bank-0"))
- *   }))
+ *   Layer.provide(PgClient.layerConfig({ url: Config.Redacted("DATABASE_URL") }))
  * )
  * ```
  *
@@ -48,18 +45,8 @@ import type { SqlError } from "effect/sql/SqlError"
 import * as Stream from "effect/Stream"
 import * as ClusterStatus from "./ClusterStatus.ts"
 import * as GossipRunnerStorage from "./GossipRunnerStorage.ts"
-import { config, layerLeases, runner } from "./internal/runner.ts"
-
-export {
-  /**
-   * The application name that a node's `PgClient` should have, so that other nodes can terminate its database sessions
-   * after it dies.
-   *
-   * @category postgresql
-   * @since 0.1.0
-   */
-  applicationName
-} from "./internal/deadSessions.ts"
+import * as SqlRunners from "./internal/database/sqlRunners.ts"
+import { layerDatabase, layerLeases } from "./internal/runner.ts"
 
 // -----------------------------------------------------------------------------
 // options
@@ -80,6 +67,12 @@ interface Common {
  */
 export interface Sql extends Common {
   readonly storage: "sql"
+  /**
+   * How long a runner uses PostgreSQL's advisory locks without a confirmation from the database. From 1 s to a third of
+   * `shardLockExpiration`. With a higher value, entities survive a longer stall of the database, but the shards of a
+   * frozen runner move later. Default: 7 s.
+   */
+  readonly lockTimeout?: Duration.Input | undefined
 }
 
 /**
@@ -144,18 +137,14 @@ export {
 // -----------------------------------------------------------------------------
 
 const layerSql = (options: Sql) =>
-  runner(options, GossipRunnerStorage.layerSql).pipe(
-    Layer.provideMerge(Layer.provide(SqlMessageStorage.layer, Digest.layerWebCrypto)),
-    Layer.provide(config(options))
-  )
+  layerDatabase(options, SqlRunners.layer(options), Layer.provide(SqlMessageStorage.layer, Digest.layerWebCrypto))
 
 const layerVoters = (options: WithVoters) =>
   layerLeases(options, MessageStorage.layerNoop).pipe(
     Layer.provideMerge(Lease.layer({ voters: options.voters, duration: options.leaseDuration }))
   )
 
-const layerCustom = (options: Custom) =>
-  runner(options, GossipRunnerStorage.layerOver).pipe(Layer.provide(config(options)))
+const layerCustom = (options: Custom) => layerDatabase(options, GossipRunnerStorage.layerOver, Layer.empty)
 
 /**
  * Runs Effect Cluster on a gossip node. The node hosts entities, unless `clientOnly` is set.

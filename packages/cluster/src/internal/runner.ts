@@ -19,6 +19,8 @@ import * as ClusterStatus from "../ClusterStatus.ts"
 import type { Options, WithoutDatabase } from "../GossipCluster.ts"
 import * as GossipRunnerStorage from "../GossipRunnerStorage.ts"
 import * as AcquisitionClock from "./acquisitionClock.ts"
+import * as MemberHealth from "./database/memberHealth.ts"
+import * as ShardResets from "./database/shardResets.ts"
 import * as LockGuard from "./lockGuard.ts"
 import * as RunnerClients from "./runnerClients.ts"
 import * as UnownedShards from "./unownedShards.ts"
@@ -28,8 +30,7 @@ import * as UnownedShards from "./unownedShards.ts"
  * be done more often.
  */
 export const shardingDefaults = {
-  refreshAssignmentsInterval: "100 millis",
-  shardLockRefreshInterval: "1 second"
+  refreshAssignmentsInterval: "100 millis"
 } as const satisfies Partial<ShardingConfig.ShardingConfig["Service"]>
 
 // the address of a runner is the name of its node
@@ -54,7 +55,11 @@ export const config = (options: Options) =>
   )
 
 /** A runner whose locks come from this `RunnerStorage`. */
-export const runner = <E, R>({ clientOnly = false }: Options, storage: Layer.Layer<RunnerStorage, E, R>) => {
+export const runner = <E, R>(
+  { clientOnly = false }: Options,
+  storage: Layer.Layer<RunnerStorage, E, R>,
+  health: Layer.Layer<RunnerHealth.RunnerHealth, never, Membership> = RunnerHealth.layerNoop
+) => {
   // this layer also provides a `RunnerStorage`, which observes the calls to the underlying storage
   const observed = Layer.provideMerge(ClusterStatus.layer, storage)
   const sharding = clientOnly
@@ -63,14 +68,28 @@ export const runner = <E, R>({ clientOnly = false }: Options, storage: Layer.Lay
       Layer.provideMerge(Layer.provide(LockGuard.layerSharding, Layer.provide(Sharding.layer, AcquisitionClock.layer))),
       Layer.provideMerge(Layer.provide(LockGuard.layerRunners, Runners.layerRpc)),
       Layer.provide(MemberRpc.layerServerProtocol({ endpoint: RunnerClients.endpoint })),
-      // the storage lists only live runners, so no further check is necessary
-      Layer.provide(RunnerHealth.layerNoop)
+      Layer.provide(health)
     )
   return Layer.mergeAll(
     sharding.pipe(Layer.provide(RunnerClients.layer), Layer.provide(RpcSerialization.layerSchemaBinary())),
     UnownedShards.layer,
     Layer.effect(ClusterStatus.ClusterStatus, ClusterStatus.ClusterStatus)
   ).pipe(Layer.provide(observed))
+}
+
+/** A runner whose shard locks are in a database. */
+export const layerDatabase = <E, R, A, E2, R2>(
+  options: Options,
+  storage: Layer.Layer<RunnerStorage, E, R>,
+  messages: Layer.Layer<A, E2, R2>
+) => {
+  // a refresh only reads the clock. The interval is also Effect's timeout for a reset, so it needs `ShardResets`.
+  const shardingConfig = { shardLockRefreshInterval: 500, ...options.shardingConfig }
+  return runner(options, storage, MemberHealth.layer).pipe(
+    Layer.provide(ShardResets.layer),
+    Layer.provideMerge(messages),
+    Layer.provide(config({ ...options, shardingConfig }))
+  )
 }
 
 /** The Effect Cluster options for a runner whose shard locks are leases. */

@@ -46,10 +46,3 @@ export const formerRunnerOf = (info: RunnerInfo["Service"], member: Member): Run
   decoded.set(member, runner)
   return runner
 }
-
-/** Returns the sorted names of the runners that answer. The list is empty unless they are a majority of all runners. */
-export const majority = (info: RunnerInfo["Service"], members: ReadonlyArray<Member>): ReadonlyArray<string> => {
-  const runners = members.filter((member) => member.status !== "Left" && formerRunnerOf(info, member) !== undefined)
-  const alive = runners.filter(({ status }) => status === "Alive")
-  return alive.length * 2 > runners.length ? alive.map(({ id }) => id).toSorted() : []
-}

@@ -56,7 +56,10 @@ const make = Effect.gen(function*() {
     getRunners: query(() => Array.from(runners.values(), ({ isHealthy, runner }) => [runner, isHealthy] as const)),
     setRunnerHealth: ({ host }, isHealthy) => query(() => update(host, { isHealthy })),
     acquire: ({ host }, shards) =>
-      inSession(host, () => [...shards].filter((id) => (locks.get(`${id}`) ?? host) === host && locks.set(`${id}`, host))),
+      inSession(
+        host,
+        () => [...shards].filter((id) => (locks.get(`${id}`) ?? host) === host && locks.set(`${id}`, host))
+      ),
     refresh: ({ host }, shards) =>
       inSession(host, (seenAt) => {
         update(host, { seenAt })
@@ -73,4 +76,7 @@ const make = Effect.gen(function*() {
   }))
 })
 
-export const layer = Layer.provideMerge(Layer.effectContext(make), Simulation.shared(Layer.effect(Database, Database.make)))
+export const layer = Layer.provideMerge(
+  Layer.effectContext(make),
+  Simulation.shared(Layer.effect(Database, Database.make))
+)

@@ -58,7 +58,9 @@ export const make = Effect.fnUntraced(function*(runners: RunnerStorage["Service"
   // the wait continues in the background, because Effect Cluster interrupts a registration after 5 s
   let waiting: Fiber.Fiber<void, Effect.Error<typeof runners>> | undefined
   return Effect.fnUntraced(function*(own: RunnerAddress) {
-    if (waiting === undefined || waiting.pollUnsafe()?._tag === "Failure") waiting = yield* Effect.forkIn(wait(own), scope)
+    if (waiting === undefined || waiting.pollUnsafe()?._tag === "Failure") {
+      waiting = yield* Effect.forkIn(wait(own), scope)
+    }
     yield* Fiber.join(waiting)
   })
 })

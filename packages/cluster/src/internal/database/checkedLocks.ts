@@ -100,7 +100,7 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
     const expiresAt = now() + times.lockTimeout
     const granted = (yield* storage.acquire(address, shards)).map((shard) => ({ shard, expiresAt, isDelivered: false }))
     for (const grant of granted) grants.set(String(grant.shard), grant)
-    yield* Effect.forkIn(releaseUndelivered(address, granted), scope)
+    if (granted.length > 0) yield* Effect.forkIn(releaseUndelivered(address, granted), scope)
   })
 
   return {
@@ -113,8 +113,8 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
       // wait here, where a timeout can interrupt the call, so that requests do not pile up during a stall
       yield* acquiring.withPermit(Effect.void)
       yield* detached(acquiring.withPermit(request(address, asked))).pipe(
-        // Effect Cluster tries again after 1 s if it gets no lock, but only after 10 s if the call fails
-        Effect.catch((error) => Effect.logWarning("could not acquire shard locks in the database", error))
+        // Effect Cluster tries again soon if it gets no lock, but only after 10 s if the call fails
+        Effect.catch((error) => Effect.logDebug("could not acquire shard locks in the database", error))
       )
       const acquired = asked.filter(holds)
       for (const grant of grantsOf(acquired)) grant.isDelivered = true
@@ -133,7 +133,9 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
       // after a failure, Effect Cluster stops all entities at once. If the shard were only left out of the result, its
       // entities could run for 15 more seconds.
       expire(grants.values())
-      return yield* lockError(`the database has ended this runner's locks, or has not confirmed them for ${times.lockTimeout} ms`)
+      return yield* lockError(
+        `the database has ended this runner's locks, or has not confirmed them for ${times.lockTimeout} ms`
+      )
     }),
     releaseAll: (address: RunnerAddress) =>
       acquiring.withPermit(Effect.suspend(() => {

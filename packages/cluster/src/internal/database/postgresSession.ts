@@ -22,8 +22,10 @@ const namespace = 0x676f7370
 const marker = `'{"hasSessionLock": true}'::jsonb`
 
 // the lock is shared, because a frozen predecessor with the same address may still hold it
-const takeLock = (machineId: MachineId, sessionTimeout: number) =>
-  `SELECT pg_advisory_lock_shared(${namespace}, ${machineId})::text,
+const takeLock = (
+  machineId: MachineId,
+  sessionTimeout: number
+) => `SELECT pg_advisory_lock_shared(${namespace}, ${machineId})::text,
     (SELECT set_config(name, '${sessionTimeout}', false) FROM pg_settings WHERE name = 'idle_session_timeout')`
 
 const markRow = (machineId: MachineId) =>
@@ -45,7 +47,10 @@ interface Session {
 
 /** Returns a client that reports each connection that is reserved through it. */
 const observeSessions = (sql: SqlClient, onSession: (session: Session) => void): SqlClient => {
-  const reserve = Effect.tap(sql.reserve, (connection) => Effect.map(Effect.scope, (scope) => onSession({ connection, scope })))
+  const reserve = Effect.tap(
+    sql.reserve,
+    (connection) => Effect.map(Effect.scope, (scope) => onSession({ connection, scope }))
+  )
   return new Proxy(sql, {
     get: (target, key, client) =>
       key === "reserve" ? reserve : key === "withoutTransforms" ? () => client : Reflect.get(target, key)

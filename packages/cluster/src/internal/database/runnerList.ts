@@ -5,7 +5,6 @@
 import { Membership } from "@effect-gossip/core/Membership"
 import type { RunnerStorage } from "effect/cluster/RunnerStorage"
 import * as Effect from "effect/Effect"
-import * as Option from "effect/Option"
 import * as Stream from "effect/Stream"
 import { RunnerInfo } from "../runnerInfo.ts"
 import { poll } from "./polling.ts"
@@ -31,7 +30,7 @@ export const make = Effect.fnUntraced(function*(query: Query, interval: number) 
 
   const { runSoon } = yield* poll(Effect.asVoid(Effect.timeout(reload, queryTimeout)), interval)
   yield* membership.changes.pipe(
-    Stream.filter((event) => event._tag !== "Conflict" && Option.isSome(info.of(event.member))),
+    Stream.filter((event) => event._tag !== "Conflict" && info.of(event.member)._tag === "Some"),
     Stream.runForEach(() => runSoon),
     Effect.ignore,
     Effect.forkScoped

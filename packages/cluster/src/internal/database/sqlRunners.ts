@@ -4,14 +4,16 @@ import { ShardingConfig } from "effect/cluster/ShardingConfig"
 import * as SqlRunnerStorage from "effect/cluster/SqlRunnerStorage"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import { SqlClient } from "effect/sql/SqlClient"
 import { lockTimes } from "../locks.ts"
+import { RunnerInfo } from "../runnerInfo.ts"
 import * as DatabaseRunners from "./databaseRunners.ts"
 import * as PostgresSession from "./postgresSession.ts"
 import * as Times from "./times.ts"
 
-export interface Options {
+interface Options {
   readonly lockTimeout?: Duration.Input | undefined
   readonly isMixed?: boolean | undefined
 }
@@ -29,7 +31,7 @@ const lockTimeoutOf = (input: Duration.Input | undefined, config: ShardingConfig
   return fail(new InvalidOption({ option: "lockTimeout", problem }))
 }
 
-export const make = Effect.fnUntraced(function*({ isMixed, lockTimeout }: Options) {
+const make = Effect.fnUntraced(function*({ isMixed, lockTimeout }: Options) {
   const sql = yield* SqlClient
   const config = yield* ShardingConfig
   const advisory = Times.advisoryLocks(config, yield* lockTimeoutOf(lockTimeout, config))
@@ -42,3 +44,5 @@ export const make = Effect.fnUntraced(function*({ isMixed, lockTimeout }: Option
   const database = yield* Effect.orDie(Effect.provideService(open, ShardingConfig, patient))
   return yield* DatabaseRunners.make(database, { ...times, isMixed })
 })
+
+export const layer = (options: Options) => Layer.provide(Layer.effectContext(make(options)), RunnerInfo.layer)

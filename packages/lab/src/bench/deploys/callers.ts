@@ -49,7 +49,8 @@ export const start = Effect.gen(function*() {
       const startedAt = performance.now()
       const isSettled = () => {
         const since = Math.max(startedAt, disturbedAt) + quiet
-        return [...latest.values()].filter(({ runner, sentAt }) => sentAt > since && runners.includes(runner)).length === entities
+        return [...latest.values()].filter(({ runner, sentAt }) => sentAt > since && runners.includes(runner))
+          .length === entities
       }
       while (!isSettled()) yield* Effect.sleep("100 millis")
       return disturbedAt
@@ -59,7 +60,9 @@ export const start = Effect.gen(function*() {
       let unanswered = entities
       const send = (index: number) =>
         account(`p${index}`).Pay().pipe(Effect.map(() => unanswered--), Effect.delay(index * 1000 / entities))
-      const sending = yield* Effect.forkScoped(Effect.forEach(Array(entities).keys(), send, { concurrency: "unbounded" }))
+      const sending = yield* Effect.forkScoped(
+        Effect.forEach(Array(entities).keys(), send, { concurrency: "unbounded" })
+      )
       return { stranded: Effect.map(Effect.timeoutOption(Fiber.await(sending), "15 seconds"), () => unanswered) }
     })
   }

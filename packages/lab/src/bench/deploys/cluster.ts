@@ -31,10 +31,11 @@ export const start = Effect.fnUntraced(function*(setup: Setup, postgres: Postgre
     return runner
   })
 
-  const callers = yield* Layer.build(layer({ ...common, name: "client", port: clientPort, seedPorts: [] }, "client")).pipe(
-    Effect.flatMap((client) => Effect.provideContext(Callers.start, client)),
-    Effect.provideService(References.MinimumLogLevel, "Error")
-  )
+  const callers = yield* Layer.build(layer({ ...common, name: "client", port: clientPort, seedPorts: [] }, "client"))
+    .pipe(
+      Effect.flatMap((client) => Effect.provideContext(Callers.start, client)),
+      Effect.provideService(References.MinimumLogLevel, "Error")
+    )
 
   /** Sends a signal to the oldest runners, which should host no entity from then on. */
   const remove = (count: number, signal: NodeJS.Signals) =>
@@ -58,7 +59,10 @@ export const start = Effect.fnUntraced(function*(setup: Setup, postgres: Postgre
     // each process of plain Effect Cluster learns of a change within 3 s
     settle: Effect.suspend(() => callers.settle(running.map(({ name }) => name), setup === "plain" ? 3500 : 1500)),
     /** The output of all runners. */
-    logs: Effect.forEach(started, ({ name, stderr, stdout }) => Effect.map(Effect.all([stdout, stderr]), (texts) => `${name}:\n${texts.join("")}`))
+    logs: Effect.forEach(
+      started,
+      ({ name, stderr, stdout }) => Effect.map(Effect.all([stdout, stderr]), (texts) => `${name}:\n${texts.join("")}`)
+    )
   }
 })
 

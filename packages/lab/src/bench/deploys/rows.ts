@@ -38,7 +38,7 @@ const stranger = { ...orderly, strangersWithShards: 0 }
 const kill = (count: number) => ({ remove }: Cluster) => Effect.asVoid(remove(count, "SIGKILL"))
 
 export const rows = {
-  "rolling": {
+  rolling: {
     runners: 3,
     bounds: deploy,
     event: ({ add, stop }) => Effect.replicateEffect(Effect.andThen(add(1), stop(1)), 3, { discard: true })
@@ -63,7 +63,7 @@ export const rows = {
     event: ({ add, remove, settle }) =>
       Effect.replicateEffect(Effect.all([remove(1, "SIGKILL"), add(1), settle]), 5, { discard: true })
   },
-  "frozen": {
+  frozen: {
     runners: 3,
     bounds: { sql: { stallSeconds: 12 }, none: { stallSeconds: 4.5 }, voters: { stallSeconds: 4 }, plain: {} },
     event: ({ remove }) => Effect.asVoid(remove(1, "SIGSTOP"))

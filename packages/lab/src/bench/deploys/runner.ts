@@ -21,14 +21,18 @@ const Accounts = Account.toLayer(
 )
 
 /** Keeps a transaction of the application open at all times, in the pool that the cluster uses. */
-const runTransactions = SqlClient.SqlClient.use((sql) => sql.withTransaction(Effect.delay(sql`SELECT 1`, "1 second"))).pipe(
-  Effect.catchCause(() => Effect.andThen(Console.log("transaction aborted"), Effect.sleep("1 second"))),
-  Effect.forever
-)
+const runTransactions = SqlClient.SqlClient.use((sql) => sql.withTransaction(Effect.delay(sql`SELECT 1`, "1 second")))
+  .pipe(
+    Effect.catchCause(() => Effect.andThen(Console.log("transaction aborted"), Effect.sleep("1 second"))),
+    Effect.forever
+  )
 
 const reportShards = Effect.gen(function*() {
   const { hasShardId } = yield* Sharding.Sharding
-  const shards = Array.from({ length: ShardingConfig.defaults.shardsPerGroup }, (_, index) => ShardId.make("default", index + 1))
+  const shards = Array.from(
+    { length: ShardingConfig.defaults.shardsPerGroup },
+    (_, index) => ShardId.make("default", index + 1)
+  )
   yield* Effect.repeat(Effect.void, { until: () => shards.some(hasShardId), schedule: Schedule.spaced("100 millis") })
   yield* Console.log("has shards")
 })
