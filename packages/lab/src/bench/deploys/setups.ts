@@ -1,6 +1,6 @@
 /** The configurations of Effect Cluster that `pnpm bench deploys` compares. All options have their defaults. */
 import { GossipCluster } from "@effect-gossip/cluster"
-import { Gossip, Lease, SqlLeaseStore, Swim } from "@effect-gossip/core"
+import { Gossip, Lease, LeaseStore, Swim } from "@effect-gossip/core"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import * as NodeClusterSocket from "@effect/platform-node/NodeClusterSocket"
 import * as PgClient from "@effect/sql-pg/PgClient"
@@ -53,7 +53,7 @@ const sharding = (
     case "none":
       return withLeases.pipe(
         Layer.provide(Lease.layerStore({ duration: "3 seconds" })),
-        Layer.provide([node, SqlLeaseStore.layer()]),
+        Layer.provide([node, LeaseStore.layerMemory]),
         Layer.orDie
       )
     case "voters":
