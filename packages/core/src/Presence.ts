@@ -158,7 +158,7 @@ export interface Presence<K, V> {
 
   /**
    * Waits until this node has joined, and has fetched the entries of the members. It goes on with a warning if no peer
-   * can deliver some entries, or after a minute. Fails with `NotSynced` while the cluster refuses this node.
+   * can deliver some entries. Fails with `NotSynced` while the cluster refuses this node, or the transfer stalls.
    */
   readonly awaitSynced: Effect.Effect<void, GossipError>
 }

@@ -39,6 +39,17 @@ describe("a leaving node", () => {
       })
     ))
 
+  it("gives its data to a seed that has just restarted, because its successor syncs with that seed", () =>
+    run(
+      { nodes: 4, layer, link, gossip: { seeds: ["n0"] } },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.on("n0", fill(20, 50_000))
+        yield* sim.advance("10 seconds")
+        for (const name of ["n0", "n1"]) yield* Effect.andThen(sim.stop(name), sim.start(name))
+        assert.strictEqual(yield* sim.on("n1", size), 20)
+      })
+    ))
+
   it("does not rely on members that leave too", () =>
     run(
       { nodes: 4, layer, link },

@@ -229,7 +229,7 @@ describe("presence", () => {
 
 const protocols = { Swim: Swim.layer(), Heartbeat: Heartbeat.layer(), ClusterBus: ClusterBus.layer() }
 
-describe.each(Object.entries(protocols))("presence with %s", (title, protocol) => {
+describe.each(Object.entries(protocols))("presence with %s", (_, protocol) => {
   for (const [nodes, apart] of [[2, "90 seconds"], [4, "3 seconds"], [4, "90 seconds"]] as const) {
     it(`lists no entry that was deleted during a partition of ${apart}, with ${nodes} nodes`, () => {
       cluster(nodes, (sim, entries) =>
@@ -256,8 +256,7 @@ describe.each(Object.entries(protocols))("presence with %s", (title, protocol) =
       }), protocol)
   })
 
-  // `ClusterBus` learns of a new member only from that member
-  it.runIf(title !== "ClusterBus")("a node gets the entries of an owner to which it has no link", () => {
+  it("a node gets the entries of an owner to which it has no link", () => {
     cluster(4, (sim, entries) =>
       Effect.gen(function*() {
         yield* sim.stop("n3")
@@ -265,6 +264,19 @@ describe.each(Object.entries(protocols))("presence with %s", (title, protocol) =
         yield* sim.start("n3")
         yield* players(sim, "n3", (players) => players.set("new", 7))
         yield* until(sim, sim.running(), [...entries("n0", "n1", "n2"), "n3/new=7"], "30 seconds")
+      }), protocol)
+  })
+
+  it("a node follows an owner that restarts and leaves behind a missing link", () => {
+    cluster(3, (sim, entries) =>
+      Effect.gen(function*() {
+        yield* sim.inject(Fault.missingLink("n1", "n2"))
+        yield* sim.crash("n2")
+        yield* sim.start("n2")
+        yield* players(sim, "n2", (players) => players.set("new", 7))
+        yield* until(sim, sim.running(), [...entries("n0", "n1"), "n2/new=7"], "15 seconds")
+        yield* sim.stop("n2")
+        yield* until(sim, sim.running(), entries("n0", "n1"), "30 seconds")
       }), protocol)
   })
 })

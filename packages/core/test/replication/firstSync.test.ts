@@ -86,6 +86,20 @@ describe("the first sync", () => {
       })
     ))
 
+  it("goes on without a crashed member that ClusterBus cannot declare dead", () =>
+    run(
+      { nodes: 1, layer, link, protocol: protocols.ClusterBus },
+      Effect.fnUntraced(function*(sim, lines) {
+        yield* sim.on("n0", fill(40, 50_000))
+        yield* sim.join("new")
+        yield* sim.advance("700 millis")
+        yield* sim.crash("n0")
+        yield* sim.until(sim.on("new", isReady), { atMost: "2 minutes", every: 1000 })
+        assert.include(lines.join(), "test/Carts may lack data")
+        yield* sim.on("new", Effect.provide(Count.use(({ awaitSynced }) => awaitSynced), Count.layer))
+      })
+    ))
+
   it("runs again after defects have discarded the entries", () =>
     run(
       { nodes: 2, layer: Layer.merge(layer, Breaking.layer), link },

@@ -99,6 +99,16 @@ describe("a receiver of sealed datagrams", () => {
     })
   }
 
+  test("reports no replay if a lost challenge has held a datagram back", function*() {
+    const { inject, send, server, wire } = yield* makePair()
+    wire.isCut = true
+    inject(send(1))
+    wire.isCut = false
+    yield* Effect.sleep("5 seconds")
+    send(2)
+    assert.deepStrictEqual([server.numbers().at(-1), server.refusals], [2, []])
+  })
+
   test("sends no challenge that is larger than the datagram", function*() {
     const { send, wire } = yield* makePair()
     send(1, 8)

@@ -32,6 +32,8 @@ export class List {
   bytes = 0
   /** Whether this node has received the whole list once. */
   isLoaded = false
+  /** Whether the list does not fit, or its owner or a synced peer has answered without it. */
+  isUnavailable = false
   /** Whether an earlier copy had slots that the owner has not written. Then this node pulls only from the owner. */
   wasForged = false
   #version = 0

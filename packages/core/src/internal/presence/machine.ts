@@ -159,9 +159,10 @@ export class PresenceMachine implements Machine<Message> {
     for (const list of lists.values()) {
       const count = counts.get(list.fingerprint)
       if (count === undefined || list === own) continue
-      if (count > list.count || !list.isLoaded) this.pulls.add(list, peer.id, count, rumorTime)
       // Either the datagram is late, or the copy is forged. The response of the owner decides.
-      else if (count < list.count && list.owner === peer.id) this.pulls.add(list, peer.id, Infinity, 0)
+      if (count < list.count && list.owner === peer.id) this.pulls.add(list, peer.id, Infinity, 0)
+      // later changes raise the count of a copy, but do not close its gap
+      else if (count > list.completeUpTo || !list.isLoaded) this.pulls.add(list, peer.id, count, rumorTime)
     }
     this.pulls.advance()
   }
@@ -170,7 +171,7 @@ export class PresenceMachine implements Machine<Message> {
     if (message._tag !== "PresencePull") return undefined
     // unpublished slots have no proof yet
     this.#publish()
-    return { _tag: "PresenceSlots", parts: this.#partsFor(message) }
+    return { _tag: "PresenceSlots", parts: this.#partsFor(message), isSynced: this.#options.table.isSynced }
   }
 
   #partsFor({ lists }: typeof PresencePull.Type): Array<typeof Part.Type> {

@@ -38,7 +38,9 @@ export const Part = Schema.Struct({
 
 /** One part for each requested list, in the same order. A full response leaves out the last lists. */
 const PresenceSlots = Schema.TaggedStruct("PresenceSlots", {
-  parts: Schema.Array(Part).check(Schema.isMaxLength(maxLists)).pipe(fieldId(1))
+  parts: Schema.Array(Part).check(Schema.isMaxLength(maxLists)).pipe(fieldId(1)),
+  /** Whether the first sync of the sender has ended. */
+  isSynced: Schema.Boolean.pipe(fieldId(2))
 })
 
 export const Message = Schema.Union([PresenceDigest, PresenceCounts, PresencePull, PresenceSlots])

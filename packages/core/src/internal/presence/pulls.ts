@@ -63,10 +63,12 @@ export class Pulls {
   readonly #table: PresenceTable
   readonly #proofs: Proofs | undefined
   readonly #pulls = new Map<List, Pull>()
-  readonly #busy = new Set<string>()
+  /** The peers with an open request, each with the time of that request. */
+  readonly #busy = new Map<string, { readonly peer: Peer; readonly sentAt: number }>()
   readonly #pausedUntil = new WeakMap<List, number>()
   #waiters: Array<{ readonly pulls: ReadonlyArray<Pull>; readonly complete: () => void }> = []
   #hasTimer = false
+  #progressAt = -Infinity
 
   constructor(context: ProtocolContext<Message>, table: PresenceTable, proofs: Proofs | undefined) {
     this.#context = context
@@ -74,18 +76,26 @@ export class Pulls {
     this.#proofs = proofs
   }
 
-  /** Pulls a list after a delay in milliseconds, unless the copy has `count` changes by then. */
+  /** Pulls a list after a delay in milliseconds, unless the copy has the first `count` changes by then. */
   add(list: List, source: string, count: number, delay: number): void {
     const { now } = this.#context
     if (this.#pulls.has(list) || now < (this.#pausedUntil.get(list) ?? now)) return
     this.#pulls.set(list, { list, source, count, asked: new Set(), dueAt: now + delay, requests: 0 })
   }
 
-  /** Calls `complete` when each current list is loaded, is dropped, or cannot be pulled. */
-  awaitLoaded(complete: () => void): void {
+  /** Calls `complete` when each of the lists is loaded, is dropped, or cannot be pulled at the moment. */
+  load(lists: ReadonlyArray<List>, complete: () => void): void {
+    for (const list of lists) this.add(list, list.owner, 0, 0)
+    this.#waiters.push({ pulls: lists.flatMap((list) => this.#pulls.get(list) ?? []), complete })
     this.advance()
-    this.#waiters.push({ pulls: [...this.#pulls.values()].filter(({ list }) => !list.isLoaded), complete })
-    this.#notify()
+  }
+
+  /** Returns whether the loading of lists has advanced in the last milliseconds. */
+  hasProgressed(millis: number): boolean {
+    const since = this.#context.now - millis
+    // on a slow link, one response can take minutes
+    return this.#progressAt > since
+      || [...this.#busy.values()].some(({ peer, sentAt }) => sentAt < since && this.#context.isHeardSince(peer, since))
   }
 
   /** Ends the finished pulls, and sends the requests that are due. */
@@ -94,7 +104,7 @@ export class Pulls {
     for (const list of added) this.add(list, list.owner, 0, 0)
     added.clear()
     for (const { count, list } of this.#pulls.values()) {
-      if (lists.get(list.owner) !== list || list.isLoaded && list.count >= count) this.#pulls.delete(list)
+      if (lists.get(list.owner) !== list || list.isLoaded && list.completeUpTo >= count) this.#pulls.delete(list)
     }
     for (const pull of this.#pulls.values()) {
       if (this.#busy.size < maxRequests && pull.dueAt <= this.#context.now) this.#askNext(pull)
@@ -132,7 +142,7 @@ export class Pulls {
     const { maxRequestSize, now } = this.#context
     const peer = this.#choose(pull, (name) => this.#canAsk(pull, name) && !this.#busy.has(name))
     if (peer === undefined) {
-      const canGoOn = pull.requests > 0 || [...this.#busy].some((name) => this.#canAsk(pull, name))
+      const canGoOn = pull.requests > 0 || [...this.#busy.keys()].some((name) => this.#canAsk(pull, name))
       if (!canGoOn) this.#pulls.delete(pull.list)
       return
     }
@@ -142,7 +152,7 @@ export class Pulls {
   }
 
   #request(peer: Peer, cursors: ReadonlyArray<Cursor>): void {
-    this.#busy.add(peer.id)
+    this.#busy.set(peer.id, { peer, sentAt: this.#context.now })
     for (const { pull } of cursors) {
       pull.requests++
       // later requests do not extend the wait, so that a peer cannot hold a pull with endless responses
@@ -151,14 +161,17 @@ export class Pulls {
     const lists = cursors.map(({ after, pull: { list: { id, owner } } }) => ({ owner, id, after }))
     this.#context.request(peer.address, { _tag: "PresencePull", lists }, (response) => {
       this.#busy.delete(peer.id)
-      const parts = response?._tag === "PresenceSlots" ? response.parts : []
+      const { isSynced, parts } = response?._tag === "PresenceSlots" ? response : { isSynced: false, parts: [] }
       const rest = cursors.flatMap((cursor, at) => {
         cursor.pull.requests--
         if (!this.#isRunning(cursor.pull)) return []
         const isLeftOut = parts.length > 0 && at >= parts.length
         const next = isLeftOut ? cursor : this.#receive(peer, cursor, parts[at])
-        if (next === undefined) cursor.pull.dueAt = this.#context.now
-        return next ?? []
+        if (next !== undefined) return next
+        const { list } = cursor.pull
+        cursor.pull.dueAt = this.#context.now
+        list.isUnavailable ||= !list.isLoaded && parts.length > 0 && (isSynced || peer.id === list.owner)
+        return []
       })
       if (rest.length > 0) this.#request(peer, rest)
       this.advance()
@@ -174,6 +187,7 @@ export class Pulls {
     const slots = unpackPart(list, part.slots, this.#proofs)
     if (slots === undefined) return void this.#context.count("drops", "InvalidPresence")
     if (!this.#table.merge(list, slots)) return void this.#pause(list)
+    if (!list.isLoaded && slots.length > 0) this.#progressAt = this.#context.now
     const after = Math.min(maxNumber, slots.at(-1)?.version ?? 0)
     if (part.hasMore) return after > cursor.after ? { ...cursor, after } : undefined
     list.isLoaded ||= list.count >= part.count
@@ -182,6 +196,7 @@ export class Pulls {
   }
 
   #pause(list: List): void {
+    list.isUnavailable = true
     this.#pulls.delete(list)
     this.#pausedUntil.set(list, this.#context.now + fullPause)
     this.#context.count("drops", "PresenceFull")

@@ -30,6 +30,8 @@ export class PresenceTable {
   readonly added = new Set<List>()
   /** Number of entries in all lists. */
   entries = 0
+  /** Whether the first sync has ended. */
+  isSynced = false
   readonly #services = new Map<string, OpenService>()
   readonly #sizes = new Map<string, Size>()
   /** The bytes that are left for copies. The initial share is for services that only other nodes have. */

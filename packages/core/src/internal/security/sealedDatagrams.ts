@@ -46,9 +46,9 @@ export const make = (
   const deliverWaiting = (session: Session, receive: DatagramReceiver): void => {
     const proven = waiting.filter(({ opened }) => opened.session === session)
     waiting = waiting.filter(({ opened }) => opened.session !== session)
-    for (const { from, opened } of proven) {
+    for (const { from, isStale, opened } of proven) {
       if (sessions.admit(opened) === "Fresh") receive(from, opened.plaintext)
-      else refuse(sealing, "Replay", from)
+      else if (isStale || !sessions.isLate(opened)) refuse(sealing, "Replay", from)
     }
   }
 

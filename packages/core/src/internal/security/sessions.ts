@@ -205,6 +205,15 @@ export class Sessions {
   }
 
   /**
+   * Returns whether a slow proof explains the refusal of an envelope that has waited for it. Such an envelope seems to
+   * be newer than this process, so it is no sign of an attack.
+   */
+  isLate({ session: { notBefore, offset }, timestamp }: Opened): boolean {
+    if (offset === undefined || timestamp - offset < this.#completeSince) return false
+    return timestamp < notBefore || this.#now() - (timestamp - offset) > tolerance
+  }
+
+  /**
    * Returns the cookie that the peer must send back to prove that it is running now. Returns `undefined` if the address
    * has just been challenged.
    */

@@ -4,6 +4,7 @@
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
+import type { Member } from "../../Membership.ts"
 import { monotonicMillis } from "../base/monotonicTime.ts"
 import type { Peer } from "../base/protocol.ts"
 import type { Node } from "../node/node.ts"
@@ -20,8 +21,8 @@ const stallSeconds = 20
 const quickRounds = 5
 const silenceLimit = 5000
 
-/** Time for which the node waits for a dead member that had the data, in milliseconds. A partition may hide it. */
-const sourceGrace = 60_000
+/** Time for which the node waits for a dead or suspected member that had the data, in milliseconds. */
+export const sourceGrace = 60_000
 
 export interface Parts {
   readonly name: string
@@ -29,7 +30,7 @@ export interface Parts {
   readonly startup: Startup["Service"]
   readonly gate: SyncGate
   readonly copies: Copies
-  readonly isDead: (id: string) => boolean
+  readonly statusOf: (id: string) => Member["status"]
 }
 
 /** Runs until the collection is synced. */
@@ -38,14 +39,18 @@ export const firstSync = Effect.fnUntraced(function*(parts: Parts) {
   yield* parts.startup.joined
   if (parts.node.members.size === 0) return
   const search = new Search(parts, yield* Clock.Clock, isStarting ? parts.startup.source() : undefined)
-  yield* Effect.raceFirst(search.run, watchProgress(parts))
+  yield* Effect.raceFirst(search.run, watchProgress(parts, parts.copies.hasProgressed))
 })
 
-const watchProgress = Effect.fnUntraced(function*({ copies, gate, name, node }: Parts) {
+/** Makes reads fail while a transfer stalls. Never ends. */
+export const watchProgress = Effect.fnUntraced(function*(
+  { gate, name, node }: Pick<Parts, "gate" | "name" | "node">,
+  hasProgressed: Copies["hasProgressed"]
+) {
   const problem = `no member has sent its data for ${stallSeconds} s. Check the connections between the nodes`
   for (let idle = 0;;) {
     yield* Effect.sleep("1 second")
-    idle = copies.hasProgressed(1000) ? 0 : idle + 1
+    idle = hasProgressed(1000) ? 0 : idle + 1
     gate.stall(idle < stallSeconds ? undefined : problem)
     if (idle === stallSeconds) node.warn(`NotSynced ${name}`, `${name} is not synced: ${problem}`)
   }
@@ -54,7 +59,7 @@ const watchProgress = Effect.fnUntraced(function*({ copies, gate, name, node }: 
 class Search {
   readonly #parts: Parts
   readonly #now: () => number
-  /** The members that probably have the data, each with the last time at which it was live. */
+  /** The members that probably have the data, each with the last time at which it was alive. */
   readonly #sources = new Map<string, number>()
   /** The sources with which an exchange has failed. */
   readonly #failed = new Set<string>()
@@ -87,8 +92,9 @@ class Search {
       const peers = (yield* shuffled(node.members)).sort((a, b) => rank(a) - rank(b))
       const reports = yield* survey(peers, copies.ask, this.#isPromising)
       for (const { peer: { id }, state } of reports) {
-        if (state === undefined ? this.#sources.has(id) : state.copy === "Synced") this.#sources.set(id, this.#now())
-        else this.#sources.delete(id)
+        const isSource = state === undefined ? this.#sources.has(id) : state.copy === "Synced"
+        if (!isSource) this.#sources.delete(id)
+        else if (state !== undefined || this.#isAlive(id)) this.#sources.set(id, this.#now())
       }
       return reports
     })
@@ -111,9 +117,10 @@ class Search {
         if (!(yield* copies.exchange(peer, "Merge"))) return false
         this.#merged.add(peer.id)
       }
-      const silent = reports.filter(({ peer, state }) => state === undefined && this.#isLive(peer.id))
-      if (silent.length > 0 && (isPatient || silent.length === reports.length) || this.#awaitsSource()) return false
-      const missing = silent[0]?.peer.id ?? [...this.#sources.keys()].find(this.#parts.isDead)
+      const silent = reports.filter(({ state }) => state === undefined).map(({ peer }) => peer.id)
+      const mustWait = silent.some(this.#isAlive) && (isPatient || silent.length === reports.length)
+      if (mustWait || this.#awaitsSource()) return false
+      const missing = [...silent, ...this.#sources.keys()].find(this.#mayReturn)
       if (missing !== undefined) {
         node.warn(`incomplete ${name}`, `${name} may lack data: this node goes on without the unreachable ${missing}`)
       }
@@ -121,13 +128,14 @@ class Search {
     })
   }
 
-  #isLive(id: string): boolean {
-    return this.#parts.node.members.get(id) !== undefined
-  }
+  /** A suspect does not count, because ClusterBus declares no member dead without a majority. */
+  readonly #isAlive = (id: string): boolean => this.#parts.statusOf(id) === "Alive"
+
+  readonly #mayReturn = (id: string): boolean => this.#parts.statusOf(id) !== "Left"
 
   #awaitsSource(): boolean {
     return [...this.#sources].some(([id, liveAt]) =>
-      this.#isLive(id) || this.#parts.isDead(id) && this.#now() - liveAt < sourceGrace
+      this.#isAlive(id) || this.#mayReturn(id) && this.#now() - liveAt < sourceGrace
     )
   }
 }

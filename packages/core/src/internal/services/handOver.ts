@@ -7,8 +7,10 @@ import type * as Scope from "effect/Scope"
 import type { Address } from "../../Address.ts"
 import { Membership } from "../../Membership.ts"
 import { Readiness } from "../../Readiness.ts"
+import { Transport } from "../../Transport.ts"
 import { Node } from "../node/node.ts"
 import { type Cargo, deliver } from "./delivery.ts"
+import { statusOf } from "./memberStatus.ts"
 import { isTestClock, within } from "./pause.ts"
 import { Startup } from "./startup.ts"
 import { makeBudget } from "./timeBudget.ts"
@@ -27,7 +29,7 @@ export class HandOver extends Context.Service<HandOver, {
 /** Maximum time for which a leaving node waits for its join, or announces its leave, in milliseconds. */
 const maxMembershipWait = 5000
 
-/** Time that the seeds have to answer a node that seems to be the last one, in milliseconds. */
+/** Time that the seeds have to answer a leaving node, in milliseconds. */
 const seedTimeout = 500
 
 export interface Options {
@@ -43,19 +45,22 @@ const problems = {
   Late: "no member has confirmed it in time. Check the network, or raise `leaveTimeout`"
 }
 
-const hasLeft = (membership: Membership["Service"], id: string): boolean => {
-  const member = Effect.runSync(membership.get(id))
-  return member._tag === "None" || member.value.status === "Left"
-}
+const hasLeft = (membership: Membership["Service"], id: string): boolean => statusOf(membership, id) === "Left"
 
 /** Returns a function that delivers a cargo, also to a cluster that this node has yet to meet. */
 const makeAttempt = Effect.fnUntraced(function*(seeds: Options["seeds"]) {
   const node = yield* Node
   const membership = yield* Membership
   const startup = yield* Startup
+  const transport = yield* Transport
   const isIsolated = () => !startup.hasJoined() && node.members.size === 0
   // all cargoes of one leave share these waits
   const joined = yield* Effect.cachedWithTTL(within(maxMembershipWait, startup.joined), maxMembershipWait)
+  const lookUps = seeds.map((seed) => Effect.catchCause(transport.resolve(seed), () => Effect.succeed([])))
+  const findSeeds = yield* Effect.cachedWithTTL(
+    Effect.map(within(seedTimeout, Effect.all(lookUps, { concurrency: 16 })), (found) => found?.flat() ?? []),
+    maxMembershipWait
+  )
   const meetSeeds = yield* Effect.cachedWithTTL(
     Effect.suspend(() => {
       const unknown = seeds.filter((seed) => !node.members.hasAddress(seed))
@@ -67,9 +72,11 @@ const makeAttempt = Effect.fnUntraced(function*(seeds: Options["seeds"]) {
   return Effect.fnUntraced(function*(cargo: Cargo) {
     if (startup.refusal() === undefined && isIsolated()) yield* Effect.exit(joined)
     if (startup.refusal() !== undefined || isIsolated()) return "NotJoined" as const
-    const delivery = deliver(cargo, node, (id) => hasLeft(membership, id))
+    // A restarted seed can be ready and empty before the others have found it. The next new node syncs with it.
+    const atSeeds = yield* Effect.catchCause(findSeeds, () => Effect.succeed([]))
+    if (!atSeeds.some((address) => node.members.hasAddress(address))) yield* Effect.exit(meetSeeds)
+    const delivery = deliver(cargo, node, new Set(atSeeds), (id) => hasLeft(membership, id))
     const result = yield* delivery
-    // a seed that has just restarted is ready before the other nodes have found it
     return result === "Last" ? yield* Effect.andThen(Effect.exit(meetSeeds), delivery) : result
   }, Effect.raceFirst(Effect.orElseSucceed(node.failure, () => "Ended" as const)))
 })

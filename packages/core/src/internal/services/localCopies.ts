@@ -9,6 +9,7 @@ import type { ReplicaMachine } from "../replication/machine.ts"
 import { makeCopies } from "./copies.ts"
 import { firstSync } from "./firstSync.ts"
 import { HandOver } from "./handOver.ts"
+import { statusOf } from "./memberStatus.ts"
 import { within } from "./pause.ts"
 import { Startup } from "./startup.ts"
 import type { SyncGate } from "./syncGate.ts"
@@ -22,7 +23,8 @@ export const makeLocalCopies = Effect.gen(function*() {
   const node = yield* Node
   const startup = yield* Startup
   const handOver = yield* HandOver
-  const rejoined = within(rejoinTimeout, Effect.ignore((yield* Membership).awaitMembers(2)))
+  const membership = yield* Membership
+  const rejoined = within(rejoinTimeout, Effect.ignore(membership.awaitMembers(2)))
   const gates = new Map<string, SyncGate>()
   /** The collections that are closing or closed. Usually the node leaves soon afterwards. */
   const closed = new RecentMap<string, true>(maxClosed)
@@ -35,9 +37,8 @@ export const makeLocalCopies = Effect.gen(function*() {
     yield* Effect.acquireRelease(Effect.sync(() => gates.set(name, gate)), () => Effect.sync(() => gates.delete(name)))
     closed.delete(name)
     const copies = makeCopies(name, attached)
-    const isDead = (id: string) => attached.machine().kept.members.get(id)?.deadSince !== undefined
     const cargo = { ...copies, name, isEmpty: () => handle.size().keys + handle.size().tombstones === 0 }
-    const sync = firstSync({ name, node, startup, gate, copies, isDead }).pipe(
+    const sync = firstSync({ name, node, startup, gate, copies, statusOf: (id) => statusOf(membership, id) }).pipe(
       Effect.map(() => gate.open()),
       Effect.raceFirst(Effect.ignore(node.failure)),
       Effect.forkIn(scope, { startImmediately: true })

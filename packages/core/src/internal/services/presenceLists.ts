@@ -26,6 +26,7 @@ import { PresenceTable } from "../presence/table.ts"
 import { Proofs } from "../security/proofs.ts"
 import { Broadcast } from "./broadcast.ts"
 import { unpackSections } from "./metadataSections.ts"
+import { syncPresence } from "./presenceSync.ts"
 import { Startup } from "./startup.ts"
 import type { SyncGate } from "./syncGate.ts"
 
@@ -50,9 +51,6 @@ const section = "@presence"
 /** No collection has the empty name, and no `Topic` has the prefix. */
 const topic = replicaTopicPrefix
 
-/** The longest time for which a slow or hostile owner can delay the first sync. */
-const syncTimeout = "1 minute"
-
 const listIdOf = (member: Member): number | undefined => {
   const bytes = isLive(member) ? unpackSections(member.metadata)?.get(section) : undefined
   return bytes && attempt(bytes, (reader) => reader.number() % maxNumber)
@@ -70,11 +68,12 @@ const start = Effect.fnUntraced(function*(table: PresenceTable) {
   const membership = yield* Membership
   const broadcast = yield* Broadcast
   const identity = Option.getOrUndefined(yield* Effect.serviceOption(Identity))
-  const { machine, run, tell } = yield* node.attach(makeProtocol({
+  const attached = yield* node.attach(makeProtocol({
     table,
     proofs: identity && new Proofs(identity.signer, node.cluster, node.id),
     publish: (rumor) => broadcast.publishInStep(topic, rumor)
   }))
+  const { machine, run, tell } = attached
   yield* broadcast.subscribe(topic, {
     onRumor: ({ origin, payload }) => tell((machine) => machine.receiveRumor(origin, payload))
   })
@@ -108,12 +107,7 @@ const start = Effect.fnUntraced(function*(table: PresenceTable) {
   yield* Effect.forkScoped(Effect.ignore(Effect.gen(function*() {
     yield* startup.joined
     for (const member of yield* membership.members) follow(member)
-    const lists = [...table.lists.values()]
-    yield* Effect.timeoutOption(run<void>((machine, complete) => machine.pulls.awaitLoaded(complete)), syncTimeout)
-    const missing = lists.find((list) => !list.isLoaded && table.lists.get(list.owner) === list)
-    if (missing !== undefined) {
-      node.warn("incomplete presence", `could not fetch the presence entries of ${missing.owner}. The node tries again`)
-    }
+    yield* syncPresence(table, attached, gate)
     gate.open()
   })))
 

@@ -16,6 +16,7 @@ import { membershipTraffic, type Message } from "../protocol.ts"
 import { Bus } from "./bus.ts"
 import { FailureReports } from "./failureReports.ts"
 import { Handshakes } from "./handshake.ts"
+import { IndirectStates } from "./indirectStates.ts"
 import { type BusPing, type BusPong, type Fail, type Meet, Message as BusMessage, type Met } from "./messages.ts"
 import { Pinging } from "./pinging.ts"
 import { quorumOf, type State } from "./quorum.ts"
@@ -68,7 +69,8 @@ export class BusMachine extends BaseMachine {
     )
     this.#reports = new FailureReports(this.#bus, (entry) => this.#pinging.pfails.has(entry), () => this.majority)
     this.#handshakes = new Handshakes(this.#bus, (to, nonce) => this.#ping(to, nonce, undefined))
-    this.#sections = new Sections(this.#bus, this.#pinging, this.#reports, this.#handshakes, this.admission)
+    const indirect = new IndirectStates(this.state, (from) => this.contact(from, undefined))
+    this.#sections = new Sections(this.#bus, this.#pinging, this.#reports, this.#handshakes, this.admission, indirect)
   }
 
   // ---------------------------------------------------------------------------

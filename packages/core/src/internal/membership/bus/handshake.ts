@@ -2,7 +2,7 @@
  * Handshakes with nodes that are not members yet. A handshake starts when such a node sends a ping, or when a member
  * reports it.
  *
- * This node pings such a node until it answers. A node becomes a member only after it has answered a ping itself, so
+ * This node pings such a node until it answers. A section alone never makes a node a member, so
  * wrong names or addresses never enter the table. If the other node does not answer, this node tells the members that
  * have reported it. The members that have reported a node may need this information to declare it FAIL.
  */

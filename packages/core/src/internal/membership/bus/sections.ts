@@ -8,6 +8,7 @@ import { proofOverhead } from "../memberUpdate.ts"
 import type { Bus } from "./bus.ts"
 import type { FailureReports } from "./failureReports.ts"
 import type { Handshakes } from "./handshake.ts"
+import { type IndirectStates, isNews } from "./indirectStates.ts"
 import { maxSections, type Section } from "./messages.ts"
 import type { Pinging } from "./pinging.ts"
 
@@ -52,8 +53,17 @@ export class Sections {
   readonly #reports: FailureReports
   readonly #handshakes: Handshakes
   readonly #admission: Admission
+  readonly #indirect: IndirectStates
 
-  constructor(bus: Bus, pinging: Pinging, reports: FailureReports, handshakes: Handshakes, admission: Admission) {
+  constructor(
+    bus: Bus,
+    pinging: Pinging,
+    reports: FailureReports,
+    handshakes: Handshakes,
+    admission: Admission,
+    indirect: IndirectStates
+  ) {
+    this.#indirect = indirect
     this.#admission = admission
     this.#bus = bus
     this.#pinging = pinging
@@ -127,10 +137,11 @@ export class Sections {
     if (rules.clock.refuses(section)) return
     const entry = table.get(keyOf(section))
     if (entry === self || entry === by) return
+    const isPfail = section.pong === undefined
+    if (!isPfail && isNews(section, entry)) this.#indirect.onReport(section, by)
     if (entry === undefined) {
       return this.#admission.verify(by.state.address, section, () => this.#handshakes.start(section, by))
     }
-    const isPfail = section.pong === undefined
     if (entry.isGone) {
       const isNewer = section.incarnation > entry.state.incarnation
       const isOutdated = !isNewer && (isPfail || entry.state.status === "Left")
