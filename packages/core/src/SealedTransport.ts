@@ -53,6 +53,10 @@ import * as SealedDatagrams from "./internal/security/sealedDatagrams.ts"
 import { modes } from "./internal/security/sealing.ts"
 import { secretBytes } from "./internal/security/secretBytes.ts"
 import { Sessions } from "./internal/security/sessions.ts"
+import { isTestClock } from "./internal/services/pause.ts"
+
+/** The age of a new process under `TestClock`, in microseconds. */
+const testClockAge = 10_000
 import { InvalidOption, Transport, TransportError } from "./Transport.ts"
 
 // -----------------------------------------------------------------------------
@@ -132,10 +136,13 @@ const makeWithKeys = Effect.fnUntraced(function*(options: Options) {
   const cipher = yield* loadCipher
   const newSecret = Effect.provideContext(secretBytes(keySize), yield* Effect.context<never>())
   const sealing = { inner, cipher, keys, mode, newSecret, onRefusal: undefined }
+  const clock = yield* Clock.Clock
+  // while time stands still, no peer can prove that its first datagram is newer than this process
+  const age = isTestClock(clock) ? testClockAge : 0
   const transport = Transport.of({
     address: inner.address,
     resolve: inner.resolve,
-    ...SealedDatagrams.make(sealing, new Sessions(cipher, yield* Clock.Clock, yield* newSecret)),
+    ...SealedDatagrams.make(sealing, new Sessions(cipher, clock, yield* newSecret, age)),
     ...SealedConnections.make(sealing)
   })
   return { transport, keys }

@@ -39,7 +39,7 @@ describe("a leaving node", () => {
       })
     ))
 
-  it("gives its data to a seed that has just restarted, because its successor syncs with that seed", () =>
+  it("leaves its data to its successor, although the only seed has just restarted", () =>
     run(
       { nodes: 4, layer, link, gossip: { seeds: ["n0"] } },
       Effect.fnUntraced(function*(sim) {

@@ -266,6 +266,7 @@ export const message: Arbitrary.Arbitrary<Message.Message> = oneOf<Message.Messa
     lists: Arbitrary.array(Arbitrary.all({ owner: name, id: incarnation, after: incarnation }), { maxLength: 3 })
   }),
   struct("PresenceSlots", {
+    isSynced: Arbitrary.schema(Schema.Boolean),
     parts: Arbitrary.array(
       Arbitrary.all({ count: incarnation, slots: some, hasMore: Arbitrary.schema(Schema.Boolean) }),
       { maxLength: 3 }

@@ -7,7 +7,7 @@ import type { Connections } from "./connections.ts"
 import { inquiryPurpose } from "./handshake.ts"
 
 export type Answer =
-  | { readonly _tag: "Accepted"; readonly id: string; readonly isReady: boolean }
+  | { readonly _tag: "Accepted"; readonly address: Address; readonly id: string; readonly isReady: boolean }
   | { readonly _tag: "Refused"; readonly address: Address; readonly problem: string } & Mismatch
   /** The connection has failed, so probably no node runs at the address. */
   | { readonly _tag: "Absent" }
@@ -32,7 +32,7 @@ export const inquire = (connections: Connections, address: Address): Effect.Effe
   })
 
 const answerOf = (address: Address, remote: Remote | undefined, { kind, mismatch, problem }: End): Answer => {
-  if (remote !== undefined) return { _tag: "Accepted", id: remote.id, isReady: remote.isReady === true }
+  if (remote !== undefined) return { _tag: "Accepted", address, id: remote.id, isReady: remote.isReady === true }
   if (kind === "Silent") return noAnswer
   return mismatch === undefined ? absent : { _tag: "Refused", address, problem, ...mismatch }
 }

@@ -84,12 +84,15 @@ export class Sessions {
   /** The replay windows cover all envelopes that have arrived since this time. */
   #completeSince: number
 
-  /** @param seed secret random bytes, from which session ids and cookies are derived */
-  constructor(cipher: Cipher["Service"], clock: Clock, seed: Uint8Array) {
+  /**
+   * @param seed secret random bytes, from which session ids and cookies are derived
+   * @param age microseconds for which the process counts as running already. Only a test may use more than 0
+   */
+  constructor(cipher: Cipher["Service"], clock: Clock, seed: Uint8Array, age = 0) {
     this.#cipher = cipher
     this.#clock = clock
     this.#seed = Redacted.make(seed)
-    this.#completeSince = this.#now()
+    this.#completeSince = this.#now() - age
   }
 
   #now(): number {

@@ -5,7 +5,6 @@
  * receiver leaves later, its own hand-over includes the data.
  */
 import * as Effect from "effect/Effect"
-import type { Address } from "../../Address.ts"
 import type { Peer } from "../base/protocol.ts"
 import type { Node } from "../node/node.ts"
 import { pause } from "./pause.ts"
@@ -28,20 +27,14 @@ const maxRetryDelay = 400
 /** `Last`: no member stays. `Unwanted`: no member has opened the collection. `Unreachable`: the members have died. */
 export type Delivery = "Delivered" | "Last" | "Unwanted" | "Unreachable"
 
-/** Tries as long as a live member may still take the cargo. Asks the members at `seeds` first. */
+/** Tries as long as a live member may still take the cargo. */
 export const deliver = Effect.fnUntraced(
-  function*(
-    cargo: Cargo,
-    node: Node["Service"],
-    seeds: ReadonlySet<Address>,
-    hasLeft: (id: string) => boolean
-  ): Effect.fn.Return<Delivery> {
+  function*(cargo: Cargo, node: Node["Service"], hasLeft: (id: string) => boolean): Effect.fn.Return<Delivery> {
     const failed = new Set<string>()
     const last = new Map<string, Standing>()
     const ask = (peer: Peer) => Effect.map(cargo.standingOf(peer), (standing) => ({ peer, standing }))
-    const rank = ({ address }: Peer) => seeds.has(address) ? 0 : 1
     for (let delay = 25; !node.connections.isCutOff(); delay = Math.min(maxRetryDelay, 2 * delay)) {
-      const peers = (yield* shuffled(node.members)).sort((a, b) => rank(a) - rank(b))
+      const peers = yield* shuffled(node.members)
       const answers = yield* survey(peers, ask, ({ peer, standing }) => standing === "Staying" && !failed.has(peer.id))
       for (const { peer, standing } of answers) last.set(peer.id, standing)
       const staying = answers.filter(({ standing }) => standing === "Staying").map(({ peer }) => peer)

@@ -9,7 +9,7 @@ import { monotonicMillis } from "../base/monotonicTime.ts"
 import type { Peer } from "../base/protocol.ts"
 import type { Node } from "../node/node.ts"
 import type { Copies, Report } from "./copies.ts"
-import { pause } from "./pause.ts"
+import { pause, within } from "./pause.ts"
 import type { Startup } from "./startup.ts"
 import { shuffled, survey } from "./survey.ts"
 import type { SyncGate } from "./syncGate.ts"
@@ -23,6 +23,10 @@ const silenceLimit = 5000
 
 /** Time for which the node waits for a dead or suspected member that had the data, in milliseconds. */
 export const sourceGrace = 60_000
+
+/** The node asks this many members for a second copy, for at most `secondTimeout` milliseconds. */
+const maxSecond = 7
+const secondTimeout = 600
 
 export interface Parts {
   readonly name: string
@@ -78,7 +82,7 @@ class Search {
       const synced = reports.filter(({ state }) => state?.copy === "Synced")
       const source = synced.find(this.#isPromising) ?? synced[round % synced.length]
       const isPatient = round < quickRounds && this.#now() - startedAt < silenceLimit
-      if (yield* source === undefined ? this.#merge(reports, isPatient) : this.#fetch(source.peer)) return
+      if (yield* source === undefined ? this.#merge(reports, isPatient) : this.#fetchConfirmed(source.peer)) return
       yield* round < quickRounds ? pause(50 << round) : Effect.sleep("1 second")
     }
   })
@@ -97,6 +101,20 @@ class Search {
         else if (state !== undefined || this.#isAlive(id)) this.#sources.set(id, this.#now())
       }
       return reports
+    })
+  }
+
+  /** A restarted seed can be synced, and yet lack the data of the cluster. So the node also fetches a second copy. */
+  #fetchConfirmed(source: Peer): Effect.Effect<boolean> {
+    return Effect.gen({ self: this }, function*() {
+      const { copies, node, startup } = this.#parts
+      if (source.id !== startup.source()) return yield* this.#fetch(source)
+      const others = (yield* shuffled(node.members)).filter(({ id }) => id !== source.id).slice(0, maxSecond)
+      const reports = yield* within(secondTimeout, survey(others, copies.ask, this.#isPromising))
+      const second = reports?.find(this.#isPromising)
+      if (second !== undefined && !(yield* this.#fetch(second.peer))) return false
+      // the seed comes last, so that the exchange also gives it the entries that it lacks
+      return yield* this.#fetch(source)
     })
   }
 

@@ -72,10 +72,10 @@ const makeAttempt = Effect.fnUntraced(function*(seeds: Options["seeds"]) {
   return Effect.fnUntraced(function*(cargo: Cargo) {
     if (startup.refusal() === undefined && isIsolated()) yield* Effect.exit(joined)
     if (startup.refusal() !== undefined || isIsolated()) return "NotJoined" as const
-    // A restarted seed can be ready and empty before the others have found it. The next new node syncs with it.
+    // A restarted seed can be ready and empty before the others have found it. New nodes would find only that seed.
     const atSeeds = yield* Effect.catchCause(findSeeds, () => Effect.succeed([]))
     if (!atSeeds.some((address) => node.members.hasAddress(address))) yield* Effect.exit(meetSeeds)
-    const delivery = deliver(cargo, node, new Set(atSeeds), (id) => hasLeft(membership, id))
+    const delivery = deliver(cargo, node, (id) => hasLeft(membership, id))
     const result = yield* delivery
     return result === "Last" ? yield* Effect.andThen(Effect.exit(meetSeeds), delivery) : result
   }, Effect.raceFirst(Effect.orElseSucceed(node.failure, () => "Ended" as const)))

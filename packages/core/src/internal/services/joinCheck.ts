@@ -13,6 +13,8 @@ import { Transport } from "../../Transport.ts"
 import { monotonicMillis } from "../base/monotonicTime.ts"
 import { absent, type Answer, inquire, noAnswer } from "../link/inquiry.ts"
 import { Node } from "../node/node.ts"
+import { statusOf } from "./memberStatus.ts"
+import { isTestClock, pause } from "./pause.ts"
 import { shuffled, survey } from "./survey.ts"
 
 /** Time that a name service or a node has to answer, in milliseconds. */
@@ -20,6 +22,9 @@ const answerTimeout = 5000
 
 /** The time between two rounds of questions grows to this many milliseconds. */
 const maxInterval = 5000
+
+/** With `TestClock`, this many rounds need no advance, so that a test can start its nodes in any order. */
+const testClockRounds = 8
 
 const maxAddresses = 256
 
@@ -49,6 +54,15 @@ const askAround = Effect.fnUntraced(function*(seeds: ReadonlyArray<Address>, tim
   const answers = yield* survey(addresses, ask, isReadyPeer)
   if (resolved.some((addresses) => addresses.length === 0)) answers.push(absent)
   return answers.filter((answer) => answer._tag !== "Accepted" || answer.id !== node.id || answer.isReady)
+})
+
+/** Joins a seed that has started after this node. The membership protocol would wait for its next retry. */
+const joinLateSeed = Effect.fnUntraced(function*(answers: ReadonlyArray<Answer>) {
+  const { id, members } = yield* Node
+  const membership = yield* Membership
+  const seed = answers.findLast((answer) => answer._tag === "Accepted")
+  if (seed === undefined || members.get(seed.id) !== undefined || statusOf(membership, id) === "Left") return
+  yield* Effect.forkScoped(Effect.ignore(membership.join([seed.address])), { startImmediately: true })
 })
 
 /** The decision. `source` is the name of a ready member. */
@@ -124,18 +138,21 @@ export const checkJoin = Effect.fnUntraced(function*(options: Options, onRefusal
   const limited = (millis: number) =>
     now() < evidence.deadline ? Math.min(millis, Math.ceil(evidence.deadline - now())) : millis
 
-  for (let interval = 1000;; interval = Math.min(maxInterval, 2 * interval)) {
+  for (let round = 0, interval = 1000;; round++, interval = Math.min(maxInterval, 2 * interval)) {
     const { version } = members
-    evidence.record(yield* askAround(options.seeds, Math.max(1000, limited(answerTimeout))), now())
+    const answers = yield* askAround(options.seeds, Math.max(1000, limited(answerTimeout)))
+    evidence.record(answers, now())
     let verdict = evidence.judge(now())
     if (verdict !== undefined) return verdict
     if (evidence.refusal !== undefined) onRefusal(evidence.refusal)
+    if (round > 0) yield* joinLateSeed(answers)
     const newMembers = Effect.whileLoop({
       while: () => members.version === version,
       body: () => changed.await,
       step: () => changed.closeUnsafe()
     })
-    yield* Effect.timeoutOption(newMembers, limited(interval))
+    const turns = isTestClock(clock) && round < testClockRounds ? pause(50 << round) : Effect.never
+    yield* Effect.timeoutOption(Effect.raceFirst(newMembers, turns), limited(interval))
     verdict = evidence.judge(now())
     if (verdict !== undefined) return verdict
   }
