@@ -1,4 +1,5 @@
-import { BroadcastOptions, Swim } from "@effect-gossip/core"
+import { BroadcastOptions, ClusterBus, Heartbeat, Swim } from "@effect-gossip/core"
+import { MembershipProtocol } from "@effect-gossip/core/MembershipProtocol"
 import { GossipPersistedCache, GossipPersistence, GossipReactivity } from "@effect-gossip/services"
 import { Fault, Operation, Simulation } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
@@ -117,10 +118,12 @@ for (const [title, store] of Object.entries({ memory, shared, gossip: GossipPers
 
 const pair = { nodes: 2, layer: app(memory) }
 
-for (const delay of ["0 seconds", "30 seconds"] as const) {
+for (
+  const [name, delay] of [["Swim", "0 seconds"], ["Heartbeat", "40 seconds"], ["ClusterBus", "30 seconds"]] as const
+) {
   it.simulation(
-    `a publisher is cut off, changes data after ${delay}, and dies`,
-    pair,
+    `${name}: a publisher is cut off, changes data after ${delay}, and dies`,
+    { ...pair, protocol: { ClusterBus, Heartbeat, Swim }[name].layer() },
     Effect.fnUntraced(function*(sim) {
       yield* sim.advance("3 seconds")
       yield* sim.partition(["n0"])
@@ -178,4 +181,31 @@ for (const [store, expected] of [["shared", 1], ["local", 2]] as const) {
       assert.strictEqual(yield* sim.on("n0", Effect.andThen(get(), reads)), expected)
     })
   )
+}
+
+/** Makes n1 fail twice after 5 s, so that it restarts without its state. */
+const defective = Layer.effect(MembershipProtocol, MembershipProtocol.useSync((inner): typeof inner => (options) => {
+  const protocol = inner(options)
+  const delays = [5000, 10]
+  const fail = () => {
+    throw new Error("planted defect")
+  }
+  return {
+    ...protocol,
+    make: (context, previous, kept) => {
+      if (context.id === "n1" && delays.length > 0) context.setTimer(delays.shift()!, fail)
+      return protocol.make(context, previous, kept)
+    }
+  }
+})).pipe(Layer.provide(Swim.layer()))
+
+for (const [writer, reader] of [["n0", "n1"], ["n1", "n0"]] as const) {
+  it.simulation(`an invalidation of ${writer} survives defects at n1`, { ...pair, protocol: defective }, Effect.fnUntraced(function*(sim) {
+    yield* sim.advance("3 seconds")
+    yield* sim.on(reader, get())
+    yield* sim.inject(Fault.partition(["n1"], ["n0"], { for: "3 seconds" }))
+    yield* sim.on(writer, change())
+    yield* sim.advance("30 seconds")
+    assert.deepStrictEqual(yield* sim.on(reader, both), [2, 2])
+  }))
 }

@@ -101,7 +101,8 @@ const subscribe = Effect.fnUntraced(function*<E>(self: Sender, { onKeys, onMisse
   const batches = yield* Batches
   const senders = yield* Senders
   const now = yield* monotonicTime
-  const { id: name } = yield* (yield* Membership).self
+  const membership = yield* Membership
+  const { id: name } = yield* membership.self
   const { channel } = self
   const ledger = new Ledger()
   const isOther = (node: string, sender: Sender) =>
@@ -128,6 +129,13 @@ const subscribe = Effect.fnUntraced(function*<E>(self: Sender, { onKeys, onMisse
     else ledger.list(change.owner, change.key.id, change.value, now())
   }
   yield* start(Stream.runForEachArray(senders.changes, (changes) => Effect.sync(() => changes.forEach(follow))))
+
+  // a suspect counts as absent, because `ClusterBus` declares no member dead without a majority
+  yield* start(Stream.runForEach(membership.changes, (event) => {
+    if (event._tag === "Conflict") return Effect.void
+    const _tag = event.member.status === "Alive" ? "Joined" : "Left"
+    return Effect.map(senders.of(event.member.id), (entries) => entries.forEach((entry) => follow({ _tag, ...entry })))
+  }))
 
   const drop = yield* makeWorker(
     Effect.andThen(Metric.update(Metric.withAttributes(drops, { channel }), 1), apply(onMissed))

@@ -85,7 +85,7 @@ export class Ledger {
   }
 
   unlist(node: string, id: number, now: number): void {
-    this.#sender(node, id, now).unlistedAt = now
+    this.#sender(node, id, now).unlistedAt ??= now
   }
 
   miss(): void {

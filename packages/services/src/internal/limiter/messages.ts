@@ -24,21 +24,22 @@ const Key = Schema.String.check(Schema.isMaxLength(maxKeyLength))
 export const Role = Schema.Literals(["Joining", "Owner", "Leaving"])
 export type Role = typeof Role.Type
 
-const Check = Schema.Struct({
-  key: Key,
-  tokens: Amount,
-  limit: Amount,
-  refillMillis: Amount,
-  allowOverflow: Schema.Boolean
-})
-export type Check = typeof Check.Type
+export interface Check {
+  readonly key: string
+  readonly tokens: number
+  readonly limit: number
+  readonly refillMillis: number
+  readonly allowOverflow: boolean
+}
 
-/** The id of a trip and the index identify a check, whichever path it takes. */
-const NumberedCheck = Schema.Struct({
-  index: Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: maxBatch - 1 })),
-  check: Check
-})
-export type NumberedCheck = typeof NumberedCheck.Type
+/** Sizes in bytes: see `packing.ts`. */
+export const fieldSize = 8
+export const checkSize = 5 * fieldSize
+export const answerSize = 4 * fieldSize
+
+const PackedChecks = Schema.Struct({ keys: batchOf(Key), rows: Schema.Uint8Array }).check(
+  Schema.makeFilter(({ keys, rows }) => rows.length === keys.length * checkSize, { expected: "one row for each key" })
+)
 
 const Count = Schema.Struct({
   /** The used tokens of a window, or the remaining tokens of a bucket. */
@@ -51,8 +52,7 @@ const Count = Schema.Struct({
 export type Count = typeof Count.Type
 
 /** `result` is the level with the tokens of the check, even if the check was refused. */
-const Answer = Schema.Struct({ ...Count.fields, result: Amount })
-export type Answer = typeof Answer.Type
+export type Answer = Count & { readonly result: number }
 
 const KeyedCount = Schema.Struct({ ...Count.fields, key: Key })
 export type KeyedCount = typeof KeyedCount.Type
@@ -67,9 +67,9 @@ export class Requests extends RpcGroup.make(
       role: Role,
       hops: Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: maxHops })),
       trip: Schema.String.check(Schema.isMaxLength(64)),
-      checks: batchOf(NumberedCheck)
+      checks: PackedChecks
     },
-    success: batchOf(Answer)
+    success: Schema.Uint8Array
   }),
   Rpc.make("read", { payload: { role: Role, keys: batchOf(Key) }, success: batchOf(KeyedCount) }),
   Rpc.make("merge", { payload: { role: Role, counts: batchOf(KeyedCount) }, success: Role }),

@@ -6,7 +6,8 @@ import { uniqueId } from "../uniqueId.ts"
 import { makeWorker } from "../worker.ts"
 import type { Counts } from "./counts.ts"
 import type { HandOver } from "./handOver.ts"
-import { type Answer, type Check, maxBatch, maxHops, type NumberedCheck } from "./messages.ts"
+import { type Answer, answerSize, type Check, maxBatch, maxHops } from "./messages.ts"
+import { answerReader, type NumberedCheck, packAnswers, packChecks } from "./packing.ts"
 import type { Peers } from "./peers.ts"
 import { RecentAnswers } from "./recentAnswers.ts"
 
@@ -73,20 +74,22 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ha
   })
 
   const forward = (owner: string, batch: Batch, trip: Trip) => {
-    const checks = batch.map(({ check, index }) => ({ index, check }))
+    const checks = packChecks(batch)
     const millis = timeFor(trip.hops === 0 ? shares.call : shares.nestedCall, trip)
     const call = peers.call(owner, millis, (peer, role) =>
       Effect.filterOrFail(
         peer.check({ role, trip: trip.id, hops: trip.hops + 1, checks }),
-        (answers) => answers.length === checks.length,
+        (rows) => rows.length === batch.length * answerSize,
         () => ({ message: "it has sent the wrong number of answers" })
       ))
-    const accept = (answers: ReadonlyArray<Answer>) => {
+    const accept = (rows: Uint8Array) => {
       const time = now()
-      batch.forEach(({ check, complete }, index) => {
-        counts.merge(check.key, answers[index]!, owner, time)
-        complete(answers[index]!)
-      })
+      const next = answerReader(rows)
+      for (const { check, complete } of batch) {
+        const answer = next()
+        counts.merge(check.key, answer, owner, time)
+        complete(answer)
+      }
     }
     return Effect.catch(Effect.map(call, accept), () => route(batch, trip))
   }
@@ -148,7 +151,7 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ha
         complete: (answer) => answers[at] = answer
       }))
       yield* route(batch, { id, hops, deadline: now() + shares.serving * timeout })
-      return answers
+      return packAnswers(answers)
     })
   }
 })

@@ -9,6 +9,7 @@ import { monotonicTime } from "../monotonicTime.ts"
 import type { Counts } from "./counts.ts"
 import type { HandOver } from "./handOver.ts"
 import { endpoint, type KeyedCount, Requests, type Role } from "./messages.ts"
+import { unpackChecks } from "./packing.ts"
 import type { Peers } from "./peers.ts"
 import type { Router } from "./router.ts"
 
@@ -38,7 +39,10 @@ export const make = Effect.fnUntraced(function*({ adaptive, counts, handOver, pe
   const handlers = Requests.toLayer({
     greet: ({ role }, call) => Effect.asVoid(hear(role, call)),
     check: ({ checks, hops, role, trip }, call) =>
-      hear(role, call).pipe(Effect.andThen(track), Effect.andThen(router.serve(trip, checks, hops))),
+      hear(role, call).pipe(
+        Effect.andThen(track),
+        Effect.andThen(router.serve(trip, unpackChecks(checks.keys, checks.rows), hops))
+      ),
     read: ({ keys, role }, call) => Effect.map(hear(role, call), () => counts.read(keys, now())),
     merge: ({ counts, role }, call) => Effect.map(hear(role, call), (sender) => merge(counts, sender)),
     handOver: ({ role }, call) =>
@@ -46,7 +50,9 @@ export const make = Effect.fnUntraced(function*({ adaptive, counts, handOver, pe
     adaptiveConsume: (options) => Effect.orDie(adaptive.adaptiveConsume(options)),
     adaptiveFeedback: (options) => Effect.orDie(adaptive.adaptiveFeedback(options))
   })
-  yield* Layer.build(Layer.provide(MemberRpc.layerServer(Requests, { endpoint }), handlers))
+  yield* Layer.build(Layer.provide(MemberRpc.layerServer(Requests, { endpoint }), handlers)).pipe(
+    Effect.withTracerEnabled(false)
+  )
 
   return {
     /** Waits for the running checks. If the server closed earlier, their callers would count them again. */

@@ -1,0 +1,57 @@
+/**
+ * Packs the numbers of checks and answers into rows of little-endian doubles. With a struct schema for each row, the
+ * encoding takes about a third of a check's time.
+ */
+import { type Answer, answerSize, type Check, checkSize, fieldSize, maxBatch } from "./messages.ts"
+
+/** The id of a trip and the index identify a check, whichever path it takes. */
+export interface NumberedCheck {
+  readonly index: number
+  readonly check: Check
+}
+
+const pack = <A>(
+  items: ReadonlyArray<A>,
+  rowSize: number,
+  fieldsOf: (item: A) => ReadonlyArray<number>
+): Uint8Array => {
+  const view = new DataView(new ArrayBuffer(items.length * rowSize))
+  let position = 0
+  for (const item of items) {
+    for (const field of fieldsOf(item)) view.setFloat64(fieldSize * position++, field, true)
+  }
+  return new Uint8Array(view.buffer)
+}
+
+const readerOf = (rows: Uint8Array) => {
+  const view = new DataView(rows.buffer, rows.byteOffset, rows.length)
+  let position = 0
+  return () => view.getFloat64(fieldSize * position++, true)
+}
+
+export const packChecks = (checks: ReadonlyArray<NumberedCheck>) => ({
+  keys: checks.map(({ check }) => check.key),
+  rows: pack(
+    checks,
+    checkSize,
+    ({ check, index }) => [index, check.tokens, check.limit, check.refillMillis, Number(check.allowOverflow)]
+  )
+})
+
+export const unpackChecks = (keys: ReadonlyArray<string>, rows: Uint8Array): Array<NumberedCheck> => {
+  const next = readerOf(rows)
+  return keys.map((key) => ({
+    // the remainder bounds the number of answers that a node remembers for one trip
+    index: (next() >>> 0) % maxBatch,
+    check: { key, tokens: next(), limit: next(), refillMillis: next(), allowOverflow: next() === 1 }
+  }))
+}
+
+export const packAnswers = (answers: ReadonlyArray<Answer>): Uint8Array =>
+  pack(answers, answerSize, ({ age, level, result, timeToLive }) => [result, level, timeToLive, age])
+
+/** Returns a function that reads the next answer. */
+export const answerReader = (rows: Uint8Array): () => Answer => {
+  const next = readerOf(rows)
+  return () => ({ result: next(), level: next(), timeToLive: next(), age: next() })
+}
