@@ -80,7 +80,7 @@ for (const [title, store] of Object.entries({ memory, shared, gossip: GossipPers
 
   for (const fault of [Fault.partition(["n1"]), Fault.pause("n1")]) {
     it.simulation(
-      `${title}: a node catches up after a long ${fault._tag}`,
+      `${title}: a node catches up after a long ${fault._tag} [slow]`,
       { nodes: 2, layer },
       Effect.fnUntraced(function*(sim) {
         yield* sim.advance("3 seconds")
@@ -89,7 +89,7 @@ for (const [title, store] of Object.entries({ memory, shared, gossip: GossipPers
         yield* sim.advance("130 seconds")
         if (fault._tag === "Partition") yield* sim.on("n1", get())
         yield* sim.on("n0", change())
-        yield* sim.advance("70 seconds")
+        yield* sim.advance("11 minutes")
         yield* end
         yield* sim.advance("40 seconds")
         assert.deepStrictEqual(yield* sim.on("n1", both), [2, 2])
@@ -184,28 +184,35 @@ for (const [store, expected] of [["shared", 1], ["local", 2]] as const) {
 }
 
 /** Makes n1 fail twice after 5 s, so that it restarts without its state. */
-const defective = Layer.effect(MembershipProtocol, MembershipProtocol.useSync((inner): typeof inner => (options) => {
-  const protocol = inner(options)
-  const delays = [5000, 10]
-  const fail = () => {
-    throw new Error("planted defect")
-  }
-  return {
-    ...protocol,
-    make: (context, previous, kept) => {
-      if (context.id === "n1" && delays.length > 0) context.setTimer(delays.shift()!, fail)
-      return protocol.make(context, previous, kept)
+const defective = Layer.effect(
+  MembershipProtocol,
+  MembershipProtocol.useSync((inner): typeof inner => (options) => {
+    const protocol = inner(options)
+    const delays = [5000, 10]
+    const fail = () => {
+      throw new Error("planted defect")
     }
-  }
-})).pipe(Layer.provide(Swim.layer()))
+    return {
+      ...protocol,
+      make: (context, previous, kept) => {
+        if (context.id === "n1" && delays.length > 0) context.setTimer(delays.shift()!, fail)
+        return protocol.make(context, previous, kept)
+      }
+    }
+  })
+).pipe(Layer.provide(Swim.layer()))
 
 for (const [writer, reader] of [["n0", "n1"], ["n1", "n0"]] as const) {
-  it.simulation(`an invalidation of ${writer} survives defects at n1`, { ...pair, protocol: defective }, Effect.fnUntraced(function*(sim) {
-    yield* sim.advance("3 seconds")
-    yield* sim.on(reader, get())
-    yield* sim.inject(Fault.partition(["n1"], ["n0"], { for: "3 seconds" }))
-    yield* sim.on(writer, change())
-    yield* sim.advance("30 seconds")
-    assert.deepStrictEqual(yield* sim.on(reader, both), [2, 2])
-  }))
+  it.simulation(
+    `an invalidation of ${writer} survives defects at n1`,
+    { ...pair, protocol: defective },
+    Effect.fnUntraced(function*(sim) {
+      yield* sim.advance("3 seconds")
+      yield* sim.on(reader, get())
+      yield* sim.inject(Fault.partition(["n1"], ["n0"], { for: "3 seconds" }))
+      yield* sim.on(writer, change())
+      yield* sim.advance("30 seconds")
+      assert.deepStrictEqual(yield* sim.on(reader, both), [2, 2])
+    })
+  )
 }

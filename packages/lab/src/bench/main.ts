@@ -270,7 +270,7 @@ const serving = Command.make(
     if (json) yield* Console.log(JSON.stringify(figures))
   })
 ).pipe(
-  Command.withDescription("Effect's services in memory, on gossip and with Redis: about 2 minutes, with redis-server"),
+  Command.withDescription("Effect's services in memory, on gossip and with Redis: about 3 minutes, with redis-server"),
   Command.provide(FetchHttpClient.layer)
 )
 

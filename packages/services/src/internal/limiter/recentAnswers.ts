@@ -1,6 +1,6 @@
 import type { Answer } from "./messages.ts"
 
-/** A node remembers at least this number of answers, and about twice as many at most. */
+/** Number of answers in each of the two generations that a node remembers. */
 const capacity = 16_384
 
 /** The latest answers of a node. With them, a check that arrives by two paths counts only once. */
