@@ -157,9 +157,9 @@ export class AntiEntropy {
       if (isPeerEmpty && collection.entries.index.size > 0) offered.push(own)
       else this.open(collection, peer)
     }
-    // also answer a peer with a wrong clock, so that it can notice the difference
-    const isClockWrong = collections.length > 0 && isClockDifferent
-    if (offered.length > 0 || isClockWrong) this.#context.node.send(peer.address, this.#summary(offered))
+    // also answer a peer whose clock is wrong or unconfirmed, so that it can check its clock
+    const needsClock = collections.length > 0 && (isClockDifferent || tentative)
+    if (offered.length > 0 || needsClock) this.#context.node.send(peer.address, this.#summary(offered))
   }
 
   /** Compares differing version vectors again, because a new member can confirm only claims that come after it. */
