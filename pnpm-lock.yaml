@@ -242,6 +242,9 @@ importers:
         specifier: 6.5.0
         version: 6.5.0(vega@6.4.0)
     devDependencies:
+      '@effect/sql-sqlite-node':
+        specifier: 'catalog:'
+        version: 4.2.1(effect@4.2.1)
       '@effect/vitest':
         specifier: 'catalog:'
         version: 4.2.1(effect@4.2.1)(vitest@5.1.2)

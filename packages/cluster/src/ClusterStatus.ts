@@ -192,14 +192,9 @@ const make = Effect.gen(function*() {
     getRunners,
     acquire: (address, ids) =>
       Effect.tap(storage.acquire(address, ids), (acquired) => Effect.sync(() => add(acquired))),
-    release: (address, id) => {
-      remove([id])
-      return storage.release(address, id)
-    },
-    releaseAll: (address) => {
-      remove([...shards])
-      return storage.releaseAll(address)
-    }
+    // Effect Cluster makes these effects long before it runs them
+    release: (address, id) => Effect.andThen(Effect.sync(() => remove([id])), storage.release(address, id)),
+    releaseAll: (address) => Effect.andThen(Effect.sync(() => remove([...shards])), storage.releaseAll(address))
   }))
 })
 

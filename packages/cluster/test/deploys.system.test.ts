@@ -4,13 +4,13 @@ import { Fault, Operation } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert, describe } from "@effect/vitest"
 import { Effect, Random } from "effect"
-import * as ClusterTest from "../src/ClusterTest.ts"
+import type * as ClusterTest from "../src/ClusterTest.ts"
 import { cluster, type Sim, underCalls } from "./rooms.ts"
 
 /** With more than one seed, the tests print their figures. */
 const seeds = Number(process.env["SEEDS"] ?? 1)
 
-type Event = (sim: Sim) => Effect.Effect<unknown, unknown>
+type Event = (sim: Sim) => Effect.Effect<void, Error>
 
 const inject = (seconds: number, ...faults: ReadonlyArray<Fault.Fault>): Event => (sim) =>
   Effect.andThen(sim.inject(faults), sim.advance(seconds * 1000))

@@ -16,6 +16,7 @@ import * as Exit from "effect/Exit"
 import * as Layer from "effect/Layer"
 import * as Rpc from "effect/rpc/Rpc"
 import * as Stream from "effect/Stream"
+import * as ActiveEntities from "./activeEntities.ts"
 import { HoldsLock } from "./holdsLock.ts"
 
 type Call = Effect.Effect<unknown, unknown> | Stream.Stream<unknown, unknown>
@@ -114,14 +115,16 @@ export const layerSharding = Layer.effect(
           )
         return sharding.send(new Message.IncomingRequest({ ...message, respond }))
       },
-      registerEntity: (entity, build, options) => {
+      registerEntity: Effect.fnUntraced(function*(entity, build, options) {
+        const { track } = yield* ActiveEntities.make
         const guarded = Effect.gen(function*() {
           const { shardId } = yield* CurrentAddress
+          yield* track
           return guardHandlers(yield* build, () => holds(shardId))
         })
-        // the entity manager provides the address
-        return sharding.registerEntity(entity, guarded as typeof build, options)
-      },
+        // the entity manager provides the address and the scope
+        yield* sharding.registerEntity(entity, guarded as typeof build, options)
+      }),
       makeClient: (entity) =>
         Effect.map(sharding.makeClient(entity), (clientOf) => (id) => wrapMethods(clientOf(id), repeatIfMarked))
     })

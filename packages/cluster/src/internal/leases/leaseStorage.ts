@@ -33,6 +33,8 @@ const make = Effect.gen(function*() {
   const isUnregistered = Latch.makeUnsafe()
   let registered: { readonly runner: Runner; readonly machineId: number } | undefined
 
+  const hasResigned = () => registered !== undefined && !own.isHeld.isOpen()
+
   const extend = Effect.suspend(() => Effect.ignore(lease.refresh([...own.names(), ...shards.names()])))
   yield* Effect.forkScoped(Effect.repeat(extend, Schedule.fixed(expiration / 4)))
   yield* Effect.forkScoped(Effect.repeat(shards.releaseUnwanted, Schedule.spaced(2 * interval)))
@@ -66,7 +68,7 @@ const make = Effect.gen(function*() {
     setRunnerHealth: health.set,
     acquire: (_, asked) =>
       Effect.raceFirst(own.isHeld.whenOpen(shards.acquire([...asked])), Effect.as(isUnregistered.await, [])),
-    refresh: (_, asked) => shards.refresh([...asked]),
+    refresh: (_, asked) => Effect.map(shards.refresh([...asked]), (kept) => hasResigned() ? [] : kept),
     release: (_, shard) => shards.release(shard),
     releaseAll: () => shards.releaseAll
   })

@@ -5,6 +5,7 @@ import type { Runner } from "effect/cluster/Runner"
 import * as Effect from "effect/Effect"
 import * as FiberHandle from "effect/FiberHandle"
 import * as Latch from "effect/Latch"
+import * as Option from "effect/Option"
 import * as Random from "effect/Random"
 import { noRunner, RunnerInfo, toInfo } from "../runnerInfo.ts"
 
@@ -26,38 +27,46 @@ export const make = Effect.gen(function*() {
   const isHeld = Latch.makeUnsafe()
   let machineId = yield* randomId
   const name = () => `${machinePrefix}${machineId}`
-  // the leases of crashed runners end before the warning
-  const refusalsBeforeWarning = Math.ceil(2 * lease.duration / interval)
-  let refusals = 0
+  // the leases of crashed runners end within this number of checks
+  const patience = Math.ceil(2 * lease.duration / interval)
+  let failedChecks = 0
 
-  /** A process that knows none of the runners must take no shards, because no call would reach it. */
-  const knowsRunners = Effect.fnUntraced(function*(holders: Iterable<string>) {
-    const others = [...holders].filter((holder) => holder !== self)
-    const isKnown = others.length === 0 || (yield* membership.members).some(({ id }) => others.includes(id))
-    refusals = isKnown ? 0 : refusals + 1
-    if (refusals === refusalsBeforeWarning) {
+  /** Returns whether this process reaches most of the runners. In a tie, it must reach the one with the lowest name. */
+  const reachesMost = Effect.fnUntraced(function*(runners: ReadonlyArray<string>) {
+    const missing: Array<string> = []
+    for (const id of runners) {
+      if (id !== self && !Option.exists(yield* membership.get(id), ({ status }) => status === "Alive")) missing.push(id)
+    }
+    const lead = runners.length - 2 * missing.length
+    const isReached = lead > 0 || lead === 0 && !missing.includes(runners.toSorted()[0]!)
+    failedChecks = isReached ? 0 : failedChecks + 1
+    if (failedChecks === patience) {
       yield* Effect.logWarning(
-        `${self} takes no shards, because it cannot join the other runners, such as ${others[0]}. ` +
-          "Check its cluster key, its cluster name, its seeds and its ports"
+        `${self} takes no shards, because it cannot reach most other runners, such as ${missing[0]}. ` +
+          "Check its cluster key, its cluster name, its seeds and the network"
       )
     }
-    return isKnown
+    return isReached
   })
 
-  const tryAcquire = Effect.gen(function*() {
+  /** A process that reaches the store but not the runners must host no shards, because their calls would not arrive. */
+  const acquireOrResign = Effect.gen(function*() {
     const holders = yield* lease.holders(machinePrefix)
-    if (!(yield* knowsRunners(holders.values()))) return
-    if (!holders.has(name())) yield* lease.acquire([name()])
-    if (!lease.holds(name())) machineId = yield* randomId
+    const others = [...new Set(holders.values())].filter((holder) => holder !== self)
+    if (lease.holds(name())) {
+      yield* reachesMost([self, ...others])
+      if (failedChecks >= patience) yield* lease.release([name()])
+    } else if (yield* reachesMost(others)) {
+      if (!holders.has(name())) yield* lease.acquire([name()])
+      if (!lease.holds(name())) machineId = yield* randomId
+    }
   })
 
   const withdraw = Effect.suspend(() => isHeld.closeUnsafe() ? Effect.ignore(info.set(noRunner)) : Effect.void)
 
   const keep = Effect.fnUntraced(function*(runner: Runner) {
-    if (!lease.holds(name())) {
-      yield* withdraw
-      yield* Effect.ignore(tryAcquire)
-    }
+    if (!lease.holds(name())) yield* withdraw
+    yield* Effect.ignore(acquireOrResign)
     if (lease.holds(name()) && !isHeld.isOpen()) {
       yield* Effect.uninterruptible(Effect.andThen(info.set(toInfo(runner)), isHeld.open)).pipe(
         Effect.tapError(({ message }) => Effect.logError(`could not announce this runner: ${message}`)),

@@ -1,0 +1,157 @@
+/** Every public layer starts, works and closes under Effect's `TestClock`, which stands still while layers close. */
+import * as Cluster from "@effect-gossip/cluster"
+import * as Core from "@effect-gossip/core"
+import { GCounter } from "@effect-gossip/core/Crdt"
+import * as GossipHttp from "@effect-gossip/core/GossipHttp"
+import * as MemberRpc from "@effect-gossip/core/MemberRpc"
+import * as Services from "@effect-gossip/services"
+import { NodeSignatures } from "@effect-gossip/transport-udp"
+import * as SqliteClient from "@effect/sql-sqlite-node/SqliteClient"
+import { assert, describe, it } from "@effect/vitest"
+import { Config, Effect, Fiber, Layer, Option, Redacted, References, Schema, Stream } from "effect"
+import { Entity, MessageStorage, RunnerStorage } from "effect/cluster"
+import { HttpRouter } from "effect/http"
+import { CircuitBreaker, KeyValueStore, RateLimiter } from "effect/persistence"
+import { Reactivity } from "effect/reactivity"
+import { Rpc, RpcGroup } from "effect/rpc"
+import { TestClock } from "effect/testing"
+import { readFileSync } from "node:fs"
+
+const entry = { key: Schema.String, value: Schema.Int }
+class Prices extends Core.ReplicatedMap.Service<Prices>()("test/Prices", entry) {}
+class Online extends Core.Presence.Service<Online>()("test/Online", entry) {}
+class Visits extends Core.ReplicatedCrdt.Service<Visits>()("test/Visits", { crdt: GCounter }) {}
+class Sales extends Core.Topic.Service<Sales>()("test/Sales", { payload: Schema.Int }) {}
+class Zone extends Core.Metadata.Service<Zone>()("test/Zone", { schema: Schema.Struct({ zone: Schema.Int }) }) {}
+class News extends Cluster.EntityTopic.Service<News>()("test/News", { payload: Schema.Int }) {}
+class Open extends Cluster.EntityRegistry.Service<Open>()("test/Open", { value: Schema.Int }) {}
+class Calls extends RpcGroup.make(Rpc.make("Ping")) {}
+const Room = Entity.fromRpcGroup("Room", Calls)
+const handlers = { Ping: () => Effect.void }
+
+const Features = Layer.mergeAll(
+  Layer.mergeAll(Prices.layer, Online.layer, Visits.layer, Sales.layer, Zone.layer, News.layer),
+  Layer.provideMerge(Room.toLayer(Effect.as(Open.use((open) => open.register(1)), handlers)), Open.layer),
+  Layer.provide(MemberRpc.layerServer(Calls), Calls.toLayer(handlers)),
+  Layer.provide(GossipHttp.layer(), HttpRouter.layer),
+  Layer.provide(RateLimiter.layer, Services.GossipRateLimiter.layerStore),
+  Services.GossipCircuitBreaker.layerStore,
+  Services.GossipConfigProvider.layer({ names: ["SIZE"] }),
+  Services.GossipKeyValueStore.layer,
+  Services.GossipPersistence.layer,
+  Services.GossipReactivity.layer
+)
+
+const consume = RateLimiter.RateLimiter.use(({ consume }) => consume({ key: "a", limit: 9, window: "1 hour" }))
+
+const write = Effect.gen(function*() {
+  yield* Effect.sleep("1 second")
+  yield* (yield* Prices).set("a", 1)
+  yield* (yield* Online).set("a", 1)
+  yield* (yield* Visits).update(GCounter.increment)
+  yield* (yield* Zone).set({ zone: 1 })
+  yield* (yield* KeyValueStore.KeyValueStore).set("a", "1")
+  yield* (yield* Services.GossipConfigProvider.Settings).set("SIZE", "1")
+  yield* (yield* CircuitBreaker.CircuitBreakerStore).admit("a")
+  yield* Reactivity.invalidate(["a"])
+  yield* consume
+  yield* Core.Lease.withLease("a", (yield* Room.client)("a").Ping())
+  yield* (yield* Sales).publish(1)
+  yield* (yield* News).publish("a", 1)
+})
+
+const read = Effect.gen(function*() {
+  const news = yield* (yield* News).subscribe("a")
+  yield* Effect.andThen(Stream.runHead((yield* Sales).messages), Stream.runHead(news))
+  yield* Effect.sleep("1 second")
+  yield* (yield* MemberRpc.client(Calls)).to("n1").Ping()
+  assert.deepStrictEqual(yield* (yield* Prices).get("a"), Option.some(1))
+  assert.lengthOf(yield* (yield* Online).entries, 1)
+  assert.lengthOf(yield* (yield* Open).entities, 1)
+  assert.strictEqual(yield* (yield* Visits).value, 1)
+  assert.strictEqual(yield* (yield* KeyValueStore.KeyValueStore).get("a"), "1")
+  assert.strictEqual(yield* Config.Int("SIZE"), 1)
+  assert.strictEqual((yield* consume).remaining, 7)
+})
+
+const shardingConfig = { shardsPerGroup: 6 }
+const keys = Redacted.make("mJ3x0c8Qy1vT5nK7bW2eR9uZ4aH6sD0fG8jL1pO3iYk=")
+const withoutDatabase = Cluster.GossipCluster.layer({ storage: "none", shardingConfig })
+
+/** Together, the setups use each layer that has alternatives. */
+const setupsOf = (voters: ReadonlyArray<string>) => ({
+  "a lease store": {
+    cluster: Layer.provideMerge(withoutDatabase, Core.Lease.layerStore()),
+    node: Layer.mergeAll(Core.Swim.layer(), Core.PushThenPull.layer(), Core.PeerSelection.layerUniform)
+  },
+  voters: {
+    cluster: Layer.provideMerge(withoutDatabase, Core.Lease.layer({ voters })),
+    node: Layer.mergeAll(Core.ClusterBus.layer(), Core.DirectMail.layer(), Core.PeerSelection.layerRing)
+  },
+  SQL: {
+    cluster: Layer.merge(Cluster.GossipCluster.layer({ storage: "sql", shardingConfig }), Core.Lease.layerStore()),
+    node: Layer.mergeAll(Core.Heartbeat.layer(), Core.RumorMongering.layer(), Core.BroadcastOptions.layer())
+  },
+  "a custom storage": {
+    cluster: Layer.merge(Cluster.GossipCluster.layer({ storage: "byo", shardingConfig }), Core.Lease.layerStore()),
+    node: Layer.mergeAll(
+      Core.Swim.layer(),
+      Core.Replication.layer(),
+      Layer.provide(Core.ReplicaStore.layerKeyValueStore(), KeyValueStore.layerMemory),
+      Layer.provide(Core.Identity.layer(), NodeSignatures.layer)
+    )
+  }
+})
+
+const Shared = Layer.mergeAll(
+  Core.MemoryTransport.layerNetwork,
+  Core.LeaseStore.layerMemory,
+  SqliteClient.layer({ filename: ":memory:" }),
+  RunnerStorage.layerMemory,
+  MessageStorage.layerNoop,
+  Layer.succeed(References.MinimumLogLevel, "Error")
+)
+
+type Setup = ReturnType<typeof setupsOf>[keyof ReturnType<typeof setupsOf>]
+type Widened<L extends Layer.Any> = Layer.Layer<Layer.Success<L>, Layer.Error<L>, Layer.Services<L>>
+
+const start = ({ cluster, node }: Setup, names: ReadonlyArray<string>) =>
+  Effect.forEach(names, (name, index) =>
+    Features.pipe(
+      Layer.provideMerge(cluster as Widened<typeof cluster>),
+      Layer.provideMerge(Core.Gossip.layer({ name, keys, seeds: ["10.0.0.1:7946"] })),
+      Layer.provide(node as Widened<typeof node>),
+      Layer.provide(Core.MemoryTransport.layer({ address: Core.Address.fromStringUnsafe(`10.0.0.${index + 1}:7946`) })),
+      Layer.fresh,
+      Layer.build
+    ))
+
+for (const names of [["n1"], ["n1", "n2", "n3"]]) {
+  describe.each(Object.entries(setupsOf(names)))(`${names.length} nodes with %s`, { timeout: 30_000 }, (_, setup) => {
+    it.effect.each([0, 150])(
+      "close %d ms after their start",
+      (millis) =>
+        start(setup, names).pipe(Effect.andThen(TestClock.adjust(millis)), Effect.scoped, Effect.provide(Shared))
+    )
+
+    it.effect("work and close", () =>
+      Effect.gen(function*() {
+        const nodes = yield* start(setup, names)
+        yield* TestClock.adjust("5 seconds")
+        const both = [Effect.provideContext(write, nodes[0]!), Effect.provideContext(read, nodes.at(-1)!)]
+        const work = yield* Effect.forkChild(Effect.timeout(Effect.all(both, { concurrency: 2 }), "3 seconds"))
+        yield* TestClock.adjust("3 seconds")
+        yield* Fiber.join(work)
+      }).pipe(Effect.scoped, Effect.provide(Shared)))
+  })
+}
+
+it("uses each exported module that has a layer", () => {
+  const source = readFileSync(import.meta.filename, "utf8")
+  const unused = Object.entries({ ...Core, ...Cluster, ...Services })
+    .filter(([, module]) => Object.keys(module).some((key) => /^(layer|Service$)/.test(key)))
+    .map(([name]) => name)
+    .filter((name) => !new RegExp(`\\b${name}\\.(layer|Service)`).test(source))
+  // the layers of `Gossip` and `GossipCluster` contain these
+  assert.sameMembers(unused, ["Membership", "SealedTransport", "ClusterStatus", "GossipRunnerStorage"])
+})
