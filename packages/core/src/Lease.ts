@@ -60,13 +60,16 @@ import type { Change, Grantor, Holding } from "./internal/lease/grantor.ts"
 import type { LastRuns } from "./internal/lease/lastRun.ts"
 import { LeaseName, maxVoters } from "./internal/lease/messages.ts"
 import { Node } from "./internal/node/node.ts"
+import { guard } from "./internal/services/grantorGuard.ts"
 import * as LeaseCron from "./internal/services/leaseCron.ts"
 import { oneLeaseService } from "./internal/services/oneLeaseService.ts"
 import { within } from "./internal/services/pause.ts"
+import type { Startup } from "./internal/services/startup.ts"
 import * as StoreGrantor from "./internal/services/storeGrantor.ts"
 import * as VoterGrantor from "./internal/services/voterGrantor.ts"
 import * as VoterLastRuns from "./internal/services/voterLastRuns.ts"
 import { LeaseStore } from "./LeaseStore.ts"
+import type { Readiness } from "./Readiness.ts"
 
 // -----------------------------------------------------------------------------
 // options
@@ -385,7 +388,12 @@ export const make = Effect.fnUntraced(function*(options: Options) {
  */
 export const makeStore = Effect.fnUntraced(function*(options: StoreOptions = {}) {
   const settings = { ...yield* decode(StoreOptions, options), store: yield* LeaseStore }
-  return yield* oneLeaseService(settings, makeService(settings, (onChange) => StoreGrantor.make(settings, onChange)))
+  const makeGrantor = Effect.fnUntraced(function*(onChange: (change: Change) => void) {
+    const grantor = yield* StoreGrantor.make(settings, onChange)
+    const source = Effect.map(grantor.storeId, (id) => `the lease store ${id}`)
+    return yield* guard(grantor, { source, isVoter: false, duration: settings.duration })
+  })
+  return yield* oneLeaseService(settings, makeService(settings, makeGrantor))
 })
 
 // -----------------------------------------------------------------------------
@@ -400,7 +408,8 @@ export const makeStore = Effect.fnUntraced(function*(options: StoreOptions = {})
  * @category layers
  * @since 0.1.0
  */
-export const layer = (options: Options): Layer.Layer<Lease, GossipError, Node> => Layer.effect(Lease, make(options))
+export const layer = (options: Options): Layer.Layer<Lease, GossipError, Node | Readiness | Startup> =>
+  Layer.effect(Lease, make(options))
 
 /**
  * Reads the options from `Config`, using the option names as keys. `voters` is a comma-separated list.
@@ -418,7 +427,8 @@ export const config: Config.Config<Options> = toConfig(Options.fields)
  */
 export const layerConfig = (
   options: Config.Wrap<Options> = config
-): Layer.Layer<Lease, GossipError | Config.ConfigError, Node> => Layer.unwrap(Effect.map(Config.unwrap(options), layer))
+): Layer.Layer<Lease, GossipError | Config.ConfigError, Node | Readiness | Startup> =>
+  Layer.unwrap(Effect.map(Config.unwrap(options), layer))
 
 /**
  * Provides leases from a `LeaseStore` that all nodes share. The names and the number of the nodes do not matter.
@@ -429,8 +439,9 @@ export const layerConfig = (
  * @category layers
  * @since 0.1.0
  */
-export const layerStore = (options?: StoreOptions): Layer.Layer<Lease, GossipError, Node | LeaseStore> =>
-  Layer.effect(Lease, makeStore(options))
+export const layerStore = (
+  options?: StoreOptions
+): Layer.Layer<Lease, GossipError, Node | Readiness | Startup | LeaseStore> => Layer.effect(Lease, makeStore(options))
 
 /**
  * {@link layerStore} with options from `Config`. By default, the option names are the keys.
@@ -440,7 +451,7 @@ export const layerStore = (options?: StoreOptions): Layer.Layer<Lease, GossipErr
  */
 export const layerStoreConfig = (
   options: Config.Wrap<StoreOptions> = toConfig(StoreOptions.fields)
-): Layer.Layer<Lease, GossipError | Config.ConfigError, Node | LeaseStore> =>
+): Layer.Layer<Lease, GossipError | Config.ConfigError, Node | Readiness | Startup | LeaseStore> =>
   Layer.unwrap(Effect.map(Config.unwrap(options), layerStore))
 
 // -----------------------------------------------------------------------------

@@ -31,11 +31,7 @@ const bugs: ReadonlyArray<Bug> = [
   },
   {
     mistake: "a restarted voter votes at once",
-    plant: Plant.method(Voter.prototype, "vote", (vote) =>
-      function(this: Voter, sender, request, names, now) {
-        // pass a later time, so that the voter believes its waiting period after startup is over
-        return vote.call(this, sender, request, names, now + 1_000_000)
-      }),
+    plant: Plant.method(Voter.prototype, "isSilent", () => () => false),
     faults: { kinds: ["Crash"], minFaults: 10, maxFaults: 20, longest: "500 millis", spare: ["n3", "n4"] },
     seeds: 10
   },

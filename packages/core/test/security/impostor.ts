@@ -32,6 +32,8 @@ export const connectAs = Effect.fnUntraced(function*(transport: Transport["Servi
     cluster: clusterHash("default"),
     directory: () => directory as Directory,
     protocol: () => undefined,
+    grantor: () => undefined,
+    addressOf: () => undefined,
     isReady: () => true,
     admit: () => Effect.succeed(false),
     drop: constVoid,

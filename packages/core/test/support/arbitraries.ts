@@ -255,10 +255,19 @@ export const message: Arbitrary.Arbitrary<Message.Message> = oneOf<Message.Messa
   struct(
     "LeaseResponse",
     { session: incarnation, sequence: uint32, seat: uint32 },
-    { refused: some, holder: name, token: incarnation }
+    { refused: some, holder: name, token: incarnation, lastTicket: incarnation, retryAfter: uint32 }
   ),
   struct("LastRunRequest", { nonce: uint32, name }, { run: Arbitrary.all({ version: uint32, time: incarnation }) }),
   struct("LastRunResponse", { nonce: uint32, name }, { run: Arbitrary.all({ version: uint32, time: incarnation }) }),
+  struct("LeaseTurn", { name }),
+  struct("LeaseTokenRequest", {}),
+  struct("LeaseTokenResponse", { token: incarnation }),
+  struct("LeaseHoldersRequest", { sequence: uint32, settings: uint32, prefix: name }),
+  struct(
+    "LeaseHoldersResponse",
+    { sequence: uint32 },
+    { leases: Arbitrary.array(Arbitrary.all({ name, holder: name, remaining: uint32 }), { maxLength: 3 }) }
+  ),
   struct("LeaseMismatch", { voters: Arbitrary.array(name, { maxLength: 15 }), duration: uint32 }),
   struct("PresenceDigest", { hash: uint32 }),
   struct("PresenceCounts", { counts: some }),

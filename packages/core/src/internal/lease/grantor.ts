@@ -26,6 +26,10 @@ export interface Change {
 export const describeLeases = (names: ReadonlyArray<string>): string =>
   names.length > 3 ? `${names.length} leases ${names.slice(0, 3).join(", ")} and so on` : `lease ${names.join(", ")}`
 
+/** Explains the loss of a lease after the wall clock has gained `step` milliseconds on the monotonic clock. */
+export const describeClockStep = (step: number): string =>
+  `the wall clock has jumped ahead by ${step} ms, or the computer was suspended`
+
 export interface Acquired {
   readonly granted: ReadonlyArray<string>
   /** A node that holds one of the leases that were not granted. Undefined if no such node is known. */

@@ -11,7 +11,8 @@
  */
 import { fnv1a } from "../base/hash.ts"
 import type { Machine, Peer, Protocol, ProtocolContext, Sender } from "../base/protocol.ts"
-import { type Acquired, type Change, describeLeases, type Holding } from "./grantor.ts"
+import { type Acquired, type Change, describeClockStep, describeLeases, type Holding } from "./grantor.ts"
+import { HolderQueries } from "./holderQueries.ts"
 import {
   leaseActions,
   type LeaseRequest,
@@ -22,6 +23,8 @@ import {
   unpackLeaseNames
 } from "./messages.ts"
 import { Round } from "./round.ts"
+import { TokenRecovery } from "./tokenRecovery.ts"
+import { Turns } from "./turns.ts"
 import { type Ballot, clockFactor, Voter } from "./voter.ts"
 
 export interface Options {
@@ -31,6 +34,8 @@ export interface Options {
   readonly duration: number
   /** Returns the Unix time in milliseconds. */
   readonly unixTime: () => number
+  /** Returns when the check for another grantor has passed, or `Infinity` before that. Default: the start. */
+  readonly checkedAt?: () => number
   /** Called after the step in which the leases have changed. */
   readonly onChange: (change: Change) => void
 }
@@ -63,6 +68,9 @@ const overhead = 320
 
 /** How far a fencing token may be ahead of the clock, in milliseconds. Incarnations have the same limit. */
 const maxTokenAhead = 365 * 24 * 60 * 60 * 1000
+
+/** Smaller differences between the two clocks come from the times of their readings. In milliseconds. */
+const minClockStep = 50
 
 /** Maximum number of log lines about leases per `logPeriod`. */
 const maxLines = 20
@@ -97,6 +105,9 @@ export class LeaseMachine implements Machine<Message> {
   readonly #acquiring = new Set<string>()
   /** The leases that this node held before a restart and did not keep. */
   readonly #abandoned: ReadonlyArray<string>
+  readonly turns: Turns
+  readonly holders: HolderQueries
+  readonly #recovery: TokenRecovery
   #hasTimer = false
   #lines = 0
   #loggingSince = -Infinity
@@ -117,11 +128,19 @@ export class LeaseMachine implements Machine<Message> {
     this.#abandoned = previous === undefined ? kept : []
     this.state = previous?.state ?? {
       holdings: new Map(),
-      voter: new Voter(options.duration, context.now, options.unixTime()),
+      voter: new Voter(options.duration, context.now, options.unixTime(), options.checkedAt),
       session: Math.floor(context.random.nextDoubleUnsafe() * 2 ** 48),
       sequence: 0,
       token: 0
     }
+    this.turns = new Turns(context, options.duration)
+    this.#recovery = new TokenRecovery(context, options.voters, () => !this.#isVoting)
+    this.holders = new HolderQueries(context, {
+      voters: options.voters,
+      settings: this.#settings,
+      timeout: options.duration * roundTime,
+      list: (prefix) => this.#isVoting ? this.state.voter.list(prefix, context.now) : undefined
+    })
   }
 
   /** The leases that the next state machine reports as lost, if it starts with an empty state. */
@@ -131,6 +150,7 @@ export class LeaseMachine implements Machine<Message> {
 
   start(): void {
     this.#changed("Lost", this.#abandoned)
+    this.#recovery.ask(this.#options.duration / maxTransmissions)
     this.#setTimer()
   }
 
@@ -162,11 +182,15 @@ export class LeaseMachine implements Machine<Message> {
   onStepStart(): void {
     const { holdings } = this.state
     const lost: Array<string> = []
+    let step = 0
     for (const holding of holdings.values()) {
-      if (!this.#isCurrent(holding, this.#context.now)) lost.push(holding.name)
+      if (this.#isCurrent(holding, this.#context.now)) continue
+      lost.push(holding.name)
+      const left = holding.expiresAt - this.#context.now
+      if (left > 0) step = Math.round(left + this.#options.unixTime() - holding.expiresAtUnix)
     }
     this.#end(lost)
-    this.#changed("Lost", lost)
+    this.#changed("Lost", lost, step > minClockStep ? describeClockStep(step) : undefined)
   }
 
   #end(names: ReadonlyArray<string>): void {
@@ -186,11 +210,15 @@ export class LeaseMachine implements Machine<Message> {
     })
   }
 
-  #changed(_tag: Change["_tag"], names: ReadonlyArray<string>): void {
+  #changed(
+    _tag: Change["_tag"],
+    names: ReadonlyArray<string>,
+    cause = "no majority of the voters has extended it in time"
+  ): void {
     if (names.length === 0) return
     const leases = describeLeases(names)
     if (_tag === "Granted") this.#log(`this node got the ${leases}`)
-    if (_tag === "Lost") this.#log(`this node lost the ${leases}: no majority of the voters has extended it in time`)
+    if (_tag === "Lost") this.#log(`this node lost the ${leases}: ${cause}`)
     this.#context.defer(() => this.#options.onChange({ _tag, names }))
   }
 
@@ -225,6 +253,20 @@ export class LeaseMachine implements Machine<Message> {
     })
   }
 
+  /** Asks for a lease, and keeps a place among its waiters until this node gets or releases it. */
+  acquireInTurn(name: string, complete: (result: Acquired) => void): void {
+    if (!this.state.holdings.has(name)) this.turns.begin(name, this.#options.unixTime())
+    this.acquire([name], complete)
+  }
+
+  #updateTurns(round: Round): void {
+    for (const name of round.names) {
+      // a waiter that hears no majority cannot use its turn, and must not block the others
+      if (this.state.holdings.has(name) || !round.isMajority(round.answered.length)) this.turns.leave(name)
+      else if (round.retryAfter !== undefined) this.turns.expect(name, round.retryAfter)
+    }
+  }
+
   #acquire(wanted: ReadonlyArray<string>, attempts: number, complete: (result: Acquired) => void): void {
     // if the last token is far in the future because the clock was wrong, start again from the current time
     const known = this.#isAhead(this.state.token) ? 0 : this.state.token
@@ -233,6 +275,7 @@ export class LeaseMachine implements Machine<Message> {
     this.#ask("acquire", new Map(wanted.map((name) => [name, token])), (rounds) => {
       const granted = rounds.flatMap((round) => this.#hold(round))
       this.#changed("Granted", granted)
+      for (const round of rounds) this.#updateTurns(round)
       const isGranted = new Set(granted)
       // `round.names` no longer contains leases that were released in the meantime
       const refused = rounds.flatMap((round) => round.names).filter((name) => !isGranted.has(name))
@@ -277,7 +320,7 @@ export class LeaseMachine implements Machine<Message> {
    */
   release(names: ReadonlyArray<string>, complete: () => void): void {
     const held = names.filter((name) => this.state.holdings.has(name))
-    const asked = names.filter((name) => this.#acquiring.has(name))
+    const asked = names.filter((name) => this.turns.leave(name) || this.#acquiring.has(name))
     if (held.length + asked.length === 0) return complete()
     this.#end(names)
     this.#changed("Released", held)
@@ -314,10 +357,12 @@ export class LeaseMachine implements Machine<Message> {
     const { session } = this.state
     const rounds = split([...tokens.keys()], Math.min(maxLeaseNamesSize, maxDatagramSize - overhead)).map(
       ({ names, packed }) => {
+        const ticket = names.length === 1 ? this.turns.ticket(names[0]!) : undefined
         const request: LeaseRequest = {
           _tag: "LeaseRequest",
           ...{ session, sequence: ++this.state.sequence, settings: this.#settings },
-          ...{ action: leaseActions[action], token: this.state.token, names: packed }
+          ...{ action: leaseActions[action], token: this.state.token, names: packed },
+          ...(ticket !== undefined && { ticket })
         }
         const own = new Map(names.map((name) => [name, tokens.get(name)!]))
         return new Round(request, own, this.#options.voters, now, this.#options.unixTime())
@@ -343,12 +388,14 @@ export class LeaseMachine implements Machine<Message> {
 
   #transmit(round: Round, transmissions: number): void {
     if (!round.isOpen) return
-    if (transmissions === 0 || round.isHopeless) return this.#endRound(round)
-    const { id, members, now } = this.#context
+    if (transmissions === 0 || round.isHopeless || round.isSplit(maxTransmissions - transmissions)) {
+      return this.#endRound(round)
+    }
+    const { id, members } = this.#context
     for (const voter of round.missing) {
       if (voter === id) {
         const names = unpackLeaseNames(round.request.names)!
-        const ballot = this.state.voter.vote(id, round.request, names, now)
+        const ballot = this.#vote(id, round.request, names)
         if (ballot !== undefined) this.#count(round, id, ballot)
       } else {
         const member = members.get(voter)
@@ -361,9 +408,11 @@ export class LeaseMachine implements Machine<Message> {
     })
   }
 
-  #count(round: Round, voter: string, { holder, refused, token }: Ballot): void {
+  #count(round: Round, voter: string, { holder, refused, token, turn }: Ballot): void {
     round.answer(voter, refused)
     round.holder ??= holder
+    if (turn?.lastTicket !== undefined && !this.#isAhead(turn.lastTicket)) this.turns.observe(turn.lastTicket)
+    if (turn?.retryAfter !== undefined) round.retryAfter = Math.max(round.retryAfter ?? 1, turn.retryAfter)
     if (token === undefined) return
     round.isTokenTooLow = true
     this.state.token = Math.max(this.state.token, token)
@@ -392,6 +441,18 @@ export class LeaseMachine implements Machine<Message> {
         return this.#receiveRequest(sender, message)
       case "LeaseResponse":
         return this.#receiveResponse(sender.id, message)
+      case "LeaseTurn":
+        if (this.#seats.includes(sender.id)) this.turns.expect(message.name, 0)
+        return
+      case "LeaseTokenRequest":
+        return this.#send(sender.id, { _tag: "LeaseTokenResponse", token: this.state.voter.highestToken })
+      case "LeaseTokenResponse":
+        if (this.#recovery.answered(sender.id) && !this.#isAhead(message.token)) this.state.voter.recover(message.token)
+        return
+      case "LeaseHoldersRequest":
+        return this.#send(sender.id, this.holders.answer(message, this.#context.maxDatagramSize))
+      case "LeaseHoldersResponse":
+        return this.holders.receive(sender, message)
       case "LeaseMismatch": {
         const { duration, voters } = message
         const own = this.#options
@@ -408,6 +469,40 @@ export class LeaseMachine implements Machine<Message> {
     }
   }
 
+  respond(_: Sender, message: Message): Message | undefined {
+    return message._tag === "LeaseHoldersRequest"
+      ? this.holders.answer(message, this.#context.maxRequestSize)
+      : undefined
+  }
+
+  #send(to: string, message: Message | undefined): void {
+    const member = this.#context.members.get(to)
+    if (member !== undefined && message !== undefined) this.#context.send(member.address, message, to)
+  }
+
+  get #hasSeat(): boolean {
+    return this.#seats.includes(this.#context.id)
+  }
+
+  get #isVoting(): boolean {
+    return this.#hasSeat && !this.state.voter.isSilent(this.#context.now)
+  }
+
+  /** Votes on a request. After a release, the voter calls the next waiters. */
+  #vote(sender: string, request: LeaseRequest, names: ReadonlyArray<string>): Ballot | undefined {
+    if (!this.#hasSeat) return undefined
+    const { id, now } = this.#context
+    const ballot = this.state.voter.vote(sender, request, names, now)
+    if (request.action !== leaseActions.release) return ballot
+    for (const name of names) {
+      const next = this.state.voter.nextHolder(name, now)
+      if (next === undefined || next === sender) continue
+      if (next === id) this.turns.expect(name, 0)
+      else this.#send(next, { _tag: "LeaseTurn", name })
+    }
+    return ballot
+  }
+
   /**
    * Whether a token is too far ahead of the clock. Without this check, a single faulty member could use up all tokens.
    */
@@ -416,7 +511,6 @@ export class LeaseMachine implements Machine<Message> {
   }
 
   #receiveRequest(sender: Peer, request: LeaseRequest): void {
-    const { id, now } = this.#context
     const { duration, voters } = this.#options
     if (request.settings !== this.#settings) {
       return this.#context.send(sender.address, { _tag: "LeaseMismatch", voters, duration })
@@ -424,28 +518,31 @@ export class LeaseMachine implements Machine<Message> {
     if (this.#isAhead(request.token)) return this.#context.count("drops", "FutureToken")
     const names = unpackLeaseNames(request.names)
     if (names === undefined) return this.#context.count("drops", "Malformed")
-    const seat = this.#seats.indexOf(id)
-    const ballot = seat === -1 ? undefined : this.state.voter.vote(sender.id, request, names, now)
+    const seat = this.#seats.indexOf(this.#context.id)
+    const ballot = this.#vote(sender.id, request, names)
     if (ballot === undefined) return
-    const { holder, refused, token } = ballot
+    const { holder, refused, token, turn: { lastTicket, retryAfter } = {} } = ballot
     // name the requester, because it may have claimed the address of another member, which would then count this vote
     this.#context.send(sender.address, {
       _tag: "LeaseResponse",
       ...{ seat, session: request.session, sequence: request.sequence },
       ...(refused.length === 0 ? undefined : { refused: packLeaseNames(refused) }),
       ...(holder === undefined ? undefined : { holder }),
-      ...(token === undefined ? undefined : { token })
+      ...(token === undefined ? undefined : { token }),
+      ...(lastTicket === undefined ? undefined : { lastTicket }),
+      ...(retryAfter === undefined ? undefined : { retryAfter })
     }, sender.id)
   }
 
-  #receiveResponse(sender: string, { holder, refused, seat, sequence, session, token }: LeaseResponse): void {
+  #receiveResponse(sender: string, response: LeaseResponse): void {
+    const { holder, refused, seat, sequence, session, token } = response
     const names = refused === undefined ? [] : unpackLeaseNames(refused)
     if (names === undefined) return this.#context.count("drops", "Malformed")
     if (token !== undefined && this.#isAhead(token)) return this.#context.count("drops", "FutureToken")
     const round = this.#rounds.get(sequence)?.round
     // the round may have ended, or may belong to an earlier process that had the same node name
     if (round === undefined || session !== this.state.session || this.#seats[seat] !== sender) return
-    this.#count(round, sender, { refused: names, holder, token })
+    this.#count(round, sender, { refused: names, holder, token, turn: response })
     if (round.isDecided) this.#endRound(round)
   }
 }
@@ -465,6 +562,6 @@ export const makeProtocol = (options: Options): Protocol<Message, LeaseMachine> 
   name: "lease",
   messages: Message,
   accepts: "Proven",
-  probes: ["LeaseRequest"],
+  probes: ["LeaseRequest", "LeaseHoldersRequest"],
   make: (context, previous, kept) => new LeaseMachine(context, options, previous, kept)
 })

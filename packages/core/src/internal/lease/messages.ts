@@ -19,7 +19,7 @@ import { ClusterName, Incarnation, NodeId, Uint32 } from "../base/fields.ts"
 /** The name of a lease, which has the same limits as the name of a node. */
 export const LeaseName = ClusterName
 
-const isLeaseName = Schema.is(LeaseName)
+export const isLeaseName = Schema.is(LeaseName)
 
 /** Maximum size of the packed names in one message, in bytes. */
 export const maxLeaseNamesSize = 1024
@@ -125,7 +125,9 @@ export const LeaseRequest = Schema.TaggedStruct("LeaseRequest", {
    */
   token: FencingToken.pipe(fieldId(6)),
   /** Packed by {@link packLeaseNames}. */
-  names: LeaseNames.pipe(fieldId(7))
+  names: LeaseNames.pipe(fieldId(7)),
+  /** The place of the sender among the waiters; the lowest is first. A release without a ticket gives up the place. */
+  ticket: Schema.optionalKey(Incarnation).pipe(fieldId(8))
 })
 
 /** @since 0.1.0 */
@@ -150,7 +152,11 @@ export const LeaseResponse = Schema.TaggedStruct("LeaseResponse", {
    * The position of the voter in the sorted list of voters. A vote counts only if this seat belongs to its sender.
    * Otherwise a voter that takes over the address of another voter could be counted under both names.
    */
-  seat: Uint32.pipe(fieldId(7))
+  seat: Uint32.pipe(fieldId(7)),
+  /** For a waiter: the highest ticket of all waiters. */
+  lastTicket: Schema.optionalKey(Incarnation).pipe(fieldId(8)),
+  /** For a refused waiter: the milliseconds until the vote or the waiter in its way expires. */
+  retryAfter: Schema.optionalKey(Uint32).pipe(fieldId(9))
 })
 
 /** @since 0.1.0 */
@@ -164,7 +170,50 @@ export const LeaseMismatch = Schema.TaggedStruct("LeaseMismatch", {
   duration: Uint32.pipe(fieldId(3))
 })
 
+/** Tells the first waiter that a lease was released. */
+export const LeaseTurn = Schema.TaggedStruct("LeaseTurn", { name: LeaseName.pipe(fieldId(2)) })
+
+/** A starting voter asks another voter for its highest fencing token. */
+export const LeaseTokenRequest = Schema.TaggedStruct("LeaseTokenRequest", {})
+
+export const LeaseTokenResponse = Schema.TaggedStruct("LeaseTokenResponse", { token: FencingToken.pipe(fieldId(2)) })
+
+/** A vote that expires after `remaining` milliseconds. */
+const Reservation = Schema.Struct({
+  name: LeaseName.pipe(fieldId(1)),
+  holder: NodeId.pipe(fieldId(2)),
+  remaining: Uint32.pipe(fieldId(3))
+})
+
+export type Reservation = typeof Reservation.Type
+
+/** Asks a voter for its votes on the leases whose names start with `prefix`. */
+export const LeaseHoldersRequest = Schema.TaggedStruct("LeaseHoldersRequest", {
+  sequence: Uint32.pipe(fieldId(2)),
+  settings: Uint32.pipe(fieldId(3)),
+  prefix: Schema.String.check(Schema.isMaxLength(128)).pipe(fieldId(4))
+})
+
+export type LeaseHoldersRequest = typeof LeaseHoldersRequest.Type
+
+export const LeaseHoldersResponse = Schema.TaggedStruct("LeaseHoldersResponse", {
+  sequence: Uint32.pipe(fieldId(2)),
+  /** Absent if the list does not fit. The requester then asks over a connection. */
+  leases: Schema.optionalKey(Schema.Array(Reservation)).pipe(fieldId(3))
+})
+
+export type LeaseHoldersResponse = typeof LeaseHoldersResponse.Type
+
 /** The messages of the lease protocol. */
-export const Message = Schema.Union([LeaseRequest, LeaseResponse, LeaseMismatch])
+export const Message = Schema.Union([
+  LeaseRequest,
+  LeaseResponse,
+  LeaseMismatch,
+  LeaseTurn,
+  LeaseTokenRequest,
+  LeaseTokenResponse,
+  LeaseHoldersRequest,
+  LeaseHoldersResponse
+])
 
 export type Message = typeof Message.Type

@@ -15,6 +15,8 @@ export class Round {
   isTokenTooLow = false
   /** The node that holds one of the refused leases. */
   holder: string | undefined
+  /** The longest time that a voter has told this waiter to wait, in milliseconds. */
+  retryAfter: number | undefined
 
   /**
    * @param startedAt the time of the step in which the request is sent
@@ -101,6 +103,15 @@ export class Round {
       const accepting = this.#accepting(name)
       return this.isMajority(accepting) || !this.isMajority(accepting + silent)
     })
+  }
+
+  /**
+   * Whether an attempt to acquire should stop waiting for the silent voters. They may be down, and the votes of this
+   * round block other nodes. A majority has answered, so the next attempt can succeed without them.
+   */
+  isSplit(transmitted: number): boolean {
+    if (this.request.action !== leaseActions.acquire || !this.isMajority(this.#answers.size)) return false
+    return this.isTokenTooLow || transmitted >= 2
   }
 
   /** The leases for which at least one voter may have voted. */

@@ -5,7 +5,7 @@
  * Each write replaces all entries of the session with the local state. So the next write repairs a write whose outcome
  * is unknown.
  */
-import type { Change, Holding } from "./grantor.ts"
+import { type Change, describeClockStep, type Holding } from "./grantor.ts"
 import { isNewer, type LastRun, maxJobs } from "./lastRun.ts"
 import { type LeaseTable, withClaim } from "./leaseTable.ts"
 
@@ -58,7 +58,7 @@ export class SessionLeases {
     if (now.unix < at.unix + duration) return undefined
     const step = Math.round(now.unix - at.unix - (now.monotonic - at.monotonic))
     // the wall clock counts whole milliseconds
-    return step <= 1 ? late : `the wall clock has jumped ahead by ${step} ms, or the computer was suspended`
+    return step <= 1 ? late : describeClockStep(step)
   }
 
   /** Records that the store has confirmed a renewal, which the process sent at `sentAt`. */

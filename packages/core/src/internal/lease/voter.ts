@@ -2,7 +2,8 @@
  * The votes of one voter. A vote records which node got a lease and until when. Before that time, the voter grants the
  * lease to no other node.
  */
-import { leaseActions, type LeaseRequest } from "./messages.ts"
+import { leaseActions, type LeaseRequest, type Reservation } from "./messages.ts"
+import { Waiters } from "./waiters.ts"
 
 /**
  * Leases are safe if the clocks of a voter and a holder run at rates that differ by at most this factor. A voter
@@ -15,6 +16,9 @@ export const clockFactor = 1.1
  * ended, the voter refuses requests for new leases.
  */
 export const maxLeases = 65_536
+
+/** How long a voter keeps a lease for a silent waiter, as a fraction of the time for which it reserves a lease. */
+const waiterTime = 0.55
 
 /** A voter's most recent vote on a lease. */
 interface Vote {
@@ -37,10 +41,17 @@ export interface Ballot {
    * The highest token that the voter knows for the refused leases. Set only if the token in the request was too low.
    */
   readonly token: number | undefined
+  /** See `LeaseResponse`. */
+  readonly turn?: { readonly lastTicket?: number | undefined; readonly retryAfter?: number | undefined }
 }
 
 export class Voter {
   readonly #votes = new Map<string, Vote>()
+  readonly #waiters = new Waiters()
+  /** The highest token that other voters have reported. This voter may have granted it before a restart. */
+  #recoveredToken = 0
+  /** The highest token that this voter has accepted or recovered. */
+  highestToken = 0
   /**
    * Upper bound for the tokens of all leases that this voter has forgotten. This number is at least the start time of
    * this voter.
@@ -56,11 +67,15 @@ export class Voter {
    */
   readonly #silentUntil: number
 
+  readonly #checkedAt: () => number
+
   /**
    * @param duration the duration of a lease, in milliseconds
    * @param unixTime `now`, expressed as Unix time
+   * @param checkedAt returns the time until which another voter with this name may have run
    */
-  constructor(duration: number, now: number, unixTime: number) {
+  constructor(duration: number, now: number, unixTime: number, checkedAt = () => now) {
+    this.#checkedAt = checkedAt
     this.#forgottenToken = unixTime
     this.#promise = duration * clockFactor
     this.#silentUntil = now + this.#promise
@@ -69,11 +84,11 @@ export class Voter {
   /** Answers the request of the member `sender`. Returns `undefined` while the voter is silent. */
   vote(
     sender: string,
-    { action, sequence, session, token }: LeaseRequest,
+    { action, sequence, session, ticket, token }: LeaseRequest,
     names: ReadonlyArray<string>,
     now: number
   ): Ballot | undefined {
-    if (now < this.#silentUntil) return undefined
+    if (this.isSilent(now)) return undefined
     const refused: Array<string> = []
     let holder: string | undefined
     let highest: number | undefined
@@ -81,16 +96,20 @@ export class Voter {
       const vote = this.#votes.get(name)
       const isOwn = vote !== undefined && vote.holder === sender && vote.session === session
       const isActive = vote !== undefined && now < vote.expiresAt
-      const last = vote?.token ?? this.#forgottenToken
+      const last = Math.max(vote?.token ?? this.#forgottenToken, this.#recoveredToken)
+      const isLate = isOwn && sequence < vote.sequence
+      if (!isLate) this.#updateWaiter(name, sender, ticket, now)
       if (isActive && !isOwn) {
         // this voter has granted the lease to another node, so there is nothing to release
         if (action === leaseActions.release) continue
         holder ??= vote.holder
         refused.push(name)
-      } else if (isOwn && sequence < vote.sequence) {
+      } else if (isLate) {
         // A later request has arrived before this one. If the later request has extended the lease, this request
         // changes nothing.
         if (action === leaseActions.acquire || !isActive) refused.push(name)
+      } else if (action === leaseActions.acquire && (this.nextHolder(name, now) ?? sender) !== sender) {
+        refused.push(name)
       } else if (action === leaseActions.acquire && token <= last && !(isOwn && sequence === vote.sequence)) {
         highest = Math.max(highest ?? 0, last)
         refused.push(name)
@@ -99,11 +118,57 @@ export class Voter {
       } else {
         const expiresAt = action === leaseActions.release ? -Infinity : now + this.#promise
         this.#votes.set(name, { holder: sender, session, sequence, token: Math.max(last, token), expiresAt })
+        this.highestToken = Math.max(this.highestToken, token)
       }
     }
     // do this after the loop, so that one request cannot cause a clean-up for each name
     if (action === leaseActions.release) this.#nextEndAt = -Infinity
-    return { refused, holder, token: highest }
+    const ballot = { refused, holder, token: highest }
+    return ticket === undefined || names.length !== 1
+      ? ballot
+      : { ...ballot, turn: this.#turn(names[0]!, refused.length > 0, now) }
+  }
+
+  isSilent(now: number): boolean {
+    return now < Math.max(this.#silentUntil, this.#checkedAt() + this.#promise)
+  }
+
+  /** From now on, the voter grants only higher tokens. */
+  recover(token: number): void {
+    this.#recoveredToken = Math.max(this.#recoveredToken, token)
+    this.highestToken = Math.max(this.highestToken, token)
+  }
+
+  /** Returns the first waiter for a lease, if the lease is free. */
+  nextHolder(name: string, now: number): string | undefined {
+    return this.#activeVote(name, now) === undefined ? this.#waiters.of(name, now)[0]?.node : undefined
+  }
+
+  /** Returns the current votes on the leases whose names start with `prefix`. */
+  list(prefix: string, now: number): ReadonlyArray<Reservation> {
+    const leases: Array<Reservation> = []
+    for (const [name, { expiresAt, holder }] of this.#votes) {
+      if (now < expiresAt && name.startsWith(prefix)) {
+        leases.push({ name, holder, remaining: Math.ceil(expiresAt - now) })
+      }
+    }
+    return leases
+  }
+
+  #activeVote(name: string, now: number): Vote | undefined {
+    const vote = this.#votes.get(name)
+    return vote !== undefined && now < vote.expiresAt ? vote : undefined
+  }
+
+  #updateWaiter(name: string, node: string, ticket: number | undefined, now: number): void {
+    if (ticket === undefined) this.#waiters.remove(name, node)
+    else this.#waiters.add(name, { node, ticket, expiresAt: now + waiterTime * this.#promise })
+  }
+
+  #turn(name: string, isRefused: boolean, now: number): NonNullable<Ballot["turn"]> {
+    const waiters = this.#waiters.of(name, now)
+    const obstacle = isRefused ? this.#activeVote(name, now) ?? waiters[0] : undefined
+    return { lastTicket: waiters.at(-1)?.ticket, retryAfter: obstacle && Math.ceil(obstacle.expiresAt - now) }
   }
 
   /** Removes expired votes if the table is full. Returns whether there is space for another vote. */

@@ -12,6 +12,7 @@ import * as Effect from "effect/Effect"
 import type * as Fiber from "effect/Fiber"
 import * as Socket from "effect/socket/Socket"
 import type { Peer } from "../base/protocol.ts"
+import type { GrantorClaim } from "./handshakeMessages.ts"
 import { type LinkRecord, recordHeader, recordHeaderSize, RecordReader, RecordType } from "./records.ts"
 
 /** Time between two calls of {@link Connection.tick}, in milliseconds. */
@@ -34,6 +35,9 @@ export interface Remote extends Peer {
   readonly publicKey: Uint8Array | undefined
   /** Whether the node is ready. Only the answer to an inquiry says so. */
   readonly isReady?: boolean
+  /** Further parts of that answer: see `Welcome`. */
+  readonly grantor?: GrantorClaim | undefined
+  readonly namesake?: Peer["address"] | undefined
 }
 
 /** A refusal that lasts until one of the two nodes gets another configuration. */

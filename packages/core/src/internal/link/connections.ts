@@ -30,6 +30,7 @@ import {
   tickInterval
 } from "./connection.ts"
 import { Handshake, type Local, refused, type Target } from "./handshake.ts"
+import type { GrantorClaim } from "./handshakeMessages.ts"
 import type { RefusalReason } from "./handshakeMessages.ts"
 
 const mebibyte = 1024 * 1024
@@ -64,6 +65,8 @@ export interface Connections {
   readonly servers: Map<string, Server>
   /** Tells peers whether this node is ready. The owner of `Readiness` sets this function. */
   isReady: () => boolean
+  /** Tells peers where the leases of this node come from. The lease service sets this value. */
+  grantor?: GrantorClaim | undefined
   /** Returns whether the transport has closed before the node. */
   readonly isCutOff: () => boolean
   /** Starts to open a connection. If that fails, `handlers.onEnd` gets the reason. */
@@ -83,7 +86,7 @@ export interface Connections {
   readonly accept: Transport.Handler
 }
 
-export interface Options extends Omit<Local, "isReady"> {
+export interface Options extends Omit<Local, "isReady" | "grantor"> {
   readonly maxRequestSize: number
   readonly counters: Counters
   /** Returns the address at which this node reaches the peer that advertises an address. */
@@ -130,7 +133,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   const bytes = { in: 0, out: 0 }
   let isClosed = false
   let isCutOff = false
-  const local: Local = { ...options, isReady: () => connections.isReady() }
+  const local: Local = { ...options, isReady: () => connections.isReady(), grantor: () => connections.grantor }
 
   for (const [direction, side] of [["in", "accepted"], ["out", "opened"]] as const) {
     counters.counter(GossipMetrics.connectionBytes, { direction }, () => bytes[direction])

@@ -26,7 +26,7 @@ import type { Directory, Peer } from "../base/protocol.ts"
 import { packRefusal, unpackRefusal } from "../base/sealRefusal.ts"
 import { secretBytes } from "../security/secretBytes.ts"
 import { type Connection, empty, type End, ended, type Mismatch, type Remote } from "./connection.ts"
-import { HandshakeMessage, nonceSize, type Proof, type RefusalReason } from "./handshakeMessages.ts"
+import { type GrantorClaim, HandshakeMessage, nonceSize, type Proof, type RefusalReason } from "./handshakeMessages.ts"
 import { RecordType } from "./records.ts"
 
 /** Maximum size of a frame in the handshake, in bytes. */
@@ -43,6 +43,9 @@ export interface Local extends Peer {
   /** Returns the name of the membership protocol. */
   readonly protocol: () => string | undefined
   readonly isReady: () => boolean
+  readonly grantor: () => GrantorClaim | undefined
+  /** Returns the address of a live member. */
+  readonly addressOf: (id: string) => Address | undefined
   /** Returns the current directory, for reading. */
   readonly directory: () => Directory | undefined
   /** Runs `Directory.admit` in a step of the node. */
@@ -119,7 +122,8 @@ export class Handshake {
       }
       if (answer._tag !== "Welcome" || name !== undefined && answer.id !== name) return yield* Effect.fail(malformed)
       if (name === undefined) {
-        return { id: answer.id, address: to, publicKey: undefined, isReady: answer.ready === true }
+        const { grantor, namesake, ready } = answer
+        return { id: answer.id, address: to, publicKey: undefined, isReady: ready === true, grantor, namesake }
       }
       // an unsigned connection would stay in use, although it can carry neither votes nor replication
       if (directory()?.signer !== undefined && answer.publicKey === undefined) {
@@ -181,7 +185,7 @@ export class Handshake {
       const hello = yield* Effect.tapError(this.#readHello(host), () => this.#refuseIfSealed(host))
       yield* this.#checkProtocol(host, hello.protocol)
       if (hello.purpose === inquiryPurpose) {
-        yield* this.#send({ _tag: "Welcome", id, address, ready: this.#local.isReady() })
+        yield* this.#send({ _tag: "Welcome", id, address, ...this.#answerInquiry(hello) })
         return yield* Effect.fail(ended("it has its answer"))
       }
       const directory = this.#local.directory()
@@ -239,6 +243,12 @@ export class Handshake {
     )
     this.#local.drop("Unverified")
     return this.#connection.sendRaw([packRefusal({ reason: "NoKey", isReady: this.#local.isReady() })])
+  }
+
+  #answerInquiry(opener: Peer) {
+    const grantor = this.#local.grantor()
+    const namesake = this.#local.addressOf(opener.id) ?? opener.address
+    return { ready: this.#local.isReady(), ...grantor && { grantor }, ...namesake !== opener.address && { namesake } }
   }
 
   #challenge(): Effect.Effect<typeof Proof.Type, End> {

@@ -42,12 +42,28 @@ export const Proof = Schema.TaggedStruct("Proof", {
   ...signed
 })
 
+/** Says where the leases of a node come from. */
+const GrantorClaim = Schema.Struct({
+  /** Describes the voters or the store. */
+  source: Schema.String.check(Schema.isMaxLength(2048)).pipe(fieldId(1)),
+  /** The advertised address, which tells two nodes with one name apart. */
+  address: Address.pipe(fieldId(2)),
+  /** Only an `Active` node takes leases or votes. A `Waiting` node checks again before it becomes active. */
+  state: Schema.Literals(["Checking", "Waiting", "Active"]).pipe(fieldId(3))
+})
+
+export type GrantorClaim = typeof GrantorClaim.Type
+
 /** Accepts the connection. */
 export const Welcome = Schema.TaggedStruct("Welcome", {
   ...sender,
   ...signed,
   /** Whether the acceptor is ready. Only for the purpose `inquiry`. */
-  ready: Schema.optionalKey(Schema.Boolean).pipe(fieldId(5))
+  ready: Schema.optionalKey(Schema.Boolean).pipe(fieldId(5)),
+  /** Present if the acceptor uses leases. Only for the purpose `inquiry`. */
+  grantor: Schema.optionalKey(GrantorClaim).pipe(fieldId(6)),
+  /** The address of the live member with the opener's name, if it is not the opener's. Only for `inquiry`. */
+  namesake: Schema.optionalKey(Address).pipe(fieldId(7))
 })
 
 /** Refuses the connection. */

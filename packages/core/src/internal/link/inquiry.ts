@@ -8,6 +8,7 @@ import { inquiryPurpose } from "./handshake.ts"
 
 export type Answer =
   | { readonly _tag: "Accepted"; readonly address: Address; readonly id: string; readonly isReady: boolean }
+    & Pick<Remote, "grantor" | "namesake">
   | { readonly _tag: "Refused"; readonly address: Address; readonly problem: string } & Mismatch
   /** The connection has failed, so probably no node runs at the address. */
   | { readonly _tag: "Absent" }
@@ -32,7 +33,16 @@ export const inquire = (connections: Connections, address: Address): Effect.Effe
   })
 
 const answerOf = (address: Address, remote: Remote | undefined, { kind, mismatch, problem }: End): Answer => {
-  if (remote !== undefined) return { _tag: "Accepted", address, id: remote.id, isReady: remote.isReady === true }
+  if (remote !== undefined) {
+    return {
+      _tag: "Accepted",
+      address,
+      id: remote.id,
+      isReady: remote.isReady === true,
+      grantor: remote.grantor,
+      namesake: remote.namesake
+    }
+  }
   if (kind === "Silent") return noAnswer
   return mismatch === undefined ? absent : { _tag: "Refused", address, problem, ...mismatch }
 }

@@ -29,6 +29,7 @@ export const make = Effect.fnUntraced(function*(actor: Actor, mailbox: Mailbox, 
   }
 
   const connections = yield* Connections.make({
+    addressOf: (id) => actor.link.members.get(id)?.address,
     ...options,
     clusterName,
     warn: options.callbacks.warn,

@@ -38,16 +38,20 @@ export interface Options {
 
 const isReadyPeer = (answer: Answer): boolean => answer._tag === "Accepted" && answer.isReady
 
+/** Returns the addresses of each seed. A failed lookup gives none. */
+export const resolveSeeds = (transport: Transport["Service"], seeds: ReadonlyArray<Address>, timeout: number) => {
+  const lookUp = (seed: Address): Effect.Effect<ReadonlyArray<Address>> =>
+    transport.resolve(seed).pipe(Effect.timeout(timeout), Effect.catchCause(() => Effect.succeed([])))
+  return Effect.forEach(seeds, lookUp, { concurrency: 16 })
+}
+
 /** Asks the seeds, and then some members. The result leaves out this node itself. */
 const askAround = Effect.fnUntraced(function*(seeds: ReadonlyArray<Address>, timeout: number) {
   const node = yield* Node
-  const transport = yield* Transport
-  const lookUp = (seed: Address): Effect.Effect<ReadonlyArray<Address>> =>
-    transport.resolve(seed).pipe(Effect.timeout(timeout), Effect.catchCause(() => Effect.succeed([])))
   const ask = (address: Address) =>
     inquire(node.connections, address).pipe(Effect.timeout(timeout), Effect.orElseSucceed(() => noAnswer))
 
-  const resolved = yield* Effect.forEach(seeds, lookUp, { concurrency: 16 })
+  const resolved = yield* resolveSeeds(yield* Transport, seeds, timeout)
   const atSeeds = (yield* Random.shuffle(new Set(resolved.flat()))).slice(0, maxAddresses)
   const atMembers = (yield* shuffled(node.members)).slice(0, maxMembers).map(({ address }) => address)
   const addresses = [...new Set([...atSeeds, ...atMembers])].filter((address) => address !== node.address)

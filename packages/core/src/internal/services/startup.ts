@@ -4,11 +4,13 @@ import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
 import type * as Scope from "effect/Scope"
+import type { Address } from "../../Address.ts"
 import { CollectionClosed } from "../../GossipError.ts"
 import { Membership } from "../../Membership.ts"
 import * as Readiness from "../../Readiness.ts"
+import { Transport } from "../../Transport.ts"
 import { Node } from "../node/node.ts"
-import { checkJoin, type Options } from "./joinCheck.ts"
+import { checkJoin, type Options, resolveSeeds } from "./joinCheck.ts"
 import { SyncGate, syncing } from "./syncGate.ts"
 
 /**
@@ -25,12 +27,15 @@ export class Startup extends Context.Service<Startup, {
   readonly refusal: () => string | undefined
   /** Returns the name of the ready member that has accepted this node. */
   readonly source: () => string | undefined
+  /** Looks up the addresses of the seeds. Each lookup has `timeout` milliseconds. */
+  readonly resolveSeeds: (timeout: number) => Effect.Effect<ReadonlyArray<Address>>
   /** Makes the gate of a collection. The node is not ready until the gate opens, or the scope closes. */
   readonly gate: (collection: string) => Effect.Effect<SyncGate, never, Scope.Scope>
 }>()("@effect-gossip/core/internal/services/startup") {}
 
 const make = Effect.fnUntraced(function*(options: Options) {
   const node = yield* Node
+  const transport = yield* Transport
   const readiness = yield* Readiness.make((yield* Membership).failure)
   const condition = yield* readiness.add("joined", "no seed has answered yet")
   node.connections.isReady = readiness.isReadyUnsafe
@@ -83,6 +88,7 @@ const make = Effect.fnUntraced(function*(options: Options) {
     hasJoined: () => hasJoined,
     refusal: () => refusal,
     source: () => source,
+    resolveSeeds: (timeout: number) => Effect.map(resolveSeeds(transport, options.seeds, timeout), (all) => all.flat()),
     gate
   }
   return Context.add(Context.make(Startup, startup), Readiness.Readiness, readiness)

@@ -1,15 +1,23 @@
 /** Gets leases from a majority of named voters. */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
-import * as Random from "effect/Random"
 import { fail, NoMajority } from "../../GossipError.ts"
+import { Readiness } from "../../Readiness.ts"
 import { monotonicMillis } from "../base/monotonicTime.ts"
+import { RecentMap } from "../base/recentMap.ts"
 import type { Acquired, Change, Grantor } from "../lease/grantor.ts"
+import type { Holders } from "../lease/holderQueries.ts"
 import { makeProtocol, type Refreshed } from "../lease/leaseMachine.ts"
+import { isLeaseName, type Reservation } from "../lease/messages.ts"
+import { clockFactor } from "../lease/voter.ts"
 import { Node } from "../node/node.ts"
+import { guard } from "./grantorGuard.ts"
 
-/** Bounds for the random delay between two attempts to get a lease, as fractions of the lease duration. */
-const retryDelay = [0.2, 0.4] as const
+/** How long `holders` uses an answer of the voters, as a fraction of the lease duration. */
+const maxAge = 0.2
+
+/** Maximum number of prefixes whose holders are cached. */
+const maxPrefixes = 64
 
 export const make = Effect.fnUntraced(function*(
   settings: { readonly voters: ReadonlyArray<string>; readonly duration: number },
@@ -17,30 +25,66 @@ export const make = Effect.fnUntraced(function*(
 ) {
   const node = yield* Node
   const clock = yield* Clock.Clock
+  const { duration, voters } = settings
+  let checkedAt = Infinity
   const { machine, run } = yield* node.attach(
-    makeProtocol({ ...settings, unixTime: () => Math.floor(clock.currentTimeMillisUnsafe()), onChange })
+    makeProtocol({
+      ...settings,
+      unixTime: () => Math.floor(clock.currentTimeMillisUnsafe()),
+      checkedAt: () => checkedAt,
+      onChange
+    })
   )
   const held = () => machine().held(monotonicMillis(clock))
   const acquire = (names: ReadonlyArray<string>) =>
     run<Acquired>((machine, complete) => machine.acquire(names, complete))
 
+  const lists = new RecentMap<string, { leases: ReadonlyArray<Reservation>; validUntil: number }>(maxPrefixes)
+  const list = Effect.fnUntraced(function*(prefix: string) {
+    const now = monotonicMillis(clock)
+    const cached = lists.get(prefix)
+    if (cached !== undefined && now < cached.validUntil) return cached.leases
+    if (prefix !== "" && !isLeaseName(prefix)) return []
+    const result = yield* run<Holders>((machine, complete) => machine.holders.ask(prefix, complete))
+    if (result._tag === "NoMajority") return yield* fail(new NoMajority({ voters, answered: result.answered }))
+    // a crashed holder leaves the list as soon as its lease is free
+    const age = result.leases.reduce((age, { remaining }) => Math.min(age, remaining), maxAge * duration)
+    lists.set(prefix, { leases: result.leases, validUntil: now + age })
+    return result.leases
+  })
+
   const grantor: Grantor = {
     holding: (name) => machine().holding(name, monotonicMillis(clock)),
     held,
     acquire,
-    acquireInTurn: (name) => acquire([name]),
-    awaitTurn: () =>
-      Effect.flatMap(Random.nextBetween(...retryDelay), (part) => Effect.sleep(part * settings.duration)),
+    acquireInTurn: (name) => run<Acquired>((machine, complete) => machine.acquireInTurn(name, complete)),
+    awaitTurn: (name) => Effect.ignore(run<void>((machine, complete) => machine.turns.wait(name, complete))),
     refresh: Effect.fnUntraced(function*(names) {
       const result = yield* run<Refreshed>((machine, complete) => machine.refresh(names, complete))
       if (result._tag === "Refreshed") return result.names
-      return yield* fail(new NoMajority({ voters: settings.voters, answered: result.answered }))
+      return yield* fail(new NoMajority({ voters, answered: result.answered }))
     }),
     release: (names) => run<void>((machine, complete) => machine.release(names, complete)),
-    holders: (prefix) =>
-      Effect.sync(() =>
-        new Map(held().filter(({ name }) => name.startsWith(prefix)).map(({ name }) => [name, node.id]))
-      )
+    holders: Effect.fnUntraced(function*(prefix) {
+      const holders = new Map((yield* list(prefix)).map(({ holder, name }) => [name, holder]))
+      for (const { name } of held()) if (name.startsWith(prefix)) holders.set(name, node.id)
+      return holders
+    })
   }
-  return grantor
+
+  const isVoter = voters.includes(node.id)
+  const source = Effect.succeed(`the voters ${voters.toSorted().join(", ")} with leases of ${duration} ms`)
+  const guarded = yield* guard(grantor, { source, isVoter, duration })
+  if (isVoter) {
+    // the silent time counts from the check, because a voter with this name may have run until then
+    const silence = Math.ceil(clockFactor * duration)
+    const condition = yield* (yield* Readiness).add("voter", `a voter is silent for its first ${silence} ms`)
+    yield* guarded.passed.pipe(
+      Effect.map(() => checkedAt = monotonicMillis(clock)),
+      Effect.andThen(Effect.sleep(silence)),
+      Effect.andThen(condition.met),
+      Effect.forkScoped
+    )
+  }
+  return guarded
 })

@@ -67,6 +67,8 @@ describe("LeaseMachine", () => {
     cluster.acquire(a, "x")
     a.harness.setClock(a.harness.wallClock + duration)
     assert.isUndefined(cluster.tokenOf(a, "x"))
+    cluster.refresh(a, "x")
+    assert.include(a.harness.logs.join(), "the wall clock has jumped ahead by 3000 ms")
   })
 
   it("waits for a safety margin before it grants an expired lease again, to allow for clock drift", () => {

@@ -1,0 +1,74 @@
+import { Lease, LeaseStore } from "@effect-gossip/core"
+import { Readiness } from "@effect-gossip/core/Readiness"
+import { Fault, Invariant, Operation, Simulation } from "@effect-gossip/testkit"
+import { assert, describe, it } from "@effect/vitest"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import { scaled } from "../support/scale.ts"
+
+type Leases = ReturnType<typeof Lease.layerStore>
+
+const blue = ["n0", "n1", "n2"]
+const green = blue.map((name) => `${name}.1`)
+const duration = 1000
+const votersOf = (voters: ReadonlyArray<string>) => () => Lease.layer({ voters, duration })
+const store = () => Lease.layerStore({ duration })
+const otherStore = () =>
+  Layer.provide(store(), Layer.succeed(LeaseStore.LeaseStore, Effect.runSync(LeaseStore.makeMemory)))
+
+const Job = Layer.effectDiscard(Effect.forkScoped(Effect.forever(Effect.ignore(Lease.withLease("job", Effect.never)))))
+const holds = Lease.Lease.useSync((lease) => lease.holds("job"))
+const isReady = Readiness.use(({ isReady }) => isReady)
+
+describe.each<[string, () => Leases, () => Leases]>([
+  ["the same voter names", votersOf(blue), votersOf(blue)],
+  ["other voters", votersOf(blue), votersOf(green)],
+  ["a store instead of voters", votersOf(blue), store],
+  ["voters instead of a store", store, votersOf(green)],
+  ["another store", store, otherStore]
+])("new nodes with %s", (kind, makeOld, makeNew) => {
+  const optionsOf = (seed: number, nodes = blue): Simulation.Options<Lease.Lease, unknown> => {
+    const [before, after] = [makeOld(), makeNew()]
+    return {
+      nodes,
+      seed,
+      hosts: { service: ({ running }) => running },
+      gossip: ({ name }) => ({ seeds: ["service"], name: kind === "the same voter names" ? name.slice(0, 2) : name }),
+      layer: ({ name }) => Layer.provideMerge(Job, blue.includes(name) ? before : after),
+      invariants: [Invariant.leases],
+      checkEvery: "50 millis"
+    }
+  }
+
+  it("are not ready and take no lease until the old nodes stop", () =>
+    Simulation.runUnsafe(optionsOf(1), (sim) =>
+      Effect.gen(function*() {
+        yield* sim.advance("3 seconds")
+        for (const name of green) yield* sim.join(name)
+        yield* sim.advance("5 seconds")
+        assert.deepStrictEqual(yield* Effect.filter(sim.running(), (name) => sim.peek(name, isReady)), blue)
+        for (const name of blue) yield* sim.stop(name)
+        yield* sim.advance("20 seconds")
+        assert.deepStrictEqual(yield* Effect.filter(green, (name) => sim.peek(name, isReady)), green)
+        assert.lengthOf(yield* Effect.filter(green, (name) => sim.peek(name, holds)), 1)
+      })))
+
+  it("cause no second holder if all nodes start at once", () =>
+    Simulation.runUnsafe(optionsOf(1, [...blue, ...green]), (sim) =>
+      Effect.gen(function*() {
+        yield* sim.advance("8 seconds")
+        assert.lengthOf(yield* Effect.filter(sim.running(), (name) => sim.peek(name, isReady)), 3)
+      })))
+
+  it("cause no second holder in deploys with crashes and pauses [slow]", { timeout: 3_600_000 }, () => {
+    const deploys = [Operation.blueGreen(), Operation.rollingDeploy({ surge: 1 }), Operation.rollingDeploy()]
+    for (let seed = 0; seed < scaled(6, 300); seed++) {
+      const faults = blue.map((name, index) => {
+        const time = { at: 2000 + (seed * 7 + index * 11) % 23 * 250, for: 500 + seed % 7 * 500 }
+        return (seed + index) % 2 === 0 ? Fault.pause(name, time) : Fault.crash(name, time)
+      })
+      const deploy = { ...deploys[seed % deploys.length]!, at: 3000 }
+      Simulation.runUnsafe({ ...optionsOf(seed), faults: [...faults, deploy] }, (sim) => sim.advance("20 seconds"))
+    }
+  })
+})
