@@ -27,7 +27,7 @@ describe.each<[string, () => Leases, () => Leases]>([
   ["voters instead of a store", store, votersOf(green)],
   ["another store", store, otherStore]
 ])("new nodes with %s", (kind, makeOld, makeNew) => {
-  const optionsOf = (seed: number, nodes = blue): Simulation.Options<Lease.Lease, unknown> => {
+  const optionsOf = (seed: number, nodes = blue): Simulation.RunOptions<Lease.Lease, unknown> => {
     const [before, after] = [makeOld(), makeNew()]
     return {
       nodes,
