@@ -1,5 +1,5 @@
 /** Calls each entity five times per second, and records the answers. */
-import { Effect, Exit, Fiber, Schedule } from "effect"
+import { type Cause, Effect, Exit, Fiber, Schedule } from "effect"
 import { Account, type Answer } from "./setups.ts"
 
 const entities = 60
@@ -16,16 +16,16 @@ export const start = Effect.gen(function*() {
   /** When an entity last started, or ended a slow call. */
   let disturbedAt = 0
 
+  const countFailure = (cause: Cause.Cause<unknown>) =>
+    counts.failedCalls++ === 0 ? Effect.logError("a call has failed", cause) : Effect.void
+
   const call = Effect.fnUntraced(function*(index: number) {
     const sentAt = performance.now()
     const exit = yield* Effect.exit(account(`e${index}`).Read())
     const duration = performance.now() - sentAt
     counts.calls++
     counts.longestCall = Math.max(counts.longestCall, duration)
-    if (Exit.isFailure(exit)) {
-      if (counts.failedCalls++ === 0) yield* Effect.logError("a call has failed", exit.cause)
-      return
-    }
+    if (Exit.isFailure(exit)) return yield* countFailure(exit.cause)
     const hasRestarted = latest.get(index)?.instance !== exit.value.instance
     if (hasRestarted) counts.restarts++
     if (hasRestarted || duration > 1000) disturbedAt = performance.now()
@@ -57,13 +57,17 @@ export const start = Effect.gen(function*() {
     }),
     /** Sends persisted messages for one second. Returns an effect that counts those without an answer after 15 s. */
     sendPersisted: Effect.gen(function*() {
-      let unanswered = entities
+      const messages = { strandedMessages: entities, rejectedMessages: 0 }
       const send = (index: number) =>
-        account(`p${index}`).Pay().pipe(Effect.map(() => unanswered--), Effect.delay(index * 1000 / entities))
+        account(`p${index}`).Pay().pipe(
+          Effect.catchCause(() => Effect.sync(() => messages.rejectedMessages++)),
+          Effect.map(() => messages.strandedMessages--),
+          Effect.delay(index * 1000 / entities)
+        )
       const sending = yield* Effect.forkScoped(
         Effect.forEach(Array(entities).keys(), send, { concurrency: "unbounded" })
       )
-      return { stranded: Effect.map(Effect.timeoutOption(Fiber.await(sending), "15 seconds"), () => unanswered) }
+      return { outcome: Effect.map(Effect.timeoutOption(Fiber.await(sending), "15 seconds"), () => ({ ...messages })) }
     })
   }
 })

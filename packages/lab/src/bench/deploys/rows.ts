@@ -15,6 +15,8 @@ export interface Figures {
   readonly restarts?: number
   readonly abortedTransactions?: number
   readonly strandedMessages?: number
+  /** Persisted messages whose sender got an error. `PgClient` gives up a new connection after 5 s. */
+  readonly rejectedMessages?: number
   readonly strangersWithShards?: number
 }
 
@@ -82,7 +84,7 @@ export const rows = {
       yield* Effect.delay(postgres.stall("5 seconds"), "500 millis")
       const endedAt = performance.now()
       const recoverySeconds = seconds(Math.max(0, (yield* settle) - endedAt))
-      return { recoverySeconds, ...messages && { strandedMessages: yield* messages.stranded } }
+      return { recoverySeconds, ...messages && (yield* messages.outcome) }
     })
   },
   "wrong-key": {
