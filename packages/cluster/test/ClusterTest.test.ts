@@ -88,7 +88,7 @@ it("oneOwner finds two owners if each side of a partition has its own voters", (
     nodes: 3,
     protocol: ClusterTest.protocol,
     layer: ({ name }) => ClusterTest.layer(Counters, { voters: [name] }),
-    faults: [Fault.partition(["n2"], { at: "8 seconds", for: "8 seconds" })],
+    faults: [Fault.partition(["n2"], { for: "16 seconds" })],
     invariants: [ClusterTest.oneOwner]
   }, () => Effect.void)
   assert.match(String(exit), /host the shard/)

@@ -1,3 +1,4 @@
+import * as Operation from "@effect-gossip/testkit/Operation"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
 import { search } from "../lease/search.ts"
@@ -10,4 +11,21 @@ describe("a lease has one holder at a time, and each new holder gets a higher fe
     const found = Simulation.explore({ ...search(), seeds })
     assert(found._tag === "Held", Simulation.format(found))
   })
+
+  it(
+    `in ${seeds} runs with these faults during a rolling deploy, a scaling or a full restart`,
+    { timeout: 3_600_000 },
+    () => {
+      const at = "4 seconds"
+      const operations = [
+        Operation.rollingDeploy({ names: "same", at }),
+        Operation.scale(7, { at }),
+        Operation.fullRestart({ at })
+      ]
+      for (const operation of operations) {
+        const found = Simulation.explore({ ...search({}, [operation]), seeds: Math.ceil(seeds / operations.length) })
+        assert(found._tag === "Held", Simulation.format(found))
+      }
+    }
+  )
 })

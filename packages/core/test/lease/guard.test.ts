@@ -67,8 +67,15 @@ describe.each<[string, () => Leases, () => Leases]>([
         const time = { at: 2000 + (seed * 7 + index * 11) % 23 * 250, for: 500 + seed % 7 * 500 }
         return (seed + index) % 2 === 0 ? Fault.pause(name, time) : Fault.crash(name, time)
       })
-      const deploy = { ...deploys[seed % deploys.length]!, at: 3000 }
-      Simulation.runUnsafe({ ...optionsOf(seed), faults: [...faults, deploy] }, (sim) => sim.advance("20 seconds"))
+      // most of these deploys never finish, because the new nodes are not ready
+      Simulation.runUnsafe(
+        { ...optionsOf(seed), faults },
+        (sim) =>
+          sim.perform(deploys[seed % deploys.length]!).pipe(
+            Effect.delay("3 seconds"),
+            Effect.timeoutOption("20 seconds")
+          )
+      )
     }
   })
 })

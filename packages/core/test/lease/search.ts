@@ -42,11 +42,14 @@ const defaults: Fault.Bounds = {
 }
 
 /** Returns all options of a search except `seeds`. `bounds` overrides the default bounds of the faults. */
-export const search = (bounds?: Fault.Bounds): Simulation.ExploreOptions<Lease.Lease, unknown> => ({
+export const search = (
+  bounds?: Fault.Bounds,
+  operations: Fault.Schedule = []
+): Simulation.ExploreOptions<Lease.Lease, unknown> => ({
   nodes,
   faults: Arbitrary.map(
     Fault.arbitraryUnsafe(nodes, { ...defaults, ...bounds }),
-    (schedule): Fault.Schedule => [...drift, ...schedule.map(withoutCorruption)]
+    (schedule): Fault.Schedule => [...drift, ...operations, ...schedule.map(withoutCorruption)]
   ),
   layer: Layer.effectDiscard(Effect.forkScoped(jobs)).pipe(
     Layer.provideMerge(Lease.layer({ voters, duration: "1 second" }))

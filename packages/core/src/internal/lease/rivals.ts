@@ -58,7 +58,7 @@ export class Rivals {
       _tag === "Silent" && (this.known.includes(at) || mustAnswer(at))
     )
     if (silent === undefined || ++this.#silentChecks > maxSilentChecks) return undefined
-    return { state: "Waiting", reason: `the node at ${silent[0]} does not answer, and may grant leases` }
+    return { state: "Checking", reason: `the node at ${silent[0]} does not answer, and may grant leases` }
   }
 
   #rivalOf(at: Address, answer: Answer) {

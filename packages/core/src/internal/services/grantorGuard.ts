@@ -22,7 +22,7 @@ const maxInterval = 1000
 const maxAddresses = 256
 
 export interface Options {
-  /** Describes the grantor. Two nodes have the same grantor if their descriptions are equal. */
+  /** Describes the grantor. Nodes compare this text, so its wording is part of the protocol. */
   readonly source: Effect.Effect<string>
   readonly isVoter: boolean
   readonly duration: number
@@ -93,9 +93,14 @@ export const guard = Effect.fnUntraced(function*<G extends Grantor>(grantor: G, 
     const rivals = new Rivals({ id, address, source, isVoter })
     const publish = (state: GrantorClaim["state"]) => connections.grantor = { source, address, state }
     yield* condition.missing("this node still asks the others where their leases come from")
+    publish("Checking")
     for (let interval = minInterval;; interval = Math.min(maxInterval, 2 * interval)) {
-      publish("Checking")
       const obstacle = yield* findObstacle(rivals, isVoter)
+      if (obstacle === undefined && connections.grantor?.state === "Waiting") {
+        // rivals have ignored this node during that check, so it does not count
+        publish("Checking")
+        continue
+      }
       publish(obstacle?.state ?? "Active")
       if (obstacle === undefined) return yield* Effect.andThen(condition.met, passed.open)
       yield* condition.missing(obstacle.reason)
