@@ -36,8 +36,9 @@
  * A node sees its own writes immediately. Other nodes usually see them after a few round trips. During a partition, a
  * node does not see writes from the other part of the cluster, so the value of a counter can be too low.
  *
- * Nodes retire former writers, so the state does not grow with deploys. If a node is cut off for longer than the
- * `retention` of `Replication`, its writes can be lost with a warning. No write is ever counted twice.
+ * Nodes retire former writers, so the state does not fill up with deploys. If a node is cut off for longer than the
+ * `retention` of `Replication`, its writes to a counter or to a nearly full CRDT can be lost with a warning.
+ * No write is ever counted twice.
  *
  * @since 0.1.0
  */

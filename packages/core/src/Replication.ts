@@ -65,6 +65,12 @@ export const Options = Schema.Struct({
    */
   retention: duration(machineDefaults.retention, { minimum: "1 second", maximum: "365 days" }),
   /**
+   * Number of processes that a map with deletes or expiries remembers after the `retention`, 16 to 2,048. A longer
+   * partition loses no entries until more processes have written during it. Each one adds about 35 bytes to a join and to
+   * each commit of a store. Use the same value at all nodes. Default: 2,048.
+   */
+  formerWriters: integer(machineDefaults.formerWriters, { minimum: 16, maximum: 2048 }),
+  /**
    * Maximum time by which a write may be ahead of this node's clock, 1 ms to 1 h. A node refuses a write that is
    * further ahead, until its own clock has caught up or the writer has corrected the time. If a node's clock is off by
    * more than half of this limit, the node logs a warning and uses the other members' time instead. Default: 1 minute.

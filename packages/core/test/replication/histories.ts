@@ -108,7 +108,9 @@ export class History {
     const delta = mutate(node.state, node.replica, choice)
     const meant = mean(live(node.heard), node.replica, choice)
     const operations = new Set<Operation>(
-      meant === undefined ? [] : [{ ...meant, replica: node.replica, index: this.deltas.length }]
+      meant === undefined
+        ? []
+        : [{ ...meant, replica: node.replica, index: this.deltas.length }, ...meant.repeats ?? []]
     )
     this.deltas.push({ delta, operations })
     this.put(node, delta, operations)

@@ -20,6 +20,8 @@ export interface Operation {
   /** The new content. Undefined for a removal. */
   readonly content: unknown
   readonly cancels: ReadonlySet<Operation>
+  /** Earlier operations that the delta contains again. A counter repeats the first total of its replica. */
+  readonly repeats?: ReadonlyArray<Operation>
 }
 
 /** An operation without its replica and index. */
@@ -89,6 +91,11 @@ const sum = (numbers: ReadonlyArray<number>) => numbers.reduce((a, b) => a + b, 
 
 const grown = (live: ReadonlyArray<Operation>) => sum(lastTotals(live))
 
+const replacing = (own: ReadonlyArray<Operation>) => {
+  const sorted = [...own].sort((a, b) => a.index - b.index)
+  return { repeats: sorted.slice(0, 1), cancels: new Set(sorted.slice(1)) }
+}
+
 const increment = (
   live: ReadonlyArray<Operation>,
   replica: Crdt.Replica,
@@ -97,7 +104,7 @@ const increment = (
 ) => {
   const own = at(live, place).filter((operation) => isSame(operation.replica, replica))
   if (by === 0) return undefined
-  return { place, content: (lastTotals(own)[0] ?? 0) + by, cancels: new Set(own) }
+  return { place, content: (lastTotals(own)[0] ?? 0) + by, ...replacing(own) }
 }
 
 const gCounter: Kind = {
@@ -125,7 +132,7 @@ const pnCounter: Kind = {
     return {
       place: "",
       content: choice.what < 4 ? [before[0] + by, before[1]] : [before[0], before[1] + by],
-      cancels: new Set(own)
+      ...replacing(own)
     }
   },
   read: (live) => sum(lastTotals(live).map(([up, down]) => up - down))

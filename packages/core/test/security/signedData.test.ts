@@ -270,3 +270,29 @@ describe("forged presence", () => {
       }))
   }
 })
+
+describe("signed acknowledgements", () => {
+  for (const mode of ["new keys", "certificates"] as const) {
+    it(`reach a writer through the only relay, with ${mode}`, () =>
+      run({ mode }, function*(sim, { set }) {
+        yield* sim.stop("n3")
+        yield* sim.inject(Fault.missingLink("n0", "n2"))
+        const version = yield* set("n0", "a")
+        yield* sim.on("n0", Flags.use((flags) => flags.awaitStable(version, { timeout: "5 seconds" })))
+      }))
+  }
+
+  it("do not count if the relay has signed them", () =>
+    run({ mode: "new keys" }, function*(sim, { proofs, set }) {
+      yield* sim.stop("n3")
+      yield* sim.inject(Fault.missingLink("n0", "n2"))
+      const { signer } = proofs("n2", "n2")!
+      const sign = signer.sign.bind(signer)
+      vi.spyOn(signer, "sign").mockImplementation((purpose, content) =>
+        purpose === "acknowledgement" ? proofs("n1", "n1")!.signer.sign(purpose, content) : sign(purpose, content)
+      )
+      const version = yield* set("n0", "a")
+      const stable = Flags.use((flags) => flags.awaitStable(version, { timeout: "5 seconds" }))
+      assert.strictEqual((yield* sim.on("n0", Effect.flip(stable))).reason._tag, "NotStable")
+    }))
+})

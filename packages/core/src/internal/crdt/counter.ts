@@ -72,7 +72,11 @@ export const make = <P>(totals: Totals<P>): Counter<P> => {
       return isTooLarge(total) ? entries : [{ dot, payload: total }]
     }
   })
-  const store = { ...dots, countOverflows: (store: DotFun<P>) => isTooLarge(sum(last(store))) ? 1 : 0 }
+  const store = {
+    ...dots,
+    hasCounters: true,
+    countOverflows: (store: DotFun<P>) => isTooLarge(sum(last(store))) ? 1 : 0
+  }
   return {
     store,
     total: (store) => sum(last(store)),

@@ -11,7 +11,15 @@
  * context contains every dot in the store.
  */
 import { Malformed } from "../base/bytes.ts"
-import { compareDots, contains, type Context, type Dot, empty as noDots, type Replica } from "./causalContext.ts"
+import {
+  compareDots,
+  contains,
+  type Context,
+  type Dot,
+  empty as noDots,
+  isSameReplica,
+  type Replica
+} from "./causalContext.ts"
 import { type StateReader, type StateWriter, Unreadable } from "./codec.ts"
 
 /**
@@ -50,6 +58,10 @@ export interface DotStore<S> {
    * CRDT supports that.
    */
   readonly fold: (store: S, incarnation: number) => S
+  /** Whether the store consists of counters. */
+  readonly hasCounters: boolean
+  /** Returns only the data of one replica, as if it had written them with another incarnation. */
+  readonly reassign: (store: S, replica: Replica, incarnation: number) => S
   readonly write: (writer: StateWriter, store: S, table: Table) => void
   readonly read: (reader: StateReader, dots: Dots) => S
 }
@@ -131,6 +143,10 @@ export const dotFun = <P>(payload: Payload<P>): DotStore<DotFun<P>> => {
       }
     },
     countOverflows: () => 0,
+    hasCounters: false,
+    reassign: (store, replica, incarnation) =>
+      store.filter(({ dot }) => isSameReplica(dot, replica))
+        .map(({ dot, payload }) => ({ dot: { ...dot, incarnation }, payload })),
     fold: (store, incarnation) => {
       const entries = store.filter(({ dot }) => dot.incarnation < incarnation)
       return entries.length > 1 ? payload.fold?.(entries) ?? entries : entries
@@ -220,6 +236,15 @@ export const dotMap = <K, S>(keys: Keys<K>, child: DotStore<S>): DotStore<DotMap
     return joined ?? a
   }
 
+  const mapChildren = (store: Store, change: (held: S) => S): Store => {
+    const changed = new Map<string, Child<K, S>>()
+    for (const [text, { key, store: held }] of store) {
+      const part = change(held)
+      if (!child.isBottom(part)) changed.set(text, { key, store: part })
+    }
+    return changed
+  }
+
   const bottom: Store = new Map()
 
   return {
@@ -250,14 +275,9 @@ export const dotMap = <K, S>(keys: Keys<K>, child: DotStore<S>): DotStore<DotMap
       for (const { store: held } of store.values()) count += child.countOverflows(held)
       return count
     },
-    fold: (store, incarnation) => {
-      const folded = new Map<string, Child<K, S>>()
-      for (const [text, { key, store: held }] of store) {
-        const part = child.fold(held, incarnation)
-        if (!child.isBottom(part)) folded.set(text, { key, store: part })
-      }
-      return folded
-    },
+    hasCounters: child.hasCounters,
+    fold: (store, incarnation) => mapChildren(store, (held) => child.fold(held, incarnation)),
+    reassign: (store, replica, incarnation) => mapChildren(store, (held) => child.reassign(held, replica, incarnation)),
     write: (writer, store, table) => {
       writer.number(store.size)
       for (const text of sortedKeys(store)) {

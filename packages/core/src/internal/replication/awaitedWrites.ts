@@ -33,18 +33,12 @@ export interface Acknowledgement {
   readonly lag: Lag
 }
 
-interface Relayed extends Acknowledgement {
-  readonly relay: string
-}
-
 export class AwaitedWrites {
   /** The oldest write comes first. */
   readonly watches: Array<Watch> = []
   readonly #context: ReplicaContext
   readonly #collection: ReplicatedCollection
   readonly #acknowledgements = new Map<string, Acknowledgement>()
-  /** The last acknowledgement of each member that another member has relayed. */
-  readonly #relayed = new Map<string, Relayed>()
   /** The write that the node has asked for. `#lacking` holds the live members that have not acknowledged it. */
   #asked: Dot | undefined
   readonly #lacking = new Set<string>()
@@ -71,17 +65,11 @@ export class AwaitedWrites {
     if (this.#lacking.size === 1 && this.watches.length > 0) this.#report(this.watches[0]!)
   }
 
-  /** Accepts as much of an acknowledgement as two relays agree on. */
-  receiveRelayed(id: string, second: Relayed): void {
-    const { members } = this.#context
-    const member = members.live.get(id)
-    if (member === undefined || !this.isCurrent(second, member)) return
-    const first = this.#relayed.get(id)
-    this.#relayed.set(id, second)
-    if (first === undefined || !members.areIndependent(first.relay, second.relay)) return
-    const until = earlier(first.until, second.until)
-    if (isAfter(this.acknowledgedUntil(member), until)) return
-    this.receive(member, { until, incarnation: Math.min(first.incarnation, second.incarnation), lag: second.lag })
+  /** Accepts an acknowledgement from a relay, unless it is outdated. */
+  receiveRelayed(id: string, acknowledgement: Acknowledgement): void {
+    const member = this.#context.members.live.get(id)
+    if (member === undefined || !this.isCurrent(acknowledgement, member)) return
+    if (!isAfter(this.acknowledgedUntil(member), acknowledgement.until)) this.receive(member, acknowledgement)
   }
 
   onMember(id: string): void {
@@ -89,7 +77,6 @@ export class AwaitedWrites {
     if (member !== undefined) return this.#update(member)
     this.#lacking.delete(id)
     this.#acknowledgements.delete(id)
-    this.#relayed.delete(id)
   }
 
   /** Ends the watches of stable writes, and asks for the oldest remaining write. */

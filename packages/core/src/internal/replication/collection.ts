@@ -7,6 +7,8 @@
 import { toUtf8 } from "../base/bytes.ts"
 import { fnv1a } from "../base/hash.ts"
 import { RecentMap } from "../base/recentMap.ts"
+import type { State } from "../crdt/state.ts"
+import type { States } from "../crdt/states.ts"
 import { maxProofSize } from "../security/proofs.ts"
 import type { ReplicaContext } from "./context.ts"
 import {
@@ -25,7 +27,7 @@ import { ObservedWrites } from "./observedWrites.ts"
 import { Persistence } from "./persistence.ts"
 import { Retirement } from "./retirement.ts"
 import { signBatch, signEntries, type VerifiedBatch, WriteVerifier } from "./signedWrites.ts"
-import { atMillis, earlier, isAfter, later, type Time, timeOf, zero } from "./timestamp.ts"
+import { atMillis, earlier, isAfter, isZero, later, type Time, timeOf, zero } from "./timestamp.ts"
 import { TombstoneCollector } from "./tombstoneCollector.ts"
 import { VectorFolding } from "./vectorFolding.ts"
 import { type Dot, type ReplicaId, replicaId, replicaKey, VersionVector } from "./versionVector.ts"
@@ -84,6 +86,7 @@ export class ReplicatedCollection {
   lastChanged: StoredEntry | undefined
   readonly #context: ReplicaContext
   readonly #maxMergedSize: number
+  readonly #firstReplica: ReplicaId
   /** Only with identities. */
   readonly #verifier: WriteVerifier | undefined
   readonly #publish: (batch: Uint8Array) => void
@@ -109,7 +112,7 @@ export class ReplicatedCollection {
     const signer = proofs && { node, sign: (entries: ReadonlyArray<StoredEntry>) => signEntries(proofs, name, entries) }
     this.entries = new Entries(name, kind, limits, context.random, context.clock, signer)
     this.writes = new ObservedWrites(isDurable)
-    this.folding = new VectorFolding(context, this.writes)
+    this.folding = new VectorFolding(context, this.writes, () => !isZero(this.tombstones.watermark))
     this.persistence = isDurable ? new Persistence((versions) => (this.writes.committed = versions)) : undefined
     this.tombstones = new TombstoneCollector(context, {
       name,
@@ -126,8 +129,8 @@ export class ReplicatedCollection {
       onDropped: (key) =>
         this.#changes.push({ key, value: undefined, state: undefined, version: undefined, isLocal: false })
     })
-    this.retirement = kind._tag === "crdt" ? new Retirement(context) : undefined
-    this.replica = replicaId(node, incarnation)
+    this.retirement = kind._tag === "crdt" ? new Retirement(context, kind.states.hasCounters) : undefined
+    this.replica = this.#firstReplica = replicaId(node, incarnation)
     const overhead = rumorOverhead + (proofs === undefined ? 0 : maxProofSize(1))
     this.batch = new WriteBatch(
       context.node.maxDatagramSize - overhead - toUtf8(name).length - this.replica.bytes.length
@@ -344,7 +347,7 @@ export class ReplicatedCollection {
     if (state === undefined) return this.refuseMalformed(from)
     const id = idOf(key)
     const held = this.entries.get(id)
-    const merged = held === undefined ? state : states.merge(held.state, state)
+    const merged = held === undefined ? state : this.#mergeStates(states, held.state, state)
     if (held !== undefined && states.mayLoseWrites(held.state, state)) {
       this.#context.emit({ _tag: "LateWrites", collection: this.name, peer: from })
     }
@@ -356,6 +359,17 @@ export class ReplicatedCollection {
     if (isNearLimit) this.entries.encode(put)
     this.#changed(put, false)
     return "New"
+  }
+
+  /** Merges the state of a peer. Repeats the writes that this node has made alone with a retired incarnation. */
+  #mergeStates(states: States<unknown>, own: unknown, theirs: unknown): unknown {
+    const merged = states.merge(own, theirs) as State<unknown>
+    const retirement = this.retirement!
+    if (this.folding.hasCompared || !retirement.wasBornRetired(this.#firstReplica, own as State<unknown>, merged)) {
+      return merged
+    }
+    this.#renew(retirement.incarnationFor(merged, this.replica.incarnation))
+    return states.merge(merged, states.reassign(own, this.#firstReplica, this.replica.incarnation))
   }
 
   #hasRoom(held: StoredEntry | undefined, key: Uint8Array, size = Infinity): boolean {

@@ -107,7 +107,7 @@ export class MemberClocks {
       this.earliest = own
     } else if (change < -this.tolerance) {
       this.setBack = -change
-      if (this.isKnown && !this.#agree(clocks, own) && this.#agree(clocks, this.latest)) this.isTentative = true
+      if (!this.#agree(clocks, own) && this.#agree(clocks, this.latest)) this.isTentative = true
     }
   }
 

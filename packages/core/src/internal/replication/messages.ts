@@ -160,6 +160,10 @@ const ReplicaId = Schema.Uint8Array.check(
   Schema.makeFilter((bytes: Uint8Array) => bytes.length <= maxNodeIdSize + 16 || "the id of a replica")
 )
 
+const AnswerProof = Schema.Uint8Array.check(
+  Schema.makeFilter((bytes: Uint8Array) => bytes.length <= 64 || "a hash or a signature")
+)
+
 const stabilityFields = {
   collection: CollectionName.pipe(fieldId(1)),
   replica: ReplicaId.pipe(fieldId(2)),
@@ -179,7 +183,9 @@ export const StabilityAnswer = Schema.TaggedStruct("StabilityAnswer", {
   /** The member's incarnation in the membership protocol. */
   incarnation: Incarnation.pipe(fieldId(4)),
   /** The reason why later writes may not arrive. */
-  lag: Schema.optionalKey(Schema.Literals(["NotHeld", "Refusing"])).pipe(fieldId(5))
+  lag: Schema.optionalKey(Schema.Literals(["NotHeld", "Refusing"])).pipe(fieldId(5)),
+  /** Only in an answer that goes through a relay: see `answerProof.ts`. */
+  proof: Schema.optionalKey(AnswerProof).pipe(fieldId(8))
 })
 
 /** The union of all messages in this module. */

@@ -272,6 +272,7 @@ export interface Settings {
   readonly strategy: Strategy
   readonly maxClockSkew: number
   readonly retention: number
+  readonly formerWriters: number
   readonly stabilityInterval: number
   readonly batchInterval: number
   readonly maxChunk: number
@@ -283,6 +284,7 @@ export const defaults: Settings = {
   strategy: "rateless",
   maxClockSkew: defaultMaxClockSkew,
   retention: 24 * 3600 * 1000,
+  formerWriters: 2048,
   stabilityInterval: 250,
   batchInterval: 20,
   maxChunk: 512 * kibibyte

@@ -121,8 +121,8 @@ export class ObservedWrites {
   }
 
   /** Forgets replicas that have not written after a time: see `VersionVector.fold`. */
-  fold(since: Time): void {
-    this.observed.fold(since)
+  fold(since: Time, keptRows: number): void {
+    this.observed.fold(since, keptRows)
     for (const [key, ranges] of this.#waiting) {
       if (ranges.some(({ to }) => isAfter(to, since))) continue
       this.#waiting.delete(key)

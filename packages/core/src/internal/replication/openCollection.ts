@@ -303,11 +303,12 @@ export class OpenCollection {
 
   /** Frees the space of former writers. Ignores the size limit, because a full CRDT must be able to shrink. */
   retire(): void {
-    const { canWrite, entries, folding, kind, retirement } = this.collection
+    const { canWrite, entries, folding, kind, limits, retirement } = this.collection
     folding.fold()
     if (kind._tag === "lww" || !canWrite) return
-    for (const { id, key, state } of entries.all()) {
-      const step = retirement!.next(state as State<unknown>)
+    entries.refresh()
+    for (const { id, key, size, state } of entries.all()) {
+      const step = retirement!.next(state as State<unknown>, limits.maxValueSize - size)
       if (step?._tag === "Seal") {
         const delta = kind.states.seal(step.seal)
         this.#writeDelta(key, delta, kind.states.encode(delta)!)

@@ -23,10 +23,12 @@ export interface PackedVersions {
 
 /** @param theirs the vector of the receiver. If it is unknown, this function assumes that it equals `own` */
 export const packVersions = (own: VersionVector, clock: ReplicaClock, theirs = own): PackedVersions => {
+  if (theirs.size < minOmitted) return { versions: own.pack() }
   const activeSince = clock.ago(activeTime)
   const mayDiffer = (row: Dot) => {
+    if (isAfter(row, activeSince)) return true
     const other = theirs.get(row.replica.key)
-    return isAfter(row, activeSince) || isAfter(row, other) || isAfter(other, row)
+    return isAfter(row, other) || isAfter(other, row)
   }
   const rows = [...own.rows()].filter(mayDiffer)
   return own.size - rows.length >= minOmitted && (theirs === own || combine(own.floor, rows, theirs).hash === own.hash)

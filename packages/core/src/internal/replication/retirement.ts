@@ -11,14 +11,27 @@
  *    each process. It comes from monotonic clocks, so neither a wrong clock nor a stopped cluster shortens the wait.
  * 3. **Retire.** The wait lasts for more than two retention periods. In the first, the seal reaches each writer. In the
  *    second, the last sealed write reaches each node. All nodes then calculate the same retirement.
+ *
+ * A node that is cut off for the whole wait loses its unshared writes. Only counters take this risk to stay small. Other
+ * CRDTs keep their former writers until they run out of space.
  */
-import { digestBelow, maxIncarnation, retiredBelow } from "../crdt/causalContext.ts"
+import {
+  digestBelow,
+  isRetired,
+  lastCounter,
+  maxIncarnation,
+  type Replica,
+  retiredBelow
+} from "../crdt/causalContext.ts"
 import { compareSeals, type Seal } from "../crdt/seal.ts"
 import type { State } from "../crdt/state.ts"
 import type { ReplicaContext } from "./context.ts"
 
 /** Number of former writers at which a node seals them. */
 const sealThreshold = 16
+
+/** A CRDT without counters is short of space if it has fewer free bytes than this for each former writer. */
+const reservePerWriter = 32
 
 /** Number of anti-entropy intervals that nodes get to exchange their writes after a partition. */
 const repairIntervals = 30
@@ -53,9 +66,11 @@ interface Watched {
 export class Retirement {
   readonly #context: ReplicaContext
   readonly #openedAt: number
+  readonly #hasCounters: boolean
   #watched: Watched | undefined
 
-  constructor(context: ReplicaContext) {
+  constructor(context: ReplicaContext, hasCounters: boolean) {
+    this.#hasCounters = hasCounters
     this.#context = context
     this.#openedAt = context.now
   }
@@ -70,18 +85,33 @@ export class Retirement {
     return Math.min(maxIncarnation, lowest + Math.floor(random.nextDoubleUnsafe() * incarnationSpread))
   }
 
-  /** Returns the step that is due, if any. Call it once per anti-entropy interval. */
-  next(state: State<unknown>): RetirementStep | undefined {
+  /**
+   * Returns whether `theirs` had retired the incarnation of this process before it started, because its clock is behind.
+   * A retirement takes longer than the retention, so it cannot contain the writes of a younger process.
+   */
+  wasBornRetired(replica: Replica, own: State<unknown>, theirs: State<unknown>): boolean {
+    const { now, settings: { retention } } = this.#context
+    const hasWritten = (lastCounter(own.context, replica) ?? 0) > 0
+    return hasWritten && isRetired(theirs.context, replica.incarnation) && now - this.#openedAt < retention
+  }
+
+  /**
+   * Returns the step that is due, if any. Call it once per anti-entropy interval.
+   *
+   * @param room number of bytes by which the state can still grow
+   */
+  next(state: State<unknown>, room: number): RetirementStep | undefined {
     if (this.#isCutOff) return this.#watched = undefined
     if (state.seal !== undefined && state.seal.below > retiredBelow(state.context)) return this.#wait(state, state.seal)
     const former = this.#formerWriters(state)
-    return former.length < sealThreshold ? undefined : newSeal(state, former.reduce((a, b) => Math.max(a, b)) + 1)
+    const isDue = former.length >= sealThreshold && (this.#hasCounters || room < former.length * reservePerWriter)
+    return isDue ? newSeal(state, former.reduce((a, b) => Math.max(a, b)) + 1) : undefined
   }
 
   /** Whether all other members are dead. They are probably still writing, so this node must not retire them. */
   get #isCutOff(): boolean {
     const { members, node } = this.#context
-    return node.members.size === 0 && [...members.all].length > 0
+    return node.members.size === 0 && members.size > 0
   }
 
   /** Returns the incarnations of the writers that have probably ended. A mistake costs only a new replica. */

@@ -2,11 +2,12 @@
  * Finds out when a write is stable, which means that all live members have it.
  *
  * The node that waits asks each member directly. A member answers as soon as it has stored the write. The link to a
- * live member can be missing, so the node repeats its request through two other members. Both must relay the answer,
- * because one can be faulty. The protocol is silent while no node waits.
+ * live member can be missing, so the node repeats its request through two other members. A relayed answer needs a
+ * proof (`answerProof.ts`). The protocol is silent while no node waits.
  */
 import { attempt } from "../base/bytes.ts"
 import { RecentMap } from "../base/recentMap.ts"
+import { isProven, proveAnswer } from "./answerProof.ts"
 import { AwaitedWrites, type OnProgress } from "./awaitedWrites.ts"
 import type { ReplicatedCollection } from "./collection.ts"
 import type { ReplicaContext } from "./context.ts"
@@ -111,8 +112,10 @@ export class Stability {
     if (until === undefined) return
     const { from, incarnation, lag = "Behind" } = answer
     const awaited = this.#awaited.get(until.replica.key)
-    if (from === undefined) awaited?.receive(member, { until, incarnation, lag })
-    else awaited?.receiveRelayed(from, { until, incarnation, lag, relay: member.id })
+    if (awaited === undefined) return
+    if (from === undefined) awaited.receive(member, { until, incarnation, lag })
+    else if (isProven(this.#context, from, answer)) awaited.receiveRelayed(from, { until, incarnation, lag })
+    else this.#context.drop("ReplicaForged")
   }
 
   // ---------------------------------------------------------------------------
@@ -148,15 +151,17 @@ export class Stability {
   }
 }
 
-const answerOf = ({ members }: ReplicaContext, request: Request, until: Time, lag: Answer["lag"]): Answer => ({
-  _tag: "StabilityAnswer",
-  collection: request.collection,
-  replica: request.replica,
-  time: packTime(until),
-  incarnation: members.incarnation,
-  ...(lag && { lag }),
-  ...(request.from === undefined ? undefined : { to: request.from })
-})
+const answerOf = (context: ReplicaContext, request: Request, until: Time, lag: Answer["lag"]): Answer => {
+  const answer: Answer = {
+    _tag: "StabilityAnswer",
+    collection: request.collection,
+    replica: request.replica,
+    time: packTime(until),
+    incarnation: context.members.incarnation,
+    ...(lag && { lag })
+  }
+  return request.from === undefined ? answer : { ...answer, to: request.from, proof: proveAnswer(context, answer) }
+}
 
 /** Handles or relays a message. `stability` is undefined if this node has not opened the collection. */
 export const receiveStability = (

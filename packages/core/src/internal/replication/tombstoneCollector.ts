@@ -59,6 +59,9 @@ const maxDisagreeing = 1024
 /** Maximum number of removed tombstones whose times are kept. */
 const maxCollected = 65_536
 
+/** Maximum number of tombstones that a sweep removes in one step, which takes a few milliseconds. */
+const maxSwept = 2048
+
 /** The fraction of tombstones that a full map removes at a time. */
 const earlyShare = 1 / 4
 
@@ -366,7 +369,11 @@ export class TombstoneCollector {
     // the second condition selects the same expired entries at all nodes, whenever they sweep
     const isOld = ({ lifetime, millis }: StoredEntry) =>
       millis < cutoff && millis + (lifetime?.timeToLive ?? 0) < cutoff + maxTombstoneAge
-    this.collect((tombstone) => isOld(tombstone) && (isAfter(oldest, tombstone) || this.isSettled(tombstone)))
+    this.#collectInSteps((tombstone) => isOld(tombstone) && (isAfter(oldest, tombstone) || this.isSettled(tombstone)))
+  }
+
+  #collectInSteps(canGo: (tombstone: StoredEntry) => boolean): void {
+    if (this.collect(canGo, maxSwept) === maxSwept) this.#context.node.setTimer(1, () => this.#collectInSteps(canGo))
   }
 
   /**

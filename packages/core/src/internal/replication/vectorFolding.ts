@@ -5,19 +5,25 @@
  * the period began (`VersionVector.fold`). Nodes with equal vectors get equal results, so they need no messages.
  *
  * The floor of a folded vector also covers old writes that the node has never received. If such a write arrives after
- * all, the node can mistake it for a deleted one. {@link VectorFolding.isUnshared} lets its writer correct this.
+ * all, the node can mistake it for a deleted one. So a map that has had deletes keeps the rows of the last
+ * `formerWriters`. Beyond those, {@link VectorFolding.isUnshared} lets the writer correct the mistake.
  */
 import type { ReplicaContext } from "./context.ts"
 import type { ObservedWrites } from "./observedWrites.ts"
 import { atMillis, isAfter, later, type Time, zero } from "./timestamp.ts"
-import { keptRows } from "./versionVector.ts"
 
 const periodsPerRetention = 24
+
+/** Number of old rows that a collection without deletes keeps. */
+export const minKeptRows = 16
 
 /** How long a node waits for the data of other nodes before its first fold, in milliseconds. */
 const maxStartDelay = 60_000
 
 export class VectorFolding {
+  /** Whether this node has ever compared its entries with a peer. */
+  hasCompared = false
+  readonly #hasDeletes: () => boolean
   readonly #context: ReplicaContext
   readonly #writes: ObservedWrites
   readonly #startsAt: number
@@ -29,7 +35,8 @@ export class VectorFolding {
   /** The highest floor that a peer has reported since then. */
   #peerFloor: Time = zero
 
-  constructor(context: ReplicaContext, writes: ObservedWrites) {
+  constructor(context: ReplicaContext, writes: ObservedWrites, hasDeletes: () => boolean) {
+    this.#hasDeletes = hasDeletes
     this.#context = context
     this.#writes = writes
     this.#startsAt = context.now + Math.min(maxStartDelay, context.settings.retention)
@@ -42,11 +49,15 @@ export class VectorFolding {
     const period = this.#periodOf(clock.ago(0).millis)
     if (period === this.#period || now < this.#startsAt) return
     // a node that has members needs their clocks to check its own
-    if (!clock.members.isKnown && [...members.all].length > 0) return
+    if (!clock.members.isKnown && members.size > 0) return
     this.#period = period
     const { hash } = this.#writes.observed
-    this.#writes.fold(atMillis(period * retention / periodsPerRetention - retention))
+    this.#writes.fold(atMillis(period * retention / periodsPerRetention - retention), this.#keptRows)
     this.#hashBeforeFold = this.#writes.observed.hash === hash ? undefined : hash
+  }
+
+  get #keptRows(): number {
+    return this.#hasDeletes() ? this.#context.settings.formerWriters : minKeptRows
   }
 
   #periodOf(millis: number): number {
@@ -61,7 +72,7 @@ export class VectorFolding {
    * @param clock the time by the peer's wall clock
    */
   explainsDifference(hash: number, clock: number): boolean {
-    const isPeerAhead = this.#periodOf(clock) - 1 === this.#period && this.#writes.observed.size > keptRows
+    const isPeerAhead = this.#periodOf(clock) - 1 === this.#period && this.#writes.observed.size > this.#keptRows
     return isPeerAhead || hash === this.#hashBeforeFold || hash === this.#writes.observed.hash
   }
 
@@ -70,6 +81,7 @@ export class VectorFolding {
     const { clock } = this.#context
     this.#comparedAt = later(clock.last, atMillis(clock.now - 1))
     this.#peerFloor = zero
+    this.hasCompared = true
   }
 
   /** Records the floor of a peer's vector. */

@@ -18,9 +18,6 @@ import { earlier, isAfter, isZero, later, never, type Time, timeOf, zero } from 
 /** Maximum number of replicas in a vector. */
 export const maxReplicas = 4096
 
-/** Number of old replicas that a fold keeps. So a cluster with few writers never needs a floor. */
-export const keptRows = 16
-
 const maxIncarnation = 0xffff_ffff_ffff
 const printable = /^[^\s\p{C}]+$/u
 
@@ -42,17 +39,31 @@ export interface Dot extends Time {
 
 export const replicaKey = (node: string, incarnation: number): string => `${incarnation} ${node}`
 
-export const replicaId = (node: string, incarnation: number): ReplicaId => {
-  const name = toUtf8(node)
-  const key = replicaKey(node, incarnation)
-  return {
-    key,
-    node,
-    incarnation,
-    hash: fnv1a(key),
-    bytes: new Writer(sizeOf(name) + numberSize(incarnation)).bytes(name).number(incarnation).done()
+/** Encodes the id on first use, because a joining node reads thousands of ids that it may never send. */
+class LazyReplicaId implements ReplicaId {
+  readonly key: string
+  readonly node: string
+  readonly incarnation: number
+  readonly hash: number
+  #bytes: Uint8Array | undefined
+
+  constructor(node: string, incarnation: number, key: string) {
+    this.key = key
+    this.node = node
+    this.incarnation = incarnation
+    this.hash = fnv1a(key)
+  }
+
+  get bytes(): Uint8Array {
+    if (this.#bytes !== undefined) return this.#bytes
+    const name = toUtf8(this.node)
+    const writer = new Writer(sizeOf(name) + numberSize(this.incarnation))
+    return this.#bytes = writer.bytes(name).number(this.incarnation).done()
   }
 }
+
+export const replicaId = (node: string, incarnation: number): ReplicaId =>
+  new LazyReplicaId(node, incarnation, replicaKey(node, incarnation))
 
 /** Reads an encoded id. If the vector `known` contains this replica, returns the existing object, to save memory. */
 export const readReplicaId = (reader: Reader, known?: VersionVector): ReplicaId => {
@@ -60,10 +71,11 @@ export const readReplicaId = (reader: Reader, known?: VersionVector): ReplicaId 
   const node = name.length <= maxNodeIdSize ? fromUtf8(name) : undefined
   const incarnation = reader.number()
   if (node === undefined || incarnation > maxIncarnation) throw new Malformed("the id of a replica")
-  const replica = known?.replica(replicaKey(node, incarnation))
+  const key = replicaKey(node, incarnation)
+  const replica = known?.replica(key)
   if (replica !== undefined) return replica
   if (!printable.test(node)) throw new Malformed("the name of a node")
-  return replicaId(node, incarnation)
+  return new LazyReplicaId(node, incarnation, key)
 }
 
 interface Row extends Dot {
@@ -126,8 +138,8 @@ export class VersionVector {
   }
 
   #raise(replica: ReplicaId, time: Time): boolean {
-    if (!isAfter(time, this.get(replica.key))) return false
     const row = this.#rows.get(replica.key)
+    if (!isAfter(time, row ?? this.#floor)) return false
     if (row === undefined) {
       const added = { replica, millis: time.millis, counter: time.counter }
       this.#rows.set(replica.key, added)
@@ -177,8 +189,8 @@ export class VersionVector {
     for (const row of this.#rows.values()) if (isAfter(row, limit)) this.#set(row, to)
   }
 
-  /** Replaces the replicas that have not written after `since` with a floor, except the last {@link keptRows}. */
-  fold(since: Time): void {
+  /** Replaces the replicas that have not written after `since` with a floor, except the last `keptRows`. */
+  fold(since: Time, keptRows: number): void {
     const last = this.#byTime().filter((row) => !isAfter(row, since)).at(-keptRows - 1)
     if (last !== undefined) this.raiseFloor(last)
   }

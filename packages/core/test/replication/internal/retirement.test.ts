@@ -2,7 +2,7 @@ import { assert, describe, it } from "@effect/vitest"
 import * as Schema from "effect/Schema"
 import { retiredBelow } from "../../../src/internal/crdt/causalContext.ts"
 import { statesOf } from "../../../src/internal/crdt/states.ts"
-import { GCounter, ORMap } from "../throwing.ts"
+import { GCounter, ORMap, ORSet } from "../throwing.ts"
 import { Cluster, type ClusterOptions, type Node } from "./cluster.ts"
 import { crash, replace, type Replacement, separate } from "./deploys.ts"
 
@@ -133,6 +133,22 @@ describe("a counter with former writers", () => {
     })
   }
 
+  it("counts the first increments of a new node whose clock shows a retired time", () => {
+    const cluster = open(3)
+    seal(cluster)
+    cluster.advance(2 * wait)
+    separate(cluster, [2])
+    cluster.skews = [0, 0, -2 * wait - 5000]
+    add(replace(cluster, 2), 100)
+    add(cluster.nodes[2]!, 100)
+    cluster.advance(1000)
+    separate(cluster, [])
+    cluster.advance(5000)
+    add(cluster.nodes[2]!)
+    cluster.advance(5000)
+    assert.deepStrictEqual(values(cluster), [218, 218, 218])
+  })
+
   it("is not retired by a node that has the seal but lacks sealed writes", () => {
     const cluster = open(2)
     seal(cluster)
@@ -161,5 +177,38 @@ describe("a counter with former writers", () => {
     }
     cluster.advance(2 * wait)
     assert.strictEqual(add(cluster.nodes[0]!)?._tag, "Written")
+  })
+})
+
+describe("a set with former writers", () => {
+  const Tags = ORSet(Schema.String)
+  const kind = { _tag: "crdt", states: statesOf(Tags.kind) } as const
+  const tagsOf = (node: Node) => (node.handle.read(key)?.state ?? Tags.empty) as typeof Tags.empty
+  const tag = (node: Node, name: string) => node.update(key, (_, writer) => Tags.add(tagsOf(node), writer, name))
+
+  it("keeps the writes of a node that was cut off for much longer than the retention", () => {
+    const cluster = open(3, { kind })
+    tag(cluster.nodes[2]!, "shared")
+    cluster.advance(1000)
+    separate(cluster, [2])
+    tag(cluster.nodes[2]!, "unshared")
+    for (let i = 0; i < 40; i++) {
+      tag(replace(cluster, 0), "shared")
+      cluster.advance(10_000)
+    }
+    separate(cluster, [])
+    cluster.advance(5000)
+    for (const node of cluster.nodes) assert.deepStrictEqual(Tags.value(tagsOf(node)), ["shared", "unshared"])
+  })
+
+  it("retires them before it is full", () => {
+    const cluster = open(2, { kind, limits: { maxValueSize: 1024 } })
+    for (let i = 0; i < 100; i++) {
+      const node = replace(cluster, 0)
+      cluster.advance(5000)
+      assert.strictEqual(tag(node, "a")?._tag, "Written")
+      cluster.advance(5000)
+    }
+    assert.isTrue(hasRetired(cluster.nodes[1]!))
   })
 })

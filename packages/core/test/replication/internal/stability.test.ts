@@ -107,7 +107,7 @@ describe("stability", () => {
     }
   })
 
-  for (const count of [4, 9]) {
+  for (const count of [3, 4, 9]) {
     it(`a write becomes stable although the link to one of ${count} nodes is missing`, () => {
       const cluster = new Cluster(count, { isEncoded: true }).open()
       cluster.loses = (from, to, message) => from + to === 1 && message !== undefined

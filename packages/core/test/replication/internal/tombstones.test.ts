@@ -238,3 +238,11 @@ describe("entries that others report as deleted", () => {
     assert.deepStrictEqual(dropped(dead), [])
   })
 })
+
+it("a node removes many old tombstones in several steps", () => {
+  const cluster = new Cluster(1).open()
+  const node = cluster.nodes[0]!
+  for (let i = 0; i < 5000; i++) node.set(`${i}`, undefined)
+  cluster.advance(70_000)
+  assert.deepStrictEqual(node.happened("TombstonesCollected").map(({ count }) => count), [2048, 2048, 904])
+})

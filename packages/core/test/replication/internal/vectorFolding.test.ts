@@ -1,6 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
 import { atMillis } from "../../../src/internal/replication/timestamp.ts"
-import { keptRows, replicaId } from "../../../src/internal/replication/versionVector.ts"
+import { minKeptRows as keptRows } from "../../../src/internal/replication/vectorFolding.ts"
+import { replicaId } from "../../../src/internal/replication/versionVector.ts"
 import { Cluster } from "./cluster.ts"
 import { crash, replace, separate } from "./deploys.ts"
 
@@ -70,7 +71,7 @@ describe("a version vector with former writers", () => {
   })
 
   it("keeps a key deleted when an old store returns after all processes were replaced", () => {
-    const cluster = new Cluster(4, { retention, isDurable: true }).open()
+    const cluster = new Cluster(4, { retention, formerWriters: 16, isDurable: true }).open()
     for (const key of ["deleted", "kept"]) cluster.nodes[3]!.write(key, "1")
     cluster.advance(3000)
     crash(cluster, 3)
@@ -82,7 +83,7 @@ describe("a version vector with former writers", () => {
   })
 
   it("keeps the writes of a node that was cut off for longer than the retention", () => {
-    const cluster = new Cluster(4, { retention }).open()
+    const cluster = new Cluster(4, { retention, formerWriters: 16 }).open()
     cluster.nodes[3]!.set("deleted", "1")
     cluster.advance(5000)
     separate(cluster, [3])
@@ -90,6 +91,21 @@ describe("a version vector with former writers", () => {
     cluster.advance(1000)
     cluster.nodes[1]!.set("deleted", undefined)
     deploy(cluster, 3)
+    separate(cluster, [])
+    cluster.advance(30_000)
+    for (const { content } of cluster.nodes) assert.strictEqual(content, "deploy=1,unshared=1")
+  })
+
+  it("keeps the writes of two nodes that were cut off for longer than the retention, and have restarted", () => {
+    const cluster = new Cluster(5, { retention, isDurable: true }).open()
+    cluster.nodes[3]!.write("deleted", "1")
+    cluster.advance(5000)
+    separate(cluster, [3, 4])
+    cluster.nodes[3]!.write("unshared", "1")
+    cluster.advance(1000)
+    cluster.nodes[1]!.write("deleted", undefined)
+    deploy(cluster, 3)
+    for (const index of [3, 4]) replace(cluster, index, { keepsStore: true })
     separate(cluster, [])
     cluster.advance(30_000)
     for (const { content } of cluster.nodes) assert.strictEqual(content, "deploy=1,unshared=1")

@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { keptRows, maxReplicas, replicaId, VersionVector } from "../../../src/internal/replication/versionVector.ts"
+import { maxReplicas, replicaId, VersionVector } from "../../../src/internal/replication/versionVector.ts"
 import { type Generator, generator } from "../../support/generator.ts"
 
 const at = (millis: number, counter = 0) => ({ millis, counter })
@@ -67,13 +67,14 @@ describe("version vectors", () => {
   it("a fold replaces all but the last few old replicas with a floor", () => {
     const vector = new VersionVector()
     for (let i = 0; i < maxReplicas; i++) vector.raise(replicaId("a", i), at(i + 1))
-    vector.fold(at(100 + keptRows))
+    const keptRows = 16
+    vector.fold(at(100 + keptRows), keptRows)
     assert.strictEqual(vector.size, maxReplicas - 100)
     assert.isTrue(vector.covers("50 a", at(51)))
     assert.isTrue(vector.covers("7 somebody", at(100)))
     assert.isFalse(vector.covers("7 somebody", at(101)))
     assert.isTrue(vector.raise(replicaId("b", 1), at(10_000)))
-    vector.fold(at(Infinity))
+    vector.fold(at(Infinity), keptRows)
     assert.strictEqual(vector.size, keptRows)
   })
 
