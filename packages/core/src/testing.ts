@@ -43,6 +43,7 @@ export { signUpdate } from "./internal/membership/identity/signedContent.ts"
 export { MemberTable } from "./internal/membership/memberTable.ts"
 export { Alive, Left, MemberUpdate, SyncRequest, SyncResponse } from "./internal/membership/messages.ts"
 export { Ack, Nack, Ping, PingRequest } from "./internal/membership/swim/messages.ts"
+export { Actor } from "./internal/node/actor.ts"
 export {
   defaults,
   hash,

@@ -293,6 +293,6 @@ describe("signed acknowledgements", () => {
       )
       const version = yield* set("n0", "a")
       const stable = Flags.use((flags) => flags.awaitStable(version, { timeout: "5 seconds" }))
-      assert.strictEqual((yield* sim.on("n0", Effect.flip(stable))).reason._tag, "NotStable")
+      assert.strictEqual((yield* sim.on("n0", Effect.orDie(Effect.flip(stable)))).reason._tag, "NotStable")
     }))
 })

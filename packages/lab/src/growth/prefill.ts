@@ -46,11 +46,21 @@ export const departed = (count: number): Table => (incarnation) =>
     age: 3600
   }))
 
+/**
+ * Builds a layer at one node, and then in waves of twice as many. If all nodes opened a new map at the same instant,
+ * the first sync of each would ask all others.
+ */
+const inWaves = <R, E>(layer: Layer.Layer<R, E, Simulation.Services>) => (_: unknown, index: number) =>
+  Layer.provide(layer, Layer.effectDiscard(Effect.sleep(index === 0 ? 0 : 2000 + 300 * Math.floor(Math.log2(index)))))
+
 /** Runs a program in a Swim cluster whose nodes know each other from the start. */
 export const runFormed = <A, E, R = never, E2 = never>(
-  options: Pick<Simulation.Options<R, E2>, "nodes" | "seed" | "layer">,
+  options: Pick<Simulation.Options<R, E2>, "nodes" | "seed"> & {
+    readonly layer?: Layer.Layer<R, E2, Simulation.Services>
+  },
   program: Simulation.Program<A, E, R>
 ): A => {
+  const { layer, ...rest } = options
   let nodes: ReadonlyArray<Simulation.SimulatedNode> = []
   let updates: ReadonlyArray<MemberUpdate> | undefined
   const protocolVersion = wireVersion.written
@@ -61,7 +71,14 @@ export const runFormed = <A, E, R = never, E2 = never>(
       updates ??= nodes.map(({ address, id }) => ({ _tag: "Alive", id, address, incarnation, protocolVersion }))
   )
   return Simulation.runUnsafe(
-    { ...options, protocol, gossip: { seeds: [] }, link: { latency: 1 }, start: false },
+    {
+      ...rest,
+      ...(layer && { layer: inWaves(layer) }),
+      protocol,
+      gossip: { seeds: [] },
+      link: { latency: 1 },
+      start: false
+    },
     Effect.fnUntraced(function*(sim) {
       nodes = sim.nodes
       yield* Effect.forEach(nodes, ({ name }) => sim.start(name), { concurrency: "unbounded", discard: true })

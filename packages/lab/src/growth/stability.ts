@@ -6,6 +6,7 @@ import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import { runFormed } from "./prefill.ts"
 import type { Row } from "./row.ts"
+import { stepTimesDuring } from "./stepTimes.ts"
 
 class Items extends ReplicatedMap.Service<Items>()("lab/Items", { key: Schema.String, value: Schema.Int }) {}
 
@@ -20,12 +21,15 @@ const spreadOf = (values: ReadonlyArray<number>) => {
   return { median: sorted[sorted.length >> 1]!, max: sorted.at(-1)! }
 }
 
-/** Deletes a key per second. Traffic stands for load, because all simulated nodes share one processor. */
+const ratioOf = ({ max, median }: ReturnType<typeof spreadOf>) => max / median
+
+/** Deletes a key per second. The CPU time of a node is that of its median second, which excludes pauses of the host. */
 const deleteSteadily = Effect.fnUntraced(function*(sim: Sim) {
   const writer = "n9"
   const keys = Array.from({ length: 15 }, (_, index) => `key${index}`)
+  const others = sim.nodes.filter(({ name }) => name !== writer)
   const traffic = () =>
-    sim.nodes.filter(({ name }) => name !== writer).map(({ address }) => {
+    others.map(({ address }) => {
       const counters = sim.network.countersOf(address)
       return {
         datagrams: counters.datagramsSent + counters.datagramsReceived,
@@ -35,13 +39,17 @@ const deleteSteadily = Effect.fnUntraced(function*(sim: Sim) {
   yield* sim.on(writer, Items.use((items) => items.setAll(keys.map((key) => [key, 1]))))
   yield* sim.advance("3 seconds")
   const before = traffic()
-  for (const key of keys) {
-    yield* sim.on(writer, Items.use((items) => items.delete(key)))
-    yield* sim.advance("1 second")
-  }
+  const seconds = yield* Effect.forEach(
+    keys,
+    (key) =>
+      stepTimesDuring(Effect.andThen(sim.on(writer, Items.use((items) => items.delete(key))), sim.advance("1 second")))
+  )
+  const cpuMillisPerSecond = spreadOf(
+    others.map(({ id }) => spreadOf(seconds.map((times) => times.get(id) ?? 0)).median)
+  )
   const rate = (field: "datagrams" | "bytes") =>
     spreadOf(traffic().map((after, index) => (after[field] - before[index]![field]) / keys.length))
-  return { datagramsPerSecond: rate("datagrams"), bytesPerSecond: rate("bytes") }
+  return { cpuMillisPerSecond, datagramsPerSecond: rate("datagrams"), bytesPerSecond: rate("bytes") }
 })
 
 const deletes: Row = {
@@ -50,13 +58,15 @@ const deletes: Row = {
     Effect.sync(() => {
       const nodes = quick ? 32 : 512
       const figures = runFormed({ nodes, seed, layer: Items.layer }, deleteSteadily)
-      const ratio = Math.max(...Object.values(figures).map(({ max, median }) => max / median))
+      const ratio = Math.max(ratioOf(figures.datagramsPerSecond), ratioOf(figures.bytesPerSecond))
+      const cpuRatio = ratioOf(figures.cpuMillisPerSecond)
       return {
         work: `one delete per second, ${nodes} nodes`,
-        measured: `${ratio.toFixed(1)} times the median traffic`,
+        measured: `${cpuRatio.toFixed(1)} times the median CPU, ${ratio.toFixed(1)} times the traffic`,
         target: `no node but the writer above ${maxRatio} times the median`,
-        holds: ratio <= maxRatio,
-        figures: { ratio, ...figures }
+        // tests use the quick run, so its result must not depend on real time
+        holds: ratio <= maxRatio && (quick || cpuRatio <= maxRatio),
+        figures: { ratio, cpuRatio, ...figures }
       }
     })
 }

@@ -94,6 +94,7 @@ const count = (processes: number, seed: string) =>
   Simulation.runUnsafe(
     {
       nodes: 1,
+      atMost: 2000 * processes,
       seed,
       protocol: Layer.merge(Swim.layer(), Replication.layer({ retention: "100 seconds" })),
       layer: Visits.layer

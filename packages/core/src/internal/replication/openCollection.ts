@@ -306,7 +306,8 @@ export class OpenCollection {
     const { canWrite, entries, folding, kind, limits, retirement } = this.collection
     folding.fold()
     if (kind._tag === "lww" || !canWrite) return
-    entries.refresh()
+    // makes the sizes exact
+    if (!kind.states.hasCounters) entries.refresh()
     for (const { id, key, size, state } of entries.all()) {
       const step = retirement!.next(state as State<unknown>, limits.maxValueSize - size)
       if (step?._tag === "Seal") {
