@@ -28,18 +28,21 @@ interface History {
   readonly writers: number
   readonly days: number
   readonly daysAgo: number
+  /** A map that has had deletes remembers more writers. */
+  readonly hasDeletes?: boolean
 }
 
 const noHistory: History = { writers: 0, days: 0, daysAgo: 0 }
 
-const metadataOf = ({ days, daysAgo, writers }: History, now: number): Uint8Array => {
+const metadataOf = ({ days, daysAgo, hasDeletes, writers }: History, now: number): Uint8Array => {
   const versions = new VersionVector()
   versions.raiseAll(Array.from({ length: writers }, (_, index) => {
     const millis = Math.floor(now - (daysAgo + days * index / writers) * day)
     return { replica: replicaId(podName(index), millis), millis, counter: 0 }
   }))
   const zero = { millis: 0, counter: 0 }
-  return packMetadata({ isMap: true, watermark: zero, clock: zero, replica: replicaId(podName(0), 0), versions })
+  const watermark = hasDeletes === true ? { millis: now - day, counter: 0 } : zero
+  return packMetadata({ isMap: true, watermark, clock: zero, replica: replicaId(podName(0), 0), versions })
 }
 
 /** A store that starts each node with the same version vector, in which no writer is forgotten yet. */
@@ -139,6 +142,12 @@ export const rows: ReadonlyArray<Row> = [
     "writes",
     "100 writes per second, a day after 4000 writers",
     { writers: 4000, days: 1, daysAgo: 1.05 },
+    100
+  ),
+  trafficRow(
+    "writesAfterDeletes",
+    "100 writes per second, a day after 4000 writers and a delete",
+    { writers: 4000, days: 1, daysAgo: 1.05, hasDeletes: true },
     100
   ),
   counter

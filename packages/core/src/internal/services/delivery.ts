@@ -33,9 +33,11 @@ export const deliver = Effect.fnUntraced(
     const failed = new Set<string>()
     const last = new Map<string, Standing>()
     const ask = (peer: Peer) => Effect.map(cargo.standingOf(peer), (standing) => ({ peer, standing }))
+    const endsSurvey = ({ peer, standing }: { readonly peer: Peer; readonly standing: Standing }) =>
+      standing === "Staying" && !failed.has(peer.id) || node.connections.isCutOff()
     for (let delay = 25; !node.connections.isCutOff(); delay = Math.min(maxRetryDelay, 2 * delay)) {
       const peers = yield* shuffled(node.members)
-      const answers = yield* survey(peers, ask, ({ peer, standing }) => standing === "Staying" && !failed.has(peer.id))
+      const answers = yield* survey(peers, ask, endsSurvey)
       for (const { peer, standing } of answers) last.set(peer.id, standing)
       const staying = answers.filter(({ standing }) => standing === "Staying").map(({ peer }) => peer)
       const receiver = staying.find(({ id }) => !failed.has(id)) ?? staying[0]

@@ -1,0 +1,20 @@
+import { assert, it } from "@effect/vitest"
+import * as Effect from "effect/Effect"
+import type { Node } from "../../../src/internal/node/node.ts"
+import { type Cargo, deliver } from "../../../src/internal/services/delivery.ts"
+import { addressOf, nameOf } from "./cluster.ts"
+
+it.effect("a leaving node stops asking members when its transport has closed", () =>
+  Effect.gen(function*() {
+    let asked = 0
+    const members = { size: 200, at: (index: number) => ({ id: nameOf(index), address: addressOf(index) }) }
+    const node = { members, connections: { isCutOff: () => asked > 0 } } as Node["Service"]
+    const cargo: Cargo = {
+      name: "data",
+      isEmpty: () => false,
+      standingOf: () => Effect.as(Effect.sync(() => asked++), "Silent"),
+      give: () => Effect.succeed(false)
+    }
+    assert.strictEqual(yield* deliver(cargo, node, () => false), "Unreachable")
+    assert.strictEqual(asked, 1)
+  }))
