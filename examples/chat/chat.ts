@@ -1,8 +1,12 @@
 /** The chat. It knows neither HTTP nor sockets, so the same layer runs in production and in the simulator. */
-import { Presence, ReplicatedCrdt, ReplicatedMap, Topic } from "@effect-gossip/core"
+import { Lease, Presence, ReplicatedCrdt, ReplicatedMap, Topic } from "@effect-gossip/core"
 import { GCounter } from "@effect-gossip/core/Crdt"
-import { Array, Context, Effect, Layer, Option, Schema, Stream } from "effect"
+import { GossipRateLimiter } from "@effect-gossip/services"
+import { Array, Context, DateTime, Effect, FiberSet, Layer, Option, Schema, Stream } from "effect"
+import { RateLimiter } from "effect/persistence"
 import { Message, Name, Seat, Text, type Update, type Whisper } from "./model.ts"
+import { Room, Rooms } from "./rooms.ts"
+import { Settings } from "./settings.ts"
 import { Whispers } from "./whispers.ts"
 
 export class Messages extends Topic.Service<Messages>()("chat/Messages", { payload: Message }) {}
@@ -15,12 +19,31 @@ export class Subjects extends ReplicatedMap.Service<Subjects>()("chat/Subjects",
 /** How often users have entered a room. */
 export class Visits extends ReplicatedCrdt.Service<Visits>()("chat/Visits", { crdt: GCounter }) {}
 
+/** The user who tells the time. */
+export const clock = "clock"
+
 const make = Effect.gen(function*() {
   const messages = yield* Messages
   const online = yield* Online
   const subjects = yield* Subjects
   const visits = yield* Visits
   const whispers = yield* Whispers
+  const roomOf = yield* Room.client
+  const limiter = yield* RateLimiter.RateLimiter
+  const settings = yield* Settings
+  const background = yield* FiberSet.make()
+
+  // all processes start this job, and one of them runs it
+  yield* Effect.forkScoped(Lease.cron("chime", settings.chimes, ({ scheduledAt }) => {
+    const time = DateTime.formatIso(scheduledAt).slice(11, 16)
+    return messages.publish({ room: "lobby", user: clock, text: `It is ${time} UTC.` })
+  }))
+
+  const recentIn = (room: string) =>
+    Stream.fromEffect(roomOf(room).Recent()).pipe(
+      Stream.map((messages): Update => ({ _tag: "Recent", messages })),
+      Stream.ignore
+    )
 
   const saidIn = (room: string) =>
     messages.messages.pipe(
@@ -60,12 +83,21 @@ const make = Effect.gen(function*() {
       if (Option.isNone(yield* subjects.get(room))) yield* subjects.set(room, `Opened by ${user}`)
       yield* visits.update(GCounter.increment)
       yield* online.track(seat, null)
-      const updates = [saidIn(room), whisperedTo(seat), subjectOf(room), usersIn(room), visitCount]
+      const updates = [recentIn(room), saidIn(room), whisperedTo(seat), subjectOf(room), usersIn(room), visitCount]
       return Stream.mergeAll(updates, { concurrency: "unbounded" })
     }),
 
-    /** Sends a message to all users who are in its room now. */
-    say: messages.publish,
+    /** Sends a message to all users who are in its room now. Fails if the user is over the rate limit. */
+    say: Effect.fn("Chat.say")(function*(message: Message) {
+      yield* limiter.consume({ key: message.user, limit: settings.messagesPerMinute, window: "1 minute" })
+      yield* messages.publish(message)
+      // users can go on talking while their room moves
+      yield* roomOf(message.room).Remember(message).pipe(
+        Effect.timeout("5 seconds"),
+        Effect.ignore,
+        FiberSet.run(background)
+      )
+    }),
 
     /** Sends a message to all tabs of one user. */
     whisper: Effect.fn("Chat.whisper")(function*(whisper: Whisper) {
@@ -83,6 +115,7 @@ const make = Effect.gen(function*() {
 
 export class Chat extends Context.Service<Chat>()("chat/Chat", { make }) {
   static readonly layer = Layer.effect(this, this.make).pipe(
+    Layer.provide([Rooms, Layer.provide(RateLimiter.layer, GossipRateLimiter.layerStore)]),
     Layer.provideMerge(Layer.mergeAll(Messages.layer, Online.layer, Subjects.layer, Visits.layer, Whispers.layer))
   )
 }

@@ -18,6 +18,7 @@ Effect.gen(function*() {
       GOSSIP_KEYS: Redacted.value(key),
       GOSSIP_SEEDS: seeds.join(),
       GOSSIP_DIRECTORY: Path.join(directory, name),
+      LEASE_VOTERS: "a,b,c",
       PORT: "0"
     })
     const [address] = yield* wrote(/(?<=GOSSIP_SEEDS=)\S+/)

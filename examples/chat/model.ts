@@ -18,6 +18,7 @@ export type Whisper = typeof Whisper.Type
 /** A change of the page that a user sees. */
 export type Update =
   | { readonly _tag: "Said" | "Whispered"; readonly user: string; readonly text: string }
+  | { readonly _tag: "Recent"; readonly messages: ReadonlyArray<Message> }
   | { readonly _tag: "Subject"; readonly subject: string }
   | { readonly _tag: "Users"; readonly users: ReadonlyArray<string> }
   | { readonly _tag: "Visits"; readonly visits: number }

@@ -1,8 +1,9 @@
 /** The gossip node of a chat process. `README.md` lists its environment variables. */
-import { Gossip, Membership, ReplicaStore, Swim } from "@effect-gossip/core"
+import { GossipCluster } from "@effect-gossip/cluster"
+import { Gossip, Lease, Membership, ReplicaStore, Swim } from "@effect-gossip/core"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import * as NodeServices from "@effect/platform-node/NodeServices"
-import { Config, Effect, Layer } from "effect"
+import { Config, Effect, Layer, Schema } from "effect"
 import { hostname } from "node:os"
 
 const settings = Config.all({
@@ -18,7 +19,7 @@ const logAddress = Effect.gen(function*() {
   yield* Effect.log(`Other processes can join with GOSSIP_SEEDS=${address}`)
 })
 
-export const Node = Layer.unwrap(
+const Member = Layer.unwrap(
   Effect.map(
     settings,
     ({ directory, host, keys, name, port }) =>
@@ -28,4 +29,9 @@ export const Node = Layer.unwrap(
         Layer.tap((node) => Effect.provide(logAddress, node))
       )
   )
+)
+
+export const Node = GossipCluster.layer({ storage: "none" }).pipe(
+  Layer.provideMerge(Lease.layerConfig({ voters: Config.Array(Schema.String, "LEASE_VOTERS") })),
+  Layer.provideMerge(Member)
 )

@@ -2,6 +2,7 @@
 import type { GossipError } from "@effect-gossip/core/GossipError"
 import { Effect, Layer, Schema, Stream } from "effect"
 import { HttpRouter, HttpServerRequest, HttpServerResponse } from "effect/http"
+import type { RateLimiter } from "effect/persistence"
 import * as Path from "node:path"
 import { Chat } from "./chat.ts"
 import { Message, Name, type NotReached, Seat, Text, Whisper } from "./model.ts"
@@ -11,7 +12,7 @@ const refuse = (status: number) => ({ message }: Error) => Effect.succeed(HttpSe
 const post = <A>(
   path: `/${string}`,
   body: Schema.Codec<A>,
-  handle: (body: A) => Effect.Effect<void, GossipError | NotReached>
+  handle: (body: A) => Effect.Effect<void, GossipError | NotReached | RateLimiter.RateLimiterError>
 ) =>
   HttpRouter.add(
     "POST",
@@ -19,7 +20,12 @@ const post = <A>(
     HttpServerRequest.schemaBodyJson(body).pipe(
       Effect.flatMap(handle),
       Effect.as(HttpServerResponse.empty()),
-      Effect.catchTags({ SchemaError: refuse(400), NotReached: refuse(404), GossipError: refuse(503) })
+      Effect.catchTags({
+        SchemaError: refuse(400),
+        NotReached: refuse(404),
+        RateLimiterError: refuse(429),
+        GossipError: refuse(503)
+      })
     )
   )
 

@@ -31,6 +31,10 @@ it.live.runIf(hasBrowser)("three users chat through three processes", () =>
       await send(cleo, "@ada I bring a cake")
       await ada.getByText("I bring a cake").waitFor()
 
+      // the room remembers its last messages
+      await cleo.reload()
+      await cleo.getByText("Is <b> escaped?").waitFor()
+
       await cleo.close()
       await ada.getByRole("listitem").getByText("cleo").waitFor({ state: "detached" })
       await send(ada, "@cleo Thank you")

@@ -1,5 +1,9 @@
 import { Fault, Operation } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
+import { assert } from "@effect/vitest"
+import { Effect } from "effect"
+import { Chat } from "../chat.ts"
+import { searches } from "./leases.ts"
 import { program } from "./program.ts"
 import { cluster, faults } from "./search.ts"
 
@@ -22,3 +26,23 @@ it.simulation("the chat works through a blue/green deploy in which the old nodes
     Operation.blueGreen({ at: "21 seconds" })
   ]
 }, program)
+
+for (const [name, search] of Object.entries(searches)) {
+  it.simulation(
+    `each lease has one holder, and each shard gets an owner, with ${name}`,
+    { ...search, seeds: 3 },
+    program
+  )
+}
+
+it.simulation(
+  "the rate limit of a user counts the messages at all processes",
+  { ...cluster, settle: 0 },
+  (sim) =>
+    Effect.gen(function*() {
+      const say = Chat.use(({ say }) => say({ room: "lobby", user: "ada", text: "hello" }))
+      yield* sim.advance("3 seconds")
+      for (let index = 0; index < 60; index++) yield* sim.on(`n${index % 3}`, say)
+      assert.strictEqual((yield* sim.on("n0", Effect.flip(say)))._tag, "RateLimiterError")
+    })
+)

@@ -17,6 +17,9 @@ export interface Tab {
   subject?: string
   users?: ReadonlyArray<string>
   visits?: number
+  /** Whether the entity of the lobby has answered. */
+  hasRecent?: boolean
+  chimedAt?: number
 }
 
 /** A message or a whisper that the chat has acknowledged. Each text is unique. */

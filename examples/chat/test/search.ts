@@ -1,8 +1,10 @@
 /** The search for deploys and faults that break an invariant of the chat. */
+import * as ClusterTest from "@effect-gossip/cluster/ClusterTest"
 import { ReplicaStore } from "@effect-gossip/core"
 import { Fault, Invariant, Operation, type Simulation } from "@effect-gossip/testkit"
 import { Layer, Redacted } from "effect"
 import { Chat, type Visits } from "../chat.ts"
+import { defaults, Settings } from "../settings.ts"
 import { layerExitStatus } from "./exitStatus.ts"
 import { invariants, settle } from "./invariants.ts"
 import { lastStart } from "./program.ts"
@@ -19,12 +21,23 @@ export const faults: Fault.Bounds = {
   driftRates: [0.9, 1.1]
 }
 
-export const cluster: Omit<Simulation.RunOptions<Chat | Visits, unknown>, "faults"> = {
+export type Services = Chat | Visits | ClusterTest.Services
+
+/** Without voters, the chat keeps its leases in a store. */
+export const layerOf = (voters?: ReadonlyArray<string>) =>
+  ClusterTest.layer(Chat.layer, { voters, shardingConfig: { shardsPerGroup: 8 } }).pipe(
+    Layer.provide([
+      ReplicaStore.layerKeyValueStore(),
+      Layer.succeed(Settings, { ...defaults, chimes: "*/10 * * * * *" })
+    ])
+  )
+
+export const cluster: Omit<Simulation.RunOptions<Services, unknown>, "faults"> = {
   nodes: 3,
   hosts: { "chat.local": ({ running }) => running },
   gossip: { seeds: ["chat.local"], keys: Redacted.make("mJ3x0c8Qy1vT5nK7bW2eR9uZ4aH6sD0fG8jL1pO3iYk=") },
   protocol: layerExitStatus,
-  layer: Layer.provide(Chat.layer, ReplicaStore.layerKeyValueStore()),
+  layer: layerOf(),
   minimumLogLevel: "Warn",
   invariants: [...Object.values(invariants), Invariant.noLeaks],
   checkEvery: "2 seconds",

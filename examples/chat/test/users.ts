@@ -1,16 +1,18 @@
 /** Simulated users. Each process has one resident for its whole life, and guests who come and go. */
 import { Effect, Exit, Random, Schedule, Stream } from "effect"
-import { Chat } from "../chat.ts"
+import { Chat, clock } from "../chat.ts"
 import type { Update } from "../model.ts"
 import { historyOf, lobby, type Sim, type Tab } from "./history.ts"
 
 /** Time after a fault from which all requests must succeed, in milliseconds. */
 export const recovery = 20_000
 
-const show = (tab: Tab, update: Update) => {
+const show = (tab: Tab, update: Update, now: number) => {
   if (update._tag === "Subject") tab.subject = update.subject
   else if (update._tag === "Users") tab.users = update.users
   else if (update._tag === "Visits") tab.visits = update.visits
+  else if (update._tag === "Recent") tab.hasRecent = true
+  else if (update.user === clock) tab.chimedAt = now
   else tab.lines.push(update.text)
 }
 
@@ -29,7 +31,7 @@ export const actionsAt = Effect.fnUntraced(function*(sim: Sim, node: string) {
     const updates = yield* chat.enter({ room: lobby, user })
     history.visits.acknowledged++
     const tab: Tab = { node, user, openedAt: sim.now(), lines: [] }
-    yield* Effect.forkScoped(Stream.runForEach(updates, (update) => Effect.sync(() => show(tab, update))))
+    yield* Effect.forkScoped(Stream.runForEach(updates, (update) => Effect.sync(() => show(tab, update, sim.now()))))
     history.tabs.add(tab)
     yield* Effect.addFinalizer(() => Effect.sync(() => history.tabs.delete(tab)))
     return tab

@@ -8,7 +8,6 @@ import * as RunnerHealth from "effect/cluster/RunnerHealth"
 import * as Runners from "effect/cluster/Runners"
 import * as RunnerServer from "effect/cluster/RunnerServer"
 import type { RunnerStorage } from "effect/cluster/RunnerStorage"
-import * as Sharding from "effect/cluster/Sharding"
 import * as ShardingConfig from "effect/cluster/ShardingConfig"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
@@ -22,6 +21,7 @@ import * as AcquisitionClock from "./acquisitionClock.ts"
 import * as MemberHealth from "./database/memberHealth.ts"
 import * as ShardResets from "./database/shardResets.ts"
 import * as LockGuard from "./lockGuard.ts"
+import * as PromptShutdown from "./promptShutdown.ts"
 import * as RunnerClients from "./runnerClients.ts"
 import * as UnownedShards from "./unownedShards.ts"
 
@@ -65,7 +65,9 @@ export const runner = <E, R>(
   const sharding = clientOnly
     ? Layer.provideMerge(LockGuard.layerSharding, RunnerServer.layerClientOnly)
     : RunnerServer.layer.pipe(
-      Layer.provideMerge(Layer.provide(LockGuard.layerSharding, Layer.provide(Sharding.layer, AcquisitionClock.layer))),
+      Layer.provideMerge(
+        Layer.provide(LockGuard.layerSharding, Layer.provide(PromptShutdown.layer, AcquisitionClock.layer))
+      ),
       Layer.provideMerge(Layer.provide(LockGuard.layerRunners, Runners.layerRpc)),
       Layer.provide(MemberRpc.layerServerProtocol({ endpoint: RunnerClients.endpoint })),
       Layer.provide(health)

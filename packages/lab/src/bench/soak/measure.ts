@@ -47,7 +47,12 @@ const startCluster = Effect.gen(function*() {
   const add = (slot: number, generation: number) => {
     const name = `p${slot}.${generation}`
     const seeds = children.map(({ address }) => address).join()
-    return start(name, { GOSSIP_KEYS: key, GOSSIP_SEEDS: seeds, GOSSIP_DIRECTORY: Path.join(directory, name) })
+    return start(name, {
+      GOSSIP_KEYS: key,
+      GOSSIP_SEEDS: seeds,
+      GOSSIP_DIRECTORY: Path.join(directory, name),
+      LEASE_VOTERS: "p0.0"
+    })
   }
   for (const slot of [0, 1, 2]) children.push(yield* add(slot, 0))
   yield* Effect.forEach(children, ({ ask }, slot) => ask("begin", loadOf(slot, 0)))

@@ -1,12 +1,18 @@
 /** A process of `pnpm bench soak`: the layers of the chat, with a load generator in place of the web server. */
 import { Membership, Readiness } from "@effect-gossip/core"
 import { Effect, Fiber, Layer, ManagedRuntime, References, Scope, Stream } from "effect"
-import { Chat, Visits } from "../../../../../examples/chat/chat.ts"
+import { Chat, clock, Visits } from "../../../../../examples/chat/chat.ts"
 import { Node } from "../../../../../examples/chat/node.ts"
+import { defaults, Settings } from "../../../../../examples/chat/settings.ts"
 import type { Load, Order, Orders, Work } from "./orders.ts"
 import { watchUsage } from "./usage.ts"
 
-const App = Chat.layer.pipe(Layer.provideMerge(Node), Layer.provide(Layer.succeed(References.MinimumLogLevel, "Warn")))
+const App = Chat.layer.pipe(
+  // one user sends all messages of a process
+  Layer.provide(Layer.succeed(Settings, { ...defaults, messagesPerMinute: 1_000_000 })),
+  Layer.provideMerge(Node),
+  Layer.provide(Layer.succeed(References.MinimumLogLevel, "Warn"))
+)
 const runtime = ManagedRuntime.make(App)
 const chat = await runtime.runPromise(Chat)
 const usage = watchUsage()
@@ -51,7 +57,7 @@ const ready = Effect.gen(function*() {
   const updates = yield* chat.enter(seat)
   work.visits++
   yield* updates.pipe(
-    Stream.filter(({ _tag }) => _tag === "Said"),
+    Stream.filter((update) => update._tag === "Said" && update.user !== clock),
     Stream.runForEach(() => Effect.sync(() => received++)),
     Effect.forkScoped
   )
