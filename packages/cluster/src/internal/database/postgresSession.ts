@@ -14,6 +14,7 @@ import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import { SqlClient } from "effect/sql/SqlClient"
 import type { Connection } from "effect/sql/SqlConnection"
+import * as PostgresUnlocks from "./postgresUnlocks.ts"
 
 /** The first key of the runners' advisory locks: "gosp" in ASCII. All versions must use the same value. */
 const namespace = 0x676f7370
@@ -45,6 +46,14 @@ interface Session {
   claimed?: MachineId | undefined
 }
 
+/** Runs a statement, unless the connection is back in the pool. */
+const execute = (session: Session | undefined, statement: string) =>
+  Effect.suspend(() =>
+    session === undefined || session.scope.state._tag === "Closed"
+      ? Effect.succeed([])
+      : session.connection.executeValuesUnprepared(statement, [])
+  )
+
 /** Returns a client that reports each connection that is reserved through it. */
 const observeSessions = (sql: SqlClient, onSession: (session: Session) => void): SqlClient => {
   const reserve = Effect.tap(
@@ -72,16 +81,16 @@ export const make = Effect.fnUntraced(function*(sessionTimeout: number) {
   const claim = Effect.gen(function*() {
     const [session, machineId] = [current, registered]
     if (session === undefined || machineId === undefined || session.claimed === machineId) return
-    for (const statement of [takeLock(machineId, sessionTimeout), markRow(machineId)]) {
-      if (session.scope.state._tag === "Closed") return
-      yield* session.connection.executeUnprepared(statement, [], undefined)
-    }
+    yield* execute(session, takeLock(machineId, sessionTimeout))
+    yield* execute(session, markRow(machineId))
     session.claimed = machineId
   }).pipe(PersistenceError.refail)
 
   const forgetClaim = Effect.sync(() => {
     if (current !== undefined) current.claimed = undefined
   })
+
+  const unlock = yield* PostgresUnlocks.make((statement) => Effect.timeout(execute(current, statement), sessionTimeout))
 
   const refresh: typeof storage.refresh = (address, shards) =>
     // without a shard, Effect would use the pool: the lock session would be idle, and would not be replaced if it ends
@@ -103,6 +112,8 @@ export const make = Effect.fnUntraced(function*(sessionTimeout: number) {
       yield* Effect.ignore(claim)
       return machineId
     }),
+    release: (address, shard) =>
+      Effect.flatMap(unlock(shard), (isReleased) => isReleased ? Effect.void : storage.release(address, shard)),
     // Effect releases all locks of the session, this runner's own lock included
     releaseAll: (address) => storage.releaseAll(address).pipe(Effect.andThen(forgetClaim), Effect.andThen(claim))
   })

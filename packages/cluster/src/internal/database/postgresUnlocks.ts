@@ -1,0 +1,40 @@
+/**
+ * Releases many of Effect's advisory shard locks in one statement.
+ *
+ * Effect sends two statements for each shard, one after the other. A deploy moves hundreds of shards, and their entities
+ * would wait for all these round trips. The keys are fixed, because all versions of Effect must use the same locks.
+ */
+import type { ShardId } from "effect/cluster/ShardId"
+import { shardGroupConfig, ShardingConfig } from "effect/cluster/ShardingConfig"
+import * as Effect from "effect/Effect"
+import * as Request from "effect/Request"
+import * as RequestResolver from "effect/RequestResolver"
+
+/** The first key of Effect's shard locks, for the table prefix `cluster`. */
+const namespace = -1455371005
+
+/** The range of second keys for each group of shards. */
+const keysPerGroup = 1_000_000
+
+class Unlock extends Request.Class<{ readonly key: number }, boolean> {}
+
+/**
+ * Returns a function that releases a shard, and tells whether that has worked.
+ *
+ * @param execute runs a statement in the lock session
+ */
+export const make = Effect.fnUntraced(
+  function*<E>(execute: (statement: string) => Effect.Effect<ReadonlyArray<ReadonlyArray<unknown>>, E>) {
+    const groups = [...shardGroupConfig(yield* ShardingConfig).available]
+    const resolver = RequestResolver.make<Unlock>(Effect.fnUntraced(function*(entries) {
+      const keys = entries.map(({ request }) => request.key).join()
+      const rows = yield* execute(
+        `SELECT key FROM unnest(ARRAY[${keys}]) AS key WHERE pg_advisory_unlock(${namespace}, key)`
+      ).pipe(Effect.orElseSucceed(() => []))
+      const released = new Set(rows.map(([key]) => Number(key)))
+      for (const entry of entries) yield* Request.succeed(entry, released.has(entry.request.key))
+    }))
+    return ({ group, id }: ShardId) =>
+      Effect.request(new Unlock({ key: (groups.indexOf(group) + 1) * keysPerGroup + id }), resolver)
+  }
+)
