@@ -30,8 +30,7 @@ import {
   tickInterval
 } from "./connection.ts"
 import { Handshake, type Local, refused, type Target } from "./handshake.ts"
-import type { GrantorClaim } from "./handshakeMessages.ts"
-import type { RefusalReason } from "./handshakeMessages.ts"
+import type { GrantorClaim, RefusalReason } from "./handshakeMessages.ts"
 
 const mebibyte = 1024 * 1024
 
