@@ -2,10 +2,10 @@
 import { Lease, Presence, ReplicatedCrdt, ReplicatedMap, Topic } from "@effect-gossip/core"
 import { GCounter } from "@effect-gossip/core/Crdt"
 import { GossipRateLimiter } from "@effect-gossip/services"
-import { Array, Context, DateTime, Effect, FiberSet, Layer, Option, Schema, Stream } from "effect"
+import { Array, Context, DateTime, Effect, Layer, Option, Queue, Schema, Stream } from "effect"
 import { RateLimiter } from "effect/persistence"
 import { Message, Name, Seat, Text, type Update, type Whisper } from "./model.ts"
-import { Room, Rooms } from "./rooms.ts"
+import { makeRecorder, Room, Rooms } from "./rooms.ts"
 import { Settings } from "./settings.ts"
 import { Whispers } from "./whispers.ts"
 
@@ -31,7 +31,7 @@ const make = Effect.gen(function*() {
   const roomOf = yield* Room.client
   const limiter = yield* RateLimiter.RateLimiter
   const settings = yield* Settings
-  const background = yield* FiberSet.make()
+  const recorder = yield* makeRecorder
 
   // all processes start this job, and one of them runs it
   yield* Effect.forkScoped(Lease.cron("chime", settings.chimes, ({ scheduledAt }) => {
@@ -91,12 +91,7 @@ const make = Effect.gen(function*() {
     say: Effect.fn("Chat.say")(function*(message: Message) {
       yield* limiter.consume({ key: message.user, limit: settings.messagesPerMinute, window: "1 minute" })
       yield* messages.publish(message)
-      // users can go on talking while their room moves
-      yield* roomOf(message.room).Remember(message).pipe(
-        Effect.timeout("5 seconds"),
-        Effect.ignore,
-        FiberSet.run(background)
-      )
+      yield* Queue.offer(recorder, message)
     }),
 
     /** Sends a message to all tabs of one user. */

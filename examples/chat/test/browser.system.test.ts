@@ -1,5 +1,5 @@
 import * as NodeServices from "@effect/platform-node/NodeServices"
-import { it } from "@effect/vitest"
+import { it, vi } from "@effect/vitest"
 import { Effect } from "effect"
 import * as Path from "node:path"
 import type { Page } from "playwright-core"
@@ -32,8 +32,8 @@ it.live.runIf(hasBrowser)("three users chat through three processes", () =>
       await ada.getByText("I bring a cake").waitFor()
 
       // the room remembers its last messages
-      await cleo.reload()
-      await cleo.getByText("Is <b> escaped?").waitFor()
+      const reload = () => cleo.reload().then(() => cleo.getByText("Is <b> escaped?").waitFor({ timeout: 2000 }))
+      await vi.waitFor(reload, { timeout: 30_000 })
 
       await cleo.close()
       await ada.getByRole("listitem").getByText("cleo").waitFor({ state: "detached" })

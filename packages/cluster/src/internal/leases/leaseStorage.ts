@@ -1,4 +1,4 @@
-/** `RunnerStorage` on leases. The voters or the lease store decide who is a runner, and who hosts a shard. */
+/** `RunnerStorage` on leases. The voters or the lease store determine the runners and their shards. */
 import { fail, InvalidOption } from "@effect-gossip/core/GossipError"
 import { Lease } from "@effect-gossip/core/Lease"
 import * as MachineId from "effect/cluster/MachineId"

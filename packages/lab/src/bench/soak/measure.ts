@@ -76,7 +76,8 @@ const startCluster = Effect.gen(function*() {
     for (const work of last) lostWrites += yield* countLost(children, work)
     const lostMessages = yield* settled(Effect.map(lasting.ask("view"), ({ received }) => total("messages") - received))
     const lostVisits = yield* settled(Effect.map(lasting.ask("view"), ({ visits }) => total("visits") - visits))
-    for (const { stop } of children) stalls.push(yield* stop)
+    // the only voter stops last
+    for (const { stop } of children.toReversed()) stalls.push(yield* stop)
     return {
       seconds: round(seconds),
       replacements: done.length,
