@@ -53,6 +53,9 @@ importers:
       '@effect-gossip/core':
         specifier: workspace:*
         version: link:packages/core
+      '@effect-gossip/node':
+        specifier: workspace:*
+        version: link:packages/node
       '@effect-gossip/services':
         specifier: workspace:*
         version: link:packages/services
@@ -125,6 +128,9 @@ importers:
       '@effect-gossip/core':
         specifier: workspace:^
         version: link:../packages/core
+      '@effect-gossip/node':
+        specifier: workspace:^
+        version: link:../packages/node
       '@effect-gossip/services':
         specifier: workspace:^
         version: link:../packages/services
@@ -214,6 +220,9 @@ importers:
       '@effect-gossip/core':
         specifier: workspace:^
         version: link:../core
+      '@effect-gossip/node':
+        specifier: workspace:^
+        version: link:../node
       '@effect-gossip/services':
         specifier: workspace:^
         version: link:../services
@@ -248,6 +257,33 @@ importers:
       '@effect/vitest':
         specifier: 'catalog:'
         version: 4.2.1(effect@4.2.1)(vitest@5.1.2)
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
+
+  packages/node:
+    devDependencies:
+      '@effect-gossip/core':
+        specifier: workspace:^
+        version: link:../core
+      '@effect-gossip/testkit':
+        specifier: workspace:^
+        version: link:../testkit
+      '@effect-gossip/transport-udp':
+        specifier: workspace:^
+        version: link:../transport-udp
+      '@effect/platform-node':
+        specifier: 'catalog:'
+        version: 4.2.1(effect@4.2.1)(redis@6.3.1)
+      '@effect/sql-sqlite-node':
+        specifier: 'catalog:'
+        version: 4.2.1(effect@4.2.1)
+      '@effect/vitest':
+        specifier: 'catalog:'
+        version: 4.2.1(effect@4.2.1)(vitest@5.1.2)
+      effect:
+        specifier: 'catalog:'
+        version: 4.2.1
       vitest:
         specifier: 'catalog:'
         version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))

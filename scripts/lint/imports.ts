@@ -31,6 +31,13 @@ const dependencies: ReadonlyArray<readonly [files: RegExp, packages: ReadonlyArr
   [/^packages\/testkit\/src\/Vitest\.ts/, [...core, "@effect/vitest", "vitest", "@effect/platform-node"]],
   [/^packages\/testkit\/src\/(internal\/)?(\w+Suite|conformance)\b/, [...core, "@effect/vitest"]],
   [/^packages\/(testkit|services)\/src\//, core],
+  [/^packages\/node\/src\//, [
+    ...core,
+    "@effect-gossip/transport-udp",
+    "@effect/platform-node",
+    "@effect/sql-sqlite-node",
+    "node"
+  ]],
   [/^packages\/transport-udp\/src\//, [...core, "@effect/platform-node", "node"]],
   [/^packages\/cluster\/src\//, [...core, "@effect-gossip/testkit"]],
   // these tests run on every platform of core

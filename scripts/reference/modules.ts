@@ -34,6 +34,7 @@ const readPackage = (directory: string): ModuleGroup => {
   return { name: manifest.name, description: manifest.description, modules }
 }
 
-export const groups: ReadonlyArray<ModuleGroup> = ["core", "transport-udp", "cluster", "services", "testkit"].map(
-  readPackage
-)
+export const groups: ReadonlyArray<ModuleGroup> = ["core", "node", "transport-udp", "cluster", "services", "testkit"]
+  .map(
+    readPackage
+  )
