@@ -11,14 +11,17 @@ import { Database, endSession, layer as layerDatabase, shardsOf } from "./simula
 class Calls extends Context.Service<Calls, { started: number; open: number }>()("test/Calls") {}
 
 const Worker = Entity.make("Worker", [Rpc.make("Work")])
-const Workers = Worker.toLayer(Effect.map(Calls, (calls) => ({
-  Work: () =>
-    Effect.acquireUseRelease(
-      Effect.sync(() => [calls.started++, calls.open++]),
-      () => Effect.never,
-      () => Effect.sync(() => calls.open--)
-    )
-}))).pipe(Layer.provideMerge(Layer.sync(Calls, () => ({ started: 0, open: 0 }))))
+const Workers = Worker.toLayer(
+  Effect.map(Calls, (calls) => ({
+    Work: () =>
+      Effect.acquireUseRelease(
+        Effect.sync(() => [calls.started++, calls.open++]),
+        () => Effect.never,
+        () => Effect.sync(() => calls.open--)
+      )
+  })),
+  { concurrency: "unbounded" }
+).pipe(Layer.provideMerge(Layer.sync(Calls, () => ({ started: 0, open: 0 }))))
 
 const shardsPerGroup = 12
 const layer = Workers.pipe(
@@ -118,13 +121,14 @@ test("entities survive a short stall of the database, and stop before their lock
   assert.strictEqual(calls.open, 0)
 })
 
-test("a runner that resumes after its locks have expired starts no waiting call", function*(sim) {
-  const calls = yield* sim.peek("n1", Calls)
-  yield* sim.inject(Fault.pause("n1", { for: "45 seconds" }))
+test("a runner that resumes after its locks have expired starts no waiting call [slow]", function*(sim) {
+  const calls = yield* busy(sim)
+  const { started } = calls
+  yield* sim.inject(Fault.pause("n1", { for: "22 seconds" }))
   yield* sim.advance("10 millis")
   yield* sim.on("n0", work)
-  yield* sim.advance("45100 millis")
-  assert.strictEqual(calls.started, 0)
+  yield* sim.advance("22100 millis")
+  assert.strictEqual(calls.started, started)
 })
 
 test("shards move, and no entity stops, while each query takes 2 s", function*(sim, database) {
