@@ -1,6 +1,6 @@
 /** The configurations of Effect Cluster that `pnpm bench deploys` compares. All options have their defaults. */
 import { GossipCluster } from "@effect-gossip/cluster"
-import { Gossip, Lease, Swim } from "@effect-gossip/core"
+import { Gossip, Lease, SqlLeaseStore, Swim } from "@effect-gossip/core"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import * as NodeClusterSocket from "@effect/platform-node/NodeClusterSocket"
 import * as PgClient from "@effect/sql-pg/PgClient"
@@ -8,7 +8,6 @@ import { Layer, Option, Redacted, Schema } from "effect"
 import { ClusterSchema, Entity, RunnerAddress, type Sharding } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import type { SqlClient } from "effect/sql"
-import * as LeaseTable from "./leaseTable.ts"
 
 /** `none` has a lease store in PostgreSQL, `voters` has named voters, and `plain` has no gossip. */
 export const setups = ["sql", "none", "voters", "plain"] as const
@@ -54,7 +53,7 @@ const sharding = (
     case "none":
       return withLeases.pipe(
         Layer.provide(Lease.layerStore({ duration: "3 seconds" })),
-        Layer.provide([node, LeaseTable.layer]),
+        Layer.provide([node, SqlLeaseStore.layer]),
         Layer.orDie
       )
     case "voters":
