@@ -21,19 +21,23 @@ import * as Config from "effect/Config"
 import * as ConfigProvider from "effect/ConfigProvider"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import * as Option from "effect/Option"
 import * as Predicate from "effect/Predicate"
 import * as Record from "effect/Record"
 import * as Schedule from "effect/Schedule"
 import * as Schema from "effect/Schema"
 import * as String from "effect/String"
 import { AddressFromString } from "./Address.ts"
+import { Discovery } from "./Discovery.ts"
 import type { GossipError } from "./GossipError.ts"
 import { ClusterName, NodeId } from "./internal/base/fields.ts"
 import { decode, duration, integer, Texts, toConfig, withDefault } from "./internal/base/optionSchema.ts"
+import { discoverySeed } from "./internal/membership/seeds.ts"
 import * as Node from "./internal/node/node.ts"
 import { KeyTexts } from "./internal/security/clusterKeys.ts"
 import { modes } from "./internal/security/sealing.ts"
 import * as Broadcast from "./internal/services/broadcast.ts"
+import * as DiscoverySeed from "./internal/services/discoverySeed.ts"
 import * as HandOver from "./internal/services/handOver.ts"
 import * as PresenceLists from "./internal/services/presenceLists.ts"
 import * as Replica from "./internal/services/replica.ts"
@@ -63,7 +67,7 @@ export const Options = Schema.Struct({
   name: NodeId,
   /**
    * Addresses (`host:port`) of nodes through which this node joins the cluster, at most 1000. A node without seeds
-   * starts a new cluster, and waits until other nodes join it.
+   * and without `Discovery` starts a new cluster, and waits until other nodes join it.
    *
    * All nodes can have the same seeds, because a node skips its own address. A host name can have several addresses,
    * like the name of a headless service in Kubernetes. As long as the node runs, it looks up the host names again, and
@@ -166,6 +170,7 @@ export type Services =
  * The node needs a membership protocol: `Swim.layer`, `Heartbeat.layer` or `ClusterBus.layer`. The following layers are
  * optional. Each of them changes one part of the node:
  *
+ * - `Discovery`: where the node finds seeds
  * - `PushThenPull`, `RumorMongering` or `DirectMail`: the strategy that spreads messages
  * - `PeerSelection`: how the node chooses peers
  * - `BroadcastOptions`: how long messages are kept, and other limits
@@ -178,26 +183,22 @@ export type Services =
 export const layer = (
   options: Options
 ): Layer.Layer<Services, GossipError | TransportError, Transport | MembershipProtocol> =>
-  Layer.unwrap(
-    Effect.map(
-      decode(Options, options),
-      ({ keys, name, sealing, ...settings }) =>
-        HandOver.layerLeave.pipe(
-          Layer.provideMerge(PresenceLists.layer),
-          Layer.provideMerge(Replica.layer),
-          Layer.provideMerge(Broadcast.layer),
-          Layer.provideMerge(HandOver.layer(settings)),
-          Layer.provideMerge(Startup.layer(settings)),
-          Layer.provideMerge(
-            Layer.effect(Membership.Membership, Membership.make(settings))
-          ),
-          Layer.provideMerge(Node.layer({ id: name, ...settings })),
-          Layer.provide(
-            layerSealing({ keys, sealing })
-          )
-        )
+  Layer.unwrap(Effect.gen(function*() {
+    const { keys, name, sealing, seeds, ...rest } = yield* decode(Options, options)
+    const discovery = Option.getOrUndefined(yield* Effect.serviceOption(Discovery))
+    const settings = { ...rest, seeds: discovery === undefined ? seeds : [...seeds, discoverySeed] }
+    return HandOver.layerLeave.pipe(
+      Layer.provideMerge(PresenceLists.layer),
+      Layer.provideMerge(Replica.layer),
+      Layer.provideMerge(Broadcast.layer),
+      Layer.provideMerge(HandOver.layer(settings)),
+      Layer.provideMerge(Startup.layer(settings)),
+      Layer.provideMerge(Layer.effect(Membership.Membership, Membership.make(settings))),
+      Layer.provideMerge(Node.layer({ id: name, ...settings })),
+      Layer.provide(discovery === undefined ? Layer.empty : DiscoverySeed.layer(discovery)),
+      Layer.provide(layerSealing({ keys, sealing }))
     )
-  )
+  }))
 
 /** Seals the transport if the node has keys. */
 const layerSealing = ({ keys, sealing }: Pick<Options, "keys" | "sealing">) =>

@@ -40,7 +40,7 @@ export interface Entry {
 }
 
 /**
- * The store that all nodes of one cluster share. It has one record for each process, and one for all leases.
+ * The store that all nodes of one cluster share. It has up to two records for each process, and one for all leases.
  *
  * **Details**
  *

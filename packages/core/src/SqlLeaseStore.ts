@@ -103,8 +103,8 @@ export const layerWith = (options: Options): Layer.Layer<LeaseStore, GossipError
  *
  * **Details**
  *
- * The store never takes part in a transaction of the application. With PostgreSQL it keeps one connection of the pool.
- * With SQLite it waits for other writers without blocking the event loop.
+ * The store never takes part in a transaction of the application. With PostgreSQL it keeps one connection of the pool,
+ * if the pool has at least three. With SQLite it waits for other writers without blocking the event loop.
  *
  * @category layers
  * @since 0.1.0

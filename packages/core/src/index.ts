@@ -1,8 +1,8 @@
 /**
  * Membership, topics and replicated data for a cluster of TypeScript processes.
  *
- * This index has all public modules except `GossipHttp` and `MemberRpc`, which load large parts of Effect. Import those
- * by their own path, such as `@effect-gossip/core/MemberRpc`.
+ * This index has all public modules except `GossipHttp`, `KubernetesLeaseStore` and `MemberRpc`, which load large parts
+ * of Effect. Import those by their own path, such as `@effect-gossip/core/MemberRpc`.
  *
  * @since 0.1.0
  */
@@ -12,6 +12,7 @@ export * as Cipher from "./Cipher.ts"
 export * as ClusterBus from "./ClusterBus.ts"
 export * as Crdt from "./Crdt.ts"
 export * as DirectMail from "./DirectMail.ts"
+export * as Discovery from "./Discovery.ts"
 export * as Gossip from "./Gossip.ts"
 export * as GossipError from "./GossipError.ts"
 export * as GossipMetrics from "./GossipMetrics.ts"

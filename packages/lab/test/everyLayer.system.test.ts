@@ -84,6 +84,10 @@ const setupsOf = (voters: ReadonlyArray<string>) => ({
     cluster: Layer.provideMerge(withoutDatabase, Core.Lease.layerStore()),
     node: Layer.mergeAll(Core.Swim.layer(), Core.PushThenPull.layer(), Core.PeerSelection.layerUniform)
   },
+  "a SQLite store with discovery": {
+    cluster: Layer.provideMerge(withoutDatabase, Layer.provide(Core.Lease.layerStore(), Core.SqlLeaseStore.layer)),
+    node: Layer.merge(Core.Swim.layer(), Layer.provide(Core.Discovery.layerLeaseStore, Core.SqlLeaseStore.layer))
+  },
   voters: {
     cluster: Layer.provideMerge(withoutDatabase, Core.Lease.layer({ voters })),
     node: Layer.mergeAll(Core.ClusterBus.layer(), Core.DirectMail.layer(), Core.PeerSelection.layerRing)

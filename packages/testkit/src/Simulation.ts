@@ -128,7 +128,7 @@ export interface Options<R = never, E = never> {
  * @category options
  * @since 0.1.0
  */
-export type ProtocolLayer = Layer.Layer<never, GossipError | TransportError, Transport>
+export type ProtocolLayer = Layer.Layer<never, GossipError | TransportError, Transport | LeaseStore>
 
 /**
  * Options of one run.

@@ -179,6 +179,8 @@ export class Joining {
     const queries = this.#lookups.get(name) ?? []
     this.#lookups.delete(name)
     this.#seeds.resolved(name, addresses, this.#state.now)
+    // this node starts the cluster, so nodes that are discovered later do not make it isolated
+    if (this.#seeds.isEmpty) this.#hasMet = true
     for (const query of queries) {
       if (addresses.length === 0) query.problem = problem
       query.rest = this.#state.shuffle(addresses.filter((address) => address !== this.#state.context.address))
@@ -321,7 +323,7 @@ export class Joining {
       return
     }
     this.#aloneSince ??= now
-    const hasCandidates = this.#missing.size + this.#seeds.all.length > 0
+    const hasCandidates = this.#missing.size > 0 || !this.#seeds.isEmpty
     if (this.#hasWarned || !hasCandidates || now - this.#aloneSince < aloneTolerance) return
     this.#hasWarned = true
     const seeds = this.#seeds.all.length === 0 ? "" : ` (seeds: ${this.#seeds.all.slice(0, maxContacts).join(", ")})`

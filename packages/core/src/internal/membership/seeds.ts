@@ -6,8 +6,11 @@
  */
 import { type Address, isNumeric } from "../../Address.ts"
 
+/** The host name that stands for the `Discovery` service. RFC 9476 reserves `.alt` for names outside the DNS. */
+export const discoverySeed = "discovery.alt:1" as Address
+
 /** Maximum number of addresses that are kept for a name. */
-const maxAddresses = 256
+export const maxAddresses = 256
 
 /** A node forgets an address when lookups have not returned it for this many intervals. */
 const intervalsKept = 5
@@ -77,6 +80,11 @@ export class Seeds {
     return addresses.length > 0 && addresses.every((address) => this.advertised(address) === this.#own)
   }
 
+  /** Whether there are no seeds, or only a discovery that lists no other node. */
+  get isEmpty(): boolean {
+    return this.all.every((seed) => seed === discoverySeed && this.isItself(seed))
+  }
+
   /** Returns the address that the node at `address` advertises. */
   advertised(address: Address): Address {
     return this.#advertised.get(address) ?? address
@@ -115,9 +123,11 @@ export class Seeds {
       if (!name.addresses.delete(address)) name.changedAt = now
       name.addresses.set(address, now)
     }
+    // unlike a name service, discovery returns all addresses each time
+    const timeKept = seed === discoverySeed && addresses.length > 0 ? 1 : intervalsKept * this.#interval
     // the first addresses in the map are those that lookups have not returned for the longest time
     for (const [address, at] of name.addresses) {
-      if (name.addresses.size <= maxAddresses && now - at < intervalsKept * this.#interval) break
+      if (name.addresses.size <= maxAddresses && now - at < timeKept) break
       name.addresses.delete(address)
       this.#advertised.delete(address)
     }

@@ -12,6 +12,7 @@ import { Membership } from "../../Membership.ts"
 import { Transport } from "../../Transport.ts"
 import { monotonicMillis } from "../base/monotonicTime.ts"
 import { absent, type Answer, inquire, noAnswer } from "../link/inquiry.ts"
+import { discoverySeed } from "../membership/seeds.ts"
 import { Node } from "../node/node.ts"
 import { statusOf } from "./memberStatus.ts"
 import { isTestClock, pause } from "./pause.ts"
@@ -25,6 +26,9 @@ const maxInterval = 5000
 
 /** With `TestClock`, this many rounds need no advance, so that a test can start its nodes in any order. */
 const testClockRounds = 8
+
+/** With `Discovery`, the time does not grow for this many rounds, because crashed nodes soon drop out of its list. */
+const discoveryRounds = 8
 
 const maxAddresses = 256
 
@@ -51,13 +55,16 @@ const askAround = Effect.fnUntraced(function*(seeds: ReadonlyArray<Address>, tim
   const ask = (address: Address) =>
     inquire(node.connections, address).pipe(Effect.timeout(timeout), Effect.orElseSucceed(() => noAnswer))
 
-  const resolved = yield* resolveSeeds(yield* Transport, seeds, timeout)
+  const resolved = yield* resolveSeeds(yield* Transport, seeds, seeds.includes(discoverySeed) ? answerTimeout : timeout)
   const atSeeds = (yield* Random.shuffle(new Set(resolved.flat()))).slice(0, maxAddresses)
   const atMembers = (yield* shuffled(node.members)).slice(0, maxMembers).map(({ address }) => address)
   const addresses = [...new Set([...atSeeds, ...atMembers])].filter((address) => address !== node.address)
   const answers = yield* survey(addresses, ask, isReadyPeer)
   if (resolved.some((addresses) => addresses.length === 0)) answers.push(absent)
-  return answers.filter((answer) => answer._tag !== "Accepted" || answer.id !== node.id || answer.isReady)
+  return {
+    answers: answers.filter((answer) => answer._tag !== "Accepted" || answer.id !== node.id || answer.isReady),
+    hasDiscoveryFailed: resolved[seeds.indexOf(discoverySeed)]?.length === 0
+  }
 })
 
 /** Joins a seed that has started after this node. The membership protocol would wait for its next retry. */
@@ -86,6 +93,8 @@ class Evidence {
   #answers: ReadonlyArray<Answer> = []
   #isRefusedNow = false
   #hasSeenReady = false
+  /** The time since which `Discovery` has failed in each round. */
+  #failingSince: number | undefined
 
   constructor(now: number, timeout: number, isMember: (id: string) => boolean) {
     this.deadline = now + timeout
@@ -106,6 +115,14 @@ class Evidence {
     }
   }
 
+  /** Without a list of nodes, silence does not mean that no cluster exists. Returns a problem that has lasted. */
+  recordDiscovery(hasFailed: boolean, now: number): string | undefined {
+    this.#failingSince = hasFailed ? this.#failingSince ?? now : undefined
+    if (this.#failingSince === undefined) return undefined
+    this.deadline = Math.max(this.deadline, now + this.#timeout)
+    return now - this.#failingSince < this.#timeout ? undefined : "its discovery fails, so the other nodes are unknown"
+  }
+
   judge(now: number): Verdict | undefined {
     const accepting = this.#answers.filter((answer) => answer._tag === "Accepted")
     const ready = accepting.find(({ isReady }) => isReady)
@@ -115,6 +132,7 @@ class Evidence {
       if (isLate) this.#refuseBy(ready.id, now)
       return undefined
     }
+    if (this.#failingSince !== undefined) return undefined
     if (this.#isRefusedNow || this.refusal !== undefined && !isLate) return undefined
     const hasMet = this.#answers.length === 0 || accepting.some(({ id }) => this.#isMember(id))
     // starting nodes must not form an empty cluster while a partition hides the ready ones
@@ -142,13 +160,17 @@ export const checkJoin = Effect.fnUntraced(function*(options: Options, onRefusal
   const limited = (millis: number) =>
     now() < evidence.deadline ? Math.min(millis, Math.ceil(evidence.deadline - now())) : millis
 
-  for (let round = 0, interval = 1000;; round++, interval = Math.min(maxInterval, 2 * interval)) {
+  const steadyRounds = options.seeds.includes(discoverySeed) ? discoveryRounds : 0
+  for (let round = 0, interval = 1000;; round++) {
+    if (round > steadyRounds) interval = Math.min(maxInterval, 2 * interval)
     const { version } = members
-    const answers = yield* askAround(options.seeds, Math.max(1000, limited(answerTimeout)))
+    const { answers, hasDiscoveryFailed } = yield* askAround(options.seeds, Math.max(1000, limited(answerTimeout)))
     evidence.record(answers, now())
+    const problem = evidence.recordDiscovery(hasDiscoveryFailed, now())
     let verdict = evidence.judge(now())
     if (verdict !== undefined) return verdict
-    if (evidence.refusal !== undefined) onRefusal(evidence.refusal)
+    const refusal = evidence.refusal ?? problem
+    if (refusal !== undefined) onRefusal(refusal)
     if (round > 0) yield* joinLateSeed(answers)
     const newMembers = Effect.whileLoop({
       while: () => members.version === version,

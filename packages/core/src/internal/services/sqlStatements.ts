@@ -2,7 +2,6 @@
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
-import * as Predicate from "effect/Predicate"
 import * as RcRef from "effect/RcRef"
 import type * as Scope from "effect/Scope"
 import type { SqlClient } from "effect/sql/SqlClient"
@@ -38,16 +37,15 @@ export const sqlite = (sql: SqlClient): Execute => {
   return (statement, parameters) => whileBusy(attempt(statement, parameters), 0)
 }
 
-/** Whether the application has a connection left if the store keeps one. */
-const hasPool = (sql: SqlClient): boolean => {
-  const config = Predicate.hasProperty(sql, "config") ? sql.config : undefined
-  return sql.driver === "pg" && !(Predicate.hasProperty(config, "maxConnections") && config.maxConnections === 1)
-}
+/** Returns the maximum number of connections. A driver without `poolStats`, such as PGlite, counts as one. */
+const poolSize = (sql: SqlClient & { readonly poolStats?: Effect.Effect<{ readonly max: number }> }) =>
+  sql.poolStats === undefined ? Effect.succeed(1) : Effect.map(sql.poolStats, ({ max }) => max)
 
 /** Keeps one connection until it fails or hangs, so that leases do not expire while the application uses the whole pool. */
 export const postgres = Effect.fnUntraced(function*(sql: SqlClient): Effect.fn.Return<Execute, never, Scope.Scope> {
   const kept = yield* RcRef.make({ acquire: sql.reserve, idleTimeToLive: Duration.infinity })
-  const reserve = hasPool(sql) ? RcRef.get(kept) : sql.reserve
+  // a small pool has no connection to spare, because Effect Cluster can keep one too
+  const reserve = (yield* poolSize(sql)) > 2 ? RcRef.get(kept) : sql.reserve
   return Effect.fnUntraced(function*(statement, parameters) {
     const connection = yield* reserve
     // the own fiber lets the next statement get a new connection while the driver still cancels this one

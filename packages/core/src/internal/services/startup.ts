@@ -23,7 +23,7 @@ export class Startup extends Context.Service<Startup, {
   /** Waits until the node has joined, or goes on alone. This decision is final. */
   readonly joined: Effect.Effect<void>
   readonly hasJoined: () => boolean
-  /** Returns a sentence about the ready node that refuses this starting node. */
+  /** Returns a sentence about the ready node or the failing discovery that keeps this starting node out. */
   readonly refusal: () => string | undefined
   /** Returns the name of the ready member that has accepted this node. */
   readonly source: () => string | undefined

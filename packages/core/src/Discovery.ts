@@ -1,0 +1,97 @@
+/**
+ * Tells a node where the other nodes are. Provide one of these layers to `Gossip.layer`, instead of its option `seeds`
+ * or in addition to it.
+ *
+ * **Example** (Nodes that share only a database)
+ *
+ * ```ts import.meta.vitest check
+ * import { Discovery, Gossip, SqlLeaseStore, Swim } from "@effect-gossip/core"
+ * import { Layer } from "effect"
+ *
+ * // this layer needs a transport and a SqlClient
+ * const Node = Gossip.layer({ name: "a" }).pipe(
+ *   Layer.provide([Swim.layer(), Discovery.layerLeaseStore]),
+ *   Layer.provide(SqlLeaseStore.layer)
+ * )
+ * ```
+ *
+ * @since 0.1.0
+ */
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Schema from "effect/Schema"
+import type * as Scope from "effect/Scope"
+import { type Address, AddressFromString } from "./Address.ts"
+import type { GossipError } from "./GossipError.ts"
+import { decode } from "./internal/base/optionSchema.ts"
+import * as StoreDiscovery from "./internal/services/storeDiscovery.ts"
+import { LeaseStore } from "./LeaseStore.ts"
+
+/**
+ * Returns addresses as `host:port`. A host can be a DNS name. The node uses at most 256 addresses, and skips its own.
+ *
+ * **Details**
+ *
+ * An empty list means that no other node runs, so the node starts a new cluster. A failure, or no answer within 5 s,
+ * means that the others are unknown. A starting node then stays unready, even after `joinTimeout`, unless it finds a
+ * ready node in another way. A ready node stays ready.
+ *
+ * A node repeats the lookup a few times per second while it starts, and later once per `reconnectInterval`.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export type Lookup<R = never> = Effect.Effect<ReadonlyArray<string>, unknown, R>
+
+/**
+ * A source of seeds.
+ *
+ * @category services
+ * @since 0.1.0
+ */
+export class Discovery extends Context.Service<Discovery, {
+  /** Publishes the address of a starting node until the scope closes, if the source needs that. */
+  readonly register: (address: Address) => Effect.Effect<{ readonly lookup: Lookup }, never, Scope.Scope>
+}>()("@effect-gossip/core/Discovery") {}
+
+/**
+ * Finds nodes with any effect, for example with a call to the API of a cloud.
+ *
+ * @category layers
+ * @since 0.1.0
+ */
+export const layerEffect = <R>(lookup: Lookup<R>): Layer.Layer<Discovery, never, R> =>
+  Layer.effect(
+    Discovery,
+    Effect.map(Effect.context<R>(), (context) => ({
+      register: () => Effect.succeed({ lookup: Effect.provideContext(lookup, context) })
+    }))
+  )
+
+const Addresses = Schema.Struct({ addresses: Schema.Array(AddressFromString) })
+
+/**
+ * Finds nodes at fixed addresses and DNS names, written as `host:port`. Fails with `InvalidOption`.
+ *
+ * @category layers
+ * @since 0.1.0
+ */
+export const layerAddresses = (addresses: ReadonlyArray<string>): Layer.Layer<Discovery, GossipError> =>
+  Layer.unwrap(Effect.as(decode(Addresses, { addresses }), layerEffect(Effect.succeed(addresses))))
+
+/**
+ * Finds the nodes that use this layer with the same `LeaseStore`. The program does not have to use leases.
+ *
+ * **Details**
+ *
+ * Each node writes its address once a second, and deletes it when it stops. If all listed nodes have crashed, a new
+ * node needs up to 7 s to see that nobody renews their records.
+ *
+ * @category layers
+ * @since 0.1.0
+ */
+export const layerLeaseStore: Layer.Layer<Discovery, never, LeaseStore> = Layer.effect(
+  Discovery,
+  LeaseStore.useSync((store) => ({ register: (address: Address) => StoreDiscovery.register(store, address) }))
+)

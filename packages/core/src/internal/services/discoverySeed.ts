@@ -1,0 +1,48 @@
+/** Presents `Discovery` to a node as one more host name among its seeds. Joining, healing and leaving then use it. */
+import * as Array from "effect/Array"
+import * as Cause from "effect/Cause"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Option from "effect/Option"
+import * as Random from "effect/Random"
+import { type Address, fromStringOption, isNumeric } from "../../Address.ts"
+import type { Discovery } from "../../Discovery.ts"
+import { InvalidSeed } from "../../GossipError.ts"
+import { Transport, TransportError, Unreachable } from "../../Transport.ts"
+import { makeWarn } from "../base/warnings.ts"
+import { discoverySeed, maxAddresses } from "../membership/seeds.ts"
+
+/** Time that a name service has for one name, in milliseconds. */
+const nameTimeout = 3000
+
+const make = Effect.fnUntraced(function*(discovery: Discovery["Service"]) {
+  const transport = yield* Transport
+  const warn = yield* makeWarn({ address: transport.address })
+  const { lookup } = yield* discovery.register(transport.address)
+
+  const resolve = (seed: string): Effect.Effect<ReadonlyArray<Address>, InvalidSeed> => {
+    const address = Option.getOrUndefined(fromStringOption(seed))
+    if (address === undefined) return Effect.fail(new InvalidSeed({ seed }))
+    if (isNumeric(address)) return Effect.succeed([address])
+    // an unknown name stays in the list as an unreachable node, because an empty list would start a new cluster
+    return transport.resolve(address).pipe(Effect.timeout(nameTimeout), Effect.orElseSucceed(() => [address]))
+  }
+
+  const discover = lookup.pipe(
+    Effect.flatMap((seeds) => Random.shuffle(new Set(seeds))),
+    Effect.flatMap((seeds) => Effect.forEach(seeds.slice(0, maxAddresses), resolve, { concurrency: 16 })),
+    Effect.map((found) => Array.prepend(found.flat(), transport.address)),
+    Effect.catchCause((failure) => {
+      const cause = Cause.squash(failure)
+      warn(
+        "lookup",
+        `the discovery of other nodes has failed: ${cause instanceof Error ? cause.message : String(cause)}`
+      )
+      return Effect.fail(new TransportError({ reason: new Unreachable({ address: discoverySeed, cause }) }))
+    })
+  )
+  return Transport.of({ ...transport, resolve: (name) => name === discoverySeed ? discover : transport.resolve(name) })
+})
+
+/** Replaces the transport with one that also resolves {@link discoverySeed}. */
+export const layer = (discovery: Discovery["Service"]) => Layer.effect(Transport, make(discovery))
