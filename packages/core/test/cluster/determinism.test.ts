@@ -25,7 +25,7 @@ const run = (seed: number) =>
       return sim.network.traceHash()
     }))
 
-describe("simulated partitions", { timeout: 120_000 }, () => {
+describe("simulated partitions", () => {
   it("the same seed gives the same trace, and a different seed gives a different trace [slow]", () => {
     const first = run(1)
     assert.strictEqual(run(1), first)

@@ -77,7 +77,7 @@ const makeFrames = (
   }
 }
 
-describe("a node under hostile input", { timeout: 200_000 }, () => {
+describe("a node under hostile input", () => {
   it(`counts each of ${frames} random, truncated and mutated frames, without a defect or a restart`, () => {
     Simulation.runUnsafe({ nodes: 3, seed: "hostile", atMost: "1 hour" }, (sim) =>
       Effect.gen(function*() {

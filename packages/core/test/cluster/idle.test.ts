@@ -30,7 +30,7 @@ const traffic = (nodes: number, layer: Layer.Layer<Flags, GossipError, Replica> 
     }))
 }
 
-describe("an idle node", { timeout: 120_000 }, () => {
+describe("an idle node", () => {
   for (const nodes of [2, 16, scaled(64, 128)]) {
     it(`sends at most 2 datagrams and 91 bytes per second in a cluster of ${nodes} nodes`, () => {
       const { bytes, datagrams } = traffic(nodes)

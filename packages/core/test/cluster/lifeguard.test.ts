@@ -40,7 +40,7 @@ const stall = (node: string, options: { readonly at: number; readonly for: numbe
   })
 }
 
-describe("16 nodes", { timeout: 120_000 }, () => {
+describe("16 nodes", () => {
   it("all nodes declare a crashed node dead after 5 to 12 s, and the last node does so at most 2 s after the first", () => {
     Simulation.runUnsafe(
       { nodes: 16, seed: "detection", atMost: "1 hour" },
@@ -124,7 +124,7 @@ describe("16 nodes", { timeout: 120_000 }, () => {
 })
 
 // with 8 nodes, `pnpm test` checks this in packages/lab/test/lab.system.test.ts
-describe.runIf(isScale)("32 nodes, 4 of which stall for 16 s repeatedly", { timeout: 240_000 }, () => {
+describe.runIf(isScale)("32 nodes, 4 of which stall for 16 s repeatedly", () => {
   const run = (options: Partial<Swim.Options>) =>
     Simulation.runUnsafe(
       { nodes: 32, seed: "stalls", atMost: "1 hour", protocol: Swim.layer(options) },

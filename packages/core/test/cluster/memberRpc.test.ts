@@ -336,7 +336,7 @@ describe("calls to members", () => {
   })
 })
 
-describe("calls during random faults", { timeout: 120_000 }, () => {
+describe("calls during random faults", () => {
   it("during random faults, calls are executed at most once, and all of them end", () => {
     const nodes = ["n0", "n1", "n2", "n3"]
     const log = new Log()

@@ -11,7 +11,7 @@ import * as Layer from "effect/Layer"
 import * as Stream from "effect/Stream"
 import { scaled } from "../support/scale.ts"
 
-describe("a seed node that restarts before the others notice its crash", { timeout: 120_000 }, () => {
+describe("a seed node that restarts before the others notice its crash", () => {
   for (const nodes of [5, 20, 100]) {
     it(`knows all ${nodes} nodes within 5 s, although its only seed is its own address`, () => {
       for (let seed = 0; seed < (nodes === 100 ? scaled(1, 5) : 5); seed++) {
@@ -29,7 +29,7 @@ describe("a seed node that restarts before the others notice its crash", { timeo
   }
 })
 
-describe("leaving", { timeout: 120_000 }, () => {
+describe("leaving", () => {
   it("a node that leaves while most others are dead is seen as `Left`, not as `Dead`", () => {
     for (let seed = 0; seed < scaled(5, 20); seed++) {
       Simulation.runUnsafe({ nodes: 20, seed }, (sim) =>

@@ -7,14 +7,14 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 
 type Sim = Simulation.Simulation<Lease.Lease>
-type Leases = Layer.Layer<Lease.Lease, unknown, Simulation.Services>
+type Leases = Layer.Layer<Lease.Lease, Error, Simulation.Services>
 
 const voters = ["n0", "n1", "n2"]
 
 /** Schedules a job for every 20 s. Returns the scheduled times of its runs, in seconds since midnight. */
 const runsOf = (
   leases: Leases,
-  program: (sim: Sim, lastRunner: () => string) => Effect.fn.Return<void, unknown>,
+  program: (sim: Sim, lastRunner: () => string) => Effect.fn.Return<void, Error>,
   work: Effect.Effect<void, string> = Effect.void
 ) => {
   const times: Array<number> = []

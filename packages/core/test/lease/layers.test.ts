@@ -7,7 +7,7 @@ import * as Exit from "effect/Exit"
 import * as Layer from "effect/Layer"
 import * as TestClock from "effect/testing/TestClock"
 
-type Leases = Layer.Layer<Lease.Lease, unknown, Layer.Services<ReturnType<typeof Lease.layerStore>>>
+type Leases = Layer.Layer<Lease.Lease, Error, Layer.Services<ReturnType<typeof Lease.layerStore>>>
 
 const voters = ["n0", "n1", "n2"]
 

@@ -13,9 +13,9 @@ import * as Option from "effect/Option"
 
 type Sim = Simulation.Simulation<Lease.Lease>
 type Store = LeaseStore.LeaseStore["Service"]
-type Options = Partial<Simulation.Options<Lease.Lease, unknown>>
+type Options = Partial<Simulation.Options<Lease.Lease, Error>>
 
-const simulate = (program: (sim: Sim) => Effect.fn.Return<void, unknown>, options?: Options) =>
+const simulate = (program: (sim: Sim) => Effect.fn.Return<void, Error>, options?: Options) =>
   Simulation.runUnsafe(
     { nodes: 3, layer: Lease.layerStore(), invariants: [Invariant.leases], ...options },
     (sim) => Effect.andThen(sim.advance("3 seconds"), Effect.gen(() => program(sim)))
@@ -180,7 +180,7 @@ describe("leases in a store", () => {
       assert.deepStrictEqual([...yield* sim.on("n1", holders("a:"))], [["a:1", "n0"]])
       yield* sim.inject(Fault.storeOutage())
       yield* sim.advance(2000)
-      assert.strictEqual((yield* sim.on("n1", Effect.flip(holders()))).reason._tag, "LeaseStoreFailed")
+      assert.strictEqual((yield* sim.on("n1", Effect.orDie(Effect.flip(holders())))).reason._tag, "LeaseStoreFailed")
     }))
 
   it("leaves nothing of crashed processes in the store", () =>

@@ -43,7 +43,7 @@ export const command = Command.make(
       alone.map((cell) => [
         String(cell.loss),
         show(cell.figures, "residue"),
-        String(cell.loss * (nodes - 1) / nodes),
+        (cell.loss * (nodes - 1) / nodes).toFixed(3),
         show(cell.figures, "traffic"),
         show(backed(cell).figures, "residue"),
         show(backed(cell).figures, "traffic"),
