@@ -1,0 +1,89 @@
+/**
+ * Conformance suite for implementations of `LeaseStore`. It checks the operations of the store, and then runs discovery
+ * and leases on it with three nodes. The tests use real time, so that the store can use a real server.
+ *
+ * **Gotchas**
+ *
+ * This module needs `vitest` and `@effect/vitest`, which are optional peer dependencies. For that reason the index of
+ * `@effect-gossip/testkit` does not export it. Import it by its full path.
+ *
+ * **Example** (Testing a store)
+ *
+ * ```ts
+ * import * as LeaseStoreSuite from "@effect-gossip/testkit/LeaseStoreSuite"
+ * import { Effect } from "effect"
+ * import { layerStore, makeDatabase } from "./MyStore.ts"
+ *
+ * LeaseStoreSuite.suite("MyStore", { storage: Effect.map(makeDatabase, layerStore) })
+ * ```
+ *
+ * @since 0.1.0
+ */
+import { type Gossip, Lease, MemoryTransport } from "@effect-gossip/core"
+import { LeaseStore } from "@effect-gossip/core/LeaseStore"
+import { describe, it } from "@effect/vitest"
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as References from "effect/References"
+import type * as Scope from "effect/Scope"
+import { leaseCases } from "./internal/leaseSuite/leaseCases.ts"
+import * as Nodes from "./internal/leaseSuite/leaseNodes.ts"
+import { recordCases } from "./internal/leaseSuite/recordCases.ts"
+
+/**
+ * Options of the suite.
+ *
+ * @category options
+ * @since 0.1.0
+ */
+export interface Options {
+  /**
+   * Creates empty storage and returns a layer for a store that uses it. Each build of the layer acts as a new process.
+   * The processes of a test start at the same time.
+   */
+  readonly storage: Effect.Effect<Layer.Layer<LeaseStore, unknown>, unknown, Scope.Scope>
+  /** Returns the `Lease` layer of a node, given the names of all nodes. Default: `Lease.layerStore()`. */
+  readonly leases?:
+    | ((nodes: ReadonlyArray<string>) => Layer.Layer<Lease.Lease, unknown, Gossip.Services | LeaseStore>)
+    | undefined
+  /** Time limit for one test, in milliseconds. Default: 60,000. */
+  readonly timeout?: number | undefined
+}
+
+const together = { concurrency: "unbounded" } as const
+
+const open = <E>(layer: Layer.Layer<LeaseStore, E>) =>
+  Effect.map(Layer.build(Layer.fresh(layer)), Context.get(LeaseStore))
+
+const Network = Layer.merge(MemoryTransport.layerNetwork, Layer.succeed(References.MinimumLogLevel, "Error"))
+
+/**
+ * Registers the tests with vitest.
+ *
+ * @category suites
+ * @since 0.1.0
+ */
+export const suite = (
+  name: string,
+  { leases = () => Lease.layerStore(), storage, timeout = 60_000 }: Options
+): void => {
+  describe(name, { timeout }, () => {
+    for (const [title, run] of Object.entries(recordCases)) {
+      it.live(title, () =>
+        Effect.gen(function*() {
+          const layer = yield* storage
+          yield* Effect.fnUntraced(run)(...yield* Effect.all([open(layer), open(layer)], together))
+        }))
+    }
+    for (const [title, run] of Object.entries(leaseCases)) {
+      it.live(title, () =>
+        Effect.gen(function*() {
+          const layer = yield* storage
+          const start = (index: 0 | 1 | 2) =>
+            Effect.flatMap(open(layer), (store) => Nodes.start(index, store, leases(Nodes.names)))
+          yield* Effect.fnUntraced(run)(...yield* Effect.all([start(0), start(1), start(2)], together))
+        }).pipe(Effect.scoped, Effect.provide(Network)))
+    }
+  })
+}

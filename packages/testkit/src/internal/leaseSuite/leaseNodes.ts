@@ -1,0 +1,64 @@
+/** Runs the nodes of a lease test on a network in memory. They find each other through their store. */
+import { Address, Discovery, Gossip, Lease, MemoryTransport, Swim } from "@effect-gossip/core"
+import { LeaseStore } from "@effect-gossip/core/LeaseStore"
+import { Readiness } from "@effect-gossip/core/Readiness"
+import { Transport } from "@effect-gossip/core/Transport"
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Latch from "effect/Latch"
+import * as Layer from "effect/Layer"
+import * as Schedule from "effect/Schedule"
+import * as Scope from "effect/Scope"
+
+export interface LeaseNode {
+  readonly name: string
+  readonly lease: Lease.Lease["Service"]
+  readonly scope: Scope.Scope
+  readonly stop: Effect.Effect<void>
+  /** Blocks the node's datagrams and its writes to the store. */
+  readonly cutOff: Effect.Effect<unknown>
+}
+
+export const names = ["n1", "n2", "n3"] as const
+
+export const eventually = <A, E>(effect: Effect.Effect<A, E>, until: (value: A) => boolean) =>
+  Effect.repeat(effect, { until, schedule: Schedule.spaced("50 millis") })
+
+const layerGated = (store: LeaseStore["Service"], link: Latch.Latch) =>
+  Layer.merge(
+    Layer.succeed(LeaseStore, {
+      ...store,
+      compareAndSet: (...args) => link.whenOpen(store.compareAndSet(...args)),
+      delete: (...args) => link.whenOpen(store.delete(...args))
+    }),
+    Layer.effect(
+      Transport,
+      Transport.useSync((inner) =>
+        Transport.of({ ...inner, send: (...args) => link.isOpen() ? inner.send(...args) : undefined })
+      )
+    )
+  )
+
+/** Starts a node, and waits until it is ready. */
+export const start = Effect.fnUntraced(function*<E>(
+  index: 0 | 1 | 2,
+  store: LeaseStore["Service"],
+  leases: Layer.Layer<Lease.Lease, E, Gossip.Services | LeaseStore>
+) {
+  const name = names[index]
+  const link = Latch.makeUnsafe(true)
+  const scope = yield* Scope.fork(yield* Effect.scope)
+  const context = yield* leases.pipe(
+    Layer.provideMerge(Gossip.layer({ name, leaveTimeout: 0 })),
+    Layer.provide([Swim.layer(), Discovery.layerLeaseStore]),
+    Layer.provide(layerGated(store, link)),
+    Layer.provide(MemoryTransport.layer({ address: Address.fromStringUnsafe(`10.0.0.${index + 1}:7946`) })),
+    Layer.fresh,
+    Layer.buildWithScope(scope)
+  )
+  yield* Scope.addFinalizer(scope, link.open)
+  yield* eventually(Context.get(context, Readiness).isReady, (isReady) => isReady)
+  const lease = Context.get(context, Lease.Lease)
+  return { name, lease, scope, stop: Scope.close(scope, Exit.void), cutOff: link.close } satisfies LeaseNode
+})
