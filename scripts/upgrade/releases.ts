@@ -28,7 +28,7 @@ export interface Installed {
   readonly main: string
 }
 
-const application = Path.join(root, "examples/server/main.ts")
+const application = Path.join(import.meta.dirname, "application.ts")
 
 /** Downloads the latest release from npm. Returns undefined if there is no release yet. */
 const published = Effect.fnUntraced(function*(to: string) {

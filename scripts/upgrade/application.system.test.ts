@@ -3,9 +3,9 @@ import { assert, describe, it } from "@effect/vitest"
 import { Effect, FileSystem, Layer, Schedule } from "effect"
 import { FetchHttpClient, HttpClient } from "effect/http"
 import * as Path from "node:path"
-import { start } from "../processes.ts"
+import { start } from "../../examples/processes.ts"
 
-const main = Path.join(import.meta.dirname, "main.ts")
+const main = Path.join(import.meta.dirname, "application.ts")
 
 const startNode = Effect.fnUntraced(function*(name: string, seeds = "") {
   const fs = yield* FileSystem.FileSystem
@@ -28,7 +28,7 @@ const startNode = Effect.fnUntraced(function*(name: string, seeds = "") {
 const until = <E>(response: Effect.Effect<string, E>, text: string) =>
   Effect.repeat(response, { until: (body) => body.includes(text), schedule: Schedule.spaced("100 millis") })
 
-describe("the server example", () => {
+describe("the application of the upgrade test", () => {
   it.live(
     "the other processes report a killed process as dead in their logs, /members and /metrics",
     () =>

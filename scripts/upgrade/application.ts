@@ -1,12 +1,4 @@
-/**
- * A node with all settings for production. Its options come from environment variables, and its data is stored in a
- * directory. The node writes its log as JSON, and serves health checks and metrics over HTTP. On SIGTERM it leaves the
- * cluster.
- *
- *     GOSSIP_NAME=a node examples/server/main.ts
- *     curl -X PUT -d 'on' 127.0.0.1:8080/settings/dark-mode
- *     curl 127.0.0.1:8080/members
- */
+/** The application that the upgrade test installs with each release: a map on disk, with an HTTP API. */
 import { Gossip, ReplicaStore, ReplicatedMap, Swim } from "@effect-gossip/core"
 import * as GossipHttp from "@effect-gossip/core/GossipHttp"
 import { UdpTransport } from "@effect-gossip/transport-udp"

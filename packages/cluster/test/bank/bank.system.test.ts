@@ -1,10 +1,7 @@
 import * as ClusterTest from "@effect-gossip/cluster/ClusterTest"
 import { Simulation } from "@effect-gossip/testkit"
-import * as NodeServices from "@effect/platform-node/NodeServices"
 import { assert, it } from "@effect/vitest"
 import { Effect, Layer } from "effect"
-import * as Path from "node:path"
-import { start } from "../processes.ts"
 import * as Accounts from "./accounts.ts"
 
 const names = Array.from({ length: 12 }, (_, index) => `account-${index}`)
@@ -48,10 +45,3 @@ it("the accounts make each payment once, even if a runner crashes", () => {
   const found = search({ checksPayments: true })
   assert(found._tag === "Held", Simulation.format(found))
 })
-
-it.live("the bank example survives a killed process", () =>
-  Effect.gen(function*() {
-    const example = yield* start(Path.join(import.meta.dirname, "main.ts"))
-    assert.strictEqual(yield* example.ended, 0, yield* example.stderr)
-    assert.include(yield* example.stdout, "30 of 30 accounts have the right balance")
-  }).pipe(Effect.provide(NodeServices.layer)))

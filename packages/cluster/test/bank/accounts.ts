@@ -29,7 +29,7 @@ const remembered = 100
  * Effect repeats a call when the runner dies before it has answered. So an account must ignore a payment that it has
  * already received.
  *
- * @param options.checksPayments whether the account ignores duplicate payments. The test of this example sets the
+ * @param options.checksPayments whether the account ignores duplicate payments. The test sets the
  * option to false, and finds a payment that was made twice
  */
 export const layer = ({ checksPayments = true }: { readonly checksPayments?: boolean } = {}) =>
