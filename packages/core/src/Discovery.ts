@@ -53,6 +53,8 @@ export type Lookup<R = never> = Effect.Effect<ReadonlyArray<string>, unknown, R>
 export class Discovery extends Context.Service<Discovery, {
   /** Publishes the address of a starting node until the scope closes, if the source needs that. */
   readonly register: (address: Address) => Effect.Effect<{ readonly lookup: Lookup }, never, Scope.Scope>
+  /** Whether stopped nodes soon drop out of the list. A starting node then also waits for addresses that refuse connections. */
+  readonly listsOnlyRunningNodes?: boolean
 }>()("@effect-gossip/core/Discovery") {}
 
 /**
@@ -93,5 +95,8 @@ export const layerAddresses = (addresses: ReadonlyArray<string>): Layer.Layer<Di
  */
 export const layerLeaseStore: Layer.Layer<Discovery, never, LeaseStore> = Layer.effect(
   Discovery,
-  LeaseStore.useSync((store) => ({ register: (address: Address) => StoreDiscovery.register(store, address) }))
+  LeaseStore.useSync((store) => ({
+    register: (address: Address) => StoreDiscovery.register(store, address),
+    listsOnlyRunningNodes: true
+  }))
 )

@@ -1,4 +1,13 @@
-import { ClusterBus, Discovery, Heartbeat, LeaseStore, Membership, ReplicatedMap, Swim } from "@effect-gossip/core"
+import {
+  Address,
+  ClusterBus,
+  Discovery,
+  Heartbeat,
+  LeaseStore,
+  Membership,
+  ReplicatedMap,
+  Swim
+} from "@effect-gossip/core"
 import { Readiness } from "@effect-gossip/core/Readiness"
 import { Fault, Operation, Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
@@ -78,6 +87,14 @@ describe.each<[string, Simulation.ProtocolLayer]>([
       })
   )
 
+  it("restarts a crashed cluster at new addresses within 7 s", () =>
+    simulate({ protocol, nodes: 3 }, function*(sim) {
+      yield* write(sim)
+      yield* Effect.forEach(sim.running(), sim.crash)
+      yield* Effect.forEach(["a", "b", "c"], sim.join)
+      yield* untilReady(sim, 7000)
+    }))
+
   it("waits for listed nodes behind a partition", () =>
     simulate({ protocol }, function*(sim) {
       yield* write(sim)
@@ -138,6 +155,18 @@ describe("Discovery", () => {
     "waits, and logs the problem of a lookup: %s",
     (text, lookup) => assert.include(warningsOf(Discovery.layerEffect(lookup), false), text)
   )
+
+  it("forms no empty cluster while the store lists a running node whose address refuses connections", () =>
+    simulate({ protocol: Discovery.layerLeaseStore, nodes: 1 }, function*(sim) {
+      const closedPort = Address.makeUnsafe({ ...Address.parts(sim.nodes[0]!.address), port: 1 })
+      const discovery = yield* sim.on("n0", Effect.provide(Discovery.Discovery, Discovery.layerLeaseStore))
+      yield* sim.on("n0", discovery.register(closedPort))
+      yield* sim.on("n0", Readiness.use(({ add }) => add("test", "still starting")))
+      yield* sim.advance("1 second")
+      yield* sim.join("new")
+      yield* sim.advance("20 seconds")
+      assert.isEmpty(yield* ready(sim))
+    }))
 
   it("resolves DNS names", () =>
     simulate({ protocol: Discovery.layerAddresses(["chat:7946"]), hosts: { chat: ["n0"] } }, function*(sim) {

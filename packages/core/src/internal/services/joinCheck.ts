@@ -5,9 +5,11 @@
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
+import * as Option from "effect/Option"
 import * as Random from "effect/Random"
 import * as Stream from "effect/Stream"
 import type { Address } from "../../Address.ts"
+import { Discovery } from "../../Discovery.ts"
 import { Membership } from "../../Membership.ts"
 import { Transport } from "../../Transport.ts"
 import { monotonicMillis } from "../base/monotonicTime.ts"
@@ -52,10 +54,18 @@ export const resolveSeeds = (transport: Transport["Service"], seeds: ReadonlyArr
 /** Asks the seeds, and then some members. The result leaves out this node itself. */
 const askAround = Effect.fnUntraced(function*(seeds: ReadonlyArray<Address>, timeout: number) {
   const node = yield* Node
-  const ask = (address: Address) =>
-    inquire(node.connections, address).pipe(Effect.timeout(timeout), Effect.orElseSucceed(() => noAnswer))
-
   const resolved = yield* resolveSeeds(yield* Transport, seeds, seeds.includes(discoverySeed) ? answerTimeout : timeout)
+  const discovered = resolved[seeds.indexOf(discoverySeed)]
+  const discovery = Option.getOrUndefined(yield* Effect.serviceOption(Discovery))
+  const running = new Set(discovery?.listsOnlyRunningNodes === true ? discovered : [])
+  const ask = (address: Address) =>
+    inquire(node.connections, address).pipe(
+      // a firewall can refuse connections to a running node
+      Effect.map((answer) => answer._tag === "Absent" && running.has(address) ? noAnswer : answer),
+      Effect.timeout(timeout),
+      Effect.orElseSucceed(() => noAnswer)
+    )
+
   const atSeeds = (yield* Random.shuffle(new Set(resolved.flat()))).slice(0, maxAddresses)
   const atMembers = (yield* shuffled(node.members)).slice(0, maxMembers).map(({ address }) => address)
   const addresses = [...new Set([...atSeeds, ...atMembers])].filter((address) => address !== node.address)
@@ -63,7 +73,7 @@ const askAround = Effect.fnUntraced(function*(seeds: ReadonlyArray<Address>, tim
   if (resolved.some((addresses) => addresses.length === 0)) answers.push(absent)
   return {
     answers: answers.filter((answer) => answer._tag !== "Accepted" || answer.id !== node.id || answer.isReady),
-    hasDiscoveryFailed: resolved[seeds.indexOf(discoverySeed)]?.length === 0
+    hasDiscoveryFailed: discovered?.length === 0
   }
 })
 
