@@ -17,6 +17,7 @@
  *
  * @since 0.1.0
  */
+import * as Cause from "effect/Cause"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -42,7 +43,7 @@ import { LeaseStore } from "./LeaseStore.ts"
  * @category models
  * @since 0.1.0
  */
-export type Lookup<R = never> = Effect.Effect<ReadonlyArray<string>, unknown, R>
+export type Lookup<E = Cause.YieldableError, R = never> = Effect.Effect<ReadonlyArray<string>, E, R>
 
 /**
  * A source of seeds.
@@ -57,17 +58,19 @@ export class Discovery extends Context.Service<Discovery, {
   readonly listsOnlyRunningNodes?: boolean
 }>()("@effect-gossip/core/Discovery") {}
 
+const toError = (cause: unknown) => new Cause.UnknownError(cause, String(cause))
+
 /**
  * Finds nodes with any effect, for example with a call to the API of a cloud.
  *
  * @category layers
  * @since 0.1.0
  */
-export const layerEffect = <R>(lookup: Lookup<R>): Layer.Layer<Discovery, never, R> =>
+export const layerEffect = <E, R>(lookup: Lookup<E, R>): Layer.Layer<Discovery, never, R> =>
   Layer.effect(
     Discovery,
     Effect.map(Effect.context<R>(), (context) => ({
-      register: () => Effect.succeed({ lookup: Effect.provideContext(lookup, context) })
+      register: () => Effect.succeed({ lookup: lookup.pipe(Effect.mapError(toError), Effect.provideContext(context)) })
     }))
   )
 

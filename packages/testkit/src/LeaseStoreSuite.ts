@@ -20,6 +20,7 @@
  * @since 0.1.0
  */
 import { type Gossip, Lease, MemoryTransport } from "@effect-gossip/core"
+import type { GossipError } from "@effect-gossip/core/GossipError"
 import { LeaseStore } from "@effect-gossip/core/LeaseStore"
 import { describe, it } from "@effect/vitest"
 import * as Context from "effect/Context"
@@ -37,15 +38,15 @@ import { recordCases } from "./internal/leaseSuite/recordCases.ts"
  * @category options
  * @since 0.1.0
  */
-export interface Options {
+export interface Options<E = never, E2 = never> {
   /**
    * Creates empty storage and returns a layer for a store that uses it. Each build of the layer acts as a new process.
    * The processes of a test start at the same time.
    */
-  readonly storage: Effect.Effect<Layer.Layer<LeaseStore, unknown>, unknown, Scope.Scope>
+  readonly storage: Effect.Effect<Layer.Layer<LeaseStore, E2>, E, Scope.Scope>
   /** Returns the `Lease` layer of a node, given the names of all nodes. Default: `Lease.layerStore()`. */
   readonly leases?:
-    | ((nodes: ReadonlyArray<string>) => Layer.Layer<Lease.Lease, unknown, Gossip.Services | LeaseStore>)
+    | ((nodes: ReadonlyArray<string>) => Layer.Layer<Lease.Lease, GossipError, Gossip.Services | LeaseStore>)
     | undefined
   /** Time limit for one test, in milliseconds. Default: 60,000. */
   readonly timeout?: number | undefined
@@ -64,9 +65,9 @@ const Network = Layer.merge(MemoryTransport.layerNetwork, Layer.succeed(Referenc
  * @category suites
  * @since 0.1.0
  */
-export const suite = (
+export const suite = <E, E2>(
   name: string,
-  { leases = () => Lease.layerStore(), storage, timeout = 60_000 }: Options
+  { leases = () => Lease.layerStore(), storage, timeout = 60_000 }: Options<E, E2>
 ): void => {
   describe(name, { timeout }, () => {
     for (const [title, run] of Object.entries(recordCases)) {

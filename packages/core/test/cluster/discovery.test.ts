@@ -11,6 +11,7 @@ import {
 import { Readiness } from "@effect-gossip/core/Readiness"
 import { Fault, Operation, Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
+import type * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Logger from "effect/Logger"
@@ -21,10 +22,10 @@ import * as Schema from "effect/Schema"
 class Prices extends ReplicatedMap.Service<Prices>()("test/Prices", { key: Schema.String, value: Schema.Int }) {}
 
 type Sim = Simulation.Simulation<Prices>
-type Options = Partial<Simulation.Options<Prices, unknown>>
+type Options = Partial<Simulation.Options<Prices, Cause.YieldableError>>
 
 const keys = Redacted.make("mJ3x0c8Qy1vT5nK7bW2eR9uZ4aH6sD0fG8jL1pO3iYk=")
-const simulate = (options: Options, program: (sim: Sim) => Effect.fn.Return<void, unknown>) =>
+const simulate = (options: Options, program: (sim: Sim) => Effect.fn.Return<void, Cause.YieldableError>) =>
   Simulation.runUnsafe(
     { nodes: 2, layer: Prices.layer, gossip: { seeds: [], keys }, ...options },
     (sim) => Effect.gen(() => program(sim))
@@ -48,7 +49,7 @@ describe.each<[string, Simulation.ProtocolLayer]>([
   const protocol = Layer.merge(membership, Discovery.layerLeaseStore)
 
   it.each([1, 2, 8])(
-    "forms one cluster of %d nodes that start together",
+    "forms one cluster of %d nodes that start together [slow]",
     (nodes) =>
       simulate({ protocol, nodes }, function*(sim) {
         yield* untilReady(sim, 2000)
@@ -56,7 +57,7 @@ describe.each<[string, Simulation.ProtocolLayer]>([
       })
   )
 
-  it("keeps the data through deploys with new names, and leaves no records behind", () =>
+  it("keeps the data through deploys with new names, and leaves no records behind [slow]", () =>
     simulate({ protocol }, function*(sim) {
       yield* write(sim)
       yield* Effect.forEach([Operation.blueGreen(), Operation.rollingDeploy({ surge: 1 })], sim.perform)
@@ -115,7 +116,7 @@ describe.each<[string, Simulation.ProtocolLayer]>([
         yield* sim.join("new")
         yield* sim.advance("49 seconds")
         assert.deepStrictEqual(yield* ready(sim), ["n0", "n1"])
-        assert.include((yield* sim.on("new", Effect.flip(read))).message, "its discovery fails")
+        assert.include((yield* sim.on("new", Effect.orDie(Effect.flip(read)))).message, "its discovery fails")
         yield* untilReady(sim, 12_000)
         yield* assertData(sim, "new")
       })

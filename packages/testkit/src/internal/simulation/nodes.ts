@@ -348,7 +348,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
     const protocol = (chosen ?? Layer.empty) as Layer.Layer<
       MembershipProtocol | PhiDetector | Quorum,
       GossipError | TransportError,
-      Transport
+      Transport | LeaseStore
     >
     const given = typeof options.gossip === "function" ? options.gossip(info, index) : options.gossip ?? {}
     const seeds = given.seeds ?? defaultSeeds()
@@ -359,7 +359,9 @@ export const make = Effect.fnUntraced(function*<R, E>(
     }).pipe(Layer.provideMerge(protocol))
     const { layer } = options
     // without an application layer, `R` is `never`
-    if (layer === undefined) return gossip as Layer.Layer<Gossip.Services | R, Layer.Error<typeof gossip>, Transport>
+    if (layer === undefined) {
+      return gossip as Layer.Layer<Gossip.Services | R, Layer.Error<typeof gossip>, Transport | LeaseStore>
+    }
     return Layer.provideMerge(typeof layer === "function" ? layer(info, index) : layer, gossip)
   }
 
