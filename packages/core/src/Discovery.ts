@@ -86,6 +86,17 @@ export const layerAddresses = (addresses: ReadonlyArray<string>): Layer.Layer<Di
   Layer.unwrap(Effect.as(decode(Addresses, { addresses }), layerEffect(Effect.succeed(addresses))))
 
 /**
+ * Makes the service of {@link layerLeaseStore}.
+ *
+ * @category constructors
+ * @since 0.1.0
+ */
+export const makeLeaseStore: Effect.Effect<Discovery["Service"], never, LeaseStore> = LeaseStore.useSync((store) => ({
+  register: (address: Address) => StoreDiscovery.register(store, address),
+  listsOnlyRunningNodes: true
+}))
+
+/**
  * Finds the nodes that use this layer with the same `LeaseStore`. The program does not have to use leases.
  *
  * **Details**
@@ -96,10 +107,4 @@ export const layerAddresses = (addresses: ReadonlyArray<string>): Layer.Layer<Di
  * @category layers
  * @since 0.1.0
  */
-export const layerLeaseStore: Layer.Layer<Discovery, never, LeaseStore> = Layer.effect(
-  Discovery,
-  LeaseStore.useSync((store) => ({
-    register: (address: Address) => StoreDiscovery.register(store, address),
-    listsOnlyRunningNodes: true
-  }))
-)
+export const layerLeaseStore: Layer.Layer<Discovery, never, LeaseStore> = Layer.effect(Discovery, makeLeaseStore)

@@ -256,25 +256,30 @@ export const layerMemory: Layer.Layer<never> = Layer.succeed(ReplicaStore, memor
 export const layerFileSystem = (
   options: FileSystemOptions
 ): Layer.Layer<never, PlatformError, FileSystem.FileSystem | Path.Path> =>
-  Layer.effect(
-    ReplicaStore,
-    Effect.gen(function*() {
-      const fs = yield* FileSystem.FileSystem
-      const path = yield* Path.Path
-      const { directory, isFlushed = true } = options
-      yield* Effect.catchIf(
-        fs.makeDirectory(directory, { recursive: true, mode: directoryMode }),
-        isFull,
-        () => Effect.void
-      )
-      yield* restrict(fs, path, directory)
-      return make(
-        options,
-        { minSize: 1024 * 1024, commitOverhead: 0 },
-        (collection) => FileStorage.make(collection, { directory, fs, isFlushed, path })
-      )
-    })
+  Layer.effect(ReplicaStore, makeFileSystem(options))
+
+/**
+ * Makes the store of {@link layerFileSystem}.
+ *
+ * @category constructors
+ * @since 0.1.0
+ */
+export const makeFileSystem = Effect.fnUntraced(function*(options: FileSystemOptions) {
+  const fs = yield* FileSystem.FileSystem
+  const path = yield* Path.Path
+  const { directory, isFlushed = true } = options
+  yield* Effect.catchIf(
+    fs.makeDirectory(directory, { recursive: true, mode: directoryMode }),
+    isFull,
+    () => Effect.void
   )
+  yield* restrict(fs, path, directory)
+  return make(
+    options,
+    { minSize: 1024 * 1024, commitOverhead: 0 },
+    (collection) => FileStorage.make(collection, { directory, fs, isFlushed, path })
+  )
+})
 
 /**
  * Stores each commit under a separate key in Effect's `KeyValueStore`. From time to time a snapshot replaces these

@@ -1,4 +1,4 @@
 /**
  * @since 0.1.0
  */
-export {}
+export * as NodeGossip from "./NodeGossip.ts"

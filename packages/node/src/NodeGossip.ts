@@ -1,0 +1,109 @@
+/**
+ * One layer for a whole node: transport, membership, discovery, protection and leases.
+ *
+ * Without any variable, the processes of one user on one machine form a cluster. In production, `GOSSIP_*` variables
+ * configure the same program.
+ *
+ * **Example** (A job that one of the processes runs)
+ *
+ * ```ts import.meta.vitest check
+ * import { Lease } from "@effect-gossip/core"
+ * import { NodeGossip } from "@effect-gossip/node"
+ * import { Effect } from "effect"
+ *
+ * const program = Lease.cron("report", "0 3 * * *", Effect.log("writing the report")).pipe(
+ *   Effect.provide(NodeGossip.layer({ cluster: "reports" }))
+ * )
+ * ```
+ *
+ * @since 0.1.0
+ */
+import type * as Gossip from "@effect-gossip/core/Gossip"
+import type { GossipError } from "@effect-gossip/core/GossipError"
+import type { Lease } from "@effect-gossip/core/Lease"
+import type { TransportError } from "@effect-gossip/core/Transport"
+import type { ConfigError } from "effect/Config"
+import type * as Duration from "effect/Duration"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import { assemble } from "./internal/assembly.ts"
+import * as Settings from "./internal/settings.ts"
+
+/**
+ * The options of `Gossip.layer`, and those below. A missing option comes from its variable through `Config`, for example
+ * `leaseStore` from `GOSSIP_LEASE_STORE`. Lists are separated by commas.
+ *
+ * @category options
+ * @since 0.1.0
+ */
+export interface Options extends Omit<Gossip.Options, "name"> {
+  /** Name of the node. Only voters and certificates need a fixed one. Default: host name, process id and a random part. */
+  readonly name?: string | undefined
+  /**
+   * How the node finds the others.
+   *
+   * - `local`: the processes of this user on this machine, on loopback. They share a generated key and a SQLite file.
+   * - `seeds`: the addresses and DNS names in `seeds`.
+   * - `sql`: the table `gossip_leases_<cluster>`. Provide a `SqlClient` to this layer.
+   * - `kubernetes`: `Lease` objects in the namespace of the pod.
+   *
+   * Default: `seeds` if there are any, otherwise `local`. With `NODE_ENV=production` or in Kubernetes, `local` is never
+   * the default, and the layer fails instead.
+   */
+  readonly discovery?: "local" | "seeds" | "sql" | "kubernetes" | undefined
+  /** The address to bind. Default: `127.0.0.1` with local discovery, otherwise `0.0.0.0`. */
+  readonly host?: string | undefined
+  /** The port to bind, or 0 for a free one. Default: 7946 with seeds or your own `Discovery`, otherwise 0. */
+  readonly port?: number | undefined
+  /** The address at which peers reach this node: see `UdpTransport.Options`. */
+  readonly advertise?: string | undefined
+  /** The membership protocol. Default: `swim`. */
+  readonly protocol?: "swim" | "heartbeat" | "cluster-bus" | undefined
+  /** The store of the leases. Default: the store of the discovery. Seeds have none. */
+  readonly leaseStore?: "sql" | "kubernetes" | undefined
+  /** Names of the nodes that grant leases instead of a store: see `Lease.Options`. */
+  readonly voters?: ReadonlyArray<string> | undefined
+  /** How long a lease outlasts its holder, or an outage of the store, 300 ms to 10 min. Default: 3 s. */
+  readonly leaseDuration?: Duration.Input | undefined
+  /**
+   * A directory on a local disk for maps and CRDTs. All processes of a machine can share it: each one claims the free
+   * store that was written last. Default: none, so the data is only in memory.
+   *
+   * After a crash of all processes, start as many as before. Each store can hold last writes that the others lack.
+   */
+  readonly directory?: string | undefined
+  /** Where local discovery keeps a private folder for each cluster. Default: `~/.local/state/effect-gossip`. */
+  readonly localDirectory?: string | undefined
+  /** The directory with `token`, `namespace` and `ca.crt` for Kubernetes. Default: the one that each pod has. */
+  readonly serviceAccountDirectory?: string | undefined
+}
+
+/**
+ * The services of a node, with its leases.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export type Services = Gossip.Services | Lease
+
+/**
+ * Starts a node, and logs one line that describes it. Warns about unknown `GOSSIP_*` variables. Fails with
+ * `InvalidOption` if the options are unsafe or contradict each other, and with the errors of the layers that it composes.
+ *
+ * **Details**
+ *
+ * To replace a part, provide its layer to this one: a `Discovery`, a `LeaseStore`, a membership protocol, a `Transport`,
+ * or any optional layer of `Gossip.layer`.
+ *
+ * Without a lease store or voters, the first use of a lease fails. The node then logs the cause, stops being ready, and
+ * interrupts the fiber that has built this layer.
+ *
+ * **Gotchas**
+ *
+ * Give each application its own `cluster`. With the same name, two programs of one user form one local cluster.
+ *
+ * @category layers
+ * @since 0.1.0
+ */
+export const layer = (options: Options = {}): Layer.Layer<Services, GossipError | TransportError | ConfigError> =>
+  Layer.unwrap(Effect.flatMap(Settings.read(options), assemble))

@@ -1,0 +1,92 @@
+/** Composes the layers of a node from its settings. */
+import * as Discovery from "@effect-gossip/core/Discovery"
+import * as Gossip from "@effect-gossip/core/Gossip"
+import type { GossipError } from "@effect-gossip/core/GossipError"
+import * as Lease from "@effect-gossip/core/Lease"
+import { LeaseStore } from "@effect-gossip/core/LeaseStore"
+import { MembershipProtocol } from "@effect-gossip/core/MembershipProtocol"
+import { Readiness } from "@effect-gossip/core/Readiness"
+import { ReplicaStore } from "@effect-gossip/core/ReplicaStore"
+import * as Swim from "@effect-gossip/core/Swim"
+import { Transport, type TransportError } from "@effect-gossip/core/Transport"
+import * as UdpTransport from "@effect-gossip/transport-udp/UdpTransport"
+import * as Context from "effect/Context"
+import * as Deferred from "effect/Deferred"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Option from "effect/Option"
+import { invalid } from "./invalidOption.ts"
+import * as LeaseStores from "./leaseStores.ts"
+import * as LocalDiscovery from "./localDiscovery.ts"
+import * as LocalFolder from "./localFolder.ts"
+import * as MissingLeases from "./missingLeases.ts"
+import type { Settings } from "./settings.ts"
+import * as SharedDirectory from "./sharedDirectory.ts"
+import { logStart } from "./startLine.ts"
+
+/** Passes on a service that the settings have found in the context. */
+const layerCustom = <I, S>(key: Context.Key<I, S>): Layer.Layer<I> =>
+  Layer.effect(key, Effect.map(Effect.serviceOption(key), Option.getOrThrow))
+
+const layerTransport = (settings: Settings): Layer.Layer<Transport, TransportError> =>
+  settings.transport === "custom" ? layerCustom(Transport) : UdpTransport.layer(settings)
+
+const layerProtocol = ({ protocol }: Settings): Layer.Layer<MembershipProtocol, GossipError> => {
+  switch (protocol) {
+    case "swim":
+      return Swim.layer()
+    case "heartbeat":
+      return Layer.unwrap(Effect.promise(async () => (await import("@effect-gossip/core/Heartbeat")).layer()))
+    case "cluster-bus":
+      return Layer.unwrap(Effect.promise(async () => (await import("@effect-gossip/core/ClusterBus")).layer()))
+    case "custom":
+      return layerCustom(MembershipProtocol)
+  }
+}
+
+const layerSharedStore = (settings: Settings): Layer.Layer<LeaseStore, GossipError> | undefined => {
+  const { cluster, discovery, leaseStore } = settings
+  if (leaseStore === "sql") return LeaseStores.layerSql(cluster, discovery === "sql" ? "discovery" : "leaseStore")
+  if (leaseStore === "kubernetes") return LeaseStores.layerKubernetes(cluster, settings.serviceAccountDirectory)
+  return leaseStore === "custom" ? layerCustom(LeaseStore) : undefined
+}
+
+const layerDiscovery = ({ discovery }: Settings): Layer.Layer<never, never, LeaseStore> =>
+  discovery === "seeds" || discovery === "custom"
+    ? Layer.empty
+    : Layer.effect(Discovery.Discovery, discovery === "local" ? LocalDiscovery.make : Discovery.makeLeaseStore)
+
+/** The node with the store of its collections. */
+const layerGossip = (settings: Settings) =>
+  Layer.unwrap(Effect.gen(function*() {
+    if (settings.directory === undefined) return Gossip.layer(settings)
+    if ((yield* ReplicaStore) !== undefined) {
+      return yield* invalid(
+        "directory",
+        "a layer provides a ReplicaStore. Remove it, or this option (GOSSIP_DIRECTORY)"
+      )
+    }
+    const readiness = yield* Deferred.make<Readiness["Service"]>()
+    const store = yield* SharedDirectory.make(settings.directory, settings.cluster, Deferred.await(readiness))
+    return Gossip.layer(settings).pipe(
+      Layer.provide(Layer.succeed(ReplicaStore, store)),
+      Layer.tap((node) => Deferred.succeed(readiness, Context.get(node, Readiness)))
+    )
+  }))
+
+/** Returns the layer of the whole node. */
+export const assemble = Effect.fnUntraced(function*(settings: Settings) {
+  const { cluster, discovery, leaseDuration: duration, voters } = settings
+  const local = discovery === "local" ? yield* LocalFolder.open(cluster, settings.localDirectory) : undefined
+  const Store = local === undefined ? layerSharedStore(settings) : LeaseStores.layerFile(local.database)
+  const Voters = voters && Lease.layer({ voters, duration })
+  const Node = layerGossip({ ...settings, keys: settings.keys ?? local?.key }).pipe(
+    Layer.tap(() => logStart(settings, local)),
+    Layer.provide([layerProtocol(settings), layerTransport(settings)])
+  )
+  if (Store === undefined) return Layer.provideMerge(Voters ?? MissingLeases.layer(yield* Effect.fiber), Node)
+  return Layer.provideMerge(Voters ?? Lease.layerStore({ duration }), Node).pipe(
+    Layer.provide(layerDiscovery(settings)),
+    Layer.provide(Store)
+  )
+})

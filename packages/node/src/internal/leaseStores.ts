@@ -1,0 +1,49 @@
+/** The lease stores that an option can choose. Drivers load on demand, so that other nodes start faster. */
+import * as SqlLeaseStore from "@effect-gossip/core/SqlLeaseStore"
+import * as NodeFileSystem from "@effect/platform-node/NodeFileSystem"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Option from "effect/Option"
+import { SqlClient } from "effect/sql/SqlClient"
+import { readFile } from "node:fs/promises"
+import * as Path from "node:path"
+import { blame, invalid } from "./invalidOption.ts"
+import { slug } from "./slug.ts"
+
+/** Gives each cluster its own table or objects. The default cluster keeps the default name of the store. */
+const nameFor = (cluster: string, stem: string): string => cluster === "default" ? stem : `${stem}-${slug(cluster)}`
+
+export const layerFile = (filename: string) =>
+  Layer.unwrap(Effect.gen(function*() {
+    const SqliteClient = yield* Effect.promise(() => import("@effect/sql-sqlite-node/SqliteClient"))
+    const client = yield* Effect.mapError(
+      Layer.build(SqliteClient.layer({ filename })),
+      blame("localDirectory", `If ${filename} is damaged, stop all processes and delete it`)
+    )
+    return Layer.provide(SqlLeaseStore.layerWith({}), Layer.succeedContext(client))
+  }))
+
+export const layerSql = (cluster: string, option: string) =>
+  Layer.unwrap(Effect.gen(function*() {
+    const client = yield* Effect.serviceOption(SqlClient)
+    if (Option.isNone(client)) return yield* invalid(option, "sql needs a SqlClient. Provide one to NodeGossip.layer")
+    const table = nameFor(cluster, "gossip-leases").replaceAll("-", "_")
+    return Layer.provide(SqlLeaseStore.layerWith({ table }), Layer.succeed(SqlClient, client.value))
+  }))
+
+export const layerKubernetes = (cluster: string, account = "/var/run/secrets/kubernetes.io/serviceaccount") =>
+  Layer.unwrap(Effect.gen(function*() {
+    const read = (file: string) =>
+      Effect.tryPromise({
+        try: () => readFile(Path.join(account, file), "utf8"),
+        catch: blame("serviceAccountDirectory", "Run the node in a pod that mounts the token of its service account")
+      })
+    const ca = yield* read("ca.crt")
+    const namespace = (yield* read("namespace")).trim()
+    const Store = yield* Effect.promise(() => import("@effect-gossip/core/KubernetesLeaseStore"))
+    const Http = yield* Effect.promise(() => import("@effect/platform-node/NodeHttpClient"))
+    // without `fresh`, the application and the store would share one client, and with it the trusted authorities
+    const Client = Layer.fresh(Http.layerNodeHttpOptions({ ca, keepAlive: true }))
+    const options = { name: nameFor(cluster, "gossip"), namespace, tokenFile: Path.join(account, "token") }
+    return Layer.provide(Store.layerWith(options), [Client, NodeFileSystem.layer])
+  }))

@@ -1,0 +1,83 @@
+/** The private folder in which the processes of one user, one machine and one cluster meet. */
+import * as SealedTransport from "@effect-gossip/core/SealedTransport"
+import * as Effect from "effect/Effect"
+import * as Redacted from "effect/Redacted"
+import { randomUUID } from "node:crypto"
+import * as Fs from "node:fs"
+import * as Os from "node:os"
+import * as Path from "node:path"
+import { blame } from "./invalidOption.ts"
+import { slug } from "./slug.ts"
+
+const otherUsers = 0o077
+const writableByAll = 0o002
+/** In a directory with this bit, such as `/tmp`, only the owner of an entry can replace it. */
+const sticky = 0o1000
+
+/** Undefined on Windows, where the home directory protects the files. */
+const user = () => process.geteuid?.()
+
+/** The temporary directory does not suit: its path differs between shells and services, and cleaners empty it. */
+const defaultParent = () => Path.join(Os.homedir(), ".local", "state", "effect-gossip")
+
+/** Several machines can share a home directory. macOS is left out, because its host name changes with the network. */
+const machine = () => process.platform === "darwin" ? "mac" : slug(Os.hostname())
+
+const checkParent = (path: string): void => {
+  if (user() === undefined) return
+  const { mode, uid } = Fs.statSync(path)
+  const isOpen = (mode & writableByAll) !== 0 && (mode & sticky) === 0
+  if (isOpen || uid !== 0 && uid !== user()) throw new Error(`other users can replace the files in ${path}`)
+}
+
+const checkPrivate = (path: string, kind: "file" | "directory"): void => {
+  const info = Fs.lstatSync(path)
+  if (!(kind === "file" ? info.isFile() : info.isDirectory())) throw new Error(`${path} is not a regular ${kind}`)
+  if (user() === undefined) return
+  if (info.uid !== user()) throw new Error(`${path} belongs to another user`)
+  if ((info.mode & otherUsers) !== 0) throw new Error(`other users have access to ${path}`)
+}
+
+const makeFolder = (parent: string, cluster: string): string => {
+  Fs.mkdirSync(parent, { recursive: true, mode: 0o700 })
+  const realParent = Fs.realpathSync(parent)
+  checkParent(realParent)
+  const folder = Path.join(realParent, `${slug(cluster)}.${user() ?? "user"}.${machine()}`)
+  Fs.mkdirSync(folder, { recursive: true, mode: 0o700 })
+  checkPrivate(folder, "directory")
+  return folder
+}
+
+/** A link appears with its whole content and replaces nothing. So processes that start together get the same file. */
+const createOnce = (path: string, content: string): void => {
+  const draft = `${path}.${randomUUID()}`
+  try {
+    Fs.writeFileSync(draft, content, { flag: "wx", mode: 0o600, flush: true })
+    Fs.linkSync(draft, path)
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error
+  } finally {
+    Fs.rmSync(draft, { force: true })
+  }
+}
+
+const shareKey = (path: string, proposal: Redacted.Redacted<string>): Redacted.Redacted<string> => {
+  if (!Fs.existsSync(path)) createOnce(path, Redacted.value(proposal))
+  checkPrivate(path, "file")
+  const key = Fs.readFileSync(path, "utf8").trim()
+  if (key.length !== Redacted.value(proposal).length) throw new Error(`${path} contains no key`)
+  return Redacted.make(key)
+}
+
+/** Creates the folder and its key if they are missing. */
+export const open = (cluster: string, parent: string | undefined) =>
+  Effect.flatMap(SealedTransport.generateKey, (proposal) =>
+    Effect.try({
+      try: () => {
+        const folder = makeFolder(parent ?? defaultParent(), cluster)
+        return { key: shareKey(Path.join(folder, "key"), proposal), database: Path.join(folder, "leases.sqlite") }
+      },
+      catch: blame("localDirectory", "Correct this, or set GOSSIP_LOCAL_DIRECTORY to a private, writable directory")
+    }))
+
+export type LocalFolder = Effect.Success<ReturnType<typeof open>>

@@ -1,0 +1,25 @@
+/** The line that describes a node at its start. */
+import { ReplicaStore } from "@effect-gossip/core/ReplicaStore"
+import { Transport } from "@effect-gossip/core/Transport"
+import * as Effect from "effect/Effect"
+import type { LocalFolder } from "./localFolder.ts"
+import type { Settings } from "./settings.ts"
+
+const describeKey = ({ discovery, keys, sealing }: Settings): string | undefined => {
+  if (keys === undefined && discovery !== "local") return undefined
+  return `${keys === undefined ? "generated key" : "key"}${sealing === undefined ? "" : ` (${sealing})`}`
+}
+
+export const logStart = Effect.fnUntraced(function*(settings: Settings, local: LocalFolder | undefined) {
+  const transport = yield* Transport
+  const facts = {
+    cluster: settings.cluster,
+    protocol: settings.protocol,
+    protection: describeKey(settings) ?? "none",
+    discovery: settings.discovery,
+    leases: settings.voters === undefined ? local?.database ?? settings.leaseStore ?? "none" : "voters",
+    store: settings.directory ?? ((yield* ReplicaStore)?.isDurable ? "custom" : "memory")
+  }
+  const described = Object.entries(facts).map(([name, value]) => `${name}: ${value}`).join(", ")
+  yield* Effect.logInfo(`${settings.name} listens at ${transport.address} (${described})`)
+})

@@ -1,0 +1,143 @@
+import { Discovery, Heartbeat, Lease, LeaseStore } from "@effect-gossip/core"
+import { NodeGossip } from "@effect-gossip/node"
+import { SqliteClient } from "@effect/sql-sqlite-node"
+import { assert, describe, it } from "@effect/vitest"
+import { Context, Effect, Exit, Fiber, Layer, Logger } from "effect"
+import { refusal, start, temporaryDirectory } from "./nodes.ts"
+
+const Node = (options?: NodeGossip.Options) => NodeGossip.layer({ leaveTimeout: 0, ...options })
+const loopback = { host: "127.0.0.1", port: 0 }
+const key = btoa("k".repeat(32))
+
+const acquire = ({ context, readiness }: Effect.Success<ReturnType<typeof start<Lease.Lease, never>>>) =>
+  Effect.andThen(readiness.await, Context.get(context, Lease.Lease).acquire(["job"]))
+
+describe("on one machine", () => {
+  for (const protocol of ["swim", "heartbeat", "cluster-bus"] as const) {
+    it.live(`three nodes that start together share their members and leases: ${protocol} [slow]`, () =>
+      Effect.gen(function*() {
+        const node = start(Node({ cluster: protocol, protocol }))
+        const nodes = yield* Effect.replicateEffect(node, 3, { concurrency: 3 })
+        for (const { membership } of nodes) yield* membership.awaitMembers(3)
+        assert.deepStrictEqual((yield* Effect.forEach(nodes, acquire, { concurrency: 3 })).flat(), ["job"])
+      }))
+  }
+
+  it.live("two clusters share neither members nor leases", () =>
+    Effect.gen(function*() {
+      for (const cluster of ["shop", "Shop", "../shop"]) {
+        const node = yield* start(Node({ cluster }))
+        assert.deepStrictEqual(yield* acquire(node), ["job"])
+        assert.lengthOf(yield* node.membership.members, 1)
+      }
+    }))
+
+  it.live("a node without the generated key cannot join", () =>
+    Effect.gen(function*() {
+      const { address } = yield* (yield* start(Node())).membership.self
+      const stranger = yield* start(Node({ ...loopback, discovery: "seeds" }))
+      assert.isTrue(yield* Effect.isFailure(stranger.membership.join([address])))
+    }))
+
+  it.effect("a node starts and stops under a TestClock", () =>
+    Effect.gen(function*() {
+      assert.deepStrictEqual(yield* acquire(yield* start(NodeGossip.layer({ cluster: "test-clock" }))), ["job"])
+    }))
+})
+
+describe("variables", () => {
+  it.live("one line describes the node, and an option overrides its variable", () =>
+    Effect.gen(function*() {
+      const env = {
+        GOSSIP_NAME: "a",
+        GOSSIP_CLUSTER: "b",
+        GOSSIP_DISCOVERY: "seeds",
+        GOSSIP_KEYS: key,
+        GOSSIP_VOTERS: "a,b"
+      }
+      const { lines, membership } = yield* start(Node({ ...loopback, cluster: "shop" }), env)
+      assert.deepStrictEqual(lines, [
+        `a listens at ${(yield* membership.self).address} `
+        + "(cluster: shop, protocol: swim, protection: key, discovery: seeds, leases: voters, store: memory)"
+      ])
+    }))
+
+  it.live("warns about each unknown variable, without its value", () =>
+    Effect.gen(function*() {
+      const { lines } = yield* start(Node(), { GOSSIP_KEY: key, GOSSIP_LEASE: "x", GOSSIP_LEASE_DURATION: "5 seconds" })
+      assert.sameMembers([...lines.join().match(/\w+(?= is unknown)/g)!], ["GOSSIP_KEY", "GOSSIP_LEASE"])
+      assert.notInclude(lines.join(), key)
+    }))
+
+  it.live("production accepts an explicit choice of local discovery", () =>
+    start(Node(), { NODE_ENV: "production", KUBERNETES_SERVICE_HOST: "10.0.0.1", GOSSIP_DISCOVERY: "local" }))
+
+  const mistakes: ReadonlyArray<readonly [Record<string, string>, string]> = [
+    [{ NODE_ENV: "production" }, "no default with NODE_ENV=production"],
+    [{ NODE_ENV: "production", GOSSIP_SEEDS: "", GOSSIP_DISCOVERY: "" }, "no default with NODE_ENV=production"],
+    [{ KUBERNETES_SERVICE_HOST: "10.0.0.1" }, "no default in Kubernetes"],
+    [{ GOSSIP_HOST: "0.0.0.0" }, "host: local discovery"],
+    [{ GOSSIP_ADVERTISE: "10.0.0.1" }, "advertise: local discovery"],
+    [{ GOSSIP_DISCOVERY: "local", GOSSIP_SEEDS: "10.0.0.1:7946" }, "seeds: local discovery"],
+    [{ GOSSIP_LEASE_STORE: "sql" }, "leaseStore: local discovery"],
+    [{ GOSSIP_VOTERS: "a" }, "voters: local discovery"],
+    [{ GOSSIP_DISCOVERY: "seeds", GOSSIP_VOTERS: "a", GOSSIP_LEASE_STORE: "sql" }, "from voters or from a store"],
+    [{ GOSSIP_DISCOVERY: "sql", GOSSIP_LEASE_STORE: "kubernetes" }, "needs its own store"],
+    [{ GOSSIP_DISCOVERY: "sql" }, "needs a SqlClient"],
+    [{ GOSSIP_DISCOVERY: "kubernetes", GOSSIP_SERVICE_ACCOUNT_DIRECTORY: "missing" }, "Run the node in a pod"],
+    [{ GOSSIP_DISCOVERY: "postgres" }, "GOSSIP_DISCOVERY"],
+    [{ GOSSIP_KEYS: "" }, "GOSSIP_KEYS is empty"]
+  ]
+  for (const [env, expected] of mistakes) {
+    it.live(`refuses to start with ${JSON.stringify(env)}`, () =>
+      Effect.map(refusal(Node(), env), (message) => assert.include(message, expected)))
+  }
+})
+
+describe("with other discovery", () => {
+  it.live("two clusters in one database have their own leases", () =>
+    Effect.gen(function*() {
+      const Database = SqliteClient.layer({ filename: `${yield* temporaryDirectory}/app.sqlite` })
+      const acquireIn = (cluster: string) =>
+        Effect.flatMap(start(Layer.provide(Node({ ...loopback, cluster, discovery: "sql" }), Database)), acquire)
+      assert.deepStrictEqual(yield* Effect.forEach(["a-b", "a_b", "a-b"], acquireIn), [["job"], ["job"], []])
+    }))
+
+  it.live("provided layers replace the defaults", () =>
+    Effect.gen(function*() {
+      const Parts = Layer.mergeAll(Discovery.layerEffect(Effect.succeed([])), Heartbeat.layer(), LeaseStore.layerMemory)
+      const node = yield* start(Layer.provide(Node(loopback), Parts), { NODE_ENV: "production" })
+      assert.include(node.lines.join(), "protocol: custom, protection: none, discovery: custom, leases: custom")
+      assert.deepStrictEqual(yield* acquire(node), ["job"])
+    }))
+
+  it.live("refuses a variable that a provided layer would override", () =>
+    Effect.gen(function*() {
+      const message = yield* refusal(Layer.provide(Node(), Heartbeat.layer()), { GOSSIP_PROTOCOL: "swim" })
+      assert.include(message, "protocol: a layer provides")
+    }))
+
+  const WithoutLeases = Node({ ...loopback, discovery: "seeds" })
+
+  it.live("a program without leases needs no store", () =>
+    Effect.flatMap(start(WithoutLeases), ({ readiness }) => readiness.await))
+
+  it.live("a program that uses leases does not start without a store or voters", () =>
+    Effect.gen(function*() {
+      const Migration = Layer.effectDiscard(Lease.withLease("migration", Effect.void))
+      assert.include(yield* refusal(Layer.provideMerge(Migration, WithoutLeases)), "GOSSIP_LEASE_STORE")
+    }))
+
+  it.live("that program also ends if it uses the lease in a forked fiber", () =>
+    Effect.gen(function*() {
+      const lines: Array<string> = []
+      const program = yield* Layer.effectDiscard(Effect.forkScoped(Lease.cron("job", "0 3 * * *", Effect.void))).pipe(
+        Layer.provide(WithoutLeases),
+        Layer.provide(Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])),
+        Layer.launch,
+        Effect.forkChild
+      )
+      assert.isTrue(Exit.isFailure(yield* Fiber.await(program)))
+      assert.include(lines.join(), "GOSSIP_LEASE_STORE")
+    }))
+})

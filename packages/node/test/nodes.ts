@@ -1,0 +1,36 @@
+/** Runs nodes of `NodeGossip.layer` in the process of a test. */
+import { Membership, Readiness } from "@effect-gossip/core"
+import { ConfigProvider, Context, Effect, Exit, Layer, Logger, Scope } from "effect"
+import * as Fs from "node:fs"
+import * as Os from "node:os"
+import * as Path from "node:path"
+
+export const temporaryDirectory = Effect.acquireRelease(
+  Effect.sync(() => Fs.mkdtempSync(Path.join(Os.tmpdir(), "effect-gossip-node-"))),
+  (directory) => Effect.sync(() => Fs.rmSync(directory, { recursive: true }))
+)
+
+/** Builds a layer with some variables, and collects its log. */
+export const start = Effect.fnUntraced(function*<A, E>(
+  layer: Layer.Layer<A | Membership.Membership | Readiness.Readiness, E>,
+  env: Record<string, string> = {}
+) {
+  const lines: Array<string> = []
+  const scope = yield* Scope.fork(yield* Effect.scope)
+  const context = yield* layer.pipe(
+    Layer.provide(ConfigProvider.layer(ConfigProvider.fromEnv({ env }))),
+    Layer.provide(Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])),
+    Layer.buildWithScope(scope)
+  )
+  return {
+    context,
+    lines,
+    membership: Context.get(context, Membership.Membership),
+    readiness: Context.get(context, Readiness.Readiness),
+    stop: Scope.close(scope, Exit.void)
+  }
+})
+
+/** Returns the message with which a layer refuses to start. */
+export const refusal = <A, E extends { readonly message: string }>(...args: Parameters<typeof start<A, E>>) =>
+  Effect.match(start(...args), { onFailure: ({ message }) => message, onSuccess: () => "the node has started" })
