@@ -9,6 +9,9 @@
  * Do not provide `Reactivity.layer` closer to your code than this layer: the invalidations would then stay local. Give
  * this layer to an atom runtime with `runtime(...)`, because `addGlobalLayer` has no effect.
  *
+ * Start this layer, or {@link layerTracking}, before SQL clients and atoms. Earlier ones get all invalidations that
+ * arrive. But after missed ones, they rerun only for the last 1024 keys that the node has received.
+ *
  * An invalidation can overtake a write to replicated data. To follow a `ReplicatedMap`, use its `changes`.
  *
  * @since 0.1.0
@@ -23,9 +26,12 @@ import * as Option from "effect/Option"
 import * as Reactivity from "effect/reactivity/Reactivity"
 import * as Schema from "effect/Schema"
 import * as Invalidations from "./internal/invalidations.ts"
-import { rerunQueries } from "./internal/rerunQueries.ts"
+import * as QueryTracking from "./internal/queryTracking.ts"
 
-type Keys = Parameters<Reactivity.Reactivity["invalidate"]>[0]
+type Keys = QueryTracking.Keys
+
+/** Maximum number of received keys that a node remembers for its untracked queries. */
+const maxRecentKeys = 1024
 
 const Ids = Schema.Array(Schema.Unknown)
 const KeysText = Schema.fromJsonString(Schema.Union([Ids, Schema.Record(Schema.String, Ids)]))
@@ -56,11 +62,20 @@ const Batch = Context.Reference<Array<Keys> | undefined>("@effect-gossip/service
 
 const make = Effect.gen(function*() {
   const local = yield* Reactivity.Reactivity
-  const rerunAll = rerunQueries(local)
+  const recent = new Set<string>()
+  const remember = (text: string): void => {
+    recent.delete(text)
+    if (recent.add(text).size > maxRecentKeys) recent.delete(recent.values().next().value!)
+  }
+  const rerun = (texts: ReadonlyArray<string>) =>
+    local.withBatch(Effect.forEach(texts.flatMap((text) => Option.toArray(decode(text))), local.invalidate))
   const send = yield* Invalidations.make("Reactivity", {
-    onMissed: () => rerunAll,
-    onKeys: (texts) =>
-      local.withBatch(Effect.forEach(texts.flatMap((text) => Option.toArray(decode(text))), local.invalidate))
+    // a handler that throws would throw again, so a reset is not repeated
+    onMissed: () => Effect.ignoreCause(rerun([JSON.stringify([QueryTracking.everyQuery]), ...recent]), { log: "Warn" }),
+    onKeys: (texts) => {
+      texts.forEach(remember)
+      return rerun(texts)
+    }
   })
   const fork = Effect.runForkWith(yield* Effect.context<never>())
   const warnOfKey = yield* Effect.cachedWithTTL(
@@ -109,5 +124,14 @@ const make = Effect.gen(function*() {
  */
 export const layer: Layer.Layer<Reactivity.Reactivity, GossipError, Gossip.Services> = Layer.provide(
   Layer.effect(Reactivity.Reactivity, make),
-  Reactivity.layer
+  QueryTracking.layer
 )
+
+/**
+ * Provide this layer to a SQL client that can start before {@link layer}, so that the node can rerun all queries of that
+ * client after missed invalidations. It needs no running node.
+ *
+ * @category layers
+ * @since 0.1.0
+ */
+export const layerTracking: Layer.Layer<never> = Layer.provide(Layer.empty, QueryTracking.layer)

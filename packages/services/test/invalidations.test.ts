@@ -43,10 +43,12 @@ class Query extends Context.Service<Query>()("test/Query", {
 
 const app = (
   store: Layer.Layer<Persistence.Persistence, Error, Simulation.Services>,
-  options: GossipPersistedCache.Options = {}
+  options: GossipPersistedCache.Options = {},
+  tracking = GossipReactivity.layerTracking
 ) =>
   Layer.merge(Layer.effect(Prices, Prices.make(options)), GossipReactivity.layer).pipe(
     Layer.provideMerge(Layer.provide(Layer.effect(Query, Query.make), Reactivity.layer)),
+    Layer.provide(tracking),
     Layer.provideMerge([store, Simulation.shared(Layer.sync(Database, () => ({ price: 1, reads: 0 })))])
   )
 
@@ -182,6 +184,59 @@ for (const [store, expected] of [["shared", 1], ["local", 2]] as const) {
     })
   )
 }
+
+for (const [name, protocol] of Object.entries({ ClusterBus, Heartbeat, Swim })) {
+  for (
+    const [title, fault, resets] of [
+      ["a crash resets a cache once", Fault.crash("n0"), 1],
+      ["a missing link resets no cache", Fault.missingLink("n0", "n1"), 0]
+    ] as const
+  ) {
+    it.simulation(
+      `${name}: ${title}`,
+      { nodes: 3, layer: app(memory), protocol: protocol.layer() },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.advance("10 seconds")
+        yield* sim.inject(fault)
+        for (let round = 0; round < 20; round++) {
+          yield* sim.on(sim.running()[0]!, change("coffee"))
+          yield* Effect.andThen(sim.on("n1", get()), sim.advance("10 seconds"))
+        }
+        assert.strictEqual(yield* sim.on("n1", reads), 1 + resets)
+      })
+    )
+  }
+}
+
+it.simulation(
+  "an untracked query reruns for the keys that its node has received before",
+  { nodes: 2, layer: app(memory, {}, Layer.empty) },
+  Effect.fnUntraced(function*(sim) {
+    yield* Effect.all([sim.advance("3 seconds"), sim.on("n0", change()), sim.advance("1 second")])
+    yield* Effect.all([sim.partition(["n0"]), sim.on("n0", change()), sim.crash("n0"), sim.advance("30 seconds")])
+    assert.deepStrictEqual(yield* sim.on("n1", both), [3, 3])
+  })
+)
+
+const slowRemoval = Layer.effect(
+  Persistence.Persistence,
+  Persistence.Persistence.useSync((inner): typeof inner => ({
+    make: (options) =>
+      Effect.map(inner.make(options), (store) => ({ ...store, remove: (key) => Effect.delay(store.remove(key), 1000) }))
+  }))
+).pipe(Layer.provide(memory))
+
+it.simulation(
+  "a node whose store is too slow for the invalidations drops its cache",
+  { nodes: 2, layer: ({ name }) => app(name === "n1" ? slowRemoval : memory) },
+  Effect.fnUntraced(function*(sim) {
+    yield* sim.advance("70 seconds")
+    yield* sim.on("n1", get())
+    yield* sim.on("n0", Effect.forEach([...Array.from({ length: 1000 }, (_, id) => String(id)), "tea"], change))
+    yield* sim.advance("10 seconds")
+    assert.strictEqual(yield* sim.on("n1", get()), 1002)
+  })
+)
 
 /** Makes n1 fail twice after 5 s, so that it restarts without its state. */
 const defective = Layer.effect(

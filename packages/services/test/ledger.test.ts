@@ -25,7 +25,9 @@ it.each<[string, Record<number, Event>, Array<number>]>([
   ["ignores a sender from before the join", { 1: batch(7, true, "old") }, []],
   ["drops once for a gap", { 1: batch(2), 9: batch(3) }, [6]],
   ["drops once for a missing latest batch", { 1: list(1) }, [6]],
-  ["drops at doubling intervals for a lost sender", { 5: unlist() }, [10, 70, 130, 250, 490]],
+  ["drops once for a lost sender", { 5: unlist() }, [10]],
+  ["drops again after a minute if all senders are lost", { 5: unlist(), 6: unlist("b") }, [10, 11, 71]],
+  ["drops for the first join after a loss", { 5: unlist(), 20: list(0, 1, "c"), 30: list(0, 1, "d") }, [10, 20]],
   ["drops a last time when the sender returns", { 5: unlist(), 20: list(0) }, [10, 20]],
   ["drops a last time when the sender's node restarts", { 5: unlist(), 20: list(0, 2) }, [10, 20]]
 ])("%s", (_, events, expected) => assert.deepStrictEqual(drops(events), expected))
@@ -33,4 +35,5 @@ it.each<[string, Record<number, Event>, Array<number>]>([
 it("drops when a cut-off node meets only new senders", () =>
   assert.include(drops({ 1: unlist("a"), 2: unlist("b"), 20: list(0, 1, "new") }), 20))
 
-it("gives up a lost sender after a day", () => assert.strictEqual(drops({ 0: unlist() }, 130_000).at(-1), 86_401))
+it("drops when a sender returns after more than a day", () =>
+  assert.deepStrictEqual(drops({ 0: unlist(), 90_000: list(0) }, 90_100), [5, 90_000]))

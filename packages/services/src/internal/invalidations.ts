@@ -1,7 +1,8 @@
 /** Sends invalidated keys to all nodes, and tells a node when it may have missed some: see `ledger.ts`. */
-import { Membership } from "@effect-gossip/core/Membership"
+import { type Member, Membership } from "@effect-gossip/core/Membership"
 import * as Presence from "@effect-gossip/core/Presence"
 import * as Topic from "@effect-gossip/core/Topic"
+import type * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Metric from "effect/Metric"
@@ -21,6 +22,9 @@ const batchLength = 8192
 
 /** Maximum number of keys that wait to be sent. More keys make the other nodes drop everything. */
 const maxUnsent = 100_000
+
+/** A subscriber that needs longer for the waiting keys drops everything instead. */
+const maxApplyTime = "5 seconds"
 
 const everySecond = Schedule.spaced("1 second")
 
@@ -97,6 +101,16 @@ const makeSender = Effect.fnUntraced(function*(self: Sender) {
   }
 })
 
+/**
+ * Returns the members whose invalidations may not arrive. Within a majority, other nodes pass on those of a suspect, or
+ * declare it dead. Without a majority, `ClusterBus` declares no member dead.
+ */
+const absentMembers = (members: ReadonlyArray<Member>): ReadonlySet<string> => {
+  const alive = members.filter(({ status }) => status === "Alive")
+  const silent = members.filter(({ status }) => status === "Suspect" || status === "Dead")
+  return new Set(alive.length > silent.length ? [] : silent.map(({ id }) => id))
+}
+
 const subscribe = Effect.fnUntraced(function*<E>(self: Sender, { onKeys, onMissed }: Subscriber<E>) {
   const batches = yield* Batches
   const senders = yield* Senders
@@ -110,7 +124,7 @@ const subscribe = Effect.fnUntraced(function*<E>(self: Sender, { onKeys, onMisse
   const start = <X>(task: Effect.Effect<unknown, X>) =>
     Effect.forkScoped(Effect.ignore(task), { startImmediately: true })
 
-  const apply = (handle: (isNew: boolean) => Effect.Effect<unknown, E>) =>
+  const apply = (handle: (isNew: boolean) => Effect.Effect<unknown, E | Cause.TimeoutError>) =>
     Effect.catchCause(Effect.suspend(() => handle(ledger.isNew(now()))), (cause) => {
       ledger.miss()
       return Effect.logWarning(`could not apply an invalidation to ${channel}. The node tries again`, cause)
@@ -120,7 +134,7 @@ const subscribe = Effect.fnUntraced(function*<E>(self: Sender, { onKeys, onMisse
     const keys = messages.flatMap(({ origin, payload }) =>
       isOther(origin, payload) && ledger.receive(origin, payload.id, payload, now()) ? payload.keys : []
     )
-    return keys.length === 0 ? Effect.void : apply((isNew) => onKeys(keys, isNew))
+    return keys.length === 0 ? Effect.void : apply((isNew) => Effect.timeout(onKeys(keys, isNew), maxApplyTime))
   }))
 
   const follow = (change: Presence.Change<Sender, number>): void => {
@@ -130,12 +144,11 @@ const subscribe = Effect.fnUntraced(function*<E>(self: Sender, { onKeys, onMisse
   }
   yield* start(Stream.runForEachArray(senders.changes, (changes) => Effect.sync(() => changes.forEach(follow))))
 
-  // a suspect counts as absent, because `ClusterBus` declares no member dead without a majority
-  yield* start(Stream.runForEach(membership.changes, (event) => {
-    if (event._tag === "Conflict") return Effect.void
-    const _tag = event.member.status === "Alive" ? "Joined" : "Left"
-    return Effect.map(senders.of(event.member.id), (entries) => entries.forEach((entry) => follow({ _tag, ...entry })))
-  }))
+  const followMembers = Effect.gen(function*() {
+    const absent = absentMembers(yield* membership.members)
+    for (const entry of yield* senders.entries) follow({ _tag: absent.has(entry.owner) ? "Left" : "Joined", ...entry })
+  })
+  yield* start(Stream.runForEachArray(membership.changes, () => Effect.andThen(followMembers, Effect.sleep(1000))))
 
   const drop = yield* makeWorker(
     Effect.andThen(Metric.update(Metric.withAttributes(drops, { channel }), 1), apply(onMissed))

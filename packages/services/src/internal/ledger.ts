@@ -8,8 +8,11 @@
 /** A batch may take this long to arrive. The time covers several rounds of anti-entropy. */
 const graceTime = 5000
 
-/** A lost sender may still change data. The node drops its cache after this time, and then at doubling intervals. */
-const firstRepeat = 60_000
+/**
+ * A node that has lost all senders may be cut off itself, while they still change data. It drops its cache once more
+ * after this time. Further drops would punish the survivor of a crash.
+ */
+const repeatTime = 60_000
 
 /** After this time, the node assumes that a lost sender has ended. */
 const maxLostTime = 24 * 3_600_000
@@ -44,7 +47,8 @@ export class Ledger {
   readonly #senders = new Map<string, Sender>()
   #syncedAt = Infinity
   #checkedAt = Infinity
-  #lostAt = 0
+  /** Whether a sender was lost, and no sender has returned or appeared since. */
+  #hasVacancy = false
   #repeatAt = Infinity
   #hasMissed = false
 
@@ -77,8 +81,12 @@ export class Ledger {
 
   list(node: string, id: number, latest: number, now: number): void {
     const sender = this.#sender(node, id, now)
-    // beyond a partition, other senders may have come and gone
-    if (sender.isLost || sender.unlistedAt !== undefined && this.#isCutOff(node)) this.miss()
+    // a lost sender may have changed data until it returned, or until a deploy replaced it
+    if (sender.isLost || sender.unlistedAt !== undefined && this.#hasVacancy) {
+      this.miss()
+      this.#hasVacancy = false
+      this.#repeatAt = Infinity
+    }
     sender.latest = Math.max(sender.latest, latest)
     sender.unlistedAt = undefined
     sender.isLost = sender.isReplayed = false
@@ -100,7 +108,10 @@ export class Ledger {
       if (!sender.isReplayed) this.#checkGap(sender, now)
       if (this.#checkAbsence(sender, now) === "Forget") this.#senders.delete(key)
     }
-    if (now >= this.#repeatAt) this.#repeat(now)
+    if (now >= this.#repeatAt) {
+      this.#repeatAt = Infinity
+      this.miss()
+    }
     if (!this.#hasMissed) return false
     this.#hasMissed = false
     for (const sender of this.#senders.values()) {
@@ -121,27 +132,18 @@ export class Ledger {
     if (absence < graceTime) return "Keep"
     if (sender.isFinished || sender.isReplayed) return absence > replayTime && !sender.gap ? "Forget" : "Keep"
     const hasRestarted = this.#some(({ node, unlistedAt }) => node === sender.node && unlistedAt === undefined)
-    if (hasRestarted || absence > maxLostTime) {
+    if (hasRestarted) {
       this.miss()
       return "Forget"
     }
-    if (!sender.isLost) {
-      sender.isLost = true
-      this.#lostAt = this.#repeatAt = now
-    }
-    return "Keep"
+    if (!sender.isLost) this.#lose(sender, now)
+    return absence > maxLostTime ? "Forget" : "Keep"
   }
 
-  #repeat(now: number): void {
-    const hasLost = this.#some(({ isFinished, isLost }) => isLost && !isFinished)
-    this.#repeatAt = hasLost ? now + Math.max(firstRepeat, now - this.#lostAt) : Infinity
-    if (hasLost) this.miss()
-  }
-
-  /** Whether this node had lost all other senders before `newcomer` appeared. */
-  #isCutOff(newcomer: string): boolean {
-    return !this.#some(({ node, unlistedAt }) => node !== newcomer && unlistedAt === undefined) &&
-      this.#some(({ isLost }) => isLost)
+  #lose(sender: Sender, now: number): void {
+    sender.isLost = this.#hasVacancy = true
+    this.miss()
+    if (!this.#some(({ unlistedAt }) => unlistedAt === undefined)) this.#repeatAt = now + repeatTime
   }
 
   #some(predicate: (sender: Sender) => boolean): boolean {

@@ -1,0 +1,27 @@
+/** Lets a `Reactivity` rerun all its queries. Effect has no operation for this, so each query gets one more key. */
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Reactivity from "effect/reactivity/Reactivity"
+
+export type Keys = Parameters<Reactivity.Reactivity["invalidate"]>[0]
+
+/** An invalidation of this key reruns all tracked queries. */
+export const everyQuery = "@effect-gossip/services/everyQuery"
+
+const tracked = (keys: Keys): Keys => Array.isArray(keys) ? [...keys, everyQuery] : { ...keys, [everyQuery]: [] }
+
+const track = (reactivity: Reactivity.Reactivity) => {
+  const { query, registerUnsafe, stream } = reactivity
+  const tracking: Partial<Reactivity.Reactivity> = {
+    query: (keys, effect) => query(tracked(keys), effect),
+    registerUnsafe: (keys, handler) => registerUnsafe(tracked(keys), handler),
+    stream: (keys, effect) => stream(tracked(keys), effect)
+  }
+  return Effect.acquireRelease(
+    Effect.sync(() => Object.assign(reactivity, tracking)),
+    () => Effect.sync(() => Object.assign(reactivity, { query, registerUnsafe, stream }))
+  )
+}
+
+/** Extends the instance of this graph of layers, because SQL clients and atoms never use another `Reactivity`. */
+export const layer = Layer.provideMerge(Layer.effectDiscard(Reactivity.Reactivity.use(track)), Reactivity.layer)
