@@ -54,7 +54,7 @@ import * as GossipMetrics from "./GossipMetrics.ts"
 import { NodeId } from "./internal/base/fields.ts"
 import { KeyLocks } from "./internal/base/keyLocks.ts"
 import { monotonicMillis } from "./internal/base/monotonicTime.ts"
-import { decode, duration, Texts, toConfig } from "./internal/base/optionSchema.ts"
+import { decode, duration, integer, Texts, toConfig } from "./internal/base/optionSchema.ts"
 import { KeepNewest, Subscriptions } from "./internal/base/subscription.ts"
 import type { Change, Grantor, Holding } from "./internal/lease/grantor.ts"
 import type { LastRuns } from "./internal/lease/lastRun.ts"
@@ -95,7 +95,12 @@ export const Options = Schema.Struct({
    * How long a lease stays valid without contact with the voters, 300 ms to 10 min. Default: 3 s. A longer duration
    * lets leases survive longer network outages, but delays the takeover when a holder crashes.
    */
-  duration: duration("3 seconds", { minimum: "300 millis", maximum: "10 minutes" })
+  duration: duration("3 seconds", { minimum: "300 millis", maximum: "10 minutes" }),
+  /**
+   * All fencing tokens of this node are higher than this number, 0 to 2^47. Default: 0. When a cluster leaves a store,
+   * set it to the highest token so far. Voters accept at most the Unix time in milliseconds plus a year.
+   */
+  lastToken: integer(0, { minimum: 0, maximum: 2 ** 47 })
 })
 
 /**
@@ -115,7 +120,9 @@ export const StoreOptions = Schema.Struct({
    * How long a lease stays valid without contact with the store, 300 ms to 10 min. Default: 3 s. A longer duration
    * lets leases survive longer outages and lowers the load on the store, but delays the takeover after a crash.
    */
-  duration: Options.fields.duration
+  duration: Options.fields.duration,
+  /** All fencing tokens of this node are higher than this number, 0 to 2^47. Default: 0. */
+  lastToken: Options.fields.lastToken
 })
 
 /**
@@ -224,7 +231,7 @@ export class Lease extends Context.Service<Lease, {
 
   /**
    * Returns the leases of all nodes whose names start with `prefix`, as a map from the lease to the name of its holder.
-   * The answer can be a quarter of `duration` old, so it never gives the right to act. Frequent calls are cheap.
+   * The answer can be half of `duration` old, so it never gives the right to act. Frequent calls are cheap.
    *
    * Fails if the voters or the store have not answered recently.
    */

@@ -119,6 +119,17 @@ describe("Lease.cron", () => {
     assert.deepStrictEqual(runs, [20, 20])
   })
 
+  it("repeats no run when a node brings back a record from before a restart of the others", () => {
+    const runs = runsOf(Lease.layer({ voters }), function*(sim, lastRunner) {
+      yield* sim.advance("85 seconds")
+      yield* sim.partition(["n2"])
+      yield* Effect.all([sim.crash("n0"), sim.crash("n1"), sim.start("n0"), sim.start("n1"), sim.advance("20 seconds")])
+      yield* Effect.andThen(sim.heal, sim.advance("40 seconds"))
+      yield* Effect.andThen(sim.crash(lastRunner()), sim.advance("10 seconds"))
+    })
+    assert.deepStrictEqual(runs, [20, 40, 60, 80, 100, 120, 140])
+  })
+
   it.each(["every day", "0 0 30 2 *"])("fails for the schedule %s", (schedule) => {
     const { reason } = Simulation.runUnsafe(
       { nodes: 1, layer: Lease.layerStore() },

@@ -22,7 +22,7 @@ const simulate = (program: (sim: Sim) => Effect.fn.Return<void, Error>, options?
   )
 
 /** Replaces operations of the store. */
-const withStore = (change: (store: Store) => Partial<Store>): Options => ({
+const withStore = (change: (store: Store) => Partial<Store>) => ({
   layer: Layer.provide(
     Lease.layerStore(),
     Layer.effect(LeaseStore.LeaseStore, LeaseStore.LeaseStore.useSync((store) => ({ ...store, ...change(store) })))
@@ -120,7 +120,30 @@ describe("leases in a store", () => {
       assert.isBelow(yield* timeToGet(sim, "n2"), 50)
     }))
 
-  it("starts tokens at the Unix time, and raises them whatever the clocks show", () =>
+  it.each([1, 2, 3])("gives a turn to a node that is further from the store (seed %i)", (seed) => {
+    const distant = withStore((store) => ({
+      compareAndSet: (...write) => Effect.delay(store.compareAndSet(...write), 40)
+    }))
+    simulate(function*(sim) {
+      yield* sim.on("n0", Effect.forkScoped(Effect.forever(Lease.withLease("job", Effect.sleep(20)))))
+      assert.isBelow(yield* timeToGet(sim, "n1"), 3000)
+    }, { seed, layer: ({ name }) => name === "n1" ? distant.layer : Lease.layerStore() })
+  })
+
+  it("keeps leases and gives turns while 20 nodes write without a break [slow]", () =>
+    simulate(function*(sim) {
+      const job = yield* hold(sim, "n0")
+      const turns = sim.running().map(() => 0)
+      for (const index of turns.keys()) {
+        const work = Effect.map(Effect.sleep(5), () => turns[index]!++)
+        yield* sim.on(`n${index}`, Effect.forkScoped(Effect.forever(Lease.withLease(`own:${index}`, work))))
+      }
+      yield* sim.advance("10 seconds")
+      assert.isUndefined(job.pollUnsafe())
+      assert.isAtLeast(Math.min(...turns), 5, String(turns))
+    }, { nodes: 20 }))
+
+  it("starts tokens above the Unix time, and raises them whatever the clocks show", () =>
     simulate(function*(sim) {
       const now = yield* sim.on("n0", Clock.currentTimeMillis)
       const first = yield* sim.on("n0", token)

@@ -65,12 +65,22 @@ describe("fencing tokens rise", () => {
       assert.isAbove(yield* sim.on("n4", token), first)
     }))
 
-  it("if the cluster moves to a store", () =>
+  it("if the cluster moves to a store after a clock was ahead", () =>
     simulate(function*(sim) {
+      yield* Effect.andThen(sim.inject(Fault.clockJump("n3", "1 day")), sim.advance(100))
       const first = yield* sim.on("n3", token)
       yield* sim.perform(Operation.fullRestart({ version: 2 }))
       assert.isAbove(yield* sim.on("n4", token), first)
     }, { layer: ({ version }: { version: number }) => version === 1 ? options.layer : Lease.layerStore() }))
+
+  it("if the cluster moves from a store to voters with `lastToken`", () => {
+    let lastToken = 0
+    simulate(function*(sim) {
+      lastToken = yield* sim.on("n3", token)
+      yield* sim.perform(Operation.fullRestart({ version: 2 }))
+      assert.isAbove(yield* sim.on("n4", token), lastToken)
+    }, { layer: () => lastToken === 0 ? Lease.layerStore() : Lease.layer({ voters, lastToken }) })
+  })
 })
 
 describe("waiters", () => {

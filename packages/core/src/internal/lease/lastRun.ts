@@ -17,9 +17,12 @@ export const LastRun = Schema.Struct({
 
 export type LastRun = typeof LastRun.Type
 
-/** Returns the record that replaces `last`. */
+/**
+ * Returns the record that replaces `last`. Its version is at least the time in seconds. So it also replaces old records
+ * that restarted voters have forgotten, and that another node brings back.
+ */
 export const nextRecord = (last: LastRun | undefined, time: number): LastRun => ({
-  version: Math.min((last?.version ?? 0) + 1, 2 ** 32 - 1),
+  version: Math.min(Math.max((last?.version ?? 0) + 1, Math.floor(time / 1000)), 2 ** 32 - 1),
   time: Math.max(0, Math.floor(time))
 })
 

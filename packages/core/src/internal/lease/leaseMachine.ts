@@ -23,6 +23,7 @@ import {
   unpackLeaseNames
 } from "./messages.ts"
 import { Round } from "./round.ts"
+import { maxTokenAhead } from "./tokenRange.ts"
 import { TokenRecovery } from "./tokenRecovery.ts"
 import { Turns } from "./turns.ts"
 import { type Ballot, clockFactor, Voter } from "./voter.ts"
@@ -32,6 +33,8 @@ export interface Options {
   readonly voters: ReadonlyArray<string>
   /** The duration of a lease, in milliseconds. */
   readonly duration: number
+  /** All tokens of this node are higher. Default: 0. */
+  readonly lastToken?: number
   /** Returns the Unix time in milliseconds. */
   readonly unixTime: () => number
   /** Returns when the check for another grantor has passed, or `Infinity` before that. Default: the start. */
@@ -65,9 +68,6 @@ const maxAttempts = 2
  * of a holder.
  */
 const overhead = 320
-
-/** How far a fencing token may be ahead of the clock, in milliseconds. Incarnations have the same limit. */
-const maxTokenAhead = 365 * 24 * 60 * 60 * 1000
 
 /** Smaller differences between the two clocks come from the times of their readings. In milliseconds. */
 const minClockStep = 50
@@ -131,7 +131,7 @@ export class LeaseMachine implements Machine<Message> {
       voter: new Voter(options.duration, context.now, options.unixTime(), options.checkedAt),
       session: Math.floor(context.random.nextDoubleUnsafe() * 2 ** 48),
       sequence: 0,
-      token: 0
+      token: options.lastToken ?? 0
     }
     this.turns = new Turns(context, options.duration)
     this.#recovery = new TokenRecovery(context, options.voters, () => !this.#isVoting)

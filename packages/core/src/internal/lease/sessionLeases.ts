@@ -8,6 +8,7 @@
 import { type Change, describeClockStep, type Holding } from "./grantor.ts"
 import { isNewer, type LastRun, maxJobs } from "./lastRun.ts"
 import { type LeaseTable, withClaim } from "./leaseTable.ts"
+import { storeTokenLead } from "./tokenRange.ts"
 
 /** A moment on both clocks of this process, in milliseconds. */
 export interface Moment {
@@ -18,6 +19,8 @@ export interface Moment {
 export interface Options {
   readonly node: string
   readonly duration: number
+  /** All tokens of this process are higher. */
+  readonly lastToken: number
   readonly now: () => Moment
   /** @param cause the reason why leases were lost */
   readonly onChange: (change: Change, cause?: string) => void
@@ -164,8 +167,13 @@ export class SessionLeases {
       wanted: new Set([...asked, ...this.#waiting].filter((name) => mayGrow && !this.#leases.has(name))),
       waiting: this.#waiting
     })
-    const token = granted.size === 0 ? table.token : Math.max(table.token + 1, Math.ceil(this.#options.now().unix))
+    const token = granted.size === 0 ? table.token : this.#tokenAfter(table.token)
     return { session, asked, granted, table: { ...table, token, runs: this.#withRuns(table.runs, mayGrow) } }
+  }
+
+  #tokenAfter(stored: number): number {
+    const { lastToken, now } = this.#options
+    return Math.max(stored + 1, lastToken + 1, Math.ceil(now().unix) + storeTokenLead)
   }
 
   #withRuns(stored: LeaseTable["runs"], mayGrow: boolean): LeaseTable["runs"] {

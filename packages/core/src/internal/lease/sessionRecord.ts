@@ -18,7 +18,9 @@ const SessionRecord = Schema.fromJsonString(Schema.Struct({
   /** The lease duration of the process, in milliseconds. Others wait for this time, so a deploy can change it. */
   duration: Schema.Number.check(Schema.isBetween({ minimum: 0, maximum: maxDuration })),
   /** Makes each value different, because Kubernetes keeps the version if a write changes nothing. */
-  renewal: Schema.Int
+  renewal: Schema.Int,
+  /** Asks the other processes for a pause, because their writes to the table keep winning against those of this one. */
+  isStarving: Schema.optionalKey(Schema.Boolean)
 }))
 
 export const encodeSession = Schema.encodeSync(SessionRecord)

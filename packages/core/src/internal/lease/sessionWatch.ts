@@ -12,6 +12,8 @@ interface Watched {
 
 export class SessionWatch {
   #sessions = new Map<string, Watched>()
+  /** The last time that a renewal of a starving process was seen. */
+  starvingAt = -Infinity
 
   /** @param now a time of the monotonic clock after the store has answered */
   observe(
@@ -23,8 +25,10 @@ export class SessionWatch {
       const { key, version } = entry
       const known = before.get(key)
       if (known?.version === version) return [key, known]
+      const session = decodeSession(entry)
+      if (session?.isStarving === true) this.starvingAt = now
       // an unreadable record can belong to a running process of another release
-      const duration = known?.duration ?? decodeSession(entry)?.duration ?? maxDuration
+      const duration = known?.duration ?? session?.duration ?? maxDuration
       return [key, { key, version, duration, expiresAt: now + clockFactor * duration }]
     }))
   }

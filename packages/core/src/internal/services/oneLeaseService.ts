@@ -9,6 +9,7 @@ import { Node } from "../node/node.ts"
 
 interface Settings {
   readonly duration: number
+  readonly lastToken: number
   readonly voters?: ReadonlyArray<string>
   readonly store?: LeaseStore["Service"]
 }
@@ -22,8 +23,9 @@ interface Shared {
 
 const services = new WeakMap<Node["Service"], Shared>()
 
-const describe = ({ duration, voters }: Settings, store = "a store"): string =>
-  `leases of ${duration} ms from ${voters === undefined ? store : `the voters ${voters.toSorted().join(", ")}`}`
+const describe = ({ duration, lastToken, voters }: Settings, store = "a store"): string =>
+  `leases of ${duration} ms from ${voters === undefined ? store : `the voters ${voters.toSorted().join(", ")}`}` +
+  (lastToken === 0 ? "" : ` with tokens above ${lastToken}`)
 
 /** Runs `make` unless the node has a service with these settings. The service ends with the scope of its last user. */
 export const oneLeaseService = Effect.fnUntraced(function*<R>(

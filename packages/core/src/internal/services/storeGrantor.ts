@@ -20,6 +20,9 @@ import { withDeadline } from "./storeDeadline.ts"
 import * as StoreSession from "./storeSession.ts"
 import * as StoreTable from "./storeTable.ts"
 
+/** After this number of conflicts in a row, a process asks the others for a pause. */
+const maxConflicts = 3
+
 /** Returns the intervals and timeouts for a lease duration, in milliseconds. */
 const timesOf = (duration: number) => ({
   renewal: duration / 5,
@@ -28,12 +31,14 @@ const timesOf = (duration: number) => ({
   retry: duration / 20,
   /** Leaves time for a second renewal if one hangs. */
   timeout: duration / 3,
+  /** The pause for a starving process. It is shorter than `renewal`, so that no process can stop the others. */
+  pause: duration / 7,
   /** The age at which `holders` no longer uses a table. */
   stale: duration / 2
 })
 
 export const make = Effect.fnUntraced(function*(
-  { duration }: { readonly duration: number },
+  { duration, lastToken }: { readonly duration: number; readonly lastToken: number },
   onChange: (change: Change) => void
 ) {
   const node = yield* Node
@@ -46,6 +51,7 @@ export const make = Effect.fnUntraced(function*(
   const timing = { duration, now: () => ({ monotonic: now(), unix: clock.currentTimeMillisUnsafe() }) }
   const leases = new SessionLeases({
     ...timing,
+    lastToken,
     node: node.id,
     onChange: (change, cause) => {
       const described = describeLeases(change.names)
@@ -70,7 +76,11 @@ export const make = Effect.fnUntraced(function*(
   let latest: { readonly table: LeaseTable; readonly at: number } | undefined
   yield* Effect.addFinalizer(() => Deferred.succeed(nextRound, undefined))
 
+  let isStarving = false
   const update = Effect.gen(function*() {
+    // without this pause, a busy process would lock out one that is further from the store
+    const pause = table.starvingAt() + times.pause - now()
+    if (pause > 0) yield* Effect.sleep(pause)
     for (let conflicts = 1;; conflicts++) {
       const startedAt = now()
       const updated = yield* table.update
@@ -78,6 +88,7 @@ export const make = Effect.fnUntraced(function*(
         latest = { table: updated, at: now() }
         return updated
       }
+      isStarving = conflicts >= maxConflicts
       // the first retries are immediate, so that a test with a stopped clock makes progress
       const spread = Math.min(times.timeout, (now() - startedAt) * conflicts + Math.max(0, conflicts - 10))
       if (spread > 0) yield* Effect.sleep(yield* Random.nextBetween(0, spread))
@@ -89,6 +100,7 @@ export const make = Effect.fnUntraced(function*(
     nextRound = Deferred.makeUnsafe()
     hasWork.closeUnsafe()
     const updated = yield* Effect.catch(update, (error) => Effect.as(warn(error), undefined))
+    isStarving = false
     if (updated === undefined) leases.giveUp()
     yield* Deferred.succeed(result, updated)
     yield* roundEnded.release
@@ -110,7 +122,7 @@ export const make = Effect.fnUntraced(function*(
 
   const renew = Effect.gen(function*() {
     const startedAt = now()
-    const isRenewed = yield* Effect.catch(session.renew, (error) => Effect.as(warn(error), false))
+    const isRenewed = yield* Effect.catch(session.renew(isStarving), (error) => Effect.as(warn(error), false))
     yield* hasTriedSession.open
     yield* Effect.sleep(Math.max(1, startedAt + (isRenewed ? times.renewal : times.retry) - now()))
   })

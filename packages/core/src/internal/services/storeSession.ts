@@ -33,10 +33,10 @@ export const make = Effect.fnUntraced(function*(
     })
   )
 
-  const write = Effect.gen(function*() {
+  const write = Effect.fnUntraced(function*(isStarving: boolean) {
     // each attempt to create a session has a new key, so that a late write cannot bring back an ended session
     const key = record?.key ?? sessionPrefix + (yield* randomId)
-    const value = encodeSession({ node, address, duration, renewal: renewal++ })
+    const value = encodeSession({ node, address, duration, renewal: renewal++, isStarving })
     const sentAt = now()
     const version = yield* store.compareAndSet(key, record?.version, value)
     if (Option.isNone(version)) return false
@@ -57,5 +57,5 @@ export const make = Effect.fnUntraced(function*(
     leases.ended()
     return Effect.ignore(within(duration / 3, withReload(remove)))
   })
-  return { renew: withReload(write) }
+  return { renew: (isStarving: boolean) => withReload(write(isStarving)) }
 })

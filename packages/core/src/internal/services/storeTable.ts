@@ -82,6 +82,6 @@ export const make = Effect.fnUntraced(
       return plan.table
     })
 
-    return { update, nextExpiry: () => watch.nextExpiry(now()) }
+    return { update, nextExpiry: () => watch.nextExpiry(now()), starvingAt: () => watch.starvingAt }
   }
 )

@@ -1,7 +1,7 @@
 /** Gets leases from a majority of named voters. */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
-import { fail, NoMajority } from "../../GossipError.ts"
+import { fail, InvalidOption, NoMajority } from "../../GossipError.ts"
 import { Readiness } from "../../Readiness.ts"
 import { monotonicMillis } from "../base/monotonicTime.ts"
 import { RecentMap } from "../base/recentMap.ts"
@@ -9,6 +9,7 @@ import type { Acquired, Change, Grantor } from "../lease/grantor.ts"
 import type { Holders } from "../lease/holderQueries.ts"
 import { makeProtocol, type Refreshed } from "../lease/leaseMachine.ts"
 import { isLeaseName, type Reservation } from "../lease/messages.ts"
+import { maxTokenAhead } from "../lease/tokenRange.ts"
 import { clockFactor } from "../lease/voter.ts"
 import { Node } from "../node/node.ts"
 import { guard } from "./grantorGuard.ts"
@@ -20,12 +21,16 @@ const maxAge = 0.2
 const maxPrefixes = 64
 
 export const make = Effect.fnUntraced(function*(
-  settings: { readonly voters: ReadonlyArray<string>; readonly duration: number },
+  settings: { readonly voters: ReadonlyArray<string>; readonly duration: number; readonly lastToken: number },
   onChange: (change: Change) => void
 ) {
   const node = yield* Node
   const clock = yield* Clock.Clock
-  const { duration, voters } = settings
+  const { duration, lastToken, voters } = settings
+  if (lastToken >= clock.currentTimeMillisUnsafe() + maxTokenAhead) {
+    const problem = `voters refuse the token ${lastToken}, because it is over a year ahead of the clock. Use a store`
+    return yield* fail(new InvalidOption({ option: "lastToken", problem }))
+  }
   let checkedAt = Infinity
   const { machine, run } = yield* node.attach(
     makeProtocol({
