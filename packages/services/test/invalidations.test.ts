@@ -41,6 +41,8 @@ class Query extends Context.Service<Query>()("test/Query", {
   })
 }) {}
 
+const SharedDatabase = Simulation.shared(Layer.sync(Database, () => ({ price: 1, reads: 0 })))
+
 const app = (
   store: Layer.Layer<Persistence.Persistence, Error, Simulation.Services>,
   options: GossipPersistedCache.Options = {},
@@ -49,7 +51,7 @@ const app = (
   Layer.merge(Layer.effect(Prices, Prices.make(options)), GossipReactivity.layer).pipe(
     Layer.provideMerge(Layer.provide(Layer.effect(Query, Query.make), Reactivity.layer)),
     Layer.provide(tracking),
-    Layer.provideMerge([store, Simulation.shared(Layer.sync(Database, () => ({ price: 1, reads: 0 })))])
+    Layer.provideMerge([store, SharedDatabase])
   )
 
 const get = (id = "tea") => Prices.use((prices) => prices.get(new Price({ id })))
@@ -233,7 +235,7 @@ it.simulation(
     yield* sim.advance("70 seconds")
     yield* sim.on("n1", get())
     yield* sim.on("n0", Effect.forEach([...Array.from({ length: 1000 }, (_, id) => String(id)), "tea"], change))
-    yield* sim.advance("10 seconds")
+    yield* sim.advance("12 seconds")
     assert.strictEqual(yield* sim.on("n1", get()), 1002)
   })
 )

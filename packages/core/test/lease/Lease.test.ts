@@ -151,7 +151,7 @@ describe("Lease", () => {
   it("reads options from Config", () => {
     const provider = ConfigProvider.fromUnknown({ voters: "n0,n1", duration: "5 seconds" })
     const options = Effect.runSync(Lease.config.parse(provider))
-    assert.deepStrictEqual(options, { voters: ["n0", "n1"], duration: 5000 })
+    assert.deepStrictEqual(options, { voters: ["n0", "n1"], duration: 5000, lastToken: 0 })
   })
 
   it("refuses invalid options and names", () => {

@@ -4,6 +4,7 @@ import { Fault, Invariant, Operation, Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import * as Random from "effect/Random"
 import { scaled } from "../support/scale.ts"
 
 type Leases = ReturnType<typeof Lease.layerStore>
@@ -78,4 +79,16 @@ describe.each<[string, () => Leases, () => Leases]>([
       )
     }
   })
+})
+
+it("tells two stores apart if the application gives `Random` a seed", () => {
+  const seeded = Layer.effect(Lease.Lease, Random.withSeed(Lease.makeStore(), "fixed"))
+  Simulation.runUnsafe(
+    { nodes: 2, layer: Layer.provide(seeded, LeaseStore.layerMemory) },
+    (sim) =>
+      Effect.gen(function*() {
+        yield* sim.advance("8 seconds")
+        assert.lengthOf(yield* Effect.filter(sim.running(), (name) => sim.peek(name, isReady)), 1)
+      })
+  )
 })

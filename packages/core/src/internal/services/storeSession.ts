@@ -1,19 +1,17 @@
 /** Creates, renews and deletes the session of this process in a lease store. */
+import { bytesToHex } from "@noble/hashes/utils.js"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
-import * as Random from "effect/Random"
 import type { GossipError } from "../../GossipError.ts"
 import type { LeaseStore } from "../../LeaseStore.ts"
 import type { Moment, SessionLeases } from "../lease/sessionLeases.ts"
 import { encodeSession, sessionPrefix } from "../lease/sessionRecord.ts"
 import { Node } from "../node/node.ts"
+import { secretBytes } from "../security/secretBytes.ts"
 import { within } from "./pause.ts"
 
-/** 96 random bits as hexadecimal digits. */
-export const randomId = Effect.map(
-  Effect.replicateEffect(Random.nextIntBetween(0, 2 ** 32 - 1), 3),
-  (parts) => parts.map((part) => part.toString(16).padStart(8, "0")).join("")
-)
+/** 96 random bits as hexadecimal digits. `Random` could repeat them, because an application can give it a seed. */
+export const randomId = Effect.map(secretBytes(12), bytesToHex)
 
 /** Returns an effect that renews the session, or starts a new one. Closing the scope deletes the session. */
 export const make = Effect.fnUntraced(function*(
