@@ -53,7 +53,7 @@ import * as Stream from "effect/Stream"
  * @since 0.1.0
  */
 export class Settings extends Context.Service<Settings, ReplicatedMap.ReplicatedMap<string, string>>()(
-  "@effect-gossip/services/Settings"
+  "@effect-gossip/services/GossipConfigProvider/Settings"
 ) {}
 
 /**

@@ -4,6 +4,7 @@ import * as Exit from "effect/Exit"
 import type * as Persistable from "effect/persistence/Persistable"
 import type { PersistenceStore } from "effect/persistence/Persistence"
 import * as PrimaryKey from "effect/PrimaryKey"
+import type * as Schema from "effect/Schema"
 
 /** Some primary keys, or all of them. */
 export type Selection = ReadonlySet<string> | "All"
@@ -22,7 +23,9 @@ export const make = (store: PersistenceStore) => {
 
   return {
     /** Returns the stored result, or runs the lookup and stores its result. */
-    load: Effect.fnUntraced(function*<A, E, R>(key: Persistable.Any, lookup: Effect.Effect<A, E, R>) {
+    load: Effect.fnUntraced(function*<A, E, R>(request: Persistable.Any, lookup: Effect.Effect<A, E, R>) {
+      // the type of Effect's cache already requires the services of these schemas
+      const key = request as Persistable.Persistable<Schema.Codec<A, unknown>, Schema.Codec<E, unknown>>
       const run = { id: PrimaryKey.value(key) }
       const write = (result: Exit.Exit<A, E>) => {
         if (!valid.has(run) || Exit.hasInterrupts(result)) return Effect.void
