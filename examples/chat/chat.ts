@@ -100,8 +100,11 @@ const make = Effect.gen(function*() {
       yield* whispers.send(seats.map(({ owner }) => owner), whisper)
     }),
 
-    /** Changes the subject of a room. Completes when the subject is on this process's disk. */
+    /** Changes the subject of a room. With `GOSSIP_DIRECTORY`, it completes when the subject is on disk. */
     setSubject: (room: string, subject: string) => Effect.asVoid(subjects.set(room, subject)),
+
+    /** Asks the entity of a room for its last messages. */
+    recent: (room: string) => roomOf(room).Recent(),
 
     /** All rooms, with their subjects. */
     rooms: Effect.map(subjects.entries, (entries) => new Map(entries.filter(ReplicatedMap.isReadable)))

@@ -1,9 +1,11 @@
 /** One process of the chat. On SIGINT or SIGTERM it hands its data over, and leaves the cluster. */
 import * as GossipHttp from "@effect-gossip/core/GossipHttp"
+import { Readiness } from "@effect-gossip/core/Readiness"
 import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
-import { Config, Layer } from "effect"
+import { Config, Effect, Layer } from "effect"
 import { HttpRouter } from "effect/http"
+import cluster from "node:cluster"
 import { createServer } from "node:http"
 import { Chat } from "./chat.ts"
 import { Node } from "./node.ts"
@@ -16,8 +18,13 @@ const Server = NodeHttpServer.layerConfig(createServer, {
   gracefulShutdownTimeout: Config.succeed("1 second")
 })
 
+/** Workers of `node:cluster` and PM2 share their port, so they listen only when they are ready. */
+const WorkerReady = Layer.effectDiscard(Readiness.use((readiness) => cluster.isWorker ? readiness.await : Effect.void))
+
 HttpRouter.serve(Layer.merge(Routes, GossipHttp.layer()), { disableLogger: true }).pipe(
+  Layer.tap(() => Effect.sync(() => process.send?.("ready"))),
   Layer.provide(Server),
+  Layer.provide(WorkerReady),
   Layer.provide(Chat.layer),
   Layer.provide(Node),
   Layer.launch,

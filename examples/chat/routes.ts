@@ -40,6 +40,12 @@ export const Routes = Layer.unwrap(Effect.gen(function*() {
       (body) => HttpServerResponse.stream(body, { contentType: "text/event-stream" })
     ))
 
+  const recent = HttpServerRequest.schemaSearchParams(Schema.Struct({ room: Name })).pipe(
+    Effect.flatMap(({ room }) => chat.recent(room)),
+    Effect.flatMap((messages) => HttpServerResponse.json(messages)),
+    Effect.catch((error) => refuse(error._tag === "SchemaError" ? 400 : 503)(error))
+  )
+
   return Layer.mergeAll(
     HttpRouter.add("GET", "/", HttpServerResponse.file(Path.join(import.meta.dirname, "page.html"))),
     HttpRouter.add("GET", "/updates", Effect.catch(updates, refuse(400))),
@@ -48,6 +54,7 @@ export const Routes = Layer.unwrap(Effect.gen(function*() {
       "/rooms",
       Effect.flatMap(chat.rooms, (rooms) => HttpServerResponse.json(Object.fromEntries(rooms)))
     ),
+    HttpRouter.add("GET", "/recent", recent),
     post("/say", Message, chat.say),
     post("/whisper", Whisper, chat.whisper),
     post("/subject", Schema.Struct({ room: Name, text: Text }), ({ room, text }) => chat.setSubject(room, text))

@@ -23,6 +23,7 @@ import * as sizing from "./sizing.ts"
 import * as soak from "./soak/measure.ts"
 import * as spread from "./spread.ts"
 import * as topics from "./topics/measure.ts"
+import * as watch from "./watch/measure.ts"
 import * as workloads from "./workloads.ts"
 
 const seed = Flag.String("seed").pipe(
@@ -254,6 +255,16 @@ const deploying = Command.make(
   })
 ).pipe(Command.withDescription("How long entities stall in deploys and faults: about 15 minutes, with PostgreSQL"))
 
+const watching = Command.make(
+  "watch",
+  { saves: int("saves", "How often the program is saved", 1, 100, 5), json },
+  Effect.fn(function*({ json, saves }) {
+    const figures = yield* watch.measure(saves)
+    const line = `${figures.holds ? "✓" : "✗"} ${figures.millis.join(", ")} ms (at most ${figures.targetMillis})`
+    yield* Console.log(json ? JSON.stringify(figures) : line)
+  })
+).pipe(Command.withDescription("How soon entities answer after a save under `node --watch`: about 15 seconds"))
+
 const serving = Command.make(
   "services",
   {
@@ -288,6 +299,7 @@ const bench = Command.make("bench").pipe(
     replicating,
     calling,
     deploying,
+    watching,
     serving
   ])
 )

@@ -21,5 +21,6 @@ export const start = Effect.fnUntraced(function*(name: string, env: Record<strin
   const ask = <K extends keyof Orders>(order: K, load?: Load) =>
     Effect.map(turn.withPermit(send({ order, load })), ([answer]) => answer as ReturnType<Orders[K]>)
 
-  return { ask, stop: ask("leave"), address: yield* ask("ready") }
+  yield* ask("ready")
+  return { ask, stop: ask("leave") }
 })

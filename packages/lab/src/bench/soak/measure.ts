@@ -3,7 +3,6 @@
  * each of six periods, with new names and empty directories.
  */
 import { Array as Arr, Console, Effect, FileSystem, Number as Num, Schedule } from "effect"
-import { randomBytes } from "node:crypto"
 import * as Path from "node:path"
 import { type Child, start } from "./child.ts"
 import type { Load, Sample, Work } from "./orders.ts"
@@ -38,22 +37,16 @@ const countLost = Effect.fnUntraced(function*(children: ReadonlyArray<Child>, { 
 
 const startCluster = Effect.gen(function*() {
   const directory = yield* (yield* FileSystem.FileSystem).makeTempDirectoryScoped()
-  const key = randomBytes(32).toString("base64")
   const children: Array<Child> = []
   const done: Array<Work> = []
   const stalls: Array<number> = []
   let lostWrites = 0
 
-  const add = (slot: number, generation: number) => {
-    const name = `p${slot}.${generation}`
-    const seeds = children.map(({ address }) => address).join()
-    return start(name, {
-      GOSSIP_KEYS: key,
-      GOSSIP_SEEDS: seeds,
-      GOSSIP_DIRECTORY: Path.join(directory, name),
-      LEASE_VOTERS: "p0.0"
+  const add = (slot: number, generation: number) =>
+    start(`p${slot}.${generation}`, {
+      GOSSIP_LOCAL_DIRECTORY: directory,
+      GOSSIP_DIRECTORY: Path.join(directory, "data")
     })
-  }
   for (const slot of [0, 1, 2]) children.push(yield* add(slot, 0))
   yield* Effect.forEach(children, ({ ask }, slot) => ask("begin", loadOf(slot, 0)))
   const lasting = children[0]!

@@ -33,8 +33,8 @@ export interface View {
 }
 
 export interface Orders {
-  /** Waits until the node is ready, and returns its address. */
-  readonly ready: () => string
+  /** Waits until the node is ready. */
+  readonly ready: () => void
   readonly begin: (load: Load) => void
   readonly sample: () => Sample
   readonly view: () => View

@@ -1,5 +1,5 @@
 /** A process of `pnpm bench soak`: the layers of the chat, with a load generator in place of the web server. */
-import { Membership, Readiness } from "@effect-gossip/core"
+import { Readiness } from "@effect-gossip/core"
 import { Effect, Fiber, Layer, ManagedRuntime, References, Scope, Stream } from "effect"
 import { Chat, clock, Visits } from "../../../../../examples/chat/chat.ts"
 import { Node } from "../../../../../examples/chat/node.ts"
@@ -61,7 +61,6 @@ const ready = Effect.gen(function*() {
     Stream.runForEach(() => Effect.sync(() => received++)),
     Effect.forkScoped
   )
-  return (yield* (yield* Membership.Membership).self).address
 })
 
 const view = Effect.gen(function*() {

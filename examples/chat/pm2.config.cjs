@@ -1,0 +1,15 @@
+// `pm2 start pm2.config.cjs` runs the chat, and `pm2 reload chat` deploys it again.
+module.exports = {
+  apps: [{
+    name: "chat",
+    script: `${__dirname}/main.ts`,
+    interpreter: "node",
+    exec_mode: "cluster",
+    instances: 3,
+    // an old worker runs until its successor is ready, and then has time to hand its data over
+    wait_ready: true,
+    listen_timeout: 60_000,
+    kill_timeout: 30_000,
+    env: { NODE_ENV: "production", GOSSIP_DISCOVERY: "local" }
+  }]
+}

@@ -1,0 +1,58 @@
+/** Uses a running chat over HTTP. */
+import { assert } from "@effect/vitest"
+import { Effect, Fiber, Schedule } from "effect"
+
+/** Each request has its own connection, so that the requests reach all workers behind one port. */
+const request = (url: string, body?: object) =>
+  Effect.promise(async (signal) => {
+    const post = body && { method: "POST", body: JSON.stringify(body) }
+    const response = await fetch(url, { signal, headers: { connection: "close" }, ...post })
+    const text = await response.text()
+    assert.isTrue(response.ok, `${url}: ${response.status} ${text}`)
+    return text
+  })
+
+/** Repeats an assertion until it holds. */
+export const eventually = <A>(check: Effect.Effect<A>) =>
+  Effect.retry(Effect.sandbox(check), { schedule: Schedule.spaced(100), times: 600 }).pipe(
+    Effect.catch(Effect.failCause)
+  )
+
+export const awaitReady = (url: string) => eventually(request(`${url}/ready`))
+
+export const assertRooms = (url: string, expected: ReadonlyArray<string>) =>
+  Effect.map(request(`${url}/rooms`), (text) => {
+    const rooms = JSON.parse(text)
+    assert.deepStrictEqual(expected.filter((room) => !(room in rooms)), [])
+  })
+
+/** Checks that all processes share one map and one entity. Returns the rooms that it has opened. */
+export const assertOneChat = Effect.fnUntraced(function*(urls: ReadonlyArray<string>) {
+  yield* Effect.forEach(urls, awaitReady)
+  const rooms = urls.map(() => crypto.randomUUID())
+  for (const [index, url] of urls.entries()) yield* request(`${url}/subject`, { room: rooms[index], text: "Plans" })
+  yield* eventually(Effect.forEach(urls, (url) => assertRooms(url, rooms)))
+  // a room forgets its messages if it still moves
+  yield* eventually(Effect.gen(function*() {
+    yield* request(`${urls[0]}/say`, { room: rooms[0], user: crypto.randomUUID(), text: "Hello" })
+    for (const url of urls) assert.include(yield* request(`${url}/recent?room=${rooms[0]}`), "Hello")
+  }))
+  return rooms
+})
+
+/** Writes subjects and calls entities while `action` runs. No request may fail. Returns the written rooms. */
+export const underLoad = Effect.fnUntraced(function*<E, R>(url: string, action: Effect.Effect<unknown, E, R>) {
+  const rooms: Array<string> = []
+  let isOver = false
+  const user = Effect.gen(function*() {
+    const room = crypto.randomUUID()
+    yield* request(`${url}/subject`, { room, text: "Plans" })
+    rooms.push(room)
+    yield* request(`${url}/recent?room=room${rooms.length % 50}`)
+  }).pipe(Effect.repeat({ schedule: Schedule.spaced(50), until: () => isOver }))
+  const users = yield* Effect.forkChild(Effect.replicateEffect(user, 8, { concurrency: "unbounded" }))
+  yield* action
+  isOver = true
+  yield* Fiber.join(users)
+  return rooms
+})

@@ -1,0 +1,126 @@
+/** Runs the same `main.ts` wherever users run it. */
+import * as NodeServices from "@effect/platform-node/NodeServices"
+import { assert, it } from "@effect/vitest"
+import { Console, Effect, FileSystem, type Scope } from "effect"
+import { createRequire } from "node:module"
+import * as Path from "node:path"
+import { run } from "../../../scripts/release/run.ts"
+import { freePort } from "../../../scripts/servers/freePort.ts"
+import * as Kubernetes from "../../../scripts/servers/kubernetes.ts"
+import * as Postgres from "../../../scripts/servers/postgres.ts"
+import { type Example, start } from "../../processes.ts"
+import { assertOneChat, assertRooms, underLoad } from "./client.ts"
+
+type Env = Record<string, string>
+
+const fileOf = (name: string) => Path.join(import.meta.dirname, "..", name)
+const temporaryDirectory = FileSystem.FileSystem.use((fs) => fs.makeTempDirectoryScoped())
+const newMachine = Effect.all({ GOSSIP_LOCAL_DIRECTORY: temporaryDirectory, GOSSIP_DIRECTORY: temporaryDirectory })
+const production = { NODE_ENV: "production", GOSSIP_HOST: "127.0.0.1", GOSSIP_KEYS: btoa("k".repeat(32)) }
+
+/** The exit status after an orderly stop by a signal. */
+const interrupted = 130
+
+const onNode = <E>(test: Effect.Effect<void, E, NodeServices.NodeServices | Scope.Scope>) =>
+  Effect.provide(Effect.scoped(test), NodeServices.layer)
+
+const startChat = Effect.fnUntraced(function*(env: Env, file = "main.ts") {
+  const process = yield* start(fileOf(file), [], env)
+  const output = Effect.zipWith(process.stdout, process.stderr, (stdout, stderr) => stdout + stderr)
+  yield* Effect.addFinalizer((exit) => exit._tag === "Failure" ? Effect.flatMap(output, Console.log) : Effect.void)
+  const crash = Effect.andThen(process.ended, Effect.die("the chat has ended"))
+  const [url] = yield* Effect.raceFirst(process.wrote(/http:\/\/\S+/), crash)
+  return { ...process, url }
+})
+
+const startThree = Effect.fnUntraced(function*(env: Env) {
+  const chats = yield* Effect.replicateEffect(startChat(env), 3, { concurrency: 3 })
+  return { chats, rooms: yield* assertOneChat(chats.map(({ url }) => url)) }
+})
+
+const stopAll = (chats: ReadonlyArray<Example>, signal: NodeJS.Signals) =>
+  Effect.forEach(chats, (chat) => Effect.andThen(chat.signal(signal), chat.ended), { concurrency: "unbounded" })
+
+/** Forms a cluster without disks, and replaces all of its processes with a new one. */
+const assertDeploys = Effect.fnUntraced(function*(env: Env) {
+  const { chats, rooms } = yield* startThree({ ...production, ...env })
+  const { url } = yield* startChat({ ...production, ...env })
+  yield* assertRooms(url, rooms)
+  yield* assertRooms(url, yield* underLoad(url, stopAll(chats, "SIGTERM")))
+})
+
+it.live("three terminals form one chat, also after kill -9 of all, and end with Ctrl-C", () =>
+  onNode(Effect.gen(function*() {
+    const env = yield* newMachine
+    const killed = yield* startThree(env)
+    yield* stopAll(killed.chats, "SIGKILL")
+    const { chats } = yield* startThree(env)
+    for (const { url } of chats) yield* assertRooms(url, killed.rooms)
+    assert.deepStrictEqual(yield* stopAll(chats, "SIGINT"), [interrupted, interrupted, interrupted])
+    for (const { stdout } of chats) assert.notMatch(yield* stdout, /ERROR|goes on alone/)
+  })))
+
+it.live("the workers of node:cluster form one chat", () =>
+  onNode(Effect.gen(function*() {
+    const primary = yield* startChat(yield* newMachine, "workers.ts")
+    yield* primary.wrote(/(Listening on[^]*){3}/)
+    yield* assertOneChat([primary.url, primary.url, primary.url])
+    assert.deepStrictEqual(yield* stopAll([primary], "SIGTERM"), [0])
+    assert.notInclude(yield* primary.stdout, "ERROR")
+  })))
+
+it.live("during pm2 reload under load, no worker crashes, no entity call fails, and no write is lost", () =>
+  onNode(Effect.gen(function*() {
+    const fs = yield* FileSystem.FileSystem
+    const machine = yield* newMachine
+    const home = yield* temporaryDirectory
+    const port = yield* freePort
+    const offline = { PM2_DISCRETE_MODE: "true", PM2_DISABLE_VERSION_CHECK: "true" }
+    const env = { ...machine, ...offline, PM2_HOME: home, PORT: String(port) }
+    const command = createRequire(import.meta.url).resolve("pm2/bin/pm2")
+    const pm2 = (...args: Array<string>) => run(process.execPath, [command, ...args], { env })
+    const logs = Effect.flatMap(pm2("logs", "--nostream", "--lines", "200"), Console.log)
+    yield* Effect.addFinalizer(() => Effect.ignore(pm2("kill")))
+    yield* Effect.addFinalizer((exit) => exit._tag === "Failure" ? Effect.ignore(logs) : Effect.void)
+
+    const url = `http://127.0.0.1:${port}`
+    yield* pm2("start", fileOf("pm2.config.cjs"))
+    yield* assertOneChat([url, url, url])
+    const rooms = yield* underLoad(url, pm2("reload", "chat"))
+    yield* pm2("stop", "chat")
+
+    const exits = (yield* fs.readFileString(Path.join(home, "pm2.log"))).match(/(?<=exited with code \[)\d+/g)
+    assert.deepStrictEqual(exits?.map(Number), Array(6).fill(interrupted))
+    assert.isAbove(rooms.length, 16)
+    yield* assertRooms((yield* startChat(machine)).url, rooms)
+  })))
+
+it.live.skipIf(Postgres.isSkipped)("processes find each other through PostgreSQL", () =>
+  onNode(Effect.gen(function*() {
+    const postgres = yield* Postgres.start
+    yield* assertDeploys({ GOSSIP_DISCOVERY: "sql", DATABASE_URL: yield* postgres.create("chat") })
+  })))
+
+it.live.skipIf(Kubernetes.isSkipped)("processes find each other through a Kubernetes API server", () =>
+  onNode(Effect.gen(function*() {
+    const fs = yield* FileSystem.FileSystem
+    const server = yield* Kubernetes.start
+    const { namespace, tokenFile } = yield* server.account("chat")
+    const mounted = yield* temporaryDirectory
+    yield* fs.copyFile(tokenFile, Path.join(mounted, "token"))
+    yield* fs.copyFile(server.caFile, Path.join(mounted, "ca.crt"))
+    yield* fs.writeFileString(Path.join(mounted, "namespace"), namespace)
+    yield* assertDeploys({
+      GOSSIP_DISCOVERY: "kubernetes",
+      GOSSIP_SERVICE_ACCOUNT_DIRECTORY: mounted,
+      KUBERNETES_SERVICE_HOST: "127.0.0.1",
+      KUBERNETES_SERVICE_PORT: new URL(server.url).port
+    })
+  })))
+
+it.live("the chat does not start with seeds alone, because its entities need leases", () =>
+  onNode(Effect.gen(function*() {
+    const chat = yield* start(fileOf("main.ts"), [], { ...production, GOSSIP_SEEDS: "127.0.0.1:1", GOSSIP_PORT: "0" })
+    assert.strictEqual(yield* chat.ended, 1)
+    assert.include(yield* chat.stdout, "GOSSIP_LEASE_STORE")
+  })))
