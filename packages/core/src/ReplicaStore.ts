@@ -156,6 +156,11 @@ export interface Store {
 export interface OpenOptions {
   /** Called with a description of the damage, after all data were stored again. */
   readonly onRewritten?: ((problem: string) => void) | undefined
+  /**
+   * Merges another copy of the collection into `target`. A store that finds copies of ended processes can call this
+   * function before `open` returns. The result is false if the data cannot be merged. Otherwise the copy may be deleted.
+   */
+  readonly absorb?: ((target: CollectionStore, copy: Recovered) => Effect.Effect<boolean, GossipError>) | undefined
 }
 
 // -----------------------------------------------------------------------------

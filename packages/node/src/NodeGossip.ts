@@ -67,9 +67,7 @@ export interface Options extends Omit<Gossip.Options, "name"> {
   readonly leaseDuration?: Duration.Input | undefined
   /**
    * A directory on a local disk for maps and CRDTs. All processes of a machine can share it: each one claims the free
-   * store that was written last. Default: none, so the data is only in memory.
-   *
-   * After a crash of all processes, start as many as before. Each store can hold last writes that the others lack.
+   * store that was written last, and merges the other free stores into it. Default: none, so the data is only in memory.
    */
   readonly directory?: string | undefined
   /** Where local discovery keeps a private folder for each cluster. Default: `~/.local/state/effect-gossip`. */

@@ -1,24 +1,21 @@
 /** A lock that the operating system frees when its process ends. Node offers such locks only through SQLite. */
 import * as Effect from "effect/Effect"
-import type { DatabaseSync } from "node:sqlite"
 
-const take = (database: DatabaseSync): DatabaseSync | undefined => {
+export interface Lock {
+  readonly close: () => void
+}
+
+/** Returns undefined if the lock is taken. It first blocks the process for at most `wait` milliseconds. */
+export type TryLock = (path: string, wait?: number) => Lock | undefined
+
+export const load = Effect.map(Effect.promise(() => import("node:sqlite")), (Sqlite): TryLock => (path, wait = 0) => {
+  const database = new Sqlite.DatabaseSync(path)
   try {
-    database.exec("PRAGMA busy_timeout = 0; PRAGMA journal_mode = MEMORY; BEGIN IMMEDIATE")
+    database.exec(`PRAGMA busy_timeout = ${wait}; PRAGMA journal_mode = MEMORY; BEGIN IMMEDIATE`)
     return database
   } catch (error) {
     database.close()
     if (String(error).includes("database is locked")) return undefined
     throw error
   }
-}
-
-/** Returns whether the lock was free. In that case, the caller holds it until the scope closes. */
-export const tryLock = Effect.fnUntraced(function*(path: string) {
-  const Sqlite = yield* Effect.promise(() => import("node:sqlite"))
-  const database = yield* Effect.acquireRelease(
-    Effect.try(() => take(new Sqlite.DatabaseSync(path))),
-    (database) => Effect.sync(() => database?.close())
-  )
-  return database !== undefined
 })

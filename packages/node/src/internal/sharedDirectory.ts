@@ -1,6 +1,9 @@
 /**
  * A `ReplicaStore` in a directory that processes without fixed names share. Each collection claims its store separately,
  * because the processes may open different collections.
+ *
+ * A process merges all other free stores into its own, and deletes them. Such a store may hold the last writes of a
+ * crashed process. It may also hold keys whose tombstones are gone, which it would bring back in a later process.
  */
 import { GossipError, StoreFailed } from "@effect-gossip/core/GossipError"
 import type { Readiness } from "@effect-gossip/core/Readiness"
@@ -13,7 +16,7 @@ import * as Path from "node:path"
 import { setTimeout } from "node:timers/promises"
 import { blame } from "./invalidOption.ts"
 import { slug } from "./slug.ts"
-import { claim } from "./storeClaim.ts"
+import { claim, remove } from "./storeClaim.ts"
 
 /** Claims wait for the join for at most this many milliseconds. */
 const maxJoinWait = 2000
@@ -29,6 +32,42 @@ const prepare = (directory: string, cluster: string): string => {
   return root
 }
 
+const openCollection = Effect.fnUntraced(
+  function*(root: string, collection: string, options?: ReplicaStore.OpenOptions) {
+    const asStoreFailed = Effect.mapError((error: Error) =>
+      new GossipError({ reason: new StoreFailed({ collection, operation: "open", cause: error.cause ?? error }) })
+    )
+    const openAt = (directory: string) =>
+      ReplicaStore.makeFileSystem({ directory }).pipe(
+        Effect.provide([NodeFileSystem.layer, NodePath.layer]),
+        asStoreFailed,
+        Effect.flatMap((store) => store.open(collection, options))
+      )
+    const { own, releaseSpares, spares } = yield* asStoreFailed(claim(Path.join(root, slug(collection))))
+    const store = yield* Effect.tapError(openAt(own), () => Effect.logError(`could not open the store ${own}`))
+
+    const warn = (spare: string, problem: string) =>
+      Effect.logWarning(`could not merge the free store ${spare}, so its last writes may be missing: ${problem}`)
+    const merge = Effect.fnUntraced(function*(spare: string) {
+      if (options?.absorb === undefined) return
+      const data = yield* Effect.scoped(Effect.flatMap(openAt(spare), ({ load }) => load))
+      if (yield* options.absorb(store, data)) yield* asStoreFailed(remove(spare))
+      else yield* warn(spare, "its data is of another kind")
+    })
+    for (const spare of spares) yield* Effect.catch(merge(spare), ({ message }) => warn(spare, message))
+    yield* releaseSpares
+    return store
+  }
+)
+
+const awaitJoin = Effect.fnUntraced(function*({ check }: Readiness["Service"]) {
+  for (let waited = 0; waited < maxJoinWait; waited += joinPoll) {
+    if ((yield* check).every(({ name }) => name !== "joined")) return
+    // the wait must also end under a `TestClock`
+    yield* Effect.promise(() => setTimeout(joinPoll))
+  }
+})
+
 /** `readiness` waits for the node that uses the store. */
 export const make = Effect.fnUntraced(function*(
   directory: string,
@@ -39,38 +78,9 @@ export const make = Effect.fnUntraced(function*(
     try: () => prepare(directory, cluster),
     catch: blame("directory", "Choose another directory")
   })
-  const isMet = (condition: string) =>
-    Effect.map(Effect.flatMap(readiness, ({ check }) => check), (all) => all.every(({ name }) => name !== condition))
-
-  // A process that gets an older store must know the holder of the newest one. Otherwise it would not wait for its data.
-  const joined = yield* Effect.cached(Effect.gen(function*() {
-    for (let waited = 0; waited < maxJoinWait && !(yield* isMet("joined")); waited += joinPoll) {
-      // the wait must also end under a `TestClock`
-      yield* Effect.promise(() => setTimeout(joinPoll))
-    }
-  }))
-
-  const claimFor = (collection: string) =>
-    claim(Path.join(root, slug(collection))).pipe(
-      Effect.mapError(({ cause }) => cause),
-      Effect.bind(
-        "store",
-        ({ directory }) =>
-          Effect.provide(ReplicaStore.makeFileSystem({ directory }), [NodeFileSystem.layer, NodePath.layer])
-      ),
-      Effect.mapError((cause) => new GossipError({ reason: new StoreFailed({ collection, operation: "open", cause }) }))
-    )
-
-  const open: ReplicaStore.Store["open"] = Effect.fnUntraced(function*(collection, options) {
-    yield* joined
-    const { markWritten, store } = yield* claimFor(collection)
-    const { commit, load } = yield* store.open(collection, options)
-    // a process that dies during its first sync must not leave the newest store
-    const mark = Effect.asVoid(Effect.when(markWritten, isMet(`synced ${collection}`)))
-    return {
-      load,
-      commit: (batch) => batch.puts.length === 0 ? commit(batch) : Effect.andThen(commit(batch), mark)
-    }
-  })
-  return { isDurable: true, open } satisfies ReplicaStore.Store
+  // A process that gets an empty store must know the holder of the data. Otherwise it would not wait for that data.
+  const joined = yield* Effect.cached(Effect.flatMap(readiness, awaitJoin))
+  const open: ReplicaStore.Store["open"] = (collection, options) =>
+    Effect.andThen(joined, openCollection(root, collection, options))
+  return { isDurable: true, open }
 })

@@ -1,43 +1,68 @@
-/** The numbered stores of one collection. Their number is the most processes that have ever run at the same time. */
+/** Claims the numbered stores in the folder of one collection. */
 import * as Effect from "effect/Effect"
 import * as Fs from "node:fs"
 import * as Path from "node:path"
-import { tryLock } from "./processLock.ts"
+import * as ProcessLock from "./processLock.ts"
 
-/** All stamps have this many digits, so that one write replaces a stamp. */
-const stampLength = 16
+/** A claim takes about a millisecond. After this many milliseconds, a process stops waiting for that of another one. */
+const maxTurnWait = 1000
 
-/** A stamp is the Unix time of the last write in milliseconds. Unlike the time of a file, it survives a copy. */
-const stampOf = (store: string): number =>
-  Fs.existsSync(`${store}.written`) ? Number(Fs.readFileSync(`${store}.written`, "utf8")) || 0 : 0
-
-const newestFirst = (folder: string) => {
-  Fs.mkdirSync(folder, { recursive: true, mode: 0o700 })
-  return Fs.readdirSync(folder)
-    .filter((name) => /^\d+$/.test(name))
-    .map((name) => ({ number: Number(name), stamp: stampOf(Path.join(folder, name)) }))
-    .sort((a, b) => b.stamp - a.stamp || a.number - b.number)
+const writtenAt = (store: string): number => {
+  const files = Fs.readdirSync(store).filter((name) => /\.(log|snapshot)$/.test(name))
+  return Math.max(0, ...files.map((name) => Fs.statSync(Path.join(store, name)).mtimeMs))
 }
 
-const lockFirstFree = Effect.fnUntraced(function*(folder: string, preferred: ReadonlyArray<number>) {
-  for (let index = 0;; index++) {
-    const store = Path.join(folder, String(preferred[index] ?? index - preferred.length))
-    if (yield* tryLock(`${store}.lock`)) return store
+/** The stores that this process has locked. */
+class Claims {
+  readonly #locks = new Map<string, ProcessLock.Lock>()
+  readonly #tryLock: ProcessLock.TryLock
+
+  constructor(tryLock: ProcessLock.TryLock) {
+    this.#tryLock = tryLock
   }
+
+  /** Takes all free stores, or else a new one. Returns them, the one that was written last first. */
+  takeFree(folder: string): ReadonlyArray<string> {
+    Fs.mkdirSync(folder, { recursive: true, mode: 0o700 })
+    // without turns, processes that start together would divide the stores, and none would merge them
+    const turn = this.#tryLock(Path.join(folder, "turn.lock"), maxTurnWait)
+    try {
+      for (const name of Fs.readdirSync(folder)) if (/^\d+$/.test(name)) this.#take(Path.join(folder, name))
+      for (let number = 0; this.#locks.size === 0; number++) this.#take(Path.join(folder, String(number)))
+    } finally {
+      turn?.close()
+    }
+    return [...this.#locks.keys()].sort((a, b) => writtenAt(b) - writtenAt(a))
+  }
+
+  #take(store: string): void {
+    const lock = this.#tryLock(`${store}.lock`)
+    if (lock === undefined) return
+    this.#locks.set(store, lock)
+    Fs.mkdirSync(store, { recursive: true, mode: 0o700 })
+  }
+
+  release(stores: Iterable<string> = this.#locks.keys()): void {
+    for (const store of stores) {
+      this.#locks.get(store)?.close()
+      this.#locks.delete(store)
+    }
+  }
+}
+
+/** Claims the free store that was written last until the scope closes, and the other free ones until `releaseSpares`. */
+export const claim = Effect.fnUntraced(function*(folder: string) {
+  const claims = new Claims(yield* ProcessLock.load)
+  yield* Effect.addFinalizer(() => Effect.sync(() => claims.release()))
+  const [own, ...spares] = yield* Effect.try(() => claims.takeFree(folder))
+  return { own: own!, spares, releaseSpares: Effect.sync(() => claims.release(spares)) }
 })
 
-/** Claims the free store that was written last, or a new one, until the scope closes. */
-export const claim = Effect.fnUntraced(function*(folder: string) {
-  const stores = yield* Effect.try(() => newestFirst(folder))
-  const directory = yield* lockFirstFree(folder, stores.map(({ number }) => number))
-  const file = yield* Effect.acquireRelease(
-    Effect.try(() => Fs.openSync(`${directory}.written`, Fs.constants.O_WRONLY | Fs.constants.O_CREAT, 0o600)),
-    (file) => Effect.sync(() => Fs.closeSync(file))
-  )
-  const markWritten = Effect.clockWith((clock) => {
-    // the clock may have been set back since the last run
-    const stamp = Math.max(Math.floor(clock.currentTimeMillisUnsafe()), (stores[0]?.stamp ?? 0) + 1)
-    return Effect.ignore(Effect.try(() => Fs.writeSync(file, String(stamp).padStart(stampLength, "0"), 0)))
+/** Deletes a claimed store. It gets another name first, so that a crash leaves no half of a store. */
+export const remove = (store: string) =>
+  Effect.try(() => {
+    const aside = `${store}.merged`
+    Fs.rmSync(aside, { recursive: true, force: true })
+    Fs.renameSync(store, aside)
+    Fs.rmSync(aside, { recursive: true })
   })
-  return { directory, markWritten }
-})

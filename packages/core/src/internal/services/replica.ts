@@ -60,6 +60,7 @@ import type {
   WriteResult
 } from "../replication/model.ts"
 import { Proofs } from "../security/proofs.ts"
+import { absorb } from "./absorb.ts"
 import { Broadcast } from "./broadcast.ts"
 import { makeCommitter } from "./committer.ts"
 import type { HandOver } from "./handOver.ts"
@@ -374,6 +375,7 @@ export const make: Effect.Effect<
     )
     const copy = yield* localCopies.add(handle, { machine, run, tell })
     const stored = yield* store.open(name, {
+      absorb: (target, copy) => absorb(options.kind, target, copy),
       onRewritten: (problem) => {
         counts.rewritten++
         PubSub.publishUnsafe(news, { _tag: "StoreRewritten", collection: name, problem })

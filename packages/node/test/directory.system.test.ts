@@ -1,0 +1,148 @@
+import { ReplicatedCrdt, ReplicatedMap, Replication } from "@effect-gossip/core"
+import { GCounter } from "@effect-gossip/core/Crdt"
+import { NodeGossip } from "@effect-gossip/node"
+import { assert, it } from "@effect/vitest"
+import { Array, Context, Effect, Layer, Option, Schema } from "effect"
+import * as Fs from "node:fs"
+import { refusal, start, temporaryDirectory } from "./nodes.ts"
+
+class Notes extends ReplicatedMap.Service<Notes>()("notes", { key: Schema.String, value: Schema.String }) {}
+
+class Visits extends ReplicatedCrdt.Service<Visits>()("visits", { crdt: GCounter }) {}
+
+/** Removes tombstones after a second. */
+const forgetful = { retention: 1000, antiEntropyInterval: 100 }
+
+const together = { concurrency: "unbounded" } as const
+
+const launch = Effect.fnUntraced(function*(options: NodeGossip.Options, replication: Replication.Options = {}) {
+  const Node = Layer.provide(NodeGossip.layer(options), Replication.layer(replication))
+  const node = yield* start(Layer.provideMerge(Layer.merge(Notes.layer, Visits.layer), Node))
+  const notes = Context.get(node.context, Notes)
+  const keys = Effect.map(notes.entries, (entries) => entries.filter(ReplicatedMap.isReadable).map(([key]) => key))
+  return { ...node, notes, keys, visits: Context.get(node.context, Visits) }
+})
+
+const launchReady = (count: number, ...args: Parameters<typeof launch>) =>
+  Effect.replicateEffect(Effect.tap(launch(...args), ({ readiness }) => readiness.await), count, together)
+
+const stopAll = (nodes: ReadonlyArray<{ readonly stop: Effect.Effect<void> }>) =>
+  Effect.forEach(nodes, ({ stop }) => stop, together)
+
+it.live.each([1, 2, 6])(
+  "keeps writes and deletes through a reload, a full stop and a start of %i",
+  (count) =>
+    Effect.gen(function*() {
+      const directory = yield* temporaryDirectory
+      const old = yield* launchReady(3, { directory })
+      for (const key of ["kept", "deleted"]) yield* old[0]!.notes.set(key, "")
+      const reloaded = yield* launchReady(3, { directory })
+      yield* stopAll(old)
+      yield* reloaded[0]!.notes.delete("deleted")
+      yield* reloaded[1]!.notes.set("added", "")
+      yield* stopAll(reloaded)
+
+      const seen = yield* Effect.replicateEffect(
+        Effect.flatMap(launch({ directory }), ({ keys }) => keys),
+        count,
+        together
+      )
+      for (const keys of seen) assert.sameMembers(keys, ["kept", "added"])
+    })
+)
+
+it.live("one process has all writes after a full stop under load", () =>
+  Effect.gen(function*() {
+    const directory = yield* temporaryDirectory
+    const nodes = yield* launchReady(3, { directory })
+    const written: Array<string> = []
+    for (const writer of Array.range(0, 29)) {
+      const write = (key: string) =>
+        Effect.map(nodes[writer % 3]!.notes.set(key, "x".repeat(2000)), () => written.push(key))
+      yield* Effect.forkScoped(Effect.forever(Effect.suspend(() => write(`${writer} ${written.length}`))))
+    }
+    yield* Effect.repeat(Effect.sleep(10), { until: () => written.length > 500 })
+    yield* stopAll(nodes)
+    assert.deepStrictEqual(Array.difference(written, yield* (yield* launch({ directory })).keys), [])
+  }))
+
+/** Options of a process that never meets the others. */
+const isolated = { discovery: "seeds", host: "127.0.0.1", port: 0 } as const
+
+it.live("one process has the writes that several processes never exchanged, in one store", () =>
+  Effect.gen(function*() {
+    const directory = yield* temporaryDirectory
+    const nodes = yield* launchReady(3, { directory, ...isolated })
+    for (const [index, { notes, visits }] of nodes.entries()) {
+      for (const key of [`own ${index}`, "shared", "deleted"]) yield* notes.set(key, String(index))
+      yield* visits.update(GCounter.increment)
+      yield* Effect.sleep(2)
+    }
+    yield* nodes[0]!.notes.delete("deleted")
+    yield* stopAll(nodes)
+
+    const { keys, notes, visits } = yield* launch({ directory })
+    assert.sameMembers(yield* keys, ["own 0", "own 1", "own 2", "shared"])
+    assert.deepStrictEqual(yield* notes.get("shared"), Option.some("2"))
+    assert.strictEqual(yield* visits.value, 3)
+    assert.lengthOf(Fs.globSync(`${directory}/default/notes/[0-9]`), 1)
+  }))
+
+it.live.each(["older", "newer"])(
+  "a restored store brings no deleted key back if its files seem %s",
+  (age) =>
+    Effect.gen(function*() {
+      const directory = yield* temporaryDirectory
+      const stores = `${directory}/default/notes`
+      const first = yield* launch({ directory }, forgetful)
+      for (const key of ["kept", "deleted"]) yield* first.notes.set(key, "")
+      Fs.cpSync(`${stores}/0`, `${stores}/1`, { recursive: true })
+      yield* first.notes.delete("deleted")
+      yield* Effect.delay(first.stop, "3 seconds")
+      for (const file of Fs.globSync(`${stores}/${age === "older" ? 1 : 0}/*`)) Fs.utimesSync(file, 1, 1)
+      assert.deepStrictEqual(yield* (yield* launch({ directory })).keys, ["kept"])
+    })
+)
+
+it.live("reports a damaged free store, and keeps its files", () =>
+  Effect.gen(function*() {
+    const directory = yield* temporaryDirectory
+    const nodes = yield* launchReady(2, { directory, ...isolated })
+    for (const { notes } of nodes) for (const key of ["first", "second"]) yield* notes.set(key, "")
+    yield* stopAll(nodes)
+    const files = Fs.globSync(`${directory}/default/notes/1/*`)
+    for (const file of files) {
+      Fs.writeFileSync(file, Fs.readFileSync(file, "latin1").replace("first", "wrong"), "latin1")
+      Fs.utimesSync(file, 1, 1)
+    }
+    assert.include((yield* launch({ directory })).lines.join(), "could not merge the free store")
+    assert.isTrue(files.every(Fs.existsSync))
+  }))
+
+it.live.each(["reload", "full stop"])(
+  "old stores bring no key back after its tombstone is gone: %s",
+  (kind) =>
+    Effect.gen(function*() {
+      const options = [{ directory: yield* temporaryDirectory }, forgetful] as const
+      const old = yield* launchReady(3, ...options)
+      for (const key of ["kept", "deleted"]) yield* old[0]!.notes.set(key, "")
+      yield* Effect.sleep("1 second")
+      if (kind === "full stop") yield* stopAll(old)
+      const [single] = yield* launchReady(1, ...options)
+      yield* stopAll(old)
+      yield* single!.notes.delete("deleted")
+      yield* Effect.sleep("3 seconds")
+      yield* single!.stop
+
+      const nodes = yield* launchReady(3, ...options)
+      yield* Effect.sleep("3 seconds")
+      for (const { keys } of nodes) assert.deepStrictEqual(yield* keys, ["kept"])
+    })
+)
+
+it.live("refuses a directory with the files of a single store", () =>
+  Effect.gen(function*() {
+    const directory = yield* temporaryDirectory
+    Fs.writeFileSync(`${directory}/notes@000000000000001.log`, "")
+    assert.include(yield* refusal(NodeGossip.layer({ directory })), "which this node would ignore")
+  }))
