@@ -1,13 +1,17 @@
-# An image of an application that runs a node. Copy this file next to the package.json of the application.
+# An image of the chat. In the root of the repository: docker build --file deploy/Dockerfile --tag chat .
+FROM node:24-slim AS build
+WORKDIR /source
+COPY . .
+RUN npx --yes pnpm@12.21.0 install --frozen-lockfile
+RUN npx rolldown examples/chat/main.ts --platform node --dir /bundle && cp examples/chat/page.html /bundle
+
 FROM node:24-slim
 WORKDIR /app
-ENV NODE_ENV=production
-COPY package.json package-lock.json ./
-RUN npm ci --omit=dev
-COPY . .
-RUN mkdir data && chown node data
-USER node
-# gossip uses UDP and TCP on the same port; the second port serves HTTP
-EXPOSE 7946/udp 7946/tcp 8080/tcp
-# start Node.js directly: npm and shells do not pass SIGTERM on, and the node could not leave the cluster
-CMD ["node", "main.ts"]
+COPY --from=build /bundle .
+# with NODE_ENV=production, a container that lacks its discovery fails, and does not become a cluster of its own
+ENV NODE_ENV=production HOST=0.0.0.0 PORT=8080
+# the user "node". Kubernetes needs the number for runAsNonRoot
+USER 1000
+EXPOSE 8080
+# start Node.js directly: npm and shells do not pass SIGTERM on, and the node could not hand its data over
+CMD ["node", "main.js"]

@@ -1,15 +1,32 @@
-# Three nodes on one machine: GOSSIP_KEYS=$(openssl rand -base64 32) docker compose up --build
+# The chat in three containers, which find each other through PostgreSQL: see docs/deploying.md.
+name: chat
 services:
-  gossip:
-    build: .
+  chat:
+    build: { context: .., dockerfile: deploy/Dockerfile }
     deploy:
       replicas: 3
     environment:
-      # the name resolves to the addresses of all three containers
-      GOSSIP_SEEDS: gossip:7946
+      GOSSIP_DISCOVERY: sql
       GOSSIP_KEYS: ${GOSSIP_KEYS:?make a key with openssl rand -base64 32}
-    # longer than the leave of a node, which takes at most 5 s
-    stop_grace_period: 15s
+      DATABASE_URL: postgres://postgres:${DATABASE_PASSWORD}@database/postgres
+    # each container gets a free port of the host
+    ports: ["127.0.0.1::8080"]
+    depends_on:
+      database: { condition: service_healthy }
+    restart: unless-stopped
+    # longer than leaveTimeout (20 s)
+    stop_grace_period: 30s
     healthcheck:
-      test: ["CMD", "node", "-e", "fetch('http://127.0.0.1:8080/live').then((r) => process.exit(r.ok ? 0 : 1))"]
-      interval: 10s
+      test: ["CMD", "node", "-e", "fetch('http://127.0.0.1:8080/ready').then((r) => process.exit(r.ok ? 0 : 1))"]
+      interval: 5s
+      start_period: 60s
+
+  database:
+    image: postgres:17
+    environment:
+      POSTGRES_PASSWORD: ${DATABASE_PASSWORD:?make a password with openssl rand -hex 16}
+    restart: unless-stopped
+    healthcheck:
+      test: ["CMD", "pg_isready", "--host", "127.0.0.1", "--username", "postgres"]
+      interval: 2s
+      start_period: 60s

@@ -1,88 +1,109 @@
-# Three nodes with a volume each. kubectl apply -f kubernetes.yaml
+# The chat in three pods, for Kubernetes 1.30 or later: see docs/deploying.md.
 apiVersion: v1
-kind: Service
+kind: ServiceAccount
 metadata:
-  name: gossip
-spec:
-  # headless: the name resolves to the addresses of all pods
-  clusterIP: None
-  # the nodes must find each other before they are ready
-  publishNotReadyAddresses: true
-  selector:
-    app: gossip
-  ports:
-    - { name: gossip-udp, port: 7946, protocol: UDP }
-    - { name: gossip-tcp, port: 7946, protocol: TCP }
+  name: chat
+---
+# the nodes keep their addresses and their leases in Lease objects
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: chat
+rules:
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    verbs: [get, list, create, update, delete]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: chat
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: chat }
+subjects:
+  - { kind: ServiceAccount, name: chat }
 ---
 apiVersion: apps/v1
-kind: StatefulSet
+kind: Deployment
 metadata:
-  name: gossip
+  name: chat
 spec:
-  serviceName: gossip
   replicas: 3
-  # all pods start at once; an update still replaces them one by one
-  podManagementPolicy: Parallel
-  # wait until the new node has received the data of the others, before the next one is replaced
-  minReadySeconds: 10
+  strategy:
+    # an old pod stops only when a new one is ready, and so has the data
+    rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }
   selector:
-    matchLabels:
-      app: gossip
+    matchLabels: { app: chat }
   template:
     metadata:
-      labels:
-        app: gossip
+      labels: { app: chat }
       annotations:
         prometheus.io/scrape: "true"
         prometheus.io/port: "8080"
     spec:
-      # longer than the leave of a node, which takes at most 5 s
-      terminationGracePeriodSeconds: 30
-      securityContext:
-        fsGroup: 1000
+      serviceAccountName: chat
+      # longer than preStop (5 s) and leaveTimeout (20 s) together
+      terminationGracePeriodSeconds: 45
+      # the data is in memory, so the pods should not share a machine
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: { app: chat }
       containers:
-        - name: app
-          image: your-registry/your-app:1
+        - name: chat
+          image: registry.example/chat:1
           env:
-            - { name: GOSSIP_SEEDS, value: "gossip:7946" }
-            # kubectl create secret generic gossip --from-literal=keys="$(openssl rand -base64 32)"
+            - { name: GOSSIP_DISCOVERY, value: kubernetes }
             - name: GOSSIP_KEYS
-              valueFrom: { secretKeyRef: { name: gossip, key: keys } }
-            - { name: GOSSIP_DIRECTORY, value: /data }
-            - name: GOSSIP_ADVERTISE
-              valueFrom:
-                fieldRef:
-                  fieldPath: status.podIP
+              valueFrom: { secretKeyRef: { name: chat, key: keys } }
+            - name: GOSSIP_HOST
+              valueFrom: { fieldRef: { fieldPath: status.podIP } }
+            # a fixed port, for network policies
+            - { name: GOSSIP_PORT, value: "7946" }
           ports:
             - { name: gossip-udp, containerPort: 7946, protocol: UDP }
             - { name: gossip-tcp, containerPort: 7946, protocol: TCP }
             - { name: http, containerPort: 8080 }
+          startupProbe:
+            httpGet: { path: /live, port: http }
+            periodSeconds: 2
+            failureThreshold: 60
           readinessProbe:
             httpGet: { path: /ready, port: http }
             periodSeconds: 2
           livenessProbe:
             httpGet: { path: /live, port: http }
+            timeoutSeconds: 5
+          lifecycle:
+            # the Service sends requests to a terminating pod for a moment
+            preStop:
+              sleep: { seconds: 5 }
           resources:
-            requests: { cpu: 100m, memory: 192Mi }
-            limits: { memory: 384Mi }
-          volumeMounts:
-            - { name: data, mountPath: /data }
-  volumeClaimTemplates:
-    - metadata:
-        name: data
-      spec:
-        accessModes: [ReadWriteOnce]
-        resources:
-          requests:
-            storage: 1Gi
+            requests: { cpu: 100m, memory: 256Mi }
+            limits: { memory: 512Mi }
+          securityContext:
+            runAsNonRoot: true
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities: { drop: [ALL] }
+            seccompProfile: { type: RuntimeDefault }
 ---
-# a drain of machines stops at most one node at a time
+apiVersion: v1
+kind: Service
+metadata:
+  name: chat
+spec:
+  selector: { app: chat }
+  ports:
+    - { name: http, port: 80, targetPort: http }
+---
+# a drain of machines stops at most one pod at a time
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: gossip
+  name: chat
 spec:
   maxUnavailable: 1
   selector:
-    matchLabels:
-      app: gossip
+    matchLabels: { app: chat }

@@ -16,6 +16,8 @@ import * as NodePath from "node:path"
 export interface Example {
   /** Sends a signal without waiting for its effect. */
   readonly signal: (signal: NodeJS.Signals) => Effect.Effect<void>
+  /** Writes a line to standard input. */
+  readonly type: (line: string) => Effect.Effect<void, PlatformError.PlatformError>
   /** Waits for the end of the process. Returns its exit status, or a message with the signal that ended it. */
   readonly ended: Effect.Effect<number | string>
   /** The output so far. */
@@ -61,6 +63,7 @@ export const startCommand = Effect.fnUntraced(function*(
       TMPDIR: temporary
     },
     extendEnv: true,
+    stdin: { stream: "pipe", endOnDone: false },
     killSignal: "SIGKILL"
   })
   const stdout = yield* SubscriptionRef.make("")
@@ -83,6 +86,7 @@ export const startCommand = Effect.fnUntraced(function*(
 
   return {
     signal: (signal) => Effect.sync(() => process.kill(handle.pid, signal)),
+    type: (line) => Stream.run(Stream.encodeText(Stream.make(`${line}\n`)), handle.stdin),
     ended: Fiber.awaitAll([out, err]).pipe(
       Effect.andThen(Effect.catch(handle.exitCode, ({ message }) => Effect.succeed(message)))
     ),

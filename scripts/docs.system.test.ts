@@ -51,6 +51,11 @@ describe("README.md", () => {
     const shown = /```ts quickstart\n([^]*?)```/.exec(fs.readFileSync(path.join(root, "README.md"), "utf8"))
     assert.strictEqual(shown?.[1], fs.readFileSync(path.join(root, "examples/quickstart/main.ts"), "utf8"))
   })
+
+  it("the quickstart has at most 15 lines after its imports", () => {
+    const code = fs.readFileSync(path.join(root, "examples/quickstart/main.ts"), "utf8")
+    assert.isAtMost(code.replaceAll(/^import .*\n/gm, "").trim().split("\n").length, 15)
+  })
 })
 
 describe("examples in documentation", () => {
@@ -63,7 +68,7 @@ describe("examples in documentation", () => {
 
 describe("docs/operations.md", () => {
   const text = fs.readFileSync(path.join(root, "docs/operations.md"), "utf8")
-  const source = fs.globSync("packages/{core,transport-udp}/src/**/*.ts", { cwd: root })
+  const source = fs.globSync("packages/{cluster,core,node,services,transport-udp}/src/**/*.ts", { cwd: root })
     .map((file) => fs.readFileSync(path.join(root, file), "utf8")).join("\n")
 
   it("explains each metric, and only metrics that exist", () => {

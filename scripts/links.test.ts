@@ -39,7 +39,9 @@ describe("documents", () => {
     exclude: (file) => /\b(node_modules|dist|build)\b/.test(file)
   })
 
-  for (const file of fs.globSync(["*.md", "docs/**/*.md", "packages/*/README.md"], { cwd: root }).toSorted()) {
+  for (
+    const file of fs.globSync(["*.md", "docs/**/*.md", "{examples,packages}/*/README.md"], { cwd: root }).toSorted()
+  ) {
     const text = withoutCode(fs.readFileSync(path.join(root, file), "utf8"))
 
     it(`${file} links to existing files and headings`, () => {

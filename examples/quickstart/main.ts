@@ -1,28 +1,19 @@
-import { Gossip, Membership, Swim } from "@effect-gossip/core"
-import { UdpTransport } from "@effect-gossip/transport-udp"
+import { Topic } from "@effect-gossip/core"
+import { NodeGossip } from "@effect-gossip/node"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
-import { Config, Console, Effect, Layer, Stream } from "effect"
+import * as NodeStdio from "@effect/platform-node/NodeStdio"
+import { Console, Effect, Layer, Schema, Stdio, Stream } from "effect"
+
+class Lines extends Topic.Service<Lines>()("Lines", { payload: Schema.String }) {}
 
 const program = Effect.gen(function*() {
-  const membership = yield* Membership.Membership
-  const self = yield* membership.self
-  yield* Console.log(`${self.id} listens at ${self.address}`)
-
-  // first the known members, then every change
-  yield* Stream.runForEach(membership.changes, (event) =>
-    event._tag === "Conflict"
-      ? Console.log(`two nodes are named ${event.id}`)
-      : Console.log(`${event._tag}: ${event.member.id}`))
+  const lines = yield* Lines
+  const { stdin } = yield* Stdio.Stdio
+  const typed = Stream.splitLines(Stream.decodeText(stdin))
+  yield* Effect.forkChild(Stream.runForEach(typed, lines.publish))
+  yield* Stream.runForEach(lines.messages, ({ origin, payload }) => Console.log(`${origin}: ${payload}`))
 })
 
-// the environment variables GOSSIP_NAME and GOSSIP_SEEDS configure the node
-const Node = Gossip.layerFromEnv().pipe(
-  Layer.provide(Swim.layer()),
-  Layer.provide(UdpTransport.layerConfig({
-    host: Config.succeed("127.0.0.1"),
-    port: Config.Int("GOSSIP_PORT").pipe(Config.withDefault(7946))
-  }))
-)
+const Main = Lines.layer.pipe(Layer.provideMerge(NodeGossip.layer({ cluster: "hello" })))
 
-// Ctrl-C leaves the cluster
-program.pipe(Effect.provide(Node), NodeRuntime.runMain)
+program.pipe(Effect.provide([Main, NodeStdio.layer]), NodeRuntime.runMain)

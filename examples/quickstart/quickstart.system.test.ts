@@ -6,26 +6,19 @@ import { start } from "../processes.ts"
 
 const main = Path.join(import.meta.dirname, "main.ts")
 
-const node = (name: string, ...seeds: ReadonlyArray<string>) =>
-  start(main, [], {
-    GOSSIP_NAME: name,
-    GOSSIP_PORT: "0", // any free port
-    ...(seeds.length > 0 && { GOSSIP_SEEDS: seeds.join(",") })
-  })
-
-it.live("two quickstart processes find each other, and see each other leave", () =>
+it.live("a line that is typed in one terminal appears in all three, and Ctrl-C ends each process", () =>
   Effect.gen(function*() {
-    const a = yield* node("a")
-    const [, address] = yield* a.wrote(/a listens at (\S+)/)
-    const b = yield* node("b", address!)
-    yield* a.wrote(/Joined: b/)
-    yield* b.wrote(/Joined: a/)
+    const terminals = yield* Effect.replicateEffect(start(main), 3)
+    for (const { wrote } of terminals) yield* wrote(/(member \S+ at \S+ joined[^]*){2}/)
 
-    yield* b.signal("SIGTERM")
-    assert.strictEqual(yield* b.ended, 130)
-    yield* a.wrote(/Left: b/)
-    assert.notMatch(yield* a.stdout, /Suspected|Died/)
+    for (const [index, terminal] of terminals.entries()) {
+      yield* terminal.type(`line ${index}`)
+      for (const { wrote } of terminals) yield* wrote(new RegExp(`: line ${index}$`, "m"))
+    }
 
-    yield* a.signal("SIGINT")
-    assert.strictEqual(yield* a.ended, 130)
+    for (const terminal of terminals) {
+      yield* terminal.signal("SIGINT")
+      assert.strictEqual(yield* terminal.ended, 130)
+      assert.notMatch(yield* terminal.stdout, /ERROR| died: /)
+    }
   }).pipe(Effect.provide(NodeServices.layer)))

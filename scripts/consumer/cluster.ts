@@ -1,6 +1,6 @@
-/** Runs the same program on several JavaScript runtimes. Their processes form one cluster. */
+/** Runs the same program on several JavaScript runtimes. Their processes form one cluster, with a generated key. */
 import { Duration, Effect, Schema } from "effect"
-import { randomBytes } from "node:crypto"
+import * as Path from "node:path"
 import { type Example, startCommand } from "../../examples/processes.ts"
 
 export interface Runtime {
@@ -8,9 +8,6 @@ export interface Runtime {
   readonly command: string
   readonly args: ReadonlyArray<string>
 }
-
-/** The cluster is sealed, to check that encryption is compatible across all runtimes. */
-const key = randomBytes(32).toString("base64")
 
 /** A process has not written the expected line in time. */
 export class MissingOutput extends Schema.TaggedError<MissingOutput>()("MissingOutput", {
@@ -22,12 +19,11 @@ const limit = Duration.seconds(30)
 interface Node {
   readonly runtime: Runtime
   readonly process: Example
-  readonly address: string
 }
 
-/** Waits until a process has written a line `times` times. */
+/** Waits until a process has written a part of a line `times` times. */
 const wrote = Effect.fnUntraced(function*(runtime: Runtime, process: Example, line: string, times = 1) {
-  const found = yield* process.wrote(new RegExp(`(?:^${line}$[^]*?){${times}}`, "m")).pipe(Effect.timeoutOption(limit))
+  const found = yield* process.wrote(new RegExp(`(?:${line}[^]*?){${times}}`)).pipe(Effect.timeoutOption(limit))
   if (found._tag === "Some") return found.value
   const output = (yield* process.stdout) + (yield* process.stderr)
   return yield* new MissingOutput({
@@ -42,24 +38,20 @@ const wrote = Effect.fnUntraced(function*(runtime: Runtime, process: Example, li
 export const run = Effect.fnUntraced(function*(folder: string, runtimes: ReadonlyArray<Runtime>) {
   const nodes = new Map<Runtime, Node>()
 
-  /** Starts a node, and waits until it sees all others and all others see it. */
+  /** Starts a node, and waits until it sees all others and all others see it. Then types a line for all. */
   const join = Effect.fnUntraced(function*(runtime: Runtime, times: number) {
-    const seed = nodes.values().next().value
     const process = yield* startCommand(runtime.command, [...runtime.args, "main.ts"], {
       cwd: folder,
-      env: {
-        GOSSIP_NAME: runtime.name,
-        GOSSIP_PORT: "0",
-        GOSSIP_KEYS: key,
-        ...(seed && { GOSSIP_SEEDS: seed.address })
-      }
+      env: { GOSSIP_NAME: runtime.name, GOSSIP_LOCAL_DIRECTORY: Path.join(folder, "local") }
     })
-    const [, address] = yield* wrote(runtime, process, `${runtime.name} listens at (\\S+)`)
+    yield* wrote(runtime, process, `${runtime.name} listens at`)
     for (const other of nodes.values()) {
-      yield* wrote(runtime, process, `Joined: ${other.runtime.name}`)
-      yield* wrote(other.runtime, other.process, `Joined: ${runtime.name}`, times)
+      yield* wrote(runtime, process, `member ${other.runtime.name} at \\S+ joined`)
+      yield* wrote(other.runtime, other.process, `member ${runtime.name} at \\S+ joined`, times)
     }
-    nodes.set(runtime, { runtime, process, address: address! })
+    nodes.set(runtime, { runtime, process })
+    yield* process.type(`hello ${times}`)
+    for (const node of nodes.values()) yield* wrote(node.runtime, node.process, `${runtime.name}: hello ${times}`)
   })
 
   for (const runtime of runtimes) yield* join(runtime, 1)
@@ -68,7 +60,9 @@ export const run = Effect.fnUntraced(function*(folder: string, runtimes: Readonl
     nodes.delete(runtime)
     yield* process.signal("SIGINT")
     yield* process.ended
-    for (const other of nodes.values()) yield* wrote(other.runtime, other.process, `Left: ${runtime.name}`)
+    for (const other of nodes.values()) {
+      yield* wrote(other.runtime, other.process, `member ${runtime.name} at \\S+ left`)
+    }
     yield* join(runtime, 2)
   }
 }, Effect.scoped)

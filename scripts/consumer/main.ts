@@ -74,7 +74,7 @@ const program = Effect.gen(function*() {
 
   const node = (name: "node22" | "node24") => Path.join(toolbox, "node_modules", name, "bin/node")
   const vitest = Path.join(project, "node_modules/vitest/vitest.mjs")
-  yield* step("ran the test of the testkit", run(node("node24"), [vitest, "run"], { cwd: project }))
+  yield* step("ran the tests of the READMEs", run(node("node24"), [vitest, "run"], { cwd: project }))
 
   const runtimes = [
     { name: "node22", command: node("node22"), args: [] },

@@ -25,7 +25,7 @@ const read = (path: string): Readme => {
   const programs = new Map<string, string>()
   const quickstart = block(text, "ts quickstart")
   if (quickstart !== undefined) programs.set("main.ts", quickstart)
-  const prefix = Path.basename(Path.dirname(path))
+  const prefix = path === "README.md" ? "readme" : Path.basename(Path.dirname(path))
   for (const { code, line, use } of extract(path, text)) {
     programs.set(`${prefix}-${line}${use === "tests" ? ".test" : ""}.ts`, code)
   }

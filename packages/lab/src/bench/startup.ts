@@ -4,6 +4,7 @@
  */
 import { spawn } from "node:child_process"
 import * as Fs from "node:fs/promises"
+import { stripTypeScriptTypes } from "node:module"
 import * as Os from "node:os"
 import * as Path from "node:path"
 import { rolldown } from "rolldown"
@@ -41,16 +42,16 @@ const install = async (name: string, folder: string): Promise<void> => {
 }
 
 const prepare = async (folder: string): Promise<void> => {
-  await install("core", folder)
-  await install("transport-udp", folder)
+  for (const name of ["core", "node", "transport-udp"]) await install(name, folder)
   await Fs.mkdir(Path.join(folder, "node_modules/@effect"), { recursive: true })
-  for (const name of ["effect", "@effect/platform-node"]) {
-    const installed = await Fs.realpath(Path.join(root, "node_modules", name))
+  for (const name of ["effect", "@effect/platform-node", "@effect/sql-sqlite-node"]) {
+    const installed = await Fs.realpath(Path.join(root, "packages/node/node_modules", name))
     await Fs.symlink(installed, Path.join(folder, "node_modules", name))
   }
   await Fs.writeFile(Path.join(folder, "observer.mjs"), observer)
-  // the quickstart contains no type annotations, so it is also valid JavaScript
-  await Fs.copyFile(Path.join(root, "examples/quickstart/main.ts"), Path.join(folder, "main.mjs"))
+  await Fs.symlink(Path.join(root, "packages/core/node_modules/@noble"), Path.join(folder, "node_modules/@noble"))
+  const quickstart = await Fs.readFile(Path.join(root, "examples/quickstart/main.ts"), "utf8")
+  await Fs.writeFile(Path.join(folder, "main.mjs"), stripTypeScriptTypes(quickstart))
 }
 
 const bundle = async (folder: string): Promise<string> => {
@@ -72,7 +73,7 @@ export const start = async (form: "modules" | "bundle"): Promise<Startup> => {
     return await new Promise<Startup>((resolve, reject) => {
       spawn(process.execPath, ["--import", "./observer.mjs", program], {
         cwd: folder,
-        env: { ...process.env, GOSSIP_NAME: "a", GOSSIP_PORT: "0" },
+        env: { ...process.env, GOSSIP_LOCAL_DIRECTORY: folder },
         stdio: ["ignore", "ignore", "inherit", "ipc"]
       })
         .once("message", (startup) => resolve(startup as Startup))
