@@ -3,7 +3,7 @@ import { assert } from "@effect/vitest"
 import { Effect, Fiber, Schedule } from "effect"
 
 /** Each request has its own connection, so that the requests reach all workers behind one port. */
-const request = (url: string, body?: object) =>
+export const request = (url: string, body?: object) =>
   Effect.promise(async (signal) => {
     const post = body && { method: "POST", body: JSON.stringify(body) }
     const response = await fetch(url, { signal, headers: { connection: "close" }, ...post })

@@ -9,11 +9,12 @@ import { freePort } from "../../../scripts/servers/freePort.ts"
 import * as Kubernetes from "../../../scripts/servers/kubernetes.ts"
 import * as Postgres from "../../../scripts/servers/postgres.ts"
 import { type Example, start } from "../../processes.ts"
-import { assertOneChat, assertRooms, underLoad } from "./client.ts"
+import { assertOneChat, assertRooms, eventually, request, underLoad } from "./client.ts"
+import * as Manifests from "./manifests.ts"
 
 type Env = Record<string, string>
 
-const fileOf = (name: string) => Path.join(import.meta.dirname, "..", name)
+const fileOf = (name: string) => Path.resolve(import.meta.dirname, "..", name)
 const temporaryDirectory = FileSystem.FileSystem.use((fs) => fs.makeTempDirectoryScoped())
 const newMachine = Effect.all({ GOSSIP_LOCAL_DIRECTORY: temporaryDirectory, GOSSIP_DIRECTORY: temporaryDirectory })
 const production = { NODE_ENV: "production", GOSSIP_HOST: "127.0.0.1", GOSSIP_KEYS: btoa("k".repeat(32)) }
@@ -33,20 +34,21 @@ const startChat = Effect.fnUntraced(function*(env: Env, file = "main.ts") {
   return { ...process, url }
 })
 
-const startThree = Effect.fnUntraced(function*(env: Env) {
-  const chats = yield* Effect.replicateEffect(startChat(env), 3, { concurrency: 3 })
+const startThree = Effect.fnUntraced(function*(env: Env, file?: string) {
+  const chats = yield* Effect.replicateEffect(startChat(env, file), 3, { concurrency: 3 })
   return { chats, rooms: yield* assertOneChat(chats.map(({ url }) => url)) }
 })
 
 const stopAll = (chats: ReadonlyArray<Example>, signal: NodeJS.Signals) =>
   Effect.forEach(chats, (chat) => Effect.andThen(chat.signal(signal), chat.ended), { concurrency: "unbounded" })
 
-/** Forms a cluster without disks, and replaces all of its processes with a new one. */
-const assertDeploys = Effect.fnUntraced(function*(env: Env) {
-  const { chats, rooms } = yield* startThree({ ...production, ...env })
-  const { url } = yield* startChat({ ...production, ...env })
+/** Forms a cluster without disks, and replaces all of its processes with a new one. Returns its URL. */
+const assertDeploys = Effect.fnUntraced(function*(env: Env, file?: string) {
+  const { chats, rooms } = yield* startThree({ ...production, ...env }, file)
+  const { url } = yield* startChat({ ...production, ...env }, file)
   yield* assertRooms(url, rooms)
   yield* assertRooms(url, yield* underLoad(url, stopAll(chats, "SIGTERM")))
+  return url
 })
 
 it.live("three terminals form one chat, also after kill -9 of all, and end with Ctrl-C", () =>
@@ -101,22 +103,16 @@ it.live.skipIf(Postgres.isSkipped)("processes find each other through PostgreSQL
     yield* assertDeploys({ GOSSIP_DISCOVERY: "sql", DATABASE_URL: yield* postgres.create("chat") })
   })))
 
-it.live.skipIf(Kubernetes.isSkipped)("processes find each other through a Kubernetes API server", () =>
-  onNode(Effect.gen(function*() {
-    const fs = yield* FileSystem.FileSystem
-    const server = yield* Kubernetes.start
-    const { namespace, tokenFile } = yield* server.account("chat")
-    const mounted = yield* temporaryDirectory
-    yield* fs.copyFile(tokenFile, Path.join(mounted, "token"))
-    yield* fs.copyFile(server.caFile, Path.join(mounted, "ca.crt"))
-    yield* fs.writeFileString(Path.join(mounted, "namespace"), namespace)
-    yield* assertDeploys({
-      GOSSIP_DISCOVERY: "kubernetes",
-      GOSSIP_SERVICE_ACCOUNT_DIRECTORY: mounted,
-      KUBERNETES_SERVICE_HOST: "127.0.0.1",
-      KUBERNETES_SERVICE_PORT: new URL(server.url).port
-    })
-  })))
+it.live.skipIf(Kubernetes.isSkipped)(
+  "Kubernetes accepts the manifests, and the bundle runs with their role",
+  () =>
+    onNode(Effect.gen(function*() {
+      const pod = yield* Manifests.apply(yield* Kubernetes.start, production)
+      // unlike pods, the processes share one address
+      const url = yield* assertDeploys({ ...pod.env, GOSSIP_PORT: "0" }, yield* Manifests.bundle)
+      for (const path of ["/", ...pod.probes]) yield* eventually(request(url + path))
+    }))
+)
 
 it.live("the chat does not start with seeds alone, because its entities need leases", () =>
   onNode(Effect.gen(function*() {

@@ -3,7 +3,7 @@ import { assert } from "@effect/vitest"
 import { Effect, FileSystem, Schema } from "effect"
 import { Yaml } from "effect/encoding"
 import * as Path from "node:path"
-import { root, run } from "../../../scripts/release/run.ts"
+import { root, run, terminalPath } from "../../../scripts/release/run.ts"
 import type * as Kubernetes from "../../../scripts/servers/kubernetes.ts"
 
 const namespace = "chat"
@@ -28,9 +28,10 @@ const Token = Schema.fromJsonString(Schema.Struct({ status: Schema.Struct({ toke
 export const bundle = Effect.gen(function*() {
   const folder = yield* (yield* FileSystem.FileSystem).makeTempDirectoryScoped()
   const dockerfile = yield* read("Dockerfile")
-  const [command] = /(?<=^RUN )npx rolldown .*/m.exec(dockerfile)!
+  const [command] = /(?<=^RUN npx )rolldown .*/m.exec(dockerfile)!
   const [main] = /(?<=^CMD \["node", ")[^"]+/m.exec(dockerfile)!
-  yield* run("sh", ["-ec", command.replaceAll("/bundle", folder)])
+  const env = { PATH: Path.join(root, "node_modules/.bin") + Path.delimiter + terminalPath }
+  yield* run("sh", ["-ec", command.replaceAll("/bundle", folder)], { env })
   return Path.join(folder, main)
 })
 
