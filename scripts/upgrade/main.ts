@@ -9,6 +9,7 @@ import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Clock, Console, Effect, FileSystem, Layer, Schedule, Schema } from "effect"
 import { FetchHttpClient, HttpClient, HttpClientRequest } from "effect/http"
+import { randomBytes } from "node:crypto"
 import * as Path from "node:path"
 import { type Example, start } from "../../examples/processes.ts"
 import { build } from "../release/packages.ts"
@@ -53,9 +54,11 @@ const program = Effect.gen(function*() {
   const data = yield* fs.makeTempDirectoryScoped({ prefix: "effect-gossip-upgrade-data-" })
   const nodes = new Map<string, Node>()
 
+  const key = randomBytes(32).toString("base64")
   const launch = (name: string, { main }: Installed) =>
     start(main, [], {
       GOSSIP_NAME: name,
+      GOSSIP_KEYS: key,
       GOSSIP_PORT: "0",
       GOSSIP_ADVERTISE: "127.0.0.1",
       GOSSIP_SEEDS: [...nodes.values()].map(({ address }) => address).join(","),

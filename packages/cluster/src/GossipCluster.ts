@@ -17,7 +17,8 @@
  * import { Config, Layer } from "effect"
  *
  * const Runner = GossipCluster.layer({ storage: "sql" }).pipe(
- *   Layer.provide(Gossip.layer({ name: "bank-0", seeds: ["10.0.0.1:7946"] })),
+ *   // reads the cluster key from GOSSIP_KEYS
+ *   Layer.provide(Gossip.layerFromEnv({ name: "bank-0", seeds: ["10.0.0.1:7946"] })),
  *   Layer.provide(Swim.layer()),
  *   Layer.provide(UdpTransport.layer({ host: "0.0.0.0", port: 7946 })),
  *   Layer.provide(PgClient.layerConfig({ url: Config.Redacted("DATABASE_URL") }))

@@ -159,6 +159,14 @@ export const makeUnsafe = (parts: Parts): Address =>
 export const isNumeric = (address: Address): boolean => address.startsWith("[") || ipv4.test(address)
 
 /**
+ * Returns whether the host of an address is `localhost`, `::1` or in `127.0.0.0/8`.
+ *
+ * @category guards
+ * @since 0.1.0
+ */
+export const isLoopback = (address: Address): boolean => /^(127(\.\d+){3}|\[::1\]|localhost):/.test(address)
+
+/**
  * Returns the host and the port of an address. An IPv6 address has no brackets in the result.
  *
  * @category utils

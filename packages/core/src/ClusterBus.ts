@@ -31,6 +31,7 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import type { GossipError } from "./GossipError.ts"
+import { optional } from "./internal/base/offers.ts"
 import { boolean, decode, defaultsOf, duration, integer, toConfig } from "./internal/base/optionSchema.ts"
 import { type BusMachine, makeProtocol } from "./internal/membership/bus/busMachine.ts"
 import { detectionTime } from "./internal/membership/bus/settings.ts"
@@ -132,17 +133,21 @@ export const bounds = (nodes: number, options: Options = {}): Effect.Effect<Boun
  * @since 0.1.0
  */
 export const layer = (options: Options = {}): Layer.Layer<MembershipProtocol | Quorum, GossipError> =>
-  Layer.effectContext(Effect.gen(function*() {
-    const settings = yield* decode(Options, options)
-    const running = new RunningMachine<BusMachine>()
-    const { onChange, quorum } = yield* makeQuorum(running)
-    return Context.make(Quorum, quorum).pipe(
-      Context.add(
-        MembershipProtocol,
-        ({ failure, ...options }) => running.observe(makeProtocol(settings, options, onChange), failure)
+  optional(
+    MembershipProtocol,
+    "ClusterBus",
+    Layer.effectContext(Effect.gen(function*() {
+      const settings = yield* decode(Options, options)
+      const running = new RunningMachine<BusMachine>()
+      const { onChange, quorum } = yield* makeQuorum(running)
+      return Context.make(Quorum, quorum).pipe(
+        Context.add(
+          MembershipProtocol,
+          ({ failure, ...options }) => running.observe(makeProtocol(settings, options, onChange), failure)
+        )
       )
-    )
-  }))
+    }))
+  )
 
 /**
  * Reads the options from `Config`, using the option names as keys.

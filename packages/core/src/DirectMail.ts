@@ -9,9 +9,10 @@
  * @since 0.1.0
  */
 import * as Effect from "effect/Effect"
-import * as Layer from "effect/Layer"
+import type * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import type { GossipError } from "./GossipError.ts"
+import { optionalService } from "./internal/base/offers.ts"
 import { decode, duration, integer, toConfig } from "./internal/base/optionSchema.ts"
 import { makeStrategy } from "./internal/broadcast/directMail.ts"
 import { Strategy } from "./Strategy.ts"
@@ -53,7 +54,8 @@ export const make = (options: Options = {}): Effect.Effect<Strategy, GossipError
  * @category layers
  * @since 0.1.0
  */
-export const layer = (options: Options = {}): Layer.Layer<never, GossipError> => Layer.effect(Strategy, make(options))
+export const layer = (options: Options = {}): Layer.Layer<never, GossipError> =>
+  optionalService(Strategy, "DirectMail", make(options))
 
 /**
  * Reads the options from `Config`, using the option names as keys.

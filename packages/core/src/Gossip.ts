@@ -9,7 +9,8 @@
  * import { UdpTransport } from "@effect-gossip/transport-udp"
  * import { Layer } from "effect"
  *
- * const Node = Gossip.layer({ name: "b", seeds: ["10.0.0.1:7946"] }).pipe(
+ * // reads the cluster key from GOSSIP_KEYS
+ * const Node = Gossip.layerFromEnv({ name: "b", seeds: ["10.0.0.1:7946"] }).pipe(
  *   Layer.provide(Swim.layer({ deadRetention: "1 hour" })),
  *   Layer.provide(UdpTransport.layer({ host: "0.0.0.0", port: 7946 }))
  * )
@@ -28,25 +29,33 @@ import * as Schedule from "effect/Schedule"
 import * as Schema from "effect/Schema"
 import * as String from "effect/String"
 import { AddressFromString } from "./Address.ts"
+import { BroadcastOptions } from "./BroadcastOptions.ts"
 import { Discovery } from "./Discovery.ts"
 import type { GossipError } from "./GossipError.ts"
+import { Identity } from "./Identity.ts"
 import { ClusterName, NodeId } from "./internal/base/fields.ts"
-import { decode, duration, integer, Texts, toConfig, withDefault } from "./internal/base/optionSchema.ts"
+import { boolean, decode, duration, integer, Texts, toConfig, withDefault } from "./internal/base/optionSchema.ts"
 import { discoverySeed } from "./internal/membership/seeds.ts"
 import * as Node from "./internal/node/node.ts"
 import { KeyTexts } from "./internal/security/clusterKeys.ts"
 import { modes } from "./internal/security/sealing.ts"
 import * as Broadcast from "./internal/services/broadcast.ts"
 import * as DiscoverySeed from "./internal/services/discoverySeed.ts"
+import { checkProtection } from "./internal/services/exposure.ts"
 import * as HandOver from "./internal/services/handOver.ts"
 import * as PresenceLists from "./internal/services/presenceLists.ts"
 import * as Replica from "./internal/services/replica.ts"
 import * as Startup from "./internal/services/startup.ts"
 import * as Membership from "./Membership.ts"
-import type { MembershipProtocol } from "./MembershipProtocol.ts"
+import { MembershipProtocol } from "./MembershipProtocol.ts"
+import * as OptionalLayer from "./OptionalLayer.ts"
+import { PeerSelection } from "./PeerSelection.ts"
 import type { Readiness } from "./Readiness.ts"
+import { ReplicaStore } from "./ReplicaStore.ts"
+import { Replication } from "./Replication.ts"
 import * as SealedTransport from "./SealedTransport.ts"
-import type { Transport, TransportError } from "./Transport.ts"
+import { Strategy } from "./Strategy.ts"
+import { Transport, type TransportError } from "./Transport.ts"
 
 // -----------------------------------------------------------------------------
 // options
@@ -84,7 +93,7 @@ export const Options = Schema.Struct({
   cluster: withDefault(ClusterName, "default"),
   /**
    * The cluster keys: see `SealedTransport.Options`. With a key, the node encrypts and authenticates all messages.
-   * Default: none, so anyone on the network can control the cluster.
+   * Default: none. A node that other machines can reach needs a key, TLS or `insecure`.
    */
   keys: Schema.optional(KeyTexts),
   /**
@@ -92,6 +101,8 @@ export const Options = Schema.Struct({
    * Needs `keys`.
    */
   sealing: Schema.optional(Schema.Literals(modes)),
+  /** Lets the node start on a network without a key or TLS. Anyone there can then control the cluster. Default: false. */
+  insecure: boolean(false),
   /**
    * Metadata that other members see from the start, by section. `Metadata.Service` encodes a section, and
    * `Membership.setMetadata` changes it later. All sections together take at most 512 bytes.
@@ -163,12 +174,13 @@ export type Services =
   | PresenceLists.PresenceLists
 
 /**
- * Starts a node. The node leaves the cluster when the scope closes. Fails with `InvalidOption` or `MetadataTooLarge`.
+ * Starts a node. The node leaves the cluster when the scope closes. Fails with `InvalidOption`, `MetadataTooLarge`,
+ * `Unprotected` or `MisplacedLayer`.
  *
  * **Details**
  *
  * The node needs a membership protocol: `Swim.layer`, `Heartbeat.layer` or `ClusterBus.layer`. The following layers are
- * optional. Each of them changes one part of the node:
+ * optional. Give them to this layer with `Layer.provide`. Each of them changes one part of the node:
  *
  * - `Discovery`: where the node finds seeds
  * - `PushThenPull`, `RumorMongering` or `DirectMail`: the strategy that spreads messages
@@ -183,26 +195,41 @@ export type Services =
 export const layer = (
   options: Options
 ): Layer.Layer<Services, GossipError | TransportError, Transport | MembershipProtocol> =>
-  Layer.unwrap(Effect.gen(function*() {
-    const { keys, name, sealing, seeds, ...rest } = yield* decode(Options, options)
-    const discovery = Option.getOrUndefined(yield* Effect.serviceOption(Discovery))
-    const settings = { ...rest, seeds: discovery === undefined ? seeds : [...seeds, discoverySeed] }
-    return HandOver.layerLeave.pipe(
-      Layer.provideMerge(PresenceLists.layer),
-      Layer.provideMerge(Replica.layer),
-      Layer.provideMerge(Broadcast.layer),
-      Layer.provideMerge(HandOver.layer(settings)),
-      Layer.provideMerge(Startup.layer(settings)),
-      Layer.provideMerge(Layer.effect(Membership.Membership, Membership.make(settings))),
-      Layer.provideMerge(Node.layer({ id: name, ...settings })),
-      Layer.provide(discovery === undefined ? Layer.empty : DiscoverySeed.layer(discovery)),
-      Layer.provide(layerSealing({ keys, sealing }))
-    )
-  }))
+  layerChecked(options, { isFromConfig: false })
+
+/** The services that only the node reads. Topics and collections can also have their own strategy and store. */
+const nodeServices = [Transport, MembershipProtocol, Discovery, Identity, PeerSelection, BroadcastOptions, Replication]
+
+const layerChecked = (options: Options, { isFromConfig }: { readonly isFromConfig: boolean }) =>
+  OptionalLayer.readBy(
+    nodeServices,
+    Layer.unwrap(Effect.gen(function*() {
+      const { insecure, keys, name, sealing, seeds, ...rest } = yield* decode(Options, options)
+      const discovery = Option.getOrUndefined(yield* Effect.serviceOption(Discovery))
+      const settings = { ...rest, seeds: discovery === undefined ? seeds : [...seeds, discoverySeed] }
+      yield* OptionalLayer.markUsed(ReplicaStore, Strategy)
+      return HandOver.layerLeave.pipe(
+        Layer.provideMerge(PresenceLists.layer),
+        Layer.provideMerge(Replica.layer),
+        Layer.provideMerge(Broadcast.layer),
+        Layer.provideMerge(HandOver.layer(settings)),
+        Layer.provideMerge(Startup.layer(settings)),
+        Layer.provideMerge(Layer.effect(Membership.Membership, Membership.make(settings))),
+        Layer.provideMerge(Node.layer({ id: name, ...settings })),
+        Layer.provide(discovery === undefined ? Layer.empty : DiscoverySeed.layer(discovery)),
+        Layer.provide(Layer.effectDiscard(checkProtection({ insecure, isFromConfig }))),
+        Layer.provide(layerSealing({ keys, sealing })),
+        // two nodes in one process must not share their parts
+        Layer.fresh
+      )
+    }))
+  )
 
 /** Seals the transport if the node has keys. */
 const layerSealing = ({ keys, sealing }: Pick<Options, "keys" | "sealing">) =>
-  keys === undefined && sealing === undefined ? Layer.empty : SealedTransport.layer({ keys: keys ?? [], mode: sealing })
+  keys === undefined && sealing === undefined
+    ? Layer.empty
+    : Layer.effect(Transport, SealedTransport.make({ keys: keys ?? [], mode: sealing }))
 
 /**
  * Like {@link layer}, but reads the options from `Config`, for example from `Gossip.config`.
@@ -216,7 +243,7 @@ export const layerConfig = (
   Services,
   GossipError | TransportError | Config.ConfigError,
   Transport | MembershipProtocol
-> => Layer.unwrap(Effect.map(Config.unwrap(options), layer))
+> => Layer.unwrap(Effect.map(Config.unwrap(options), (read) => layerChecked(read, { isFromConfig: true })))
 
 const { defectRetryPolicy: _policy, keys: _keys, metadata: _metadata, ...textual } = Options.fields
 

@@ -589,6 +589,30 @@ export class NoMajority extends Schema.TaggedError<NoMajority>()("NoMajority", {
 }
 
 /**
+ * An optional layer has no effect at its place: see `OptionalLayer`.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export class MisplacedLayer extends Schema.TaggedError<MisplacedLayer>()("MisplacedLayer", { layer: Schema.String }) {
+  override get message() {
+    return `the ${this.layer} layer has no effect, because nothing reads it at its place: give it to the layer of the node with Layer.provide, and remove other layers of its kind. If it belongs to a second node, wrap each node and its layers in Layer.fresh`
+  }
+}
+
+/**
+ * Other machines can reach the node, but it has neither a cluster key nor TLS.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export class Unprotected extends Schema.TaggedError<Unprotected>()("Unprotected", { address: Schema.String }) {
+  override get message() {
+    return `anyone on the network could control the node at ${this.address}: set the option keys (GOSSIP_KEYS) to the output of "openssl rand -base64 32", use TLS, or bind to 127.0.0.1. To accept the risk, set insecure: true`
+  }
+}
+
+/**
  * A node has two lease layers with different options.
  *
  * @category errors
@@ -778,6 +802,8 @@ export const GossipErrorReason = Schema.Union([
   CounterOverflow,
   LeaseLost,
   NoMajority,
+  MisplacedLayer,
+  Unprotected,
   LeaseLayerConflict,
   LeaseStoreFailed,
   StoreFailed,

@@ -20,7 +20,8 @@
  * import { HttpRouter } from "effect/http"
  * import { createServer } from "node:http"
  *
- * const Node = Gossip.layer({ name: "a", seeds: ["gossip.default.svc:7946"] }).pipe(
+ * // reads the cluster key from GOSSIP_KEYS
+ * const Node = Gossip.layerFromEnv({ name: "a", seeds: ["gossip.default.svc:7946"] }).pipe(
  *   Layer.provide(Swim.layer()),
  *   Layer.provide(UdpTransport.layer({ host: "0.0.0.0", port: 7946 }))
  * )

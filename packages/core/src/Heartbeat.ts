@@ -25,6 +25,7 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import type { GossipError } from "./GossipError.ts"
+import { optional } from "./internal/base/offers.ts"
 import { decode, defaultsOf, duration, number, toConfig, withDefault } from "./internal/base/optionSchema.ts"
 import type { GossipMachine } from "./internal/membership/gossipMachine.ts"
 import { silenceAt } from "./internal/membership/phi/arrivalWindow.ts"
@@ -147,16 +148,20 @@ export const bounds = (nodes: number, options: Options = {}): Effect.Effect<Boun
 export const layer = (
   options: Options = {}
 ): Layer.Layer<MembershipProtocol | PhiDetector, GossipError> =>
-  Layer.effectContext(Effect.gen(function*() {
-    const settings = yield* decode(Options, options)
-    const running = new RunningMachine<GossipMachine<AccrualDetector>>()
-    return Context.make(PhiDetector, makePhiDetector(running, settings.gossipInterval)).pipe(
-      Context.add(
-        MembershipProtocol,
-        ({ failure, ...options }) => running.observe(makeProtocol(settings, options), failure)
+  optional(
+    MembershipProtocol,
+    "Heartbeat",
+    Layer.effectContext(Effect.gen(function*() {
+      const settings = yield* decode(Options, options)
+      const running = new RunningMachine<GossipMachine<AccrualDetector>>()
+      return Context.make(PhiDetector, makePhiDetector(running, settings.gossipInterval)).pipe(
+        Context.add(
+          MembershipProtocol,
+          ({ failure, ...options }) => running.observe(makeProtocol(settings, options), failure)
+        )
       )
-    )
-  }))
+    }))
+  )
 
 /**
  * Reads the options from `Config`, using the option names as keys.

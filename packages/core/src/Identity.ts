@@ -13,7 +13,8 @@
  * import { NodeSignatures, UdpTransport } from "@effect-gossip/transport-udp"
  * import { Layer } from "effect"
  *
- * const Node = Gossip.layer({ name: "b", seeds: ["10.0.0.1:7946"] }).pipe(
+ * // reads the cluster key from GOSSIP_KEYS
+ * const Node = Gossip.layerFromEnv({ name: "b", seeds: ["10.0.0.1:7946"] }).pipe(
  *   Layer.provide(Identity.layer()),
  *   Layer.provide([NodeSignatures.layer, Swim.layer(), UdpTransport.layer({ host: "0.0.0.0", port: 7946 })])
  * )
@@ -30,6 +31,7 @@ import * as Redacted from "effect/Redacted"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import { fail, type GossipError, InvalidOption } from "./GossipError.ts"
+import { optionalService } from "./internal/base/offers.ts"
 import { boolean, decodeSecret, text, withDefault } from "./internal/base/optionSchema.ts"
 import { secretBytes } from "./internal/security/secretBytes.ts"
 import {
@@ -141,7 +143,7 @@ const make = Effect.fnUntraced(function*(options: Options) {
  * @since 0.1.0
  */
 export const layer = (options: Options = {}): Layer.Layer<Identity, GossipError, Signatures> =>
-  Layer.effect(Identity, make(options))
+  optionalService(Identity, "Identity", make(options))
 
 /**
  * Like {@link layer}, but reads the options from `Config`.

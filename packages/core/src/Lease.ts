@@ -54,6 +54,7 @@ import * as GossipMetrics from "./GossipMetrics.ts"
 import { NodeId } from "./internal/base/fields.ts"
 import { KeyLocks } from "./internal/base/keyLocks.ts"
 import { monotonicMillis } from "./internal/base/monotonicTime.ts"
+import * as Offers from "./internal/base/offers.ts"
 import { decode, duration, integer, Texts, toConfig } from "./internal/base/optionSchema.ts"
 import { KeepNewest, Subscriptions } from "./internal/base/subscription.ts"
 import type { Change, Grantor, Holding } from "./internal/lease/grantor.ts"
@@ -395,6 +396,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
  */
 export const makeStore = Effect.fnUntraced(function*(options: StoreOptions = {}) {
   const settings = { ...yield* decode(StoreOptions, options), store: yield* LeaseStore }
+  yield* Offers.take(LeaseStore)
   const makeGrantor = Effect.fnUntraced(function*(onChange: (change: Change) => void) {
     const grantor = yield* StoreGrantor.make(settings, onChange)
     const source = Effect.map(grantor.storeId, (id) => `the lease store ${id}`)

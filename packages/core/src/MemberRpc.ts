@@ -32,7 +32,8 @@
  * })
  *
  * const Node = Server.pipe(
- *   Layer.provideMerge(Gossip.layer({ name: "shop-1", seeds: ["10.0.0.1:7946"] })),
+ *   // reads the cluster key from GOSSIP_KEYS
+ *   Layer.provideMerge(Gossip.layerFromEnv({ name: "shop-1", seeds: ["10.0.0.1:7946"] })),
  *   Layer.provide(Swim.layer()),
  *   Layer.provide(UdpTransport.layer({ host: "0.0.0.0", port: 7946 }))
  * )

@@ -284,6 +284,7 @@ class Endpoint {
     this.limits = settings
     hub.endpoints.set(address, this)
     this.transport = Transport.of({
+      reach: "private",
       address,
       maxDatagramSize: settings.maxDatagramSize,
       resolve: (address) => Effect.succeed([address]),

@@ -11,6 +11,7 @@
  */
 import * as Context from "effect/Context"
 import * as Layer from "effect/Layer"
+import { optional } from "./internal/base/offers.ts"
 import type { LiveMembers, Peer, RandomSource } from "./internal/base/protocol.ts"
 import * as selection from "./internal/broadcast/peerSelection.ts"
 
@@ -125,7 +126,11 @@ export const ring: PeerSelection = selection.ring
  * @category layers
  * @since 0.1.0
  */
-export const layerUniform: Layer.Layer<never> = Layer.succeed(PeerSelection, uniform)
+export const layerUniform: Layer.Layer<never> = optional(
+  PeerSelection,
+  "PeerSelection",
+  Layer.succeed(PeerSelection, uniform)
+)
 
 /**
  * Makes a node use {@link shuffledRoundRobin}.
@@ -133,7 +138,11 @@ export const layerUniform: Layer.Layer<never> = Layer.succeed(PeerSelection, uni
  * @category layers
  * @since 0.1.0
  */
-export const layerShuffledRoundRobin: Layer.Layer<never> = Layer.succeed(PeerSelection, shuffledRoundRobin)
+export const layerShuffledRoundRobin: Layer.Layer<never> = optional(
+  PeerSelection,
+  "PeerSelection",
+  Layer.succeed(PeerSelection, shuffledRoundRobin)
+)
 
 /**
  * Makes a node use {@link ring}.
@@ -141,4 +150,8 @@ export const layerShuffledRoundRobin: Layer.Layer<never> = Layer.succeed(PeerSel
  * @category layers
  * @since 0.1.0
  */
-export const layerRing: Layer.Layer<never> = Layer.succeed(PeerSelection, ring)
+export const layerRing: Layer.Layer<never> = optional(
+  PeerSelection,
+  "PeerSelection",
+  Layer.succeed(PeerSelection, ring)
+)

@@ -53,7 +53,7 @@
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as FileSystem from "effect/FileSystem"
-import * as Layer from "effect/Layer"
+import type * as Layer from "effect/Layer"
 import * as Path from "effect/Path"
 import { KeyValueStore } from "effect/persistence/KeyValueStore"
 import type { PlatformError } from "effect/PlatformError"
@@ -68,6 +68,7 @@ import {
   StoreVersionUnknown
 } from "./GossipError.ts"
 import { fromText } from "./internal/base/bytes.ts"
+import { optionalService } from "./internal/base/offers.ts"
 import type { Batch } from "./internal/store/batches.ts"
 import { isFull, isInUse } from "./internal/store/failures.ts"
 import * as FileStorage from "./internal/store/fileStorage.ts"
@@ -248,7 +249,7 @@ export interface KeyValueStoreOptions extends Options {
  * @category layers
  * @since 0.1.0
  */
-export const layerMemory: Layer.Layer<never> = Layer.succeed(ReplicaStore, memory)
+export const layerMemory: Layer.Layer<never> = optionalService(ReplicaStore, "ReplicaStore", Effect.succeed(memory))
 
 /**
  * Stores a log and a snapshot of each collection as files in a directory, using Effect's `FileSystem`. A commit needs
@@ -261,7 +262,7 @@ export const layerMemory: Layer.Layer<never> = Layer.succeed(ReplicaStore, memor
 export const layerFileSystem = (
   options: FileSystemOptions
 ): Layer.Layer<never, PlatformError, FileSystem.FileSystem | Path.Path> =>
-  Layer.effect(ReplicaStore, makeFileSystem(options))
+  optionalService(ReplicaStore, "ReplicaStore", makeFileSystem(options))
 
 /**
  * Makes the store of {@link layerFileSystem}.
@@ -305,8 +306,9 @@ export const makeFileSystem = Effect.fnUntraced(function*(options: FileSystemOpt
  * @since 0.1.0
  */
 export const layerKeyValueStore = (options: KeyValueStoreOptions = {}): Layer.Layer<never, never, KeyValueStore> =>
-  Layer.effect(
+  optionalService(
     ReplicaStore,
+    "ReplicaStore",
     Effect.map(
       KeyValueStore,
       (store) =>

@@ -25,7 +25,8 @@
  * })
  *
  * const Node = Requests.layer.pipe(
- *   Layer.provideMerge(Gossip.layer({ name: "a", seeds: ["10.0.0.1:7946"] })),
+ *   // reads the cluster key from GOSSIP_KEYS
+ *   Layer.provideMerge(Gossip.layerFromEnv({ name: "a", seeds: ["10.0.0.1:7946"] })),
  *   Layer.provide(Swim.layer()),
  *   Layer.provide(UdpTransport.layer({ host: "0.0.0.0", port: 7946 }))
  * )
@@ -60,6 +61,7 @@ import { statesOf } from "./internal/crdt/states.ts"
 import * as HybridLogicalClock from "./internal/replication/hybridLogicalClock.ts"
 import type { Version } from "./internal/replication/model.ts"
 import { awaitStable } from "./internal/services/awaitStable.ts"
+import { checkPlacement } from "./internal/services/placement.ts"
 import { type Progress, Replica } from "./internal/services/replica.ts"
 import { ReplicaStore } from "./ReplicaStore.ts"
 import { Strategy } from "./Strategy.ts"
@@ -280,6 +282,7 @@ const make = Effect.fnUntraced(function*<C extends Crdt.Any>(id: string, { crdt,
     },
     onRestart: () => subscriptions.publish("Changed")
   })
+  yield* checkPlacement(ReplicaStore, Strategy)
 
   /** The time of the last write. */
   let last = HybridLogicalClock.make("")

@@ -32,7 +32,8 @@
  * })
  *
  * const Node = Flags.layer.pipe(
- *   Layer.provideMerge(Gossip.layer({ name: "a", seeds: ["10.0.0.1:7946"] })),
+ *   // reads the cluster key from GOSSIP_KEYS
+ *   Layer.provideMerge(Gossip.layerFromEnv({ name: "a", seeds: ["10.0.0.1:7946"] })),
  *   Layer.provide(Swim.layer()),
  *   Layer.provide(UdpTransport.layer({ host: "0.0.0.0", port: 7946 }))
  * )
@@ -77,6 +78,7 @@ import {
 import { keySize } from "./internal/security/signer.ts"
 import { awaitStable } from "./internal/services/awaitStable.ts"
 import { ChangedKeys, type KeyEvent } from "./internal/services/changedKeys.ts"
+import { checkPlacement } from "./internal/services/placement.ts"
 import { type Progress, Replica } from "./internal/services/replica.ts"
 import { ReplicaStore } from "./ReplicaStore.ts"
 import { Strategy } from "./Strategy.ts"
@@ -451,6 +453,7 @@ const make = Effect.fnUntraced(function*<K, V>(
     onChanges: (changes) => changes.forEach(({ key }) => subscriptions.publish({ _tag: "Changed", key })),
     onRestart: () => subscriptions.publish({ _tag: "Lagged" })
   })
+  yield* checkPlacement(ReplicaStore, Strategy)
   const changedKeys = (withPresent: boolean) => () =>
     new ChangedKeys({
       capacity: settings.changesCapacity,

@@ -44,6 +44,7 @@ import * as Option from "effect/Option"
 import * as Redacted from "effect/Redacted"
 import * as Schema from "effect/Schema"
 import { Cipher } from "./Cipher.ts"
+import { optionalService } from "./internal/base/offers.ts"
 import { decodeForTransport, literals, toConfig } from "./internal/base/optionSchema.ts"
 import { hideKeys } from "./internal/base/secrets.ts"
 import { makeWarn } from "./internal/base/warnings.ts"
@@ -140,8 +141,8 @@ const makeWithKeys = Effect.fnUntraced(function*(options: Options) {
   // while time stands still, no peer can prove that its first datagram is newer than this process
   const age = isTestClock(clock) ? testClockAge : 0
   const transport = Transport.of({
-    address: inner.address,
-    resolve: inner.resolve,
+    ...inner,
+    protection: inner.protection ?? "key",
     ...SealedDatagrams.make(sealing, new Sessions(cipher, clock, yield* newSecret, age)),
     ...SealedConnections.make(sealing)
   })
@@ -168,7 +169,7 @@ export const make = (options: Options): Effect.Effect<Transport["Service"], Tran
  * @since 0.1.0
  */
 export const layer = (options: Options): Layer.Layer<Transport, TransportError, Transport> =>
-  Layer.effect(Transport, make(options))
+  optionalService(Transport, "SealedTransport", make(options))
 
 /**
  * Reads the options from `Config`, using the option names as keys.
@@ -209,8 +210,9 @@ export const layerConfig = (
 export const layerFile = (
   { path, ...options }: Omit<Options, "keys"> & { readonly path: string }
 ): Layer.Layer<Transport, TransportError, Transport | FileSystem> =>
-  Layer.effect(
+  optionalService(
     Transport,
+    "SealedTransport",
     Effect.gen(function*() {
       const read = Effect.mapBoth((yield* FileSystem).readFileString(path), {
         onSuccess: (text) => Redacted.make(text),

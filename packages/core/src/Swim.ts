@@ -28,6 +28,7 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import type { GossipError } from "./GossipError.ts"
+import { optionalService } from "./internal/base/offers.ts"
 import { boolean, decode, defaultsOf, duration, integer, toConfig } from "./internal/base/optionSchema.ts"
 import { expectedConfirmations, suspicionTimeout } from "./internal/membership/suspicion.ts"
 import { makeProtocol } from "./internal/membership/swim/detector.ts"
@@ -216,8 +217,9 @@ export const bounds = (nodes: number, options: Options = {}): Effect.Effect<Boun
  * @since 0.1.0
  */
 export const layer = (options: Options = {}): Layer.Layer<MembershipProtocol, GossipError> =>
-  Layer.effect(
+  optionalService(
     MembershipProtocol,
+    "Swim",
     Effect.map(decode(Options, options), (settings) => (options) => makeProtocol(settings, options))
   )
 

@@ -28,7 +28,8 @@
  * })
  *
  * const Node = Evict.layer.pipe(
- *   Layer.provideMerge(Gossip.layer({ name: "a", seeds: ["10.0.0.1:7946"] })),
+ *   // reads the cluster key from GOSSIP_KEYS
+ *   Layer.provideMerge(Gossip.layerFromEnv({ name: "a", seeds: ["10.0.0.1:7946"] })),
  *   Layer.provide(Swim.layer()),
  *   Layer.provide(UdpTransport.layer({ host: "0.0.0.0", port: 7946 }))
  * )
@@ -61,6 +62,7 @@ import { splitBatch } from "./internal/broadcast/messageBatch.ts"
 import { TopicName } from "./internal/broadcast/messages.ts"
 import { replicaTopicPrefix } from "./internal/broadcast/rumorStore.ts"
 import { Broadcast } from "./internal/services/broadcast.ts"
+import { checkPlacement } from "./internal/services/placement.ts"
 import { type Rumor, Strategy } from "./Strategy.ts"
 
 // -----------------------------------------------------------------------------
@@ -225,6 +227,7 @@ const make = Effect.fnUntraced(function*<S extends Codec>(id: string, options: O
     strategy: yield* Strategy,
     onRumor: (rumor) => subscriptions.publish({ payload: rumor.payload, rumor, isCounted: false })
   })
+  yield* checkPlacement(Strategy)
 
   const skip = (delivery: Delivery, count: number, problem: unknown): void => {
     if (delivery.isCounted) return

@@ -105,6 +105,16 @@ export class Transport extends Context.Service<Transport, {
   /** The address at which peers reach this node, which can differ from the address to which the socket is bound. */
   readonly address: Address
 
+  /**
+   * The senders that can reach this transport. A `private` transport opens no port, like one in memory. With `network`,
+   * a node starts only with `protection`, or with the option `insecure`. Default: `loopback` if `address` is a loopback
+   * address, and otherwise `network`.
+   */
+  readonly reach?: "private" | "loopback" | "network" | undefined
+
+  /** The means by which the transport keeps strangers out. Default: none. */
+  readonly protection?: "key" | "tls" | undefined
+
   /** Maximum size of a datagram, in bytes. */
   readonly maxDatagramSize: number
 
@@ -185,6 +195,8 @@ export interface MessageChannel<E = never> {
  * Use it when no existing transport supports your network. Check your transport with the testkit's `TransportSuite`.
  *
  * **Gotchas**
+ *
+ * The transport counts as `private`, so a node starts without a key. Set a key if strangers can write to the channel.
  *
  * The transport never sends a message again. If the channel loses, repeats or reorders a message of a connection, the
  * next message resets that connection, and its open calls fail.

@@ -614,6 +614,7 @@ const serviceOf = (network: Network): SimulatedNetwork["Service"] => {
         const unreachable = (address: Address) => new Unreachable({ address })
         const fail = (address: Address) => Effect.fail(new TransportError({ reason: unreachable(address) }))
         return Transport.of({
+          reach: "private",
           ...transport,
           address: addresses[0],
           resolve: (address) => names.resolve(identity, addresses, address),

@@ -152,6 +152,7 @@ export const make: (
 
     return Transport.of({
       address,
+      reach: NetAddress.isLoopback(ip) ? "loopback" : "network",
       maxDatagramSize: settings.maxDatagramSize,
       resolve: reach.resolve,
       send,

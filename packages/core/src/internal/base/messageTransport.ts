@@ -124,6 +124,7 @@ export const make = Effect.fnUntraced(function*<E>(channel: Required<MessageChan
 
   const transport: Transport["Service"] = {
     address,
+    reach: "private",
     maxDatagramSize,
     resolve: (address) => Effect.succeed([address]),
 

@@ -16,6 +16,7 @@ import { monotonicMillis } from "../base/monotonicTime.ts"
 import { absent, type Answer, inquire, noAnswer } from "../link/inquiry.ts"
 import { discoverySeed } from "../membership/seeds.ts"
 import { Node } from "../node/node.ts"
+import { warnOfRemoteSeeds } from "./exposure.ts"
 import { statusOf } from "./memberStatus.ts"
 import { isTestClock, pause } from "./pause.ts"
 import { shuffled, survey } from "./survey.ts"
@@ -67,6 +68,7 @@ const askAround = Effect.fnUntraced(function*(seeds: ReadonlyArray<Address>, tim
     )
 
   const atSeeds = (yield* Random.shuffle(new Set(resolved.flat()))).slice(0, maxAddresses)
+  yield* warnOfRemoteSeeds(atSeeds)
   const atMembers = (yield* shuffled(node.members)).slice(0, maxMembers).map(({ address }) => address)
   const addresses = [...new Set([...atSeeds, ...atMembers])].filter((address) => address !== node.address)
   const answers = yield* survey(addresses, ask, isReadyPeer)

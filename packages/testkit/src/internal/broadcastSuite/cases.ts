@@ -22,7 +22,8 @@ export const cases = (options: Options): ReadonlyArray<Case> =>
     boundsOf: (nodes) => boundsOf(defaults.bounds, options.bounds, nodes),
     run: ({ bounds, condition, link, nodes, seed }, test, { knows, mistakes, ofTopic = false, start = true } = {}) => {
       const journal = new Journal()
-      const topic = ofTopic ? Layer.provide(News.layer, options.strategy) : News.layer
+      // `strategy` can contain options of the node. In a build of their own, they do not fail the start.
+      const topic = ofTopic ? Layer.provide(News.layer, Layer.fresh(options.strategy)) : News.layer
       const layer = (node: Simulation.SimulatedNode, index: number) =>
         (mistakes?.(index, nodes) === true
           ? OtherNews.layer
