@@ -66,6 +66,8 @@ export interface Connection extends Socket {
    * Nodes with identities sign it, so that no third party can relay their proofs (channel binding, RFC 5056).
    */
   readonly handshakeHash?: Uint8Array | undefined
+  /** Returns whether the certificate of the peer allows this node name. Default: the peer may use any name. */
+  readonly certifies?: ((name: string) => boolean) | undefined
 }
 
 /**
@@ -114,6 +116,14 @@ export class Transport extends Context.Service<Transport, {
 
   /** The means by which the transport keeps strangers out. Default: none. */
   readonly protection?: "key" | "tls" | undefined
+
+  /**
+   * A transport that binds names to certificates has this function. The node calls it at its start, with its own name and
+   * a function that returns the name of the live member at an address. A failure stops the start.
+   */
+  readonly bindNames?:
+    | ((own: string, nameAt: (address: Address) => string | undefined) => Effect.Effect<void, TransportError>)
+    | undefined
 
   /** Maximum size of a datagram, in bytes. */
   readonly maxDatagramSize: number

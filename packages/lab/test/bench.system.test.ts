@@ -50,11 +50,11 @@ describe("pnpm bench", () => {
     const args = ["--payload", "stream", "--callers", "1", "--turns", "1", "--millis", "50", "--json"]
     const { status, stderr, stdout } = bench("calls", ...args)
     assert.strictEqual(status, 0, stderr)
-    const { cases, holds, plain, sealed } = JSON.parse(stdout.trim().split("\n").at(-1)!) as CallFigures
+    const { cases, holds, plain, sealed, tls } = JSON.parse(stdout.trim().split("\n").at(-1)!) as CallFigures
     assert.deepStrictEqual(cases.map(({ kind }) => kind), ["rpc", "entity"])
     const [rpc, entity] = cases.map((figures) => figures.plain.callsPerSecond / figures.sockets.callsPerSecond)
     assert.closeTo(plain, Math.sqrt(rpc! * entity!), 0.01)
-    assert.strictEqual(holds, plain >= 0.8 && sealed >= 0.5)
+    assert.strictEqual(holds, plain >= 0.8 && sealed >= 0.5 && tls >= 0.6)
   }, 120_000)
 
   it("explains what is wrong with invalid arguments", () => {

@@ -2,3 +2,4 @@
  * @since 0.1.0
  */
 export * as NodeGossip from "./NodeGossip.ts"
+export * as TlsTransport from "./TlsTransport.ts"

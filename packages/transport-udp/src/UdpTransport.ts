@@ -19,25 +19,20 @@
  *
  * @since 0.1.0
  */
-import * as Address from "@effect-gossip/core/Address"
 import { Cipher } from "@effect-gossip/core/Cipher"
 import { decodeForTransport, integer, requiredInteger, toConfig } from "@effect-gossip/core/OptionSchema"
 import { defaultMaxDatagramSize, Transport, type TransportError } from "@effect-gossip/core/Transport"
 import * as Config from "effect/Config"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import type * as Host from "effect/net/Host"
 import * as NetAddress from "effect/net/NetAddress"
-import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
-import * as addresses from "./internal/addresses.ts"
 import * as Bind from "./internal/bind.ts"
 import { nativeCipher } from "./internal/cipher.ts"
-import * as Connections from "./internal/connections.ts"
 import * as Datagrams from "./internal/datagrams.ts"
-import { advertisedText, hostText, parseAdvertised, parseHost } from "./internal/settings.ts"
-import * as Shutdown from "./internal/shutdown.ts"
+import * as Endpoint from "./internal/endpoint.ts"
+import { advertisedText, hostText } from "./internal/settings.ts"
 
 // -----------------------------------------------------------------------------
 // options
@@ -122,56 +117,22 @@ export const make: (
 ) => Effect.Effect<Transport["Service"], TransportError, Scope.Scope> = Effect.fnUntraced(
   function*(options) {
     const settings = yield* decodeForTransport(Options, options)
-    const host = Option.getOrThrow(parseHost(settings.host))
-    const advertise = Option.flatMap(Option.fromUndefinedOr(settings.advertise), parseAdvertised)
-
-    const names = yield* addresses.makeNames
-    const ip = yield* lookup(names, host, "IPv4")
-    const advertised = Option.isNone(advertise)
-      ? addresses.advertisable(ip)
-      : yield* lookup(names, advertise.value.host, NetAddress.familyOf(ip))
-
-    const bound = yield* Bind.bind(ip, settings.port)
-    const address = Address.makeUnsafe({
-      host: NetAddress.formatIp(advertised),
-      port: Option.getOrUndefined(advertise)?.port ?? bound.address.port
-    })
-
-    const reach = addresses.makeReach(bound.address, names)
-    const shutdown = Shutdown.make()
+    const { bound, endpoint, reach, shutdown } = yield* Endpoint.make(settings, Bind.bind)
     const { listen, send } = yield* Datagrams.make({ socket: bound.socket, settings, reach, shutdown })
-    const { accept, connect } = yield* Connections.make({ server: bound.server, settings, reach, shutdown })
-    // this finalizer is added last and runs first, so that operations fail with `Closed` before the sockets close
-    yield* Effect.addFinalizer(() => shutdown.begin)
-    if (NetAddress.isLoopback(advertised) && !NetAddress.isLoopback(ip)) {
-      yield* Effect.logWarning(
-        `this node advertises ${address}, which other machines cannot reach: set the option advertise to an address that they do`
-      )
-    }
-    yield* Effect.logDebug(`UDP transport bound to ${NetAddress.formatInet(bound.address)}, advertising ${address}`)
+    yield* Effect.logDebug(
+      `UDP transport bound to ${NetAddress.formatInet(bound.address)}, advertising ${endpoint.address}`
+    )
 
     return Transport.of({
-      address,
-      reach: NetAddress.isLoopback(ip) ? "loopback" : "network",
+      ...endpoint,
       maxDatagramSize: settings.maxDatagramSize,
-      resolve: reach.resolve,
       send,
       listen,
-      connect,
-      accept
+      connect: (to) => Effect.map(endpoint.connect(to), (socket) => socket.open()),
+      accept: (handler) => endpoint.accept((from, socket) => handler(from, socket.open()))
     })
   }
 )
-
-const lookup = (
-  names: addresses.Names,
-  host: Host.Host,
-  preferred: NetAddress.IpFamily
-): Effect.Effect<NetAddress.IpAddress, TransportError> =>
-  NetAddress.isIpAddress(host) ? Effect.succeed(host) : Effect.map(
-    names.lookup(host, 0),
-    (found) => (found.find((inet) => NetAddress.isFamily(inet, preferred)) ?? found[0]).address
-  )
 
 // -----------------------------------------------------------------------------
 // layers

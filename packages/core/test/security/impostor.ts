@@ -39,7 +39,7 @@ export const connectAs = Effect.fnUntraced(function*(transport: Transport["Servi
     drop: constVoid,
     warn: constVoid
   }
-  const handshake = new Handshake(local, connection, claim.handshakeHash ?? socket.handshakeHash)
+  const handshake = new Handshake(local, connection, { handshakeHash: claim.handshakeHash ?? socket.handshakeHash })
   connection.open(yield* handshake.open({ address: to.address, name: to.id, purpose }))
   return connection
 })

@@ -239,7 +239,7 @@ const calling = Command.make(
     if (json) yield* Console.log(JSON.stringify(figures))
   })
 ).pipe(
-  Command.withDescription("RPCs and entity calls between two processes, against Effect's sockets: about 3 minutes")
+  Command.withDescription("RPCs and entity calls between two processes, against Effect's sockets: about 4 minutes")
 )
 
 const deploying = Command.make(

@@ -44,6 +44,10 @@ export const bind = (
     }))
   )
 
+/** Binds only the TCP server. */
+export const bindTcp = (ip: NetAddress.IpAddress, port: number) =>
+  Effect.map(listen(ip, port), (server) => ({ server, address: NetAddress.inetAddressUnsafe(ip, portOf(server)) }))
+
 /**
  * Opens two resources on the same port number. For port 0, the system chooses the port of the first resource. If the
  * second resource cannot use this port, both are opened again on another one.

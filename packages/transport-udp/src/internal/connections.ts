@@ -1,18 +1,18 @@
 /** Opens and accepts the TCP connections of the transport. */
 import type { Address } from "@effect-gossip/core/Address"
-import type { Transport, TransportError } from "@effect-gossip/core/Transport"
+import type { TransportError } from "@effect-gossip/core/Transport"
 import * as Effect from "effect/Effect"
 import * as FiberSet from "effect/FiberSet"
 import * as Option from "effect/Option"
 import * as Scope from "effect/Scope"
 import * as Semaphore from "effect/Semaphore"
 import * as Net from "node:net"
+import type { Settings, TcpEndpoint } from "../TcpEndpoint.ts"
 import * as addresses from "./addresses.ts"
 import { refuseConnection } from "./bind.ts"
 import * as errors from "./errors.ts"
 import { HostShares } from "./hostShares.ts"
 import * as metrics from "./metrics.ts"
-import type { Settings } from "./settings.ts"
 import type { Shutdown } from "./shutdown.ts"
 import { TcpConnection } from "./tcpConnection.ts"
 
@@ -70,12 +70,11 @@ export const make = Effect.fnUntraced(function*(options: {
       return Effect.sync(() => tcp.reset())
     })
 
-  const connect: Transport["Service"]["connect"] = Effect.fnUntraced(function*(to) {
+  const connect: TcpEndpoint["connect"] = Effect.fnUntraced(function*(to) {
     const route = yield* Effect.mapError(Effect.fromResult(reach.route(to)), errors.failure)
-    const tcp = yield* Effect.acquireRelease(dial(to, route), (tcp) => Effect.sync(() => tcp.close()), {
+    return yield* Effect.acquireRelease(dial(to, route), (tcp) => Effect.sync(() => tcp.close()), {
       interruptible: true
     })
-    return tcp.connection
   })
 
   // ---------------------------------------------------------------------------
@@ -108,7 +107,7 @@ export const make = Effect.fnUntraced(function*(options: {
 
   const transportScope = yield* Scope.fork(yield* Effect.scope)
   const turn = Semaphore.makeUnsafe(1)
-  const accept: Transport["Service"]["accept"] = Effect.fnUntraced(function*(handler) {
+  const accept: TcpEndpoint["accept"] = Effect.fnUntraced(function*(handler) {
     yield* shutdown.orClosed(turn.takeScoped(1))
     // the handlers end with the scope of the caller, or with the transport
     const scope = yield* Effect.acquireRelease(Scope.fork(transportScope), Scope.close)
@@ -117,7 +116,7 @@ export const make = Effect.fnUntraced(function*(options: {
     yield* Scope.addFinalizer(scope, Effect.sync(() => startHandler = undefined))
     startHandler = (from, tcp, onEnd) =>
       fork(Effect.catchDefect(
-        Effect.suspend(() => handler(from, tcp.connection)),
+        Effect.suspend(() => handler(from, tcp)),
         (defect) => Effect.logError(`the handler of a connection from ${from} has failed`, defect)
       )).addObserver(onEnd)
   })

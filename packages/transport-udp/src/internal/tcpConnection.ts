@@ -10,6 +10,7 @@ import * as Effect from "effect/Effect"
 import * as Socket from "effect/socket/Socket"
 import type * as Net from "node:net"
 import { clearTimeout, setTimeout } from "node:timers"
+import type { TcpSocket } from "../TcpEndpoint.ts"
 import { codeOf } from "./errors.ts"
 
 /** The time that the peer gets to read the last bytes and to close its end, in milliseconds. A reset follows. */
@@ -28,8 +29,10 @@ const failure = (code: number): Failure =>
 const closed = failure(1000)
 const broken = failure(1006)
 
-export class TcpConnection {
-  readonly #socket: Net.Socket
+export class TcpConnection implements TcpSocket {
+  readonly raw: Net.Socket
+  /** The raw socket, or the stream that wraps it. */
+  #socket: Net.Socket
   readonly #onLinger: () => void
   readonly #writers = new Set<Resume<void>>()
   #reader: Resume<Chunks> | undefined
@@ -40,16 +43,25 @@ export class TcpConnection {
 
   /** @param onLinger called when this end has closed, and begins to wait for the peer */
   constructor(socket: Net.Socket, onLinger: () => void) {
-    this.#socket = socket
+    this.raw = this.#socket = socket
     this.#onLinger = onLinger
-    socket.on("data", (chunk) => this.#receive(chunk))
-    socket.on("drain", () => this.#resumeWriters(Effect.void))
-    socket.on("end", () => this.#receiveEnd())
-    socket.on("error", () => this.#fail(broken))
-    socket.on("close", () => this.#fail(broken))
+    this.wrap(socket)
   }
 
-  readonly connection: Connection = Socket.make({
+  wrap(stream: Net.Socket): void {
+    this.#socket = stream
+    stream.on("end", () => stream === this.#socket && this.#receiveEnd())
+    stream.on("error", () => this.#fail(broken))
+    stream.on("close", () => this.#fail(broken))
+  }
+
+  open(): Connection {
+    this.#socket.on("data", (chunk) => this.#receive(chunk))
+    this.#socket.on("drain", () => this.#resumeWriters(Effect.void))
+    return this.#connection
+  }
+
+  readonly #connection: Connection = Socket.make({
     reader: Effect.as(Effect.addFinalizer(() => Effect.sync(() => this.close())), {
       pull: Effect.callback<Chunks, Socket.SocketError>((resume) => this.#pull(resume)),
       upgrade: Socket.SocketUpgradeError.unsupported
@@ -171,8 +183,8 @@ export class TcpConnection {
     const socket = this.#socket
     // libuv refuses a reset in the short time in which it shuts a socket down
     const isShuttingDown = socket.writableEnded && !socket.writableFinished && socket.writableLength === 0
-    if (socket.destroyed || socket.connecting || isShuttingDown) socket.destroy()
-    else socket.resetAndDestroy()
+    if (!socket.destroyed && !this.raw.destroyed && !socket.connecting && !isShuttingDown) this.raw.resetAndDestroy()
+    socket.destroy()
     this.#unread = []
     this.#fail(broken)
   }

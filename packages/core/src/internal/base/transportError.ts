@@ -139,7 +139,7 @@ export class Refused extends Schema.TaggedError<Refused>()("Refused", {
 }
 
 /**
- * A sealed handshake has failed, because the peer lacks the key of this node, or its answer is not authentic.
+ * A handshake has failed, because one side does not accept the key or the certificate of the other.
  *
  * @category errors
  * @since 0.1.0
@@ -151,7 +151,7 @@ export class NotAuthenticated extends Schema.TaggedError<NotAuthenticated>()("No
   isPeerReady: Schema.optional(Schema.Boolean)
 }) {
   override get message() {
-    return `the sealed handshake with ${this.address} has failed: ${this.problem}`
+    return `the handshake with ${this.address} has failed: ${this.problem}`
   }
 }
 

@@ -238,7 +238,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
       if (isClosed) return
       const connection = new Connection(runtime)
       yield* connection.attach(socket)
-      const handshake = new Handshake(local, connection, socket.handshakeHash).accept(from, (remote, purpose) => {
+      const handshake = new Handshake(local, connection, socket).accept(from, (remote, purpose) => {
         const server = servers.get(purpose)
         return server === undefined ? Effect.succeed("NotServed") : server.check?.(remote) ?? Effect.undefined
       })
@@ -282,7 +282,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     if (target.purpose === "bulk" && now() - startedAt >= connectRetryDelay) connection.discardFrames()
     yield* connection.attach(socket)
     const remote = yield* Effect.mapError(
-      new Handshake(local, connection, socket.handshakeHash).open(target),
+      new Handshake(local, connection, socket).open(target),
       (end) => end.kind === "Lost" && socket.handshakeHash === undefined ? closedEarly : end
     )
     if (target.purpose.startsWith(rpcPrefix) && !isProven(directory(), remote)) {

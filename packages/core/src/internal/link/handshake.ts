@@ -11,6 +11,7 @@
  */
 import * as Effect from "effect/Effect"
 import { type Address, parts } from "../../Address.ts"
+import type * as Transport from "../../Transport.ts"
 import { toText, Writer } from "../base/bytes.ts"
 import { codecOf } from "../base/codec.ts"
 import {
@@ -65,6 +66,9 @@ export interface Target {
 
 type Signed = Pick<typeof Proof.Type, "publicKey" | "signature">
 
+/** The results of the transport's own handshake, if it encrypts the connection. */
+type Channel = Pick<Transport.Connection, "handshakeHash" | "certifies">
+
 type Role = "opener" | "acceptor"
 
 export const refused = (problem: string): End => ({ kind: "Refused", problem })
@@ -77,7 +81,7 @@ const problems: { readonly [R in RefusalReason]: string } = {
   ForeignProtocol: "it uses another membership protocol",
   Misdirected: "another node now has its address",
   Unverified: "it has not admitted this node. Check that its datagrams reach the address that this node advertises",
-  BadSignature: "it does not accept the key of this node",
+  BadSignature: "it does not accept the key of this node for its name",
   Stranger: "it does not know this node as a live member",
   NotServed: "it does not serve this endpoint",
   ConnectionsFull: "this node has too many open connections to it"
@@ -90,15 +94,14 @@ const describeProtocols = (theirs: string, own: string | undefined): string =>
 export class Handshake {
   readonly #local: Local
   readonly #connection: Connection
-  readonly #handshakeHash: Uint8Array
+  readonly #channel: Channel
   /** The frames of both sides, in order. */
   readonly #frames: Array<Uint8Array> = []
 
-  /** @param handshakeHash the hash of the transport's own handshake, if it encrypts the connection */
-  constructor(local: Local, connection: Connection, handshakeHash: Uint8Array = empty) {
+  constructor(local: Local, connection: Connection, channel: Channel) {
     this.#local = local
     this.#connection = connection
-    this.#handshakeHash = handshakeHash
+    this.#channel = channel
   }
 
   // ---------------------------------------------------------------------------
@@ -121,6 +124,7 @@ export class Handshake {
         answer = yield* this.#readAnswer(to)
       }
       if (answer._tag !== "Welcome" || name !== undefined && answer.id !== name) return yield* Effect.fail(malformed)
+      if (!this.#isCertified(answer.id, to)) return yield* Effect.fail(refused("its certificate lacks its name"))
       if (name === undefined) {
         const { grantor, namesake, ready } = answer
         return { id: answer.id, address: to, publicKey: undefined, isReady: ready === true, grantor, namesake }
@@ -183,6 +187,7 @@ export class Handshake {
       const { address, admit, id } = this.#local
       const { host } = parts(from)
       const hello = yield* Effect.tapError(this.#readHello(host), () => this.#refuseIfSealed(host))
+      if (!this.#isCertified(hello.id, host)) return yield* this.#refuse("BadSignature")
       yield* this.#checkProtocol(host, hello.protocol)
       if (hello.purpose === inquiryPurpose) {
         yield* this.#send({ _tag: "Welcome", id, address, ...this.#answerInquiry(hello) })
@@ -276,6 +281,12 @@ export class Handshake {
   // both sides
   // ---------------------------------------------------------------------------
 
+  #isCertified(name: string, place: string): boolean {
+    if (this.#channel.certifies?.(name) !== false) return true
+    this.#local.warn(`name at ${place}`, `refused the node ${name} at ${place}: its certificate lacks this name`)
+    return false
+  }
+
   #send(message: HandshakeMessage): Effect.Effect<void, End> {
     const frame = assemble(this.#local.cluster, [codecOf(HandshakeMessage).encode(message)])
     this.#frames.push(frame)
@@ -293,7 +304,8 @@ export class Handshake {
 
   /** The signed bytes. `Hello` and `Challenge` contain the cluster, both names, the purpose and both nonces. */
   get #transcript(): Uint8Array {
-    return new Writer().bytes(this.#handshakeHash).bytes(this.#frames[0]!).bytes(this.#frames[1]!).done()
+    return new Writer().bytes(this.#channel.handshakeHash ?? empty).bytes(this.#frames[0]!).bytes(this.#frames[1]!)
+      .done()
   }
 
   #sign(role: Role): Signed | undefined {

@@ -19,6 +19,9 @@ const notResolved = (problem: string) => Effect.succeed({ addresses: [], problem
 export const make = Effect.fnUntraced(function*(actor: Actor, mailbox: Mailbox, clusterName: string) {
   const transport = yield* Transport
   const { link, options, options: { counters, id: node } } = actor
+  if (transport.bindNames !== undefined) {
+    yield* transport.bindNames(node, (address) => actor.directory?.nameAt(link.paths.senders.advertised(address), true))
+  }
   const inStep = (callback: () => void) => mailbox.add({ _tag: "Callback", callback })
 
   /** Adds an input from a peer, unless the mailbox is full. */

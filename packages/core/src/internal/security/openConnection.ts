@@ -2,17 +2,23 @@
 import type { NonEmptyReadonlyArray } from "effect/Array"
 import * as Effect from "effect/Effect"
 import * as Socket from "effect/socket/Socket"
+import type { Connection } from "../../Transport.ts"
 import { ByteQueue } from "../base/byteQueue.ts"
 
-export interface OpenConnection {
+export interface OpenConnection extends Pick<Connection, "certifies"> {
   /** The bytes that have arrived, and that no caller has read yet. */
   readonly received: ByteQueue
   readonly pull: Socket.Reader<Uint8Array>["pull"]
   readonly writer: Socket.Writer
 }
 
-export const open = Effect.fnUntraced(function*(socket: Socket.Socket) {
-  return { received: new ByteQueue(), pull: yield* Socket.readerBytes(socket), writer: yield* socket.writer }
+export const open = Effect.fnUntraced(function*(socket: Connection) {
+  return {
+    received: new ByteQueue(),
+    pull: yield* Socket.readerBytes(socket),
+    writer: yield* socket.writer,
+    certifies: socket.certifies
+  }
 })
 
 /** Reads exactly `count` bytes. */
@@ -38,7 +44,8 @@ export const toSocket = (pull: Socket.Reader["pull"], writer: Socket.Writer): So
   })
 
 /** Returns the connection as a plain socket, which begins with the bytes that the caller has already read. */
-export const unread = ({ pull, received, writer }: OpenConnection, bytes: Uint8Array): Socket.Socket => {
+export const unread = ({ certifies, pull, received, writer }: OpenConnection, bytes: Uint8Array): Connection => {
   const batches: Array<NonEmptyReadonlyArray<Uint8Array>> = [[bytes, received.take(received.size)]]
-  return toSocket(Effect.suspend(() => batches.length > 0 ? Effect.succeed(batches.pop()!) : pull), writer)
+  const socket = toSocket(Effect.suspend(() => batches.length > 0 ? Effect.succeed(batches.pop()!) : pull), writer)
+  return { ...socket, certifies }
 }

@@ -70,6 +70,10 @@ export const make = Effect.fnUntraced(function*(
   // the key may have been removed during the handshake
   if (failure !== undefined) return yield* failure
 
-  const connection: Connection = { ...toSocket(pull, { write, writeAll }), handshakeHash: noise.hash }
+  const connection: Connection = {
+    ...toSocket(pull, { write, writeAll }),
+    handshakeHash: noise.hash,
+    certifies: inner.certifies
+  }
   return connection
 })

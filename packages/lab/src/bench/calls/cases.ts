@@ -1,7 +1,7 @@
 /** The cases of `pnpm bench calls`, and the messages between its processes. */
 
-/** `sockets` are Effect's own. `plain` and `sealed` are gossip nodes without and with a cluster key. */
-export const setups = ["sockets", "plain", "sealed"] as const
+/** `sockets` are Effect's own. The others are gossip nodes: without a key, with a cluster key, and over TLS. */
+export const setups = ["sockets", "plain", "sealed", "tls"] as const
 export type Setup = typeof setups[number]
 
 export const kinds = ["rpc", "entity"] as const

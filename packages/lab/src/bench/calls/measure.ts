@@ -7,12 +7,13 @@
 import { Console, Effect, Record } from "effect"
 import { randomBytes } from "node:crypto"
 import * as Path from "node:path"
+import { makeAuthority } from "../../../../../scripts/servers/certificates.ts"
 import { freePort } from "../../../../../scripts/servers/freePort.ts"
 import { startWorker } from "../worker.ts"
 import { type Case, type Order, type Report, type Setup, setups } from "./cases.ts"
 
 /** Lower bounds for the geometric mean of the rates, relative to Effect's sockets. */
-const targets = { plain: 0.8, sealed: 0.5 }
+const targets = { plain: 0.8, sealed: 0.5, tls: 0.6 }
 
 export interface Options {
   readonly cases: ReadonlyArray<Case>
@@ -30,9 +31,15 @@ interface Figures {
 const start = (env: Record<string, string>) =>
   startWorker<Order, Report>(Path.join(import.meta.dirname, "process.ts"), env)
 
+const certificateVariables = Effect.map(makeAuthority, ({ issue }) => {
+  const { ca, cert, key } = issue("bench")
+  return { TLS_CA: ca, TLS_CERT: cert, TLS_KEY: key }
+})
+
 /** Starts both processes of a set-up. Returns a function that measures one turn. */
 const startSetup = Effect.fnUntraced(function*(setup: Setup) {
   const env = {
+    ...setup === "tls" && (yield* certificateVariables),
     SETUP: setup,
     PORT: String(yield* freePort),
     RUNNER_PORT: String(yield* freePort),
@@ -50,7 +57,8 @@ const startSetup = Effect.fnUntraced(function*(setup: Setup) {
 const bySetup = <A>(make: (setup: Setup) => A) => ({
   sockets: make("sockets"),
   plain: make("plain"),
-  sealed: make("sealed")
+  sealed: make("sealed"),
+  tls: make("tls")
 })
 
 const median = (values: ReadonlyArray<number>): number => values.toSorted((a, b) => a - b)[values.length >> 1]!
@@ -67,13 +75,13 @@ const relative = (results: ReadonlyArray<Record<Setup, Figures>>, figure: keyof 
 const printRow = (title: string, cells: ReadonlyArray<string>) =>
   Console.log(title.padEnd(26) + cells.map((cell) => cell.padStart(9)).join(""))
 
-const ratioCells = ({ plain, sealed }: typeof targets) => [`${plain.toFixed(2)}×`, `${sealed.toFixed(2)}×`]
+const ratioCells = (ratios: typeof targets) => Object.values(ratios).map((ratio) => `${ratio.toFixed(2)}×`)
 
 const figures = ["callsPerSecond", "cpuPerCall"] as const
 
 export const measure = Effect.fnUntraced(function*({ cases, millis, turns }: Options) {
   const takeTurn = yield* Effect.all(bySetup(startSetup), { concurrency: "unbounded" })
-  yield* printRow("", ["calls per second".padStart(27), "CPU per call (µs)".padStart(27)])
+  yield* printRow("", ["calls per second".padStart(36), "CPU per call (µs)".padStart(36)])
   yield* printRow("", [...setups, ...setups])
 
   const results: Array<Case & Record<Setup, Figures>> = []
@@ -98,7 +106,7 @@ export const measure = Effect.fnUntraced(function*({ cases, millis, turns }: Opt
   }
 
   const [rate, cpu] = [relative(results, "callsPerSecond"), relative(results, "cpuPerCall")]
-  const holds = rate.plain >= targets.plain && rate.sealed >= targets.sealed
+  const holds = rate.plain >= targets.plain && rate.sealed >= targets.sealed && rate.tls >= targets.tls
   yield* printRow("geometric mean", ["", ...ratioCells(rate), "", ...ratioCells(cpu)])
   yield* printRow(`${holds ? "✓" : "✗"} target: at least`, ["", ...ratioCells(targets)])
   return { cases: results, ...rate, cpu, targets, holds }

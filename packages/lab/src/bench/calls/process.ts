@@ -2,6 +2,7 @@
 import { GossipCluster } from "@effect-gossip/cluster"
 import { Gossip, Swim } from "@effect-gossip/core"
 import * as MemberRpc from "@effect-gossip/core/MemberRpc"
+import * as TlsTransport from "@effect-gossip/node/TlsTransport"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeSocket from "@effect/platform-node/NodeSocket"
@@ -124,11 +125,21 @@ const SocketClient = Layer.merge(
 // gossip
 // -----------------------------------------------------------------------------
 
+const port = env.role === "server" ? env.port : 0
+
+const Tls = TlsTransport.layerConfig({
+  host: Config.succeed(host),
+  port: Config.succeed(port),
+  cert: Config.String("TLS_CERT"),
+  key: Config.String("TLS_KEY"),
+  ca: Config.String("TLS_CA")
+})
+
 const Node = GossipCluster.layer({ storage: "none", voters: ["server"], clientOnly: env.role === "client" }).pipe(
   Layer.provideMerge(
     Gossip.layer({ name: env.role, seeds: [`${host}:${env.port}`], ...(env.setup === "sealed" && { keys: env.key }) })
   ),
-  Layer.provide([Swim.layer(), UdpTransport.layer({ host, port: env.role === "server" ? env.port : 0 })])
+  Layer.provide([Swim.layer(), env.setup === "tls" ? Tls : UdpTransport.layer({ host, port })])
 )
 
 const GossipServer = Layer.merge(MemberRpc.layerServer(Group), Mirrors).pipe(

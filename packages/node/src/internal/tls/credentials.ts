@@ -1,0 +1,62 @@
+/** Reads and checks the certificate, the private key and the authorities of a node. */
+import { InvalidOption, TransportError } from "@effect-gossip/core/Transport"
+import * as Effect from "effect/Effect"
+import { createPrivateKey, X509Certificate } from "node:crypto"
+import { readFile } from "node:fs/promises"
+import * as Tls from "node:tls"
+
+/** The paths of the three files, or their contents. */
+export type Files = Readonly<Record<"cert" | "key" | "ca", string>>
+
+export interface Credentials {
+  readonly options: Files & Tls.SecureContextOptions
+  readonly secureContext: Tls.SecureContext
+  readonly certificate: X509Certificate
+  /** The fingerprints of the trusted authorities. */
+  readonly authorities: ReadonlyArray<string>
+}
+
+export const invalid = (option: string, problem: string) =>
+  new TransportError({ reason: new InvalidOption({ option, problem }) })
+
+/** Uses the time of the system and not the `Clock`, as the TLS library does. */
+export const isCurrent = ({ validFrom, validTo }: X509Certificate): boolean =>
+  Date.parse(validFrom) <= Date.now() && Date.now() < Date.parse(validTo)
+
+/** Requires an exact match, because `checkHost` ignores case, and takes a leading dot as a wildcard. */
+export const hasName = (certificate: X509Certificate, name: string): boolean =>
+  certificate.checkHost(name, { wildcards: false }) === name
+
+export const read = (paths: Files): Effect.Effect<Files, TransportError> => {
+  const readOne = (option: keyof Files) =>
+    Effect.tryPromise({
+      try: () => readFile(paths[option], "utf8"),
+      // never print the path, which can be a private key by mistake
+      catch: (error) =>
+        invalid(option, `expected the path of a readable PEM file (${(error as NodeJS.ErrnoException).code})`)
+    })
+  return Effect.all({ cert: readOne("cert"), key: readOne("key"), ca: readOne("ca") })
+}
+
+const attempt = <A>(option: keyof Files, expected: string, parse: () => A) =>
+  Effect.try({ try: parse, catch: (error) => invalid(option, `expected ${expected} (${(error as Error).message})`) })
+
+/** Throws for a text without certificates, with which Node would trust all public authorities. */
+const fingerprints = (text: string) =>
+  (text.match(/-----BEGIN CERTIFICATE-----[^-]*(-----END CERTIFICATE-----)?/g) ?? [""])
+    .map((pem) => new X509Certificate(pem).fingerprint256)
+
+export const parse = Effect.fnUntraced(function*(texts: Files) {
+  const certificate = yield* attempt("cert", "a certificate in PEM format", () => new X509Certificate(texts.cert))
+  const key = yield* attempt("key", "an unencrypted private key in PEM format", () => createPrivateKey(texts.key))
+  const authorities = yield* attempt("ca", "certificates in PEM format", () => fingerprints(texts.ca))
+  if (!certificate.checkPrivateKey(key)) return yield* invalid("key", "expected the private key of the certificate")
+  if (!isCurrent(certificate)) {
+    const validity = `from ${certificate.validFrom} to ${certificate.validTo}`
+    return yield* invalid("cert", `the certificate is valid only ${validity}. Renew it, or correct the clock`)
+  }
+  const options = { ...texts, minVersion: "TLSv1.3" } as const
+  const secureContext = yield* attempt("cert", "a certificate for TLS 1.3", () => Tls.createSecureContext(options))
+  const credentials: Credentials = { options, secureContext, certificate, authorities }
+  return credentials
+})

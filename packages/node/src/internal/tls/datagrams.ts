@@ -1,0 +1,126 @@
+/**
+ * Carries datagrams over TLS. A sender opens one channel to each peer, apart from all other connections, so that a large
+ * transfer does not delay a probe. The timers belong to the sockets, so they do not use the `Clock`.
+ */
+import type { Address } from "@effect-gossip/core/Address"
+import type { TransportError } from "@effect-gossip/core/Transport"
+import * as Effect from "effect/Effect"
+import * as FiberSet from "effect/FiberSet"
+import * as Latch from "effect/Latch"
+import type * as Scope from "effect/Scope"
+import { clearTimeout, setTimeout } from "node:timers"
+import { frame, readFrames } from "./frames.ts"
+import type { Secured } from "./handshake.ts"
+
+/** Maximum number of outgoing channels. At the limit, the least recently used one closes. */
+const maxChannels = 1024
+
+/** A channel drops datagrams while this many bytes wait. */
+const maxWaiting = 256 * 1024
+
+/** Time from a datagram to its acknowledgement, in milliseconds. */
+const ackDelay = 1000
+
+/**
+ * A sender resets a channel after this many milliseconds without an acknowledgement. After a partition, TCP itself would
+ * wait up to minutes before it sends again, and would then deliver old datagrams.
+ */
+const ackTimeout = 5000
+
+/** A receiver resets a channel after this many milliseconds without a datagram. */
+const idleTimeout = 600_000
+
+/** Time from a failed attempt to open a channel to the next attempt. */
+const retryDelay = "200 millis"
+
+const ack = frame(new Uint8Array(0))
+
+class Channel {
+  readonly ended = Latch.makeUnsafe()
+  #secured: Secured | undefined
+  #waiting: Array<Uint8Array> = []
+  #waitingBytes = 0
+  #deadline: NodeJS.Timeout | undefined
+
+  send(datagram: Uint8Array): void {
+    this.#deadline ??= setTimeout(() => this.end(), ackTimeout).unref()
+    const stream = this.#secured?.stream
+    if ((stream?.writableLength ?? this.#waitingBytes) >= maxWaiting) return
+    const bytes = frame(datagram)
+    if (stream !== undefined) return void stream.write(bytes)
+    this.#waiting.push(bytes)
+    this.#waitingBytes += bytes.length
+  }
+
+  /** Sends the waiting datagrams, and reads acknowledgements until the connection closes. */
+  run(secured: Secured): Effect.Effect<void> {
+    this.#secured = secured
+    this.#deadline?.refresh()
+    for (const bytes of this.#waiting.splice(0)) secured.stream.write(bytes)
+    return readFrames(secured.stream, () => {
+      this.clearDeadline()
+      return true
+    })
+  }
+
+  clearDeadline(): void {
+    clearTimeout(this.#deadline)
+    this.#deadline = undefined
+  }
+
+  end(): void {
+    this.#secured?.socket.reset()
+    this.ended.openUnsafe()
+  }
+}
+
+/** Returns a function that sends a datagram, and opens a channel if necessary. */
+export const makeSend = Effect.fnUntraced(
+  function*(open: (to: Address) => Effect.Effect<Secured, TransportError, Scope.Scope>) {
+    const fork = yield* FiberSet.makeRuntime()
+    const channels = new Map<Address, Channel>()
+
+    const start = (to: Address, channel: Channel) =>
+      open(to).pipe(
+        Effect.flatMap((secured) => channel.run(secured)),
+        Effect.scoped,
+        Effect.catch(() => Effect.sleep(retryDelay)),
+        Effect.raceFirst(channel.ended.await),
+        fork
+      ).addObserver(() => {
+        channel.clearDeadline()
+        if (channels.get(to) === channel) channels.delete(to)
+      })
+
+    return (to: Address, datagram: Uint8Array): void => {
+      const channel = channels.get(to) ?? new Channel()
+      const isNew = !channels.delete(to)
+      channels.set(to, channel)
+      channel.send(datagram)
+      if (isNew) start(to, channel)
+      if (channels.size <= maxChannels) return
+      const [address, oldest] = channels.entries().next().value!
+      channels.delete(address)
+      oldest.end()
+    }
+  }
+)
+
+/** Reads the datagrams of an incoming channel until it closes. */
+export const receive = Effect.fnUntraced(
+  function*({ socket, stream }: Secured, onDatagram: (payload: Uint8Array) => void) {
+    const idle = setTimeout(() => socket.reset(), idleTimeout).unref()
+    let nextAck: NodeJS.Timeout | undefined
+    const acknowledge = () => {
+      nextAck = undefined
+      idle.refresh()
+      if (stream.writableLength === 0) stream.write(ack)
+    }
+    yield* Effect.addFinalizer(() => Effect.sync(() => [idle, nextAck].forEach((timer) => clearTimeout(timer))))
+    yield* readFrames(stream, (payload) => {
+      nextAck ??= setTimeout(acknowledge, ackDelay).unref()
+      onDatagram(payload)
+      return true
+    })
+  }
+)

@@ -1,0 +1,122 @@
+/** Authenticates both ends of a TCP connection: TLS, and then one greeting each. See "TLS" in `docs/protocol.md`. */
+import { Address } from "@effect-gossip/core/Address"
+import { NotAuthenticated, type RefusalReceiver, Refused, TransportError } from "@effect-gossip/core/Transport"
+import type { TcpSocket } from "@effect-gossip/transport-udp/TcpEndpoint"
+import * as Effect from "effect/Effect"
+import * as Schema from "effect/Schema"
+import { Buffer } from "node:buffer"
+import { X509Certificate } from "node:crypto"
+import type * as Tls from "node:tls"
+import { frame, readFrames } from "./frames.ts"
+import type { Session, Trust } from "./trust.ts"
+import { asClient, asServer, closedEarly } from "./upgrade.ts"
+
+const timeout = "10 seconds"
+
+const Code = Schema.String.check(Schema.isPattern(/^\w{1,64}$/))
+
+const Greeting = Schema.Struct({
+  /** The reason why the sender refuses the certificate of the receiver. */
+  refusal: Schema.optional(Code),
+  ready: Schema.optional(Schema.Boolean),
+  /** The advertised address of an opener that sends only datagrams. */
+  datagramsFrom: Schema.optional(Address)
+})
+
+type Greeting = typeof Greeting.Type
+
+const decodeGreeting = Schema.decodeEffect(Schema.fromJsonString(Greeting))
+const encodeGreeting = Schema.encodeSync(Schema.fromJsonString(Greeting))
+
+export interface Secured extends Session {
+  readonly stream: Tls.TLSSocket
+  readonly greeting: Greeting
+  readonly handshakeHash: Uint8Array
+}
+
+/** Returns the certificate of the peer, or the code of the reason to refuse it. */
+const verify = (stream: Tls.TLSSocket): X509Certificate | string => {
+  const raw = (stream.getPeerCertificate() as Partial<Tls.PeerCertificate> | null)?.raw
+  // a resumed session can count as authorized, although the peer has never shown a certificate
+  if (raw === undefined || stream.isSessionReused()) return "NO_CERTIFICATE"
+  if (stream.getProtocol() !== "TLSv1.3") return "OLD_TLS_VERSION"
+  if (stream.authorized) return new X509Certificate(raw)
+  return Schema.is(Code)(stream.authorizationError) ? stream.authorizationError : "UNTRUSTED"
+}
+
+/** The channel binding of RFC 9266. */
+const bindingOf = (stream: Tls.TLSSocket) =>
+  new Uint8Array(stream.exportKeyingMaterial(32, "EXPORTER-Channel-Binding", Buffer.alloc(0)))
+
+/** Returns the greeting of the peer, or `undefined` if the peer sends none. */
+const exchange = Effect.fnUntraced(function*(stream: Tls.TLSSocket, own: Greeting) {
+  let text = ""
+  stream.write(frame(Buffer.from(encodeGreeting(own))))
+  yield* readFrames(stream, (payload) => {
+    text = Buffer.from(payload).toString()
+    return false
+  })
+  return yield* Effect.orElseSucceed(decodeGreeting(text), () => undefined)
+})
+
+const advice = "Each node needs a current certificate for servers and clients, from an authority in `ca`"
+
+export const make = (trust: Trust, onRefusal: RefusalReceiver) => {
+  const refuse = (reason: string, address: Address, problem: string, isPeerReady?: boolean) => {
+    const error = new TransportError({ reason: new NotAuthenticated({ address, problem, isPeerReady }) })
+    onRefusal(reason, error.message)
+    return Effect.fail(error)
+  }
+
+  const secure = Effect.fnUntraced(
+    function*(upgrade: typeof asClient, socket: TcpSocket, peer: Address, own: Greeting) {
+      const credentials = trust.credentials()
+      const lost = () => new TransportError({ reason: new Refused({ address: peer, cause: closedEarly }) })
+      const stream = yield* Effect.catch(upgrade(socket, credentials), (code) => {
+        // a health check, or an opener that has given up, is no reason for a warning
+        if (upgrade === asServer && !code.startsWith("ERR_SSL")) return lost()
+        return refuse(
+          "NoTls",
+          peer,
+          `the peer has stopped, or does not use TLS 1.3 (${code}). Give all nodes the same transport`
+        )
+      })
+      if (stream.destroyed) return yield* lost()
+      const certificate = verify(stream)
+      if (typeof certificate === "string") {
+        const greeting = yield* exchange(stream, { ready: own.ready, refusal: certificate })
+        const problem = `this node refuses the certificate of the peer (${certificate}). ${advice}`
+        return yield* refuse("BadCertificate", peer, problem, greeting?.ready)
+      }
+      const handshakeHash = bindingOf(stream)
+      const greeting = yield* exchange(stream, own)
+      if (greeting === undefined) return yield* lost()
+      if (greeting.refusal !== undefined) {
+        const problem = `the peer refuses the certificate of this node (${greeting.refusal}). ${advice}`
+        return yield* refuse("RefusedCertificate", peer, problem, greeting.ready)
+      }
+      const secured: Secured = {
+        socket,
+        stream,
+        certificate,
+        greeting,
+        handshakeHash,
+        authorities: credentials.authorities
+      }
+      yield* trust.watch(secured)
+      return secured
+    }
+  )
+
+  return {
+    open: (socket: TcpSocket, to: Address, greeting: Greeting) => secure(asClient, socket, to, greeting),
+    accept: (socket: TcpSocket, from: Address, greeting: Greeting) =>
+      Effect.timeoutOrElse(secure(asServer, socket, from, greeting), {
+        duration: timeout,
+        orElse: () => {
+          socket.reset()
+          return refuse("SlowHandshake", from, `it has taken more than ${timeout}`)
+        }
+      })
+  }
+}

@@ -1,0 +1,109 @@
+/** The implementation of `TlsTransport`. */
+import type { Address } from "@effect-gossip/core/Address"
+import {
+  Closed,
+  type Connection,
+  type DatagramReceiver,
+  type Handler,
+  type RefusalReceiver,
+  TooLarge,
+  Transport
+} from "@effect-gossip/core/Transport"
+import * as TcpEndpoint from "@effect-gossip/transport-udp/TcpEndpoint"
+import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
+import * as FiberSet from "effect/FiberSet"
+import { constTrue } from "effect/Function"
+import * as Semaphore from "effect/Semaphore"
+import { setTimeout } from "node:timers/promises"
+import type { Options } from "../../TlsTransport.ts"
+import { hasName } from "./credentials.ts"
+import * as Datagrams from "./datagrams.ts"
+import * as Handshake from "./handshake.ts"
+import * as Trust from "./trust.ts"
+
+/** Holds the value of one scope at a time. */
+class Slot<A> {
+  current: A | undefined
+  readonly #turn = Semaphore.makeUnsafe(1)
+
+  hold(value: A) {
+    const set = (current: A | undefined) => Effect.sync(() => void (this.current = current))
+    return Effect.andThen(this.#turn.takeScoped(1), Effect.acquireRelease(set(value), () => set(undefined)))
+  }
+}
+
+export const make = Effect.fnUntraced(function*(settings: typeof Options.Type) {
+  const { maxDatagramSize, verifyNames } = settings
+  const listener = new Slot<{ readonly receive: DatagramReceiver; readonly onRefusal: RefusalReceiver | undefined }>()
+  const acceptor = new Slot<{ readonly handle: Handler; readonly isReady: () => boolean }>()
+  const onRefusal: RefusalReceiver = (reason, text) => listener.current?.onRefusal?.(reason, text)
+  const trust = yield* Trust.make(settings, onRefusal)
+  const handshake = Handshake.make(trust, onRefusal)
+  const endpoint = yield* TcpEndpoint.make(settings)
+
+  const toConnection = ({ certificate, handshakeHash, socket }: Handshake.Secured): Connection => ({
+    ...socket.open(),
+    handshakeHash,
+    certifies: verifyNames ? (name) => hasName(certificate, name) : undefined
+  })
+
+  const receiveDatagrams = (from: Address, secured: Handshake.Secured) => {
+    let verified: string | undefined
+    return Datagrams.receive(secured, (payload) => {
+      const name = trust.nameAt(from)
+      if (name !== undefined && name !== verified && !hasName(secured.certificate, name)) {
+        return onRefusal(
+          "WrongName",
+          `refused a datagram from ${from}: its certificate lacks the name of the member ${name}`
+        )
+      }
+      verified = name
+      listener.current?.receive(from, payload)
+    })
+  }
+
+  const serve = Effect.fnUntraced(
+    function*(from: Address, socket: TcpEndpoint.TcpSocket) {
+      const secured = yield* handshake.accept(socket, from, { ready: acceptor.current?.isReady() ?? false })
+      const { datagramsFrom } = secured.greeting
+      if (datagramsFrom !== undefined) yield* receiveDatagrams(datagramsFrom, secured)
+      else if (acceptor.current !== undefined) yield* acceptor.current.handle(from, toConnection(secured))
+    },
+    Effect.scoped,
+    (serving) => Effect.ignore(serving)
+  )
+
+  const open = (to: Address, datagramsFrom?: Address) =>
+    Effect.flatMap(endpoint.connect(to), (socket) => endpoint.orClosed(handshake.open(socket, to, { datagramsFrom })))
+
+  // TLS completes a write in a later turn of the event loop. Without this wait, the endpoint would discard the last one.
+  yield* Effect.addFinalizer(() => Effect.promise(() => setTimeout(5)))
+  yield* endpoint.accept(serve)
+  const send = yield* Datagrams.makeSend((to) => open(to, endpoint.address))
+
+  return Transport.of({
+    address: endpoint.address,
+    reach: endpoint.reach,
+    protection: "tls",
+    bindNames: verifyNames ? trust.bindNames : undefined,
+    maxDatagramSize,
+    resolve: endpoint.resolve,
+    send: (to, datagram) => {
+      if (endpoint.isClosed()) return new Closed({})
+      if (datagram.length > maxDatagramSize) return new TooLarge({ size: datagram.length, limit: maxDatagramSize })
+      const problem = endpoint.checkRoute(to)
+      if (problem === undefined) send(to, datagram)
+      return problem
+    },
+    listen: (receive, onRefusal) => endpoint.orClosed(listener.hold({ receive, onRefusal })),
+    connect: (to) => Effect.map(open(to), toConnection),
+    accept: Effect.fnUntraced(function*(handler, isReady = constTrue) {
+      // a handler ends with the scope of the caller, or with the transport
+      const fork = yield* FiberSet.runtime(yield* FiberSet.make<void, never>())()
+      const handle: Handler = (from, connection) =>
+        Effect.acquireUseRelease(Effect.sync(() => fork(handler(from, connection))), Fiber.join, Fiber.interrupt)
+      yield* endpoint.orClosed(acceptor.hold({ handle, isReady }))
+    })
+  })
+})

@@ -1,0 +1,67 @@
+/** Keeps the credentials of a node up to date, and resets the connections that they no longer allow. */
+import type { Address } from "@effect-gossip/core/Address"
+import type { RefusalReceiver, Transport } from "@effect-gossip/core/Transport"
+import type { TcpSocket } from "@effect-gossip/transport-udp/TcpEndpoint"
+import * as Effect from "effect/Effect"
+import type { X509Certificate } from "node:crypto"
+import { type Credentials, type Files, hasName, invalid, isCurrent, parse, read } from "./credentials.ts"
+
+/** A connection whose peer has proven a certificate. */
+export interface Session {
+  readonly socket: TcpSocket
+  readonly certificate: X509Certificate
+  /** The authorities that this node trusted at the handshake. */
+  readonly authorities: Credentials["authorities"]
+}
+
+export type Trust = Effect.Success<ReturnType<typeof make>>
+
+const checkName = ({ certificate }: Credentials, name: string | undefined) => {
+  if (name === undefined || hasName(certificate, name)) return Effect.void
+  const names = certificate.subjectAltName ?? certificate.subject
+  return Effect.fail(
+    invalid("cert", `the node has the name ${name}, but its certificate is for ${names}. Set the option name`)
+  )
+}
+
+export const make = Effect.fnUntraced(function*(paths: Files, onRefusal: RefusalReceiver) {
+  let credentials = yield* Effect.flatMap(read(paths), parse)
+  let names: { readonly own: string; readonly nameAt: (address: Address) => string | undefined } | undefined
+  const sessions = new Set<Session>()
+
+  const reload = Effect.gen(function*() {
+    const texts = yield* read(paths)
+    const { ca, cert, key } = credentials.options
+    if (texts.ca === ca && texts.cert === cert && texts.key === key && isCurrent(credentials.certificate)) return
+    credentials = yield* Effect.tap(parse(texts), (next) => checkName(next, names?.own))
+    yield* Effect.logInfo(`read new TLS files. The certificate is valid until ${credentials.certificate.validTo}`)
+  }).pipe(
+    Effect.catch(({ message }) =>
+      Effect.sync(() => onRefusal("BadTlsFiles", `this node keeps its former TLS files: ${message}`))
+    )
+  )
+
+  const resetUntrusted = Effect.sync(() => {
+    for (const { authorities, certificate, socket } of sessions) {
+      if (!isCurrent(certificate) || authorities.some((one) => !credentials.authorities.includes(one))) socket.reset()
+    }
+  })
+
+  // poll, because Kubernetes updates a secret by swapping symbolic links, which a file watcher misses
+  yield* reload.pipe(Effect.andThen(resetUntrusted), Effect.delay("1 second"), Effect.forever, Effect.forkScoped)
+
+  const bindNames: NonNullable<Transport["Service"]["bindNames"]> = (own, nameAt) =>
+    Effect.suspend(() => {
+      names = { own, nameAt }
+      return checkName(credentials, own)
+    })
+
+  return {
+    bindNames,
+    credentials: () => credentials,
+    /** Returns the name that the sender of a datagram must have, if the node binds names. */
+    nameAt: (address: Address) => names?.nameAt(address),
+    watch: (session: Session) =>
+      Effect.acquireRelease(Effect.sync(() => sessions.add(session)), () => Effect.sync(() => sessions.delete(session)))
+  }
+})

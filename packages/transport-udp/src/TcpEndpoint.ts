@@ -1,0 +1,85 @@
+/**
+ * The TCP half of `UdpTransport`: a server, and connections that follow the rules of `Transport.Connection`.
+ *
+ * **When to use**
+ *
+ * Use it to build a transport that runs its own protocol over TCP, as `TlsTransport` does.
+ *
+ * @since 0.1.0
+ */
+import type { Address } from "@effect-gossip/core/Address"
+import { Cipher } from "@effect-gossip/core/Cipher"
+import type { Connection, Transport, TransportError, Unreachable } from "@effect-gossip/core/Transport"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Result from "effect/Result"
+import type * as Scope from "effect/Scope"
+import type * as Net from "node:net"
+import * as Bind from "./internal/bind.ts"
+import { nativeCipher } from "./internal/cipher.ts"
+import * as Endpoint from "./internal/endpoint.ts"
+import type { Options } from "./UdpTransport.ts"
+
+/**
+ * The decoded options of `UdpTransport` that apply to TCP.
+ *
+ * @category options
+ * @since 0.1.0
+ */
+export type Settings = Pick<typeof Options.Type, "host" | "port" | "advertise" | "maxInboundConnections">
+
+/**
+ * A connected socket from which nothing has been read.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export interface TcpSocket {
+  readonly raw: Net.Socket
+  /** Declares that all bytes now pass through `stream`, which runs over `raw`. */
+  wrap(stream: Net.Socket): void
+  /** Begins to read, and returns the connection. Call it at most once. */
+  open(): Connection
+  /** Sends a TCP reset, and discards the unsent bytes. */
+  reset(): void
+}
+
+/**
+ * The operations have the same rules and errors as those of a `Transport`.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export interface TcpEndpoint extends Pick<Transport["Service"], "address" | "reach" | "resolve"> {
+  readonly connect: (to: Address) => Effect.Effect<TcpSocket, TransportError, Scope.Scope>
+  readonly accept: (
+    handler: (from: Address, socket: TcpSocket) => Effect.Effect<void>
+  ) => Effect.Effect<void, TransportError, Scope.Scope>
+  /** Returns the reason why the endpoint can never connect to an address, or `undefined`. */
+  readonly checkRoute: (to: Address) => Unreachable | undefined
+  readonly isClosed: () => boolean
+  /** Runs an effect, but fails with `Closed` as soon as the endpoint closes. */
+  readonly orClosed: <A, E, R>(effect: Effect.Effect<A, E, R>) => Effect.Effect<A, E | TransportError, R>
+}
+
+/**
+ * Opens a TCP server until the scope closes. Fails like `UdpTransport.make`.
+ *
+ * @category constructors
+ * @since 0.1.0
+ */
+export const make = (settings: Settings): Effect.Effect<TcpEndpoint, TransportError, Scope.Scope> =>
+  Effect.map(Endpoint.make(settings, Bind.bindTcp), ({ endpoint, reach, shutdown }) => ({
+    ...endpoint,
+    checkRoute: (to) => Result.getOrUndefined(Result.flip(reach.route(to))),
+    isClosed: shutdown.begun,
+    orClosed: shutdown.orClosed
+  }))
+
+/**
+ * Provides the fast `Cipher` of the runtime. A node also uses it to hash messages.
+ *
+ * @category layers
+ * @since 0.1.0
+ */
+export const layerCipher: Layer.Layer<Cipher> = Layer.succeed(Cipher, nativeCipher)
