@@ -25,6 +25,7 @@ import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import { type Address, AddressFromString } from "./Address.ts"
 import type { GossipError } from "./GossipError.ts"
+import { optionalService, take } from "./internal/base/offers.ts"
 import { decode } from "./internal/base/optionSchema.ts"
 import * as StoreDiscovery from "./internal/services/storeDiscovery.ts"
 import { LeaseStore } from "./LeaseStore.ts"
@@ -67,8 +68,9 @@ const toError = (cause: unknown) => new Cause.UnknownError(cause, String(cause))
  * @since 0.1.0
  */
 export const layerEffect = <E, R>(lookup: Lookup<E, R>): Layer.Layer<Discovery, never, R> =>
-  Layer.effect(
+  optionalService(
     Discovery,
+    "Discovery",
     Effect.map(Effect.context<R>(), (context) => ({
       register: () => Effect.succeed({ lookup: lookup.pipe(Effect.mapError(toError), Effect.provideContext(context)) })
     }))
@@ -94,7 +96,7 @@ export const layerAddresses = (addresses: ReadonlyArray<string>): Layer.Layer<Di
 export const makeLeaseStore: Effect.Effect<Discovery["Service"], never, LeaseStore> = LeaseStore.useSync((store) => ({
   register: (address: Address) => StoreDiscovery.register(store, address),
   listsOnlyRunningNodes: true
-}))
+})).pipe(Effect.tap(take(LeaseStore)))
 
 /**
  * Finds the nodes that use this layer with the same `LeaseStore`. The program does not have to use leases.
@@ -107,4 +109,8 @@ export const makeLeaseStore: Effect.Effect<Discovery["Service"], never, LeaseSto
  * @category layers
  * @since 0.1.0
  */
-export const layerLeaseStore: Layer.Layer<Discovery, never, LeaseStore> = Layer.effect(Discovery, makeLeaseStore)
+export const layerLeaseStore: Layer.Layer<Discovery, never, LeaseStore> = optionalService(
+  Discovery,
+  "Discovery",
+  makeLeaseStore
+)

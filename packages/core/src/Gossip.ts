@@ -197,8 +197,21 @@ export const layer = (
 ): Layer.Layer<Services, GossipError | TransportError, Transport | MembershipProtocol> =>
   layerChecked(options, { isFromConfig: false })
 
-/** The services that only the node reads. Topics and collections can also have their own strategy and store. */
-const nodeServices = [Transport, MembershipProtocol, Discovery, Identity, PeerSelection, BroadcastOptions, Replication]
+/**
+ * The services that only the node reads, for `OptionalLayer.readBy`. Collections also read the strategy and the store.
+ *
+ * @category layers
+ * @since 0.1.0
+ */
+export const nodeServices: ReadonlyArray<OptionalLayer.Key> = [
+  Transport,
+  MembershipProtocol,
+  Discovery,
+  Identity,
+  PeerSelection,
+  BroadcastOptions,
+  Replication
+]
 
 const layerChecked = (options: Options, { isFromConfig }: { readonly isFromConfig: boolean }) =>
   OptionalLayer.readBy(

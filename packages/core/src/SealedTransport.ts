@@ -44,7 +44,7 @@ import * as Option from "effect/Option"
 import * as Redacted from "effect/Redacted"
 import * as Schema from "effect/Schema"
 import { Cipher } from "./Cipher.ts"
-import { optionalService } from "./internal/base/offers.ts"
+import { optionalService, take } from "./internal/base/offers.ts"
 import { decodeForTransport, literals, toConfig } from "./internal/base/optionSchema.ts"
 import { hideKeys } from "./internal/base/secrets.ts"
 import { makeWarn } from "./internal/base/warnings.ts"
@@ -134,6 +134,7 @@ const makeWithKeys = Effect.fnUntraced(function*(options: Options) {
     )
   }
   const inner = yield* Transport
+  yield* take(Transport)
   const cipher = yield* loadCipher
   const newSecret = Effect.provideContext(secretBytes(keySize), yield* Effect.context<never>())
   const sealing = { inner, cipher, keys, mode, newSecret, onRefusal: undefined }

@@ -18,9 +18,11 @@
  *
  * @since 0.1.0
  */
-import type * as Gossip from "@effect-gossip/core/Gossip"
+import * as Gossip from "@effect-gossip/core/Gossip"
 import type { GossipError } from "@effect-gossip/core/GossipError"
 import type { Lease } from "@effect-gossip/core/Lease"
+import { LeaseStore } from "@effect-gossip/core/LeaseStore"
+import * as OptionalLayer from "@effect-gossip/core/OptionalLayer"
 import type { TransportError } from "@effect-gossip/core/Transport"
 import type { ConfigError } from "effect/Config"
 import type * as Duration from "effect/Duration"
@@ -28,6 +30,7 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { assemble } from "./internal/assembly.ts"
 import * as Settings from "./internal/settings.ts"
+import type * as TlsTransport from "./TlsTransport.ts"
 
 /**
  * The options of `Gossip.layer`, and those below. A missing option comes from its variable through `Config`, for example
@@ -57,6 +60,11 @@ export interface Options extends Omit<Gossip.Options, "name"> {
   readonly port?: number | undefined
   /** The address at which peers reach this node: see `UdpTransport.Options`. */
   readonly advertise?: string | undefined
+  /**
+   * Replaces UDP with mutual TLS: see `TlsTransport.Options`. Each variable `GOSSIP_TLS_CERT`, `GOSSIP_TLS_KEY`,
+   * `GOSSIP_TLS_CA` and `GOSSIP_TLS_VERIFY_NAMES` also does that. The node then needs all three files.
+   */
+  readonly tls?: Partial<Pick<TlsTransport.Options, "cert" | "key" | "ca" | "verifyNames">> | undefined
   /** The membership protocol. Default: `swim`. */
   readonly protocol?: "swim" | "heartbeat" | "cluster-bus" | undefined
   /** The store of the leases. Default: the store of the discovery. Seeds have none. */
@@ -104,4 +112,7 @@ export type Services = Gossip.Services | Lease
  * @since 0.1.0
  */
 export const layer = (options: Options = {}): Layer.Layer<Services, GossipError | TransportError | ConfigError> =>
-  Layer.unwrap(Effect.flatMap(Settings.read(options), assemble))
+  OptionalLayer.readBy(
+    [...Gossip.nodeServices, LeaseStore],
+    Layer.fresh(Layer.unwrap(Effect.flatMap(Settings.read(options), assemble)))
+  )

@@ -33,6 +33,7 @@
  * @since 0.1.0
  */
 import type { Cipher } from "@effect-gossip/core/Cipher"
+import * as OptionalLayer from "@effect-gossip/core/OptionalLayer"
 import { boolean, decodeForTransport, toConfig } from "@effect-gossip/core/OptionSchema"
 import { Transport, type TransportError } from "@effect-gossip/core/Transport"
 import * as TcpEndpoint from "@effect-gossip/transport-udp/TcpEndpoint"
@@ -96,7 +97,10 @@ export const make = (options: Options): Effect.Effect<Transport["Service"], Tran
  * @since 0.1.0
  */
 export const layer = (options: Options): Layer.Layer<Transport | Cipher, TransportError> =>
-  Layer.merge(Layer.effect(Transport, make(options)), TcpEndpoint.layerCipher)
+  Layer.merge(
+    OptionalLayer.make(Transport, "TlsTransport", Layer.effect(Transport, make(options))),
+    TcpEndpoint.layerCipher
+  )
 
 /**
  * Reads the options from `Config`. The keys are the option names.

@@ -1,5 +1,6 @@
 import { Discovery, Heartbeat, Lease, LeaseStore } from "@effect-gossip/core"
 import { NodeGossip } from "@effect-gossip/node"
+import { UdpTransport } from "@effect-gossip/transport-udp"
 import { SqliteClient } from "@effect/sql-sqlite-node"
 import { assert, describe, it } from "@effect/vitest"
 import { Context, Effect, Exit, Fiber, Layer, Logger } from "effect"
@@ -140,4 +141,19 @@ describe("with other discovery", () => {
       assert.isTrue(Exit.isFailure(yield* Fiber.await(program)))
       assert.include(lines.join(), "GOSSIP_LEASE_STORE")
     }))
+})
+
+describe("misplaced layers", () => {
+  const layers: Record<string, Layer.Layer<never, Error>> = {
+    Discovery: Discovery.layerAddresses([]),
+    LeaseStore: LeaseStore.layerMemory,
+    UdpTransport: UdpTransport.layer(loopback)
+  }
+  for (const [name, layer] of Object.entries(layers)) {
+    it.effect(`a ${name} beside the node fails the start`, () =>
+      Effect.gen(function*() {
+        const { message } = yield* Effect.flip(start(Layer.merge(Node({ ...loopback, discovery: "seeds" }), layer)))
+        assert.include(message, `the ${name} layer has no effect`)
+      }))
+  }
 })

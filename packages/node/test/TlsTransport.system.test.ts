@@ -1,4 +1,5 @@
 import { Address, Gossip, Membership, SealedTransport, Swim } from "@effect-gossip/core"
+import * as NodeGossip from "@effect-gossip/node/NodeGossip"
 import * as TlsTransport from "@effect-gossip/node/TlsTransport"
 import { echo, peer, roundTrip, suite } from "@effect-gossip/testkit/TransportSuite"
 import { afterAll, assert, it } from "@effect/vitest"
@@ -8,6 +9,7 @@ import * as Fs from "node:fs"
 import * as Net from "node:net"
 import * as Tls from "node:tls"
 import { makeAuthority } from "../../../scripts/servers/certificates.ts"
+import { start } from "./nodes.ts"
 
 const scope = Scope.makeUnsafe()
 const [ours, theirs] = Effect.runSync(Scope.provide(Effect.all([makeAuthority, makeAuthority]), scope))
@@ -202,3 +204,11 @@ it.live.each([false, true])(
       assert.sameMembers(yield* a.names, ["a", "b"])
     })
 )
+
+it.live("NodeGossip uses TLS with its variables, and does not start if one is missing", () =>
+  Effect.gen(function*() {
+    const Node = NodeGossip.layer({ host, port: 0, discovery: "seeds" })
+    const env = { GOSSIP_TLS_CERT: shared.cert, GOSSIP_TLS_KEY: shared.key }
+    assert.include((yield* Effect.flip(start(Node, env))).message, "GOSSIP_TLS_CA")
+    assert.include((yield* start(Node, { ...env, GOSSIP_TLS_CA: shared.ca })).lines[0], "protection: tls,")
+  }))

@@ -20,6 +20,7 @@
  * @since 0.1.0
  */
 import { Cipher } from "@effect-gossip/core/Cipher"
+import * as OptionalLayer from "@effect-gossip/core/OptionalLayer"
 import { decodeForTransport, integer, requiredInteger, toConfig } from "@effect-gossip/core/OptionSchema"
 import { defaultMaxDatagramSize, Transport, type TransportError } from "@effect-gossip/core/Transport"
 import * as Config from "effect/Config"
@@ -146,7 +147,10 @@ export const make: (
  * @since 0.1.0
  */
 export const layer = (options: Options): Layer.Layer<Transport | Cipher, TransportError> =>
-  Layer.merge(Layer.effect(Transport, make(options)), Layer.succeed(Cipher, nativeCipher))
+  Layer.merge(
+    OptionalLayer.make(Transport, "UdpTransport", Layer.effect(Transport, make(options))),
+    Layer.succeed(Cipher, nativeCipher)
+  )
 
 /**
  * Reads the options from `Config`. The keys are the option names.

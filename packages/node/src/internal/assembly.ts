@@ -15,6 +15,7 @@ import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
+import * as TlsTransport from "../TlsTransport.ts"
 import { invalid } from "./invalidOption.ts"
 import * as LeaseStores from "./leaseStores.ts"
 import * as LocalDiscovery from "./localDiscovery.ts"
@@ -28,8 +29,12 @@ import { logStart } from "./startLine.ts"
 const layerCustom = <I, S>(key: Context.Key<I, S>): Layer.Layer<I> =>
   Layer.effect(key, Effect.map(Effect.serviceOption(key), Option.getOrThrow))
 
-const layerTransport = (settings: Settings): Layer.Layer<Transport, TransportError> =>
-  settings.transport === "custom" ? layerCustom(Transport) : UdpTransport.layer(settings)
+const layerTransport = (settings: Settings): Layer.Layer<Transport, TransportError> => {
+  if (settings.transport === "custom") return layerCustom(Transport)
+  return settings.tls === undefined
+    ? UdpTransport.layer(settings)
+    : TlsTransport.layer({ ...settings, ...settings.tls })
+}
 
 const layerProtocol = ({ protocol }: Settings): Layer.Layer<MembershipProtocol, GossipError> => {
   switch (protocol) {

@@ -16,6 +16,7 @@ import * as Struct from "effect/Struct"
 import { randomBytes } from "node:crypto"
 import { hostname } from "node:os"
 import type { Options } from "../NodeGossip.ts"
+import * as TlsTransport from "../TlsTransport.ts"
 import { invalid } from "./invalidOption.ts"
 import * as Variables from "./variables.ts"
 
@@ -38,7 +39,12 @@ const fields = {
 const Given = Schema.Struct(fields)
 type Given = typeof Given.Type
 
-const knownVariables = [...Object.keys(fields), "keys"].map((option) => Variables.variableOf(option))
+const tlsFields = Struct.pick(TlsTransport.Options.fields, ["cert", "key", "ca", "verifyNames"])
+const tlsVariables = Object.keys(tlsFields).map((option) => Variables.variableOf(option, "tls"))
+
+const knownVariables = [...Object.keys(fields), "keys"].map((option) => Variables.variableOf(option)).concat(
+  tlsVariables
+)
 
 /** Seeds name a port, so all nodes need the same one. */
 const portWithSeeds = 7946
@@ -118,6 +124,14 @@ const readKeys = Effect.fnUntraced(function*(variables: ReadonlyArray<string>) {
   return yield* invalid("keys", "GOSSIP_KEYS is empty. Check the secret from which it comes")
 })
 
+const readTls = Effect.fnUntraced(function*({ tls }: Options, variables: ReadonlyArray<string>) {
+  if (tls === undefined && !variables.some((name) => tlsVariables.includes(name))) return undefined
+  if (Option.isSome(yield* Effect.serviceOption(Transport))) {
+    return yield* invalid("tls", "a layer provides a Transport. Remove it, or this option (GOSSIP_TLS_*)")
+  }
+  return (yield* Variables.complete(tlsFields, tls ?? {}, "tls")) as Schema.Struct.Encoded<typeof tlsFields>
+})
+
 /** Containers can share a host name and a process id. The suffix ignores `Random`, which may have a fixed seed. */
 const uniqueName = (): string =>
   `${hostname().replace(/[^\w.-]/g, "").slice(0, 64)}-${process.pid}-${randomBytes(3).toString("hex")}`
@@ -135,6 +149,7 @@ export const read = Effect.fnUntraced(function*(options: Options) {
     ...sources,
     name: given.name ?? uniqueName(),
     keys: options.keys ?? (yield* readKeys(variables)),
+    tls: yield* readTls(options, variables),
     metadata: options.metadata,
     defectRetryPolicy: options.defectRetryPolicy,
     protocol: (yield* provided(MembershipProtocol, given, "protocol")) ?? given.protocol ?? "swim" as const,

@@ -15,7 +15,7 @@ export const logStart = Effect.fnUntraced(function*(settings: Settings, local: L
   const facts = {
     cluster: settings.cluster,
     protocol: settings.protocol,
-    protection: describeKey(settings) ?? "none",
+    protection: [transport.protection, describeKey(settings)].filter(Boolean).join(" and ") || "none",
     discovery: settings.discovery,
     leases: settings.voters === undefined ? local?.database ?? settings.leaseStore ?? "none" : "voters",
     store: settings.directory ?? ((yield* ReplicaStore)?.isDurable ? "custom" : "memory")
