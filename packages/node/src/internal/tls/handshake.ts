@@ -31,7 +31,7 @@ const encodeGreeting = Schema.encodeSync(Schema.fromJsonString(Greeting))
 export interface Secured extends Session {
   readonly stream: Tls.TLSSocket
   readonly greeting: Greeting
-  readonly handshakeHash: Uint8Array
+  readonly handshakeHash: Uint8Array | undefined
 }
 
 /** Returns the certificate of the peer, or the code of the reason to refuse it. */
@@ -44,9 +44,11 @@ const verify = (stream: Tls.TLSSocket): X509Certificate | string => {
   return Schema.is(Code)(stream.authorizationError) ? stream.authorizationError : "UNTRUSTED"
 }
 
-/** The channel binding of RFC 9266. */
+/** The channel binding of RFC 9266. Deno cannot compute it. */
 const bindingOf = (stream: Tls.TLSSocket) =>
-  new Uint8Array(stream.exportKeyingMaterial(32, "EXPORTER-Channel-Binding", Buffer.alloc(0)))
+  "exportKeyingMaterial" in stream
+    ? new Uint8Array(stream.exportKeyingMaterial(32, "EXPORTER-Channel-Binding", Buffer.alloc(0)))
+    : undefined
 
 /** Returns the greeting of the peer, or `undefined` if the peer sends none. */
 const exchange = Effect.fnUntraced(function*(stream: Tls.TLSSocket, own: Greeting) {
