@@ -11,7 +11,8 @@
  * An optional layer counts as unused until a node, a topic or a collection reads its service.
  *
  * - A node, a topic or a collection fails with `MisplacedLayer` if it has missed an unused layer of the same build. It
- *   first waits 3 seconds, because the layer may belong to another node or collection.
+ *   first waits 3 seconds, because the layer may belong to another node or collection. With `TestClock`, it waits for
+ *   3,000 turns of the scheduler instead.
  * - A layer that only a node can use dies with the same error if the node of its build has already started.
  * - Any other layer logs this error if it is still unused 5 seconds after the start of a node. It does not fail,
  *   because the program may open a collection or a second node later.

@@ -95,7 +95,9 @@ it("a store can serve the node, all collections, or one of them", () => {
 it("nodes in one process can have different layers", () => {
   const second = Layer.provide(node("b"), identity)
   assert.isEmpty(problems(Layer.merge(node(), second)))
-  assert.isEmpty(problems(Layer.merge(node(), Layer.provide(slow(node("b")), identity))))
+  // with a test clock, the first node waits for turns of the scheduler
+  const late = Layer.provide(node("b"), Layer.effectDiscard(Effect.repeat(Effect.yieldNow, { times: 1000 })))
+  assert.isEmpty(problems(Layer.merge(node(), Layer.provide(late, identity))))
   assert.isEmpty(problems(Layer.merge(node(), Layer.fresh(slow(second, 20_000)))))
   assert.isEmpty(problems(second, node()))
 })
