@@ -114,8 +114,10 @@ const make = Effect.gen(function*() {
   const isChanged = yield* Latch.make(true)
 
   const add = (ids: Iterable<ShardId>) => {
+    const before = shards.size
     for (const id of ids) shards.add(String(id))
-    isChanged.openUnsafe()
+    // a runner that waits for a lock acquires nothing, ten times per second
+    if (shards.size > before) isChanged.openUnsafe()
   }
   const remove = (ids: Iterable<ShardId | string>) => {
     for (const id of ids) shards.delete(String(id))

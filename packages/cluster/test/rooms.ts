@@ -8,7 +8,9 @@ import * as ClusterTest from "../src/ClusterTest.ts"
 
 const makeRecord = () => ({ starts: 0, withoutLease: 0, failures: new Array<string>(), longest: 0 })
 
-class Record extends Context.Service<Record, ReturnType<typeof makeRecord>>()("test/Record") {}
+class Record
+  extends Context.Service<Record, ReturnType<typeof makeRecord>>()("@effect-gossip/cluster/test/rooms/Record")
+{}
 
 const Room = Entity.make("Room", [Rpc.make("Visit")])
 

@@ -2,49 +2,49 @@
  * Shortens the pause of one second that `Sharding` makes after each acquisition of shards.
  *
  * During this pause a runner neither takes nor releases a shard, and a deploy adds up several pauses. Effect has no option
- * for it. If a later version of Effect changes the loop, this clock has no effect, and shards only move more slowly.
+ * for it. If a later version of Effect changes the loop, shards move more slowly, and `acquisitionClock.test.ts` fails.
  */
 import { Clock } from "effect/Clock"
 import { RunnerStorage } from "effect/cluster/RunnerStorage"
-import { ShardingConfig } from "effect/cluster/ShardingConfig"
 import * as Context from "effect/Context"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { CurrentLogAnnotations } from "effect/References"
-import { lockTimes } from "./locks.ts"
 
 const effectsPause = 1000
 const pause = Duration.millis(100)
 
-const make = (clock: Clock): Clock => {
-  const sleep: Clock["sleep"] = (duration) =>
-    Duration.toMillis(duration) !== effectsPause ? clock.sleep(duration) : Effect.flatMap(
-      CurrentLogAnnotations,
-      ({ fiber }) => clock.sleep(fiber === "Shard acquisition loop" ? pause : duration)
-    )
-  // entities also get this clock, so it must keep all members of a `TestClock`
+/** Entities also get this clock, so it must keep all members of a `TestClock`. */
+const withSleep = (clock: Clock, sleep: Clock["sleep"]): Clock => {
+  const methods = new Map<PropertyKey, unknown>([["sleep", sleep]])
   return new Proxy(clock, {
     get: (_, key) => {
-      const member: unknown = key === "sleep" ? sleep : Reflect.get(clock, key)
-      return typeof member === "function" ? member.bind(clock) : member
+      const member: unknown = Reflect.get(clock, key)
+      if (typeof member !== "function") return member
+      if (!methods.has(key)) methods.set(key, member.bind(clock))
+      return methods.get(key)
     }
   })
 }
 
-/** The storage keeps the real clock, because its own timeouts must not change. */
-const withClock = (storage: RunnerStorage["Service"], clock: Clock): RunnerStorage["Service"] => ({
-  ...storage,
-  acquire: (address, shards) => Effect.provideService(storage.acquire(address, shards), Clock, clock),
-  release: (address, shard) => Effect.provideService(storage.release(address, shard), Clock, clock),
-  releaseAll: (address) => Effect.provideService(storage.releaseAll(address), Clock, clock)
-})
-
 /** Provide this layer to `Sharding.layer`. */
 export const layer = Layer.effectContext(Effect.gen(function*() {
   const clock = yield* Clock
-  const storage = Context.make(RunnerStorage, withClock(yield* RunnerStorage, clock))
-  // the loop's timeout would look like the pause
-  const isAmbiguous = lockTimes(yield* ShardingConfig).interval === effectsPause
-  return isAmbiguous ? storage : Context.add(storage, Clock, make(clock))
+  const storage = yield* RunnerStorage
+  // The fibers that stop entities inherit the loop's annotation. Only the first sleep after an acquisition is the pause.
+  let isPauseNext = false
+
+  const acquire: typeof storage.acquire = (address, shards) =>
+    Effect.tap(storage.acquire(address, shards), Effect.sync(() => isPauseNext = true))
+
+  const sleepOrPause = Effect.flatMap(CurrentLogAnnotations, ({ fiber }) => {
+    if (!isPauseNext || fiber !== "Shard acquisition loop") return clock.sleep(Duration.millis(effectsPause))
+    isPauseNext = false
+    return clock.sleep(pause)
+  })
+  const sleep: Clock["sleep"] = (duration) =>
+    isPauseNext && Duration.toMillis(duration) === effectsPause ? sleepOrPause : clock.sleep(duration)
+
+  return Context.make(RunnerStorage, { ...storage, acquire }).pipe(Context.add(Clock, withSleep(clock, sleep)))
 }))

@@ -19,7 +19,8 @@ import * as Stream from "effect/Stream"
 import * as ActiveEntities from "./activeEntities.ts"
 import { HoldsLock } from "./holdsLock.ts"
 
-type Call = Effect.Effect<unknown, unknown> | Stream.Stream<unknown, unknown>
+/** The guard passes errors on unchanged, so their types do not matter. */
+type Call = Effect.Effect<unknown> | Stream.Stream<unknown>
 type Method<A> = (...args: ReadonlyArray<unknown>) => A
 
 /** Wraps each method of an entity's handlers or client. A client makes its methods on demand, so this needs a proxy. */
@@ -43,7 +44,7 @@ const markInterrupt = <R extends Rpc.Any>(reply: Reply.Reply<R>): Reply.Reply<R>
     ? new Reply.WithExit({ id: reply.id, requestId: reply.requestId, exit: Exit.interrupt(lostLock) })
     : reply
 
-const isMarked = (cause: Cause.Cause<unknown>): boolean => Cause.interruptors(cause).has(lostLock)
+const isMarked = (cause: Cause.Cause<never>): boolean => Cause.interruptors(cause).has(lostLock)
 
 const repeatIfMarked = (makeCall: () => Call): Call => {
   const call = makeCall()
@@ -123,6 +124,7 @@ export const layerSharding = Layer.effect(
           return guardHandlers(yield* build, () => holds(shardId))
         })
         // the entity manager provides the address and the scope
+        // @effect-diagnostics-next-line unsafeEffectTypeAssertion:off
         yield* sharding.registerEntity(entity, guarded as typeof build, options)
       }),
       makeClient: (entity) =>

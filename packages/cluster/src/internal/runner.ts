@@ -18,7 +18,7 @@ import * as ClusterStatus from "../ClusterStatus.ts"
 import type { Options, WithoutDatabase } from "../GossipCluster.ts"
 import * as GossipRunnerStorage from "../GossipRunnerStorage.ts"
 import * as AcquisitionClock from "./acquisitionClock.ts"
-import * as MemberHealth from "./database/memberHealth.ts"
+import * as PingHealth from "./database/pingHealth.ts"
 import * as ShardResets from "./database/shardResets.ts"
 import * as LockGuard from "./lockGuard.ts"
 import * as PromptShutdown from "./promptShutdown.ts"
@@ -58,7 +58,7 @@ export const config = (options: Options) =>
 export const runner = <E, R>(
   { clientOnly = false }: Options,
   storage: Layer.Layer<RunnerStorage, E, R>,
-  health: Layer.Layer<RunnerHealth.RunnerHealth, never, Membership> = RunnerHealth.layerNoop
+  health: Layer.Layer<RunnerHealth.RunnerHealth, never, Membership | Runners.Runners> = RunnerHealth.layerNoop
 ) => {
   // this layer also provides a `RunnerStorage`, which observes the calls to the underlying storage
   const observed = Layer.provideMerge(ClusterStatus.layer, storage)
@@ -68,9 +68,9 @@ export const runner = <E, R>(
       Layer.provideMerge(
         Layer.provide(LockGuard.layerSharding, Layer.provide(PromptShutdown.layer, AcquisitionClock.layer))
       ),
+      Layer.provide(health),
       Layer.provideMerge(Layer.provide(LockGuard.layerRunners, Runners.layerRpc)),
-      Layer.provide(MemberRpc.layerServerProtocol({ endpoint: RunnerClients.endpoint })),
-      Layer.provide(health)
+      Layer.provide(MemberRpc.layerServerProtocol({ endpoint: RunnerClients.endpoint }))
     )
   return Layer.mergeAll(
     sharding.pipe(Layer.provide(RunnerClients.layer), Layer.provide(RpcSerialization.layerSchemaBinary())),
@@ -87,7 +87,7 @@ export const layerDatabase = <E, R, A, E2, R2>(
 ) => {
   // a refresh only reads the clock. The interval is also Effect's timeout for a reset, so it needs `ShardResets`.
   const shardingConfig = { shardLockRefreshInterval: 500, ...options.shardingConfig }
-  return runner(options, storage, MemberHealth.layer).pipe(
+  return runner(options, storage, PingHealth.layer).pipe(
     Layer.provide(ShardResets.layer),
     Layer.provideMerge(messages),
     Layer.provide(config({ ...options, shardingConfig }))

@@ -151,3 +151,9 @@ test("the new owner of a shard repeats a failed reset of its messages", function
   yield* sim.advance("2 seconds")
   assert.sameMembers([...database.resetShards], moving)
 })
+
+test("one runner gets all shards if only datagrams pass between the runners", function*(sim) {
+  yield* sim.inject(Fault.blockTcp(["n1"]))
+  yield* sim.advance("80 seconds")
+  assert.sameMembers([yield* hosted(sim, "n0"), yield* hosted(sim, "n1")], [0, shardsPerGroup])
+})

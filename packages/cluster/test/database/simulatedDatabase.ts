@@ -6,18 +6,20 @@ import { ClusterError, MachineId, MessageStorage, type Runner, RunnerStorage } f
 const expiration = 35_000
 
 /** The state that all nodes share. Tests change it to inject faults. */
-export class Database extends Context.Service<Database>()("test/Database", {
-  make: Effect.sync(() => ({
-    runners: new Map<string, { runner: Runner.Runner; isHealthy: boolean; seenAt: number }>(),
-    /** The name of the runner that has locked each shard. */
-    locks: new Map<string, string>(),
-    resetShards: new Set<string>(),
-    registrations: 0,
-    latency: 1,
-    isStalled: false,
-    failsResets: false
-  }))
-}) {}
+export class Database
+  extends Context.Service<Database>()("@effect-gossip/cluster/test/database/simulatedDatabase/Database", {
+    make: Effect.sync(() => ({
+      runners: new Map<string, { runner: Runner.Runner; isHealthy: boolean; seenAt: number }>(),
+      /** The name of the runner that has locked each shard. */
+      locks: new Map<string, string>(),
+      resetShards: new Set<string>(),
+      registrations: 0,
+      latency: 1,
+      isStalled: false,
+      failsResets: false
+    }))
+  })
+{}
 
 export const shardsOf = ({ locks }: Database["Service"], name: string) =>
   [...locks].flatMap(([shard, owner]) => owner === name ? [shard] : [])

@@ -15,10 +15,13 @@ export class Unhealthy extends ReplicatedMap.Service<Unhealthy>()("@effect-gossi
 }) {}
 
 export const make = Effect.map(Unhealthy, (unhealthy) => {
-  const read = Effect.map(PersistenceError.refail(unhealthy.entries), (entries) => {
+  const readMarks = Effect.map(unhealthy.entries, (entries) => {
     const marked = entries.filter(ReplicatedMap.isReadable)
     return (address: RunnerAddress) => !marked.some(([key]) => key === String(address))
   })
+  // Effect Cluster reads the marks ten times per second, and usually there are none
+  const allHealthy = Effect.succeed((_: RunnerAddress) => true)
+  const read = PersistenceError.refail(Effect.flatMap(unhealthy.size, (size) => size === 0 ? allHealthy : readMarks))
   const set = Effect.fnUntraced(function*(address: RunnerAddress, isHealthy: boolean) {
     // each start calls this function, and must not depend on a write to the disk
     if ((yield* read)(address) === isHealthy) return

@@ -5,9 +5,9 @@ import type { Runner } from "effect/cluster/Runner"
 import * as Effect from "effect/Effect"
 import * as FiberHandle from "effect/FiberHandle"
 import * as Latch from "effect/Latch"
-import * as Option from "effect/Option"
 import * as Random from "effect/Random"
 import { noRunner, RunnerInfo, toInfo } from "../runnerInfo.ts"
+import { Admission } from "./admission.ts"
 
 /** The name prefix for leases on machine ids. */
 export const machinePrefix = "machine-id:"
@@ -27,39 +27,30 @@ export const make = Effect.gen(function*() {
   const isHeld = Latch.makeUnsafe()
   let machineId = yield* randomId
   const name = () => `${machinePrefix}${machineId}`
-  // the leases of crashed runners end within this number of checks
-  const patience = Math.ceil(2 * lease.duration / interval)
-  let failedChecks = 0
+  const admission = new Admission(self, Math.ceil(lease.duration / interval))
 
-  /** Returns whether this process reaches most of the runners. In a tie, it must reach the one with the lowest name. */
-  const reachesMost = Effect.fnUntraced(function*(runners: ReadonlyArray<string>) {
-    const missing: Array<string> = []
-    for (const id of runners) {
-      if (id !== self && !Option.exists(yield* membership.get(id), ({ status }) => status === "Alive")) missing.push(id)
-    }
-    const lead = runners.length - 2 * missing.length
-    const isReached = lead > 0 || lead === 0 && !missing.includes(runners.toSorted()[0]!)
-    failedChecks = isReached ? 0 : failedChecks + 1
-    if (failedChecks === patience) {
-      yield* Effect.logWarning(
-        `${self} takes no shards, because it cannot reach most other runners, such as ${missing[0]}. ` +
-          "Check its cluster key, its cluster name, its seeds and the network"
-      )
-    }
-    return isReached
-  })
+  const warn = (missing: string) =>
+    Effect.logWarning(
+      `${self} takes no shards, because it cannot reach most other runners, such as ${missing}. ` +
+        "Check its cluster key, its cluster name, its seeds and the network"
+    )
 
-  /** A process that reaches the store but not the runners must host no shards, because their calls would not arrive. */
+  const readHolders = Effect.tapError(lease.holders(machinePrefix), () => Effect.sync(() => admission.unanswered()))
+
   const acquireOrResign = Effect.gen(function*() {
-    const holders = yield* lease.holders(machinePrefix)
+    const holders = yield* readHolders
+    const alive = (yield* membership.members).filter(({ status }) => status === "Alive")
+    const names = new Set(alive.map(({ id }) => id))
     const others = [...new Set(holders.values())].filter((holder) => holder !== self)
+    const runners = { reached: others.filter((id) => names.has(id)), missing: others.filter((id) => !names.has(id)) }
+    const wasCutOff = admission.isCutOff
     if (lease.holds(name())) {
-      yield* reachesMost([self, ...others])
-      if (failedChecks >= patience) yield* lease.release([name()])
-    } else if (yield* reachesMost(others)) {
+      if (!admission.mayStay(runners)) yield* lease.release([name()])
+    } else if (admission.mayEnter(runners, alive.filter((member) => info.of(member)._tag === "Some").length)) {
       if (!holders.has(name())) yield* lease.acquire([name()])
       if (!lease.holds(name())) machineId = yield* randomId
     }
+    if (admission.isCutOff && !wasCutOff) yield* warn(runners.missing[0]!)
   })
 
   const withdraw = Effect.suspend(() => isHeld.closeUnsafe() ? Effect.ignore(info.set(noRunner)) : Effect.void)

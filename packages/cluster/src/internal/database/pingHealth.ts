@@ -1,0 +1,27 @@
+/**
+ * Effect's health check, with a limit of 10 s for all attempts. A runner that reaches the database but answers no calls
+ * keeps its locks. The check marks it as unhealthy in the database, and the runner then releases its shards.
+ */
+import { Membership } from "@effect-gossip/core/Membership"
+import { RunnerHealth } from "effect/cluster/RunnerHealth"
+import { Runners } from "effect/cluster/Runners"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Schedule from "effect/Schedule"
+
+export const layer = Layer.effect(
+  RunnerHealth,
+  Effect.gen(function*() {
+    const runners = yield* Runners
+    const { id: self } = yield* (yield* Membership).self
+    return RunnerHealth.of({
+      isAlive: (address) =>
+        address.host === self ? Effect.succeed(true) : runners.ping(address).pipe(
+          // the database can list a new runner before gossip does
+          Effect.retry(Schedule.spaced("500 millis")),
+          Effect.timeout("10 seconds"),
+          Effect.isSuccess
+        )
+    })
+  })
+)
