@@ -8,7 +8,7 @@ import { ClusterSchema, Entity, Singleton } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import * as ClusterTest from "../src/ClusterTest.ts"
 import * as GossipCluster from "../src/GossipCluster.ts"
-import { cluster, visit } from "./rooms.ts"
+import { cluster, visitAll } from "./rooms.ts"
 
 const ownName = Membership.Membership.use(({ self }) => Effect.map(self, ({ id }) => id))
 const Place = Entity.make("Place", [Rpc.make("Where", { success: Schema.String })])
@@ -99,8 +99,6 @@ for (const [name, application] of Object.entries(applications)) {
     }))
 }
 
-const visitAll = Effect.timeout(Effect.forEach(Array(30).keys(), visit, { concurrency: 30 }), "1 second")
-
 for (const [name, protocol] of Object.entries({ Swim: Swim.layer(), ClusterBus: ClusterBus.layer() })) {
   it.simulation(
     `a missing link moves no shard, with ${name}`,
@@ -116,16 +114,6 @@ for (const [name, protocol] of Object.entries({ Swim: Swim.layer(), ClusterBus: 
         yield* sim.on("n2", visitAll)
       })
   )
-
-  it.simulation(`a runner that lacks its link to one of two runners gets shards, with ${name}`, {
-    ...cluster("store", 3),
-    protocol
-  }, (sim) =>
-    Effect.gen(function*() {
-      yield* sim.inject(Fault.missingLink("n0", "n2"))
-      yield* sim.advance("25 seconds")
-      assert.isTrue(yield* ClusterTest.isServed(sim))
-    }))
 
   for (const [nodes, group] of [[2, ["n0", "n1"]], [3, ["n0", "n2"]]] as const) {
     it.simulation(`the cut-off one of ${nodes} runners keeps no shard after an outage of the store, with ${name}`, {

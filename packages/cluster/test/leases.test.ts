@@ -9,7 +9,7 @@ import { Rpc } from "effect/rpc"
 import * as ClusterStatus from "../src/ClusterStatus.ts"
 import * as ClusterTest from "../src/ClusterTest.ts"
 import * as GossipCluster from "../src/GossipCluster.ts"
-import { cluster, visit, voters } from "./rooms.ts"
+import { cluster, visitAll, voters } from "./rooms.ts"
 
 /** The nodes at which handlers have started, and the warnings of all nodes. */
 class Log extends Context.Service<Log, { starts: Array<string>; warnings: Array<string> }>()("test/Log") {
@@ -35,7 +35,6 @@ const Workers = Worker.toLayer(Effect.gen(function*() {
 
 const worker = Effect.map(Worker.client, (worker) => worker("a"))
 const work = (millis: number) => Effect.flatMap(worker, (worker) => worker.Work({ millis }))
-const visitAll = Effect.timeout(Effect.forEach(Array(30).keys(), visit, { concurrency: 30 }), "1 second")
 
 const layerOf = (config?: ClusterTest.ClusterOptions["shardingConfig"]) =>
   Layer.provideMerge(ClusterTest.layer(Workers, { shardingConfig: { shardsPerGroup: 10, ...config } }), Log.layer)

@@ -40,6 +40,8 @@ export const cluster = (leases: "voters" | "store", nodes: number) => ({
 
 export const visit = (index: number) => Effect.flatMap(Room.client, (room) => room(`room-${index}`).Visit())
 
+export const visitAll = Effect.timeout(Effect.forEach([...Array(30).keys()], visit, { concurrency: 30 }), "1 second")
+
 /** Calls 12 entities from each node until the effect ends. `longest` is the longest call, in milliseconds. */
 export const underCalls = Effect.fnUntraced(function*<E, R>(sim: Sim, effect: Effect.Effect<unknown, E, R>) {
   yield* sim.until(ClusterTest.isServed(sim), { atMost: "10 seconds" })
