@@ -87,6 +87,7 @@ describe("variables", () => {
     [{ GOSSIP_DISCOVERY: "sql" }, "needs a SqlClient"],
     [{ GOSSIP_DISCOVERY: "kubernetes", GOSSIP_SERVICE_ACCOUNT_DIRECTORY: "missing" }, "Run the node in a pod"],
     [{ GOSSIP_DISCOVERY: "postgres" }, "GOSSIP_DISCOVERY"],
+    [{ GOSSIP_LOCAL_DIRECTORY: "/dev/null/state" }, "set GOSSIP_LOCAL_DIRECTORY"],
     [{ GOSSIP_KEYS: "" }, "GOSSIP_KEYS is empty"]
   ]
   for (const [env, expected] of mistakes) {

@@ -146,3 +146,17 @@ it.live("refuses a directory with the files of a single store", () =>
     Fs.writeFileSync(`${directory}/notes@000000000000001.log`, "")
     assert.include(yield* refusal(NodeGossip.layer({ directory })), "which this node would ignore")
   }))
+
+it.live.runIf(process.geteuid?.() === 0)(
+  "refuses a directory that another user has prepared in /tmp",
+  () =>
+    Effect.gen(function*() {
+      const shared = yield* temporaryDirectory
+      Fs.chmodSync(shared, 0o1777)
+      Fs.mkdirSync(`${shared}/chat`)
+      Fs.chownSync(`${shared}/chat`, 12_345, 12_345)
+      for (const option of ["directory", "localDirectory"]) {
+        assert.include(yield* refusal(NodeGossip.layer({ [option]: `${shared}/chat/data` })), "belongs to another user")
+      }
+    })
+)

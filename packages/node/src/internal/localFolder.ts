@@ -7,12 +7,11 @@ import * as Fs from "node:fs"
 import * as Os from "node:os"
 import * as Path from "node:path"
 import { blame } from "./invalidOption.ts"
+import { refusePlanted, sticky } from "./plantedPath.ts"
 import { slug } from "./slug.ts"
 
 const otherUsers = 0o077
 const writableByAll = 0o002
-/** In a directory with this bit, such as `/tmp`, only the owner of an entry can replace it. */
-const sticky = 0o1000
 
 /** Undefined on Windows, where the home directory protects the files. */
 const user = () => process.geteuid?.()
@@ -42,6 +41,7 @@ const makeFolder = (parent: string, cluster: string): string => {
   Fs.mkdirSync(parent, { recursive: true, mode: 0o700 })
   const realParent = Fs.realpathSync(parent)
   checkParent(realParent)
+  refusePlanted(Path.resolve(parent))
   const folder = Path.join(realParent, `${slug(cluster)}.${user() ?? "user"}.${machine()}`)
   Fs.mkdirSync(folder, { recursive: true, mode: 0o700 })
   checkPrivate(folder, "directory")

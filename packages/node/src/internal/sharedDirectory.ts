@@ -15,6 +15,7 @@ import * as Fs from "node:fs"
 import * as Path from "node:path"
 import { setTimeout } from "node:timers/promises"
 import { blame } from "./invalidOption.ts"
+import { refusePlanted } from "./plantedPath.ts"
 import { slug } from "./slug.ts"
 import { claim, remove } from "./storeClaim.ts"
 
@@ -25,6 +26,7 @@ const joinPoll = 10
 const prepare = (directory: string, cluster: string): string => {
   const root = Path.resolve(directory, slug(cluster))
   Fs.mkdirSync(root, { recursive: true, mode: 0o700 })
+  refusePlanted(root)
   Fs.accessSync(root, Fs.constants.W_OK)
   if (Fs.readdirSync(directory).some((name) => /@\d+\.(log|snapshot)$/.test(name))) {
     throw new Error(`${directory} contains the data of ReplicaStore.layerFileSystem, which this node would ignore`)
@@ -44,7 +46,10 @@ const openCollection = Effect.fnUntraced(
         Effect.flatMap((store) => store.open(collection, options))
       )
     const { own, releaseSpares, spares } = yield* asStoreFailed(claim(Path.join(root, slug(collection))))
-    const store = yield* Effect.tapError(openAt(own), () => Effect.logError(`could not open the store ${own}`))
+    const store = yield* Effect.tapError(
+      openAt(own),
+      () => Effect.logError(`could not open the store ${own}. If you move it away, the node uses the other stores`)
+    )
 
     const warn = (spare: string, problem: string) =>
       Effect.logWarning(`could not merge the free store ${spare}, so its last writes may be missing: ${problem}`)
