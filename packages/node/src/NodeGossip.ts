@@ -78,6 +78,8 @@ export interface Options extends Omit<Gossip.Options, "name"> {
    * store that was written last, and merges the other free stores into it. Default: none, so the data is only in memory.
    */
   readonly directory?: string | undefined
+  /** Whether a damaged store in `directory` opens with its intact data: see `ReplicaStore.Options`. Default: `fail`. */
+  readonly onDamage?: "fail" | "recover" | undefined
   /** Where local discovery keeps a private folder for each cluster. Default: `~/.local/state/effect-gossip`. */
   readonly localDirectory?: string | undefined
   /** The directory with `token`, `namespace` and `ca.crt` for Kubernetes. Default: the one that each pod has. */
@@ -106,7 +108,8 @@ export type Services = Gossip.Services | Lease
  *
  * **Gotchas**
  *
- * Give each application its own `cluster`. With the same name, two programs of one user form one local cluster.
+ * Give each application its own `cluster`. With the same name, two programs of one user form one local cluster. Do not
+ * delete its folder in `localDirectory` while processes run, because new processes would form a second cluster.
  *
  * @category layers
  * @since 0.1.0

@@ -104,7 +104,7 @@ it.live.each(["older", "newer"])(
     })
 )
 
-it.live("reports a damaged free store, and keeps its files", () =>
+it.live("reports a damaged free store, and keeps it for a start with onDamage", () =>
   Effect.gen(function*() {
     const directory = yield* temporaryDirectory
     const nodes = yield* launchReady(2, { directory, ...isolated })
@@ -117,6 +117,7 @@ it.live("reports a damaged free store, and keeps its files", () =>
     }
     assert.include((yield* launch({ directory })).lines.join(), "could not merge the free store")
     assert.isTrue(files.every(Fs.existsSync))
+    assert.sameMembers(yield* (yield* launch({ directory, onDamage: "recover", ...isolated })).keys, ["second"])
   }))
 
 it.live.each(["reload", "full stop"])(

@@ -72,7 +72,7 @@ const layerGossip = (settings: Settings) =>
       )
     }
     const readiness = yield* Deferred.make<Readiness["Service"]>()
-    const store = yield* SharedDirectory.make(settings.directory, settings.cluster, Deferred.await(readiness))
+    const store = yield* SharedDirectory.make(settings.directory, settings, Deferred.await(readiness))
     return Gossip.layer(settings).pipe(
       Layer.provide(Layer.succeed(ReplicaStore, store)),
       Layer.tap((node) => Deferred.succeed(readiness, Context.get(node, Readiness)))

@@ -33,6 +33,7 @@ const fields = {
   voters: Schema.optional(Lease.Options.fields.voters),
   leaseDuration: Lease.Options.fields.duration,
   directory: Schema.optional(Schema.NonEmptyString),
+  onDamage: Schema.optional(Schema.Literals(["fail", "recover"])),
   localDirectory: Schema.optional(Schema.NonEmptyString),
   serviceAccountDirectory: Schema.optional(Schema.NonEmptyString)
 }

@@ -35,17 +35,17 @@ const prepare = (directory: string, cluster: string): string => {
 }
 
 const openCollection = Effect.fnUntraced(
-  function*(root: string, collection: string, options?: ReplicaStore.OpenOptions) {
+  function*(root: ReplicaStore.FileSystemOptions, collection: string, options?: ReplicaStore.OpenOptions) {
     const asStoreFailed = Effect.mapError((error: Error) =>
       new GossipError({ reason: new StoreFailed({ collection, operation: "open", cause: error.cause ?? error }) })
     )
     const openAt = (directory: string) =>
-      ReplicaStore.makeFileSystem({ directory }).pipe(
+      ReplicaStore.makeFileSystem({ ...root, directory }).pipe(
         Effect.provide([NodeFileSystem.layer, NodePath.layer]),
         asStoreFailed,
         Effect.flatMap((store) => store.open(collection, options))
       )
-    const { own, releaseSpares, spares } = yield* asStoreFailed(claim(Path.join(root, slug(collection))))
+    const { own, releaseSpares, spares } = yield* asStoreFailed(claim(Path.join(root.directory, slug(collection))))
     const store = yield* Effect.tapError(
       openAt(own),
       () => Effect.logError(`could not open the store ${own}. If you move it away, the node uses the other stores`)
@@ -76,7 +76,7 @@ const awaitJoin = Effect.fnUntraced(function*({ check }: Readiness["Service"]) {
 /** `readiness` waits for the node that uses the store. */
 export const make = Effect.fnUntraced(function*(
   directory: string,
-  cluster: string,
+  { cluster, onDamage }: ReplicaStore.Options & { readonly cluster: string },
   readiness: Effect.Effect<Readiness["Service"]>
 ) {
   const root = yield* Effect.try({
@@ -86,6 +86,6 @@ export const make = Effect.fnUntraced(function*(
   // A process that gets an empty store must know the holder of the data. Otherwise it would not wait for that data.
   const joined = yield* Effect.cached(Effect.flatMap(readiness, awaitJoin))
   const open: ReplicaStore.Store["open"] = (collection, options) =>
-    Effect.andThen(joined, openCollection(root, collection, options))
+    Effect.andThen(joined, openCollection({ directory: root, onDamage }, collection, options))
   return { isDurable: true, open }
 })
