@@ -6,7 +6,9 @@ import { assert, describe, it } from "@effect/vitest"
 import { Context, Effect, Exit, Fiber, Layer, Logger } from "effect"
 import { refusal, start, temporaryDirectory } from "./nodes.ts"
 
-const Node = (options?: NodeGossip.Options) => NodeGossip.layer({ leaveTimeout: 0, ...options })
+/** The tests do not refresh their leases, so the leases must outlast a test. */
+const Node = (options?: NodeGossip.Options) =>
+  NodeGossip.layer({ leaveTimeout: 0, leaseDuration: "5 minutes", ...options })
 const loopback = { host: "127.0.0.1", port: 0 }
 const key = btoa("k".repeat(32))
 
