@@ -116,7 +116,7 @@ for (const [name, protocol] of Object.entries({ Swim: Swim.layer(), ClusterBus: 
   )
 
   for (const [nodes, group] of [[2, ["n0", "n1"]], [3, ["n0", "n2"]]] as const) {
-    it.simulation(`the cut-off one of ${nodes} runners keeps no shard after an outage of the store, with ${name}`, {
+    it.simulation(`keeps no shard after an outage of the store at the cut-off one of ${nodes} runners, with ${name}`, {
       ...cluster("store", nodes),
       protocol
     }, (sim) =>
