@@ -53,7 +53,7 @@ const Node = Settings.layer.pipe(
   ))),
   Layer.provide(NodeServices.layer),
   Layer.provide(UdpTransport.layerConfig({
-    host: Config.succeed("0.0.0.0"),
+    host: Config.succeed("127.0.0.1"),
     port: Config.Int("GOSSIP_PORT").pipe(Config.withDefault(7946)),
     advertise: Config.String("GOSSIP_ADVERTISE").pipe(Config.withDefault(undefined))
   }))
@@ -61,6 +61,7 @@ const Node = Settings.layer.pipe(
 
 const Server = HttpRouter.serve(Routes, { disableLogger: true }).pipe(
   Layer.provide(NodeHttpServer.layerConfig(createServer, {
+    host: Config.succeed("127.0.0.1"),
     port: Config.Int("PORT").pipe(Config.withDefault(8080))
   })),
   Layer.provide(Node),
