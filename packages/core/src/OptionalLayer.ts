@@ -8,7 +8,8 @@
  *
  * **Details**
  *
- * An optional layer counts as unused until a node, a topic or a collection reads its service.
+ * An optional layer counts as unused until a node, a topic or a collection reads its service. If they read a service
+ * from a layer of your own, the earlier layers of that service count as used, because your layer may wrap them.
  *
  * - A node, a topic or a collection fails with `MisplacedLayer` if it has missed an unused layer of the same build. It
  *   first waits 3 seconds, because the layer may belong to another node or collection. With `TestClock`, it waits for

@@ -14,7 +14,8 @@ import {
   Replication,
   SealedTransport,
   Swim,
-  Topic
+  Topic,
+  Transport
 } from "@effect-gossip/core"
 import * as PortableCipher from "@effect-gossip/core/PortableCipher"
 import { SimulatedSignatures, Simulation, VirtualTime } from "@effect-gossip/testkit"
@@ -90,6 +91,23 @@ it("a store can serve the node, all collections, or one of them", () => {
   assert.isEmpty(problems(Layer.provide(Users.layer, Layer.provide(node(), store))))
   assert.isEmpty(problems(Layer.provide(Users.layer, [node(), store])))
   assert.isEmpty(problems(Layer.provide(Layer.merge(Rooms.layer, Layer.provide(Users.layer, store)), node())))
+})
+
+it("a layer of the application can wrap an optional layer", () => {
+  const ownStore = Layer.effect(
+    ReplicaStore.ReplicaStore,
+    Effect.map(ReplicaStore.ReplicaStore, (inner) => ({ ...inner }))
+  )
+  assert.isEmpty(problems(Layer.provide(Users.layer, [node(), Layer.provide(ownStore, store)])))
+
+  const ownTransport = Layer.effect(Transport.Transport, Effect.map(Transport.Transport, (inner) => ({ ...inner })))
+    .pipe(
+      Layer.provide(SealedTransport.layer({ keys: key })),
+      Layer.provide([transport("a"), PortableCipher.layer])
+    )
+  const wrapped = Layer.provide(Gossip.layer({ name: "a" }), [Swim.layer(), ownTransport])
+  assert.isEmpty(problems(wrapped))
+  assert.isEmpty(problems(Layer.fresh(wrapped)))
 })
 
 it("nodes in one process can have different layers", () => {

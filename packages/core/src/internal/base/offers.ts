@@ -8,6 +8,7 @@ import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
+import * as Predicate from "effect/Predicate"
 import * as Scope from "effect/Scope"
 import { GossipError, MisplacedLayer } from "../../GossipError.ts"
 
@@ -20,6 +21,8 @@ export interface Offer extends Key {
   readonly error: GossipError
   readonly built: Latch.Latch
   readonly taken: Latch.Latch
+  /** The service, as soon as the layer is built. */
+  service?: unknown
 }
 
 /** A node that has read its optional services. */
@@ -52,7 +55,7 @@ export const wholeBuild = Effect.map(
   Option.match({ onSome: buildOf, onNone: () => new Build() })
 )
 
-/** An offer is in the context beside its service, so a layer that wraps the service keeps the offer. */
+/** An offer is in the context beside its service. */
 const offerKey = ({ key }: Key) => Context.Service<never, Offer>(`${key}/offer`)
 
 export const offerIn = (context: Context.Context<never>, key: Key): Offer | undefined =>
@@ -62,9 +65,27 @@ export const offerIn = (context: Context.Context<never>, key: Key): Offer | unde
 export const addScoped = <A>(set: Set<A>, value: A) =>
   Effect.acquireRelease(Effect.sync(() => set.add(value)), () => Effect.sync(() => set.delete(value)))
 
+const serviceIn = (context: Context.Context<never>, { key }: Key): unknown =>
+  Context.getOrUndefined(context, Context.Service<never, unknown>(key))
+
+const isProtected = (service: unknown): boolean =>
+  Predicate.hasProperty(service, "protection") && service.protection !== undefined
+
+/** The application's own service may wrap any earlier one. But a plain transport does not wrap a protected one. */
+const mayWrap = (service: unknown, offer: Offer): boolean =>
+  offer.built.isOpen() && (isProtected(service) || !isProtected(offer.service))
+
 /** Records that the layers of these services in the context have their effect. */
-export const take = (...keys: ReadonlyArray<Key>): Effect.Effect<void> =>
-  Effect.map(Effect.context<never>(), (context) => keys.forEach((key) => offerIn(context, key)?.taken.openUnsafe()))
+export const take = Effect.fnUntraced(function*(...keys: ReadonlyArray<Key>) {
+  const context = yield* Effect.context<never>()
+  const { offers } = yield* wholeBuild
+  for (const key of keys) {
+    const [service, visible] = [serviceIn(context, key), offerIn(context, key)]
+    visible?.taken.openUnsafe()
+    if (service === visible?.service) continue
+    for (const offer of offers) if (offer.key === key.key && mayWrap(service, offer)) offer.taken.openUnsafe()
+  }
+})
 
 /** Returns whether the node of a build has already started, and would have needed this offer. */
 const isTooLate = ({ readers }: Build, offer: Offer, isAboveNode: boolean): boolean =>
@@ -82,7 +103,7 @@ export const optional = <A, E, R>({ key }: Key, name: string, layer: Layer.Layer
   Layer.fromBuildMemo((memoMap, scope) =>
     Effect.gen(function*() {
       const error = new GossipError({ reason: new MisplacedLayer({ layer: name }) })
-      const offer = { key, error, built: Latch.makeUnsafe(), taken: Latch.makeUnsafe() }
+      const offer: Offer = { key, error, built: Latch.makeUnsafe(), taken: Latch.makeUnsafe() }
       const [own, whole] = [buildOf(memoMap), yield* wholeBuild]
       const below = Option.getOrUndefined(yield* Effect.serviceOption(NodeBuild))
       if (isTooLate(own, offer, below === own)) return yield* Effect.die(error)
@@ -90,6 +111,7 @@ export const optional = <A, E, R>({ key }: Key, name: string, layer: Layer.Layer
       yield* Effect.addFinalizer(() => Effect.andThen(offer.built.open, offer.taken.open))
       for (const { offers } of [own, whole]) yield* addScoped(offers, offer)
       const services = yield* buildPart(layer, memoMap, scope)
+      offer.service = serviceIn(services, offer)
       yield* offer.built.open
       yield* Effect.forkScoped(reportIfOpen(offer, below ?? whole))
       return Context.add(services, offerKey(offer), offer)
