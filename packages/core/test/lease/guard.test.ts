@@ -13,6 +13,8 @@ const blue = ["n0", "n1", "n2"]
 const green = blue.map((name) => `${name}.1`)
 const duration = 1000
 const votersOf = (voters: ReadonlyArray<string>) => () => Lease.layer({ voters, duration })
+/** Voters that follow a store need a token above the store's tokens. A simulation starts in January 2026. */
+const votersAfterStore = () => Lease.layer({ voters: green, duration, lastToken: Date.UTC(2026, 5, 1) })
 const store = () => Lease.layerStore({ duration })
 const otherStore = () =>
   Layer.provide(store(), Layer.succeed(LeaseStore.LeaseStore, Effect.runSync(LeaseStore.makeMemory)))
@@ -25,7 +27,7 @@ describe.each<[string, () => Leases, () => Leases]>([
   ["the same voter names", votersOf(blue), votersOf(blue)],
   ["other voters", votersOf(blue), votersOf(green)],
   ["a store instead of voters", votersOf(blue), store],
-  ["voters instead of a store", store, votersOf(green)],
+  ["voters instead of a store", store, votersAfterStore],
   ["another store", store, otherStore]
 ])("new nodes with %s", (kind, makeOld, makeNew) => {
   const optionsOf = (seed: number, nodes = blue): Simulation.RunOptions<Lease.Lease, unknown> => {
