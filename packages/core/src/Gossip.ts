@@ -43,6 +43,7 @@ import * as Broadcast from "./internal/services/broadcast.ts"
 import * as DiscoverySeed from "./internal/services/discoverySeed.ts"
 import { checkProtection } from "./internal/services/exposure.ts"
 import * as HandOver from "./internal/services/handOver.ts"
+import * as NodeStatus from "./internal/services/nodeStatus.ts"
 import * as PresenceLists from "./internal/services/presenceLists.ts"
 import * as Replica from "./internal/services/replica.ts"
 import * as Startup from "./internal/services/startup.ts"
@@ -54,6 +55,7 @@ import type { Readiness } from "./Readiness.ts"
 import { ReplicaStore } from "./ReplicaStore.ts"
 import { Replication } from "./Replication.ts"
 import * as SealedTransport from "./SealedTransport.ts"
+import type { Status } from "./Status.ts"
 import { Strategy } from "./Strategy.ts"
 import { Transport, type TransportError } from "./Transport.ts"
 
@@ -168,6 +170,7 @@ export type Services =
   | Node.Node
   | Membership.Membership
   | Readiness
+  | Status
   | Startup.Startup
   | Broadcast.Broadcast
   | Replica.Replica
@@ -227,6 +230,7 @@ const layerChecked = (options: Options, { isFromConfig }: { readonly isFromConfi
         Layer.provideMerge(Broadcast.layer),
         Layer.provideMerge(HandOver.layer(settings)),
         Layer.provideMerge(Startup.layer(settings)),
+        Layer.provideMerge(NodeStatus.layer),
         Layer.provideMerge(Layer.effect(Membership.Membership, Membership.make(settings))),
         Layer.provideMerge(Node.layer({ id: name, ...settings })),
         Layer.provide(discovery === undefined ? Layer.empty : DiscoverySeed.layer(discovery)),

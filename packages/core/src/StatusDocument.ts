@@ -1,0 +1,172 @@
+/**
+ * The document in which a node describes itself. It contains no keys and no data of the application.
+ *
+ * The value is plain JSON. Times with the suffix `At` are Unix times in milliseconds, by the clock of this node. Names
+ * and texts can come from peers, so escape them before you show them.
+ *
+ * @since 0.1.0
+ */
+import * as Schema from "effect/Schema"
+import { Status as MemberStatus } from "./internal/membership/member.ts"
+
+const Count = Schema.Int
+const Millis = Schema.Finite
+
+/**
+ * Something that is wrong now.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export const Problem = Schema.Struct({
+  /** The kind of problem, for programs: for example `WrongKey`. */
+  kind: Schema.String,
+  /** With an `Error`, the cluster fails at a task. With a `Warning`, it still works. */
+  severity: Schema.Literals(["Error", "Warning"]),
+  /** The names of the nodes that an operator should look at. */
+  nodes: Schema.Array(Schema.String),
+  /** A sentence that states the cause. */
+  message: Schema.String,
+  /** A sentence that states what to do. */
+  remedy: Schema.String
+})
+
+/**
+ * @category models
+ * @since 0.1.0
+ */
+export type Problem = typeof Problem.Type
+
+/**
+ * Something that has happened at this node, or that this node has learned.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export const Event = Schema.Struct({
+  at: Millis,
+  /** For example a tag of `MembershipEvent`, `LeaseGranted`, `LeaseLost`, `ShardsMoved` or `Stalled`. */
+  kind: Schema.String,
+  /** The name of the node that the event is about. */
+  node: Schema.String,
+  message: Schema.String
+})
+
+/**
+ * @category models
+ * @since 0.1.0
+ */
+export type Event = typeof Event.Type
+
+/**
+ * The time that a canary message has needed to reach the members.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export const Propagation = Schema.Struct({
+  at: Millis,
+  /** Number of other members that were live when the node sent the message. */
+  members: Count,
+  /** Number of these members that have confirmed the message. */
+  reached: Count,
+  /** Percentiles of the milliseconds until a member had the message. They are 0 if no member has confirmed it. */
+  p50: Millis,
+  p99: Millis,
+  /** The members that were much slower than the others. A member without `millis` has not confirmed the message. */
+  late: Schema.Array(Schema.Struct({ name: Schema.String, millis: Schema.optionalKey(Millis) }))
+})
+
+/**
+ * @category models
+ * @since 0.1.0
+ */
+export type Propagation = typeof Propagation.Type
+
+const Member = Schema.Struct({
+  name: Schema.String,
+  address: Schema.String,
+  status: MemberStatus,
+  /** The names of the member's metadata sections. */
+  metadata: Schema.Array(Schema.String)
+})
+
+const Connection = Schema.Struct({
+  /** The name of the member, or the address of another peer. */
+  peer: Schema.String,
+  purpose: Schema.String,
+  direction: Schema.Literals(["Opened", "Accepted"])
+})
+
+const Topic = Schema.Struct({
+  name: Schema.String,
+  /** Numbers of messages since the start of the node. */
+  published: Count,
+  delivered: Count,
+  /** Number of messages that wait for the slowest subscriber. */
+  backlog: Count
+})
+
+const Collection = Schema.Struct({
+  name: Schema.String,
+  kind: Schema.Literals(["Map", "Crdt", "Presence"]),
+  isSynced: Schema.Boolean,
+  keys: Count,
+  /** Number of changes that this node has applied since its start. */
+  changes: Count,
+  /** Replicas with the same content have the same digest. */
+  digest: Schema.optionalKey(Schema.String),
+  /** Milliseconds since this replica last had all writes of a peer. */
+  lag: Schema.optionalKey(Millis)
+})
+
+const Shards = Schema.Struct({
+  group: Schema.String,
+  /** Number of shards in the group. Their ids start at 1. */
+  total: Count,
+  /** The ids of the shards that this node hosts. */
+  hosted: Schema.Array(Count)
+})
+
+/**
+ * The status of one node.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export const StatusDocument = Schema.Struct({
+  name: Schema.String,
+  cluster: Schema.String,
+  /** The address that the node advertises. */
+  address: Schema.String,
+  startedAt: Millis,
+  /** The time at which the node has written this document. */
+  writtenAt: Millis,
+  /** Settings by name, such as `protocol`, `protection`, `seeds` and `leases`. */
+  settings: Schema.Record(Schema.String, Schema.String),
+  /** The missing conditions of `Readiness`. The node is ready if the list is empty. */
+  notReady: Schema.Array(Schema.Struct({ name: Schema.String, reason: Schema.String })),
+  problems: Schema.Array(Problem),
+  /** The live members, including this node, and the members that have departed most recently. */
+  members: Schema.Array(Member),
+  connections: Schema.Array(Connection),
+  topics: Schema.Array(Topic),
+  collections: Schema.Array(Collection),
+  /** The leases that this node holds, without those of shards. */
+  leases: Schema.Array(Schema.Struct({ name: Schema.String, token: Schema.Int })),
+  shards: Schema.Array(Shards),
+  /** The latest stalls of the event loop. `at` is the end of a stall. */
+  stalls: Schema.Array(Schema.Struct({ at: Millis, millis: Millis })),
+  /** The latest events, oldest first. */
+  events: Schema.Array(Event),
+  /** The latest measurements of this node, oldest first. */
+  propagation: Schema.Array(Propagation),
+  /** The sections that other layers have added, by name. */
+  sections: Schema.Record(Schema.String, Schema.Json)
+})
+
+/**
+ * @category models
+ * @since 0.1.0
+ */
+export type StatusDocument = typeof StatusDocument.Type
