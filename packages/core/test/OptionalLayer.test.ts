@@ -96,7 +96,7 @@ it("a store can serve the node, all collections, or one of them", () => {
 it("a layer of the application can wrap an optional layer", () => {
   const ownStore = Layer.effect(
     ReplicaStore.ReplicaStore,
-    Effect.map(ReplicaStore.ReplicaStore, (inner) => ({ ...inner }))
+    Effect.map(ReplicaStore.ReplicaStore, (inner) => inner && { ...inner })
   )
   assert.isEmpty(problems(Layer.provide(Users.layer, [node(), Layer.provide(ownStore, store)])))
 
