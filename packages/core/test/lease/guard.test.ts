@@ -13,8 +13,8 @@ const blue = ["n0", "n1", "n2"]
 const green = blue.map((name) => `${name}.1`)
 const duration = 1000
 const votersOf = (voters: ReadonlyArray<string>) => () => Lease.layer({ voters, duration })
-/** Voters that follow a store need a token above the store's tokens. A simulation starts in January 2026. */
-const votersAfterStore = () => Lease.layer({ voters: green, duration, lastToken: Date.UTC(2026, 5, 1) })
+/** Voters that follow a store need a token above the store's tokens. This one is a Unix time in May 2026. */
+const votersAfterStore = () => Lease.layer({ voters: green, duration, lastToken: 1_780_000_000_000 })
 const store = () => Lease.layerStore({ duration })
 const otherStore = () =>
   Layer.provide(store(), Layer.succeed(LeaseStore.LeaseStore, Effect.runSync(LeaseStore.makeMemory)))
