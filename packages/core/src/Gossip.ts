@@ -44,11 +44,13 @@ import * as DiscoverySeed from "./internal/services/discoverySeed.ts"
 import { checkProtection } from "./internal/services/exposure.ts"
 import * as HandOver from "./internal/services/handOver.ts"
 import * as NodeStatus from "./internal/services/nodeStatus.ts"
+import * as NodeObserver from "./internal/services/observer.ts"
 import * as PresenceLists from "./internal/services/presenceLists.ts"
 import * as Replica from "./internal/services/replica.ts"
 import * as Startup from "./internal/services/startup.ts"
 import * as Membership from "./Membership.ts"
 import { MembershipProtocol } from "./MembershipProtocol.ts"
+import type { Observer } from "./Observer.ts"
 import * as OptionalLayer from "./OptionalLayer.ts"
 import { PeerSelection } from "./PeerSelection.ts"
 import type { Readiness } from "./Readiness.ts"
@@ -171,6 +173,7 @@ export type Services =
   | Membership.Membership
   | Readiness
   | Status
+  | Observer
   | Startup.Startup
   | Broadcast.Broadcast
   | Replica.Replica
@@ -225,6 +228,7 @@ const layerChecked = (options: Options, { isFromConfig }: { readonly isFromConfi
       const settings = { ...rest, seeds: discovery === undefined ? seeds : [...seeds, discoverySeed] }
       yield* OptionalLayer.markUsed(ReplicaStore, Strategy)
       return HandOver.layerLeave.pipe(
+        Layer.provideMerge(NodeObserver.layer),
         Layer.provideMerge(PresenceLists.layer),
         Layer.provideMerge(Replica.layer),
         Layer.provideMerge(Broadcast.layer),

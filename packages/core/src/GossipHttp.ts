@@ -2,12 +2,18 @@
  * HTTP routes that show the state of a node. They are meant for operators, for Prometheus, and for orchestrators such
  * as Kubernetes.
  *
- * | route          | response                                                                                                 |
- * | -------------- | -------------------------------------------------------------------------------------------------------- |
- * | `GET /live`    | 200 while the node runs, 503 after it has given up. The process must then be restarted                    |
- * | `GET /ready`   | 200 if a deploy may go on, otherwise 503 with one line for each missing condition of `Readiness`         |
- * | `GET /members` | the members as this node sees them: a JSON array of `Membership.Member`, with the metadata by section      |
- * | `GET /metrics` | all metrics of the process in the text format of Prometheus                                              |
+ * | route                     | response                                                                        | access |
+ * | ------------------------- | ------------------------------------------------------------------------------- | ------ |
+ * | `GET /live`               | 200 while the node runs, 503 after it has given up. Restart the process then    | open   |
+ * | `GET /ready`              | 200 if a deploy may go on, otherwise 503 with each missing condition            | open   |
+ * | `GET /metrics`            | all metrics of the process in the text format of Prometheus                     | open   |
+ * | `GET /members`            | a JSON array of `Membership.Member`, with the metadata by section               | read   |
+ * | `GET /status`             | the `StatusDocument` of this node                                               | read   |
+ * | `GET /overview`           | the `Overview` of all members: see `Observer`                                   | read   |
+ * | `GET /lookup/NAME?key=`   | the answer of a lookup of `Observer`, or `null`                                 | read   |
+ * | `POST /forget?name=`      | 204 after `Membership.forget`, otherwise 409 with the reason                    | write  |
+ *
+ * `HttpAccess` decides who may read and write. In short, a request needs the token, except for reading on loopback.
  *
  * **Example** (Health checks and metrics on port 8080)
  *
@@ -34,24 +40,29 @@
  *
  * **Gotchas**
  *
- * The routes have no authentication. Serve them on a port that only your infrastructure can reach, or add a middleware.
+ * `/metrics` is open, because many scrapers cannot send a token. It shows the names of nodes, topics and collections, and
+ * the metrics of your application. Serve it on a port that only your infrastructure can reach.
  *
  * @since 0.1.0
  */
 import * as Effect from "effect/Effect"
 import * as HttpRouter from "effect/http/HttpRouter"
+import * as HttpServerRequest from "effect/http/HttpServerRequest"
 import * as HttpServerResponse from "effect/http/HttpServerResponse"
 import * as Layer from "effect/Layer"
 import * as PrometheusMetrics from "effect/observability/PrometheusMetrics"
 import * as Schema from "effect/Schema"
 import type { GossipError } from "./GossipError.ts"
+import * as HttpAccess from "./HttpAccess.ts"
 import { decode, withDefault } from "./internal/base/optionSchema.ts"
 import { Member, Membership } from "./Membership.ts"
 import * as Metadata from "./Metadata.ts"
+import { Observer } from "./Observer.ts"
 import { Readiness } from "./Readiness.ts"
+import { Status } from "./Status.ts"
 
 /**
- * Options of {@link layer}.
+ * Options of {@link layer}, which also takes those of `HttpAccess`.
  *
  * @category options
  * @since 0.1.0
@@ -68,11 +79,22 @@ export const Options = Schema.Struct({
  * @category options
  * @since 0.1.0
  */
-export type Options = typeof Options.Encoded
+export type Options = typeof Options.Encoded & HttpAccess.Options
 
 const membersJson = HttpServerResponse.schemaJson(
   Schema.toCodecJson(Schema.Array(Schema.Struct({ ...Member.fields, metadata: Schema.Json })))
 )
+
+/** Makes a handler that needs one parameter of the query. */
+const withParameter = <E>(
+  name: string,
+  handle: (value: string) => Effect.Effect<HttpServerResponse.HttpServerResponse, E>
+) =>
+  HttpServerRequest.ParsedSearchParams.use(({ [name]: value }) =>
+    typeof value === "string"
+      ? handle(value)
+      : Effect.succeed(HttpServerResponse.text(`The query needs one parameter "${name}".\n`, { status: 400 }))
+  )
 
 /**
  * Adds the routes to a router. Fails with `InvalidOption`.
@@ -82,11 +104,14 @@ const membersJson = HttpServerResponse.schemaJson(
  */
 export const layer = (
   options: Options = {}
-): Layer.Layer<never, GossipError, HttpRouter.HttpRouter | Membership | Readiness> =>
+): Layer.Layer<never, GossipError, HttpRouter.HttpRouter | Membership | Readiness | Status | Observer> =>
   Layer.unwrap(Effect.gen(function*() {
     const { prefix } = yield* decode(Options, options)
     const membership = yield* Membership
     const readiness = yield* Readiness
+    const document = (yield* Status).get
+    const observer = yield* Observer
+    const { read, write } = yield* HttpAccess.make(options)
     let problem: string | undefined
     yield* Effect.forkScoped(Effect.catch(membership.failure, ({ message }) => Effect.sync(() => (problem = message))))
 
@@ -107,11 +132,30 @@ export const layer = (
       return status(lines.length === 0, lines.join("\n") || "ready")
     })
 
+    const lookup = Effect.flatMap(
+      HttpRouter.params,
+      ({ name = "" }) =>
+        withParameter(
+          "key",
+          (key) => Effect.map(observer.lookUp(name, key), (answer) => HttpServerResponse.jsonUnsafe(answer ?? null))
+        )
+    )
+
+    const forget = withParameter("name", (name) =>
+      Effect.match(membership.forget(name), {
+        onSuccess: () => HttpServerResponse.empty(),
+        onFailure: ({ message }) => HttpServerResponse.text(`${message}\n`, { status: 409 })
+      }))
+
     return Layer.mergeAll(
       HttpRouter.addAll([
         HttpRouter.route("GET", "/live", live),
         HttpRouter.route("GET", "/ready", ready),
-        HttpRouter.route("GET", "/members", Effect.orDie(members))
+        HttpRouter.route("GET", "/members", read(Effect.orDie(members))),
+        HttpRouter.route("GET", "/status", read(Effect.map(document, HttpServerResponse.jsonUnsafe))),
+        HttpRouter.route("GET", "/overview", read(Effect.map(observer.overview, HttpServerResponse.jsonUnsafe))),
+        HttpRouter.route("GET", "/lookup/:name", read(lookup)),
+        HttpRouter.route("POST", "/forget", write(forget))
       ], { prefix }),
       PrometheusMetrics.layerHttp({ path: `${prefix}/metrics` as HttpRouter.PathInput })
     )

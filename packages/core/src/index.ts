@@ -1,8 +1,8 @@
 /**
  * Membership, topics and replicated data for a cluster of TypeScript processes.
  *
- * This index has all public modules except `GossipHttp`, `KubernetesLeaseStore` and `MemberRpc`, which load large parts
- * of Effect. Import those by their own path, such as `@effect-gossip/core/MemberRpc`.
+ * This index has all public modules except `GossipHttp`, `HttpAccess`, `KubernetesLeaseStore` and `MemberRpc`, which load
+ * large parts of Effect. Import those by their own path, such as `@effect-gossip/core/MemberRpc`.
  *
  * @since 0.1.0
  */
@@ -24,6 +24,7 @@ export * as Membership from "./Membership.ts"
 export * as MembershipProtocol from "./MembershipProtocol.ts"
 export * as MemoryTransport from "./MemoryTransport.ts"
 export * as Metadata from "./Metadata.ts"
+export * as Observer from "./Observer.ts"
 export * as OptionalLayer from "./OptionalLayer.ts"
 export * as OptionSchema from "./OptionSchema.ts"
 export * as Overview from "./Overview.ts"

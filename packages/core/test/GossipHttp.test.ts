@@ -15,7 +15,10 @@ import * as GossipHttp from "../src/GossipHttp.ts"
 import { Membership } from "../src/Membership.ts"
 import * as MemoryTransport from "../src/MemoryTransport.ts"
 import * as Metadata from "../src/Metadata.ts"
+import { Overview } from "../src/Overview.ts"
 import * as Swim from "../src/Swim.ts"
+
+const token = "0123456789abcdef"
 
 const addressOf = (index: number) => Address.fromStringUnsafe(`10.0.0.${index}:7946`)
 
@@ -36,9 +39,13 @@ const start = Effect.fnUntraced(
         ),
         scope
       )
-      const handler = yield* Effect.provideContext(HttpRouter.toHttpEffect(GossipHttp.layer(options)), node)
-      const get = Effect.fnUntraced(function*(path: string) {
-        const request = HttpServerRequest.fromWeb(new Request(`http://localhost${path}`))
+      const handler = yield* Effect.provideContext(
+        HttpRouter.toHttpEffect(GossipHttp.layer({ ...options, token })),
+        node
+      )
+      const get = Effect.fnUntraced(function*(path: string, init: RequestInit = {}) {
+        const headers = { authorization: `Bearer ${token}` }
+        const request = HttpServerRequest.fromWeb(new Request(`http://localhost${path}`, { headers, ...init }))
         const response = HttpServerResponse.toWeb(
           yield* Effect.scoped(Effect.provideService(handler, HttpServerRequest.HttpServerRequest, request))
         )
@@ -50,6 +57,41 @@ const start = Effect.fnUntraced(
 )
 
 describe("GossipHttp", () => {
+  it.effect("only `/live`, `/ready` and `/metrics` answer without the token", () =>
+    Effect.gen(function*() {
+      const { get } = yield* (yield* start())(1)
+      const statusOf = (path: string, method = "GET") => Effect.map(get(path, { method, headers: {} }), (_) => _.status)
+      for (const path of ["/live", "/ready", "/metrics"]) assert.strictEqual(yield* statusOf(path), 200)
+      for (const path of ["/members", "/status", "/overview", "/lookup/entity?key=a"]) {
+        assert.strictEqual(yield* statusOf(path), 401)
+      }
+      assert.strictEqual(yield* statusOf("/forget?name=n2", "POST"), 401)
+    }))
+
+  it.effect("`/status` shows this node, and `/overview` shows all members", () =>
+    Effect.gen(function*() {
+      const node = yield* start()
+      const { get } = yield* node(1)
+      yield* node(2, [1])
+      yield* TestClock.adjust("1 second")
+      assert.strictEqual(JSON.parse((yield* get("/status")).body).name, "n1")
+      const { reports } = yield* Schema.decodeEffect(Schema.fromJsonString(Overview))((yield* get("/overview")).body)
+      assert.deepStrictEqual(reports.map(({ document }) => document.name), ["n1", "n2"])
+    }))
+
+  it.effect("`/forget` removes a departed member, and refuses a live one", () =>
+    Effect.gen(function*() {
+      const node = yield* start()
+      const { get, membership } = yield* node(1)
+      const other = yield* node(2, [1])
+      yield* TestClock.adjust("1 second")
+      assert.strictEqual((yield* get("/forget?name=n2", { method: "POST" })).status, 409)
+      yield* Effect.forkChild(other.close)
+      yield* TestClock.adjust("5 seconds")
+      assert.strictEqual((yield* get("/forget?name=n2", { method: "POST" })).status, 204)
+      assert.lengthOf(yield* membership.members, 1)
+    }))
+
   it.effect("`/members` shows the members as JSON", () =>
     Effect.gen(function*() {
       const node = yield* start()

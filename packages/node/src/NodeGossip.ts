@@ -28,6 +28,7 @@ import type { ConfigError } from "effect/Config"
 import type * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import type * as Redacted from "effect/Redacted"
 import { assemble } from "./internal/assembly.ts"
 import * as Settings from "./internal/settings.ts"
 import type * as TlsTransport from "./TlsTransport.ts"
@@ -84,6 +85,17 @@ export interface Options extends Omit<Gossip.Options, "name"> {
   readonly localDirectory?: string | undefined
   /** The directory with `token`, `namespace` and `ca.crt` for Kubernetes. Default: the one that each pod has. */
   readonly serviceAccountDirectory?: string | undefined
+  /** Whether the command `effect-gossip` finds this node, through a socket that only this user can open. Default: true. */
+  readonly socket?: boolean | undefined
+  /**
+   * Serves the routes of `GossipHttp` on this port, or on a free one for 0. Default: none. `/ready` answers before your
+   * collections have started. To make a deploy wait for them, add `GossipHttp.layer` to your own server instead.
+   */
+  readonly httpPort?: number | undefined
+  /** The address to bind for `httpPort`. Default: `127.0.0.1`. */
+  readonly httpHost?: string | undefined
+  /** The token for `httpPort`: see `HttpAccess`. Without it, only a loopback listener shows the status. Default: none. */
+  readonly httpToken?: Redacted.Redacted<string> | string | undefined
 }
 
 /**

@@ -1,5 +1,6 @@
 /**
  * @since 0.1.0
  */
+export * as LocalNodes from "./LocalNodes.ts"
 export * as NodeGossip from "./NodeGossip.ts"
 export * as TlsTransport from "./TlsTransport.ts"

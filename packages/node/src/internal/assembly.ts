@@ -21,6 +21,7 @@ import * as LeaseStores from "./leaseStores.ts"
 import * as LocalDiscovery from "./localDiscovery.ts"
 import * as LocalFolder from "./localFolder.ts"
 import * as MissingLeases from "./missingLeases.ts"
+import * as Serving from "./serving.ts"
 import type { Settings } from "./settings.ts"
 import * as SharedDirectory from "./sharedDirectory.ts"
 import { logStart } from "./startLine.ts"
@@ -87,10 +88,17 @@ export const assemble = Effect.fnUntraced(function*(settings: Settings) {
   const Voters = voters && Lease.layer({ voters, duration })
   const Node = layerGossip({ ...settings, keys: settings.keys ?? local?.key }).pipe(
     Layer.tap(() => logStart(settings, local)),
+    // before the leases, so that an operator can see a node that waits for its store
+    (node) => Layer.provideMerge(Serving.layerSocket(settings), node),
     Layer.provide([layerProtocol(settings), layerTransport(settings)])
   )
-  if (Store === undefined) return Layer.provideMerge(Voters ?? MissingLeases.layer(yield* Effect.fiber), Node)
-  return Layer.provideMerge(Voters ?? Lease.layerStore({ duration }), Node).pipe(
+  const Http = Serving.layerHttp(settings)
+  if (Store === undefined) {
+    return Http.pipe(Layer.provideMerge(Voters ?? MissingLeases.layer(yield* Effect.fiber)), Layer.provideMerge(Node))
+  }
+  return Http.pipe(
+    Layer.provideMerge(Voters ?? Lease.layerStore({ duration })),
+    Layer.provideMerge(Node),
     Layer.provide(layerDiscovery(settings)),
     Layer.provide(Store)
   )

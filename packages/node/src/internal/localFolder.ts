@@ -14,13 +14,13 @@ const otherUsers = 0o077
 const writableByAll = 0o002
 
 /** Undefined on Windows, where the home directory protects the files. */
-const user = () => process.geteuid?.()
+export const user = () => process.geteuid?.()
 
 /** The temporary directory does not suit: its path differs between shells and services, and cleaners empty it. */
-const defaultParent = () => Path.join(Os.homedir(), ".local", "state", "effect-gossip")
+export const defaultParent = () => Path.join(Os.homedir(), ".local", "state", "effect-gossip")
 
 /** Several machines can share a home directory. macOS is left out, because its host name changes with the network. */
-const machine = () => process.platform === "darwin" ? "mac" : slug(Os.hostname())
+export const machine = () => process.platform === "darwin" ? "mac" : slug(Os.hostname())
 
 const checkParent = (path: string): void => {
   if (user() === undefined) return
@@ -29,7 +29,7 @@ const checkParent = (path: string): void => {
   if (isOpen || uid !== 0 && uid !== user()) throw new Error(`other users can replace the files in ${path}`)
 }
 
-const checkPrivate = (path: string, kind: "file" | "directory"): void => {
+export const checkPrivate = (path: string, kind: "file" | "directory"): void => {
   const info = Fs.lstatSync(path)
   if (!(kind === "file" ? info.isFile() : info.isDirectory())) throw new Error(`${path} is not a regular ${kind}`)
   if (user() === undefined) return
@@ -37,12 +37,13 @@ const checkPrivate = (path: string, kind: "file" | "directory"): void => {
   if ((info.mode & otherUsers) !== 0) throw new Error(`other users have access to ${path}`)
 }
 
-const makeFolder = (parent: string, cluster: string): string => {
+/** Creates a folder that only this user can open. Throws if another user could control it. */
+export const makeFolder = (parent: string, name: string): string => {
   Fs.mkdirSync(parent, { recursive: true, mode: 0o700 })
   const realParent = Fs.realpathSync(parent)
   checkParent(realParent)
   refusePlanted(Path.resolve(parent))
-  const folder = Path.join(realParent, `${slug(cluster)}.${user() ?? "user"}.${machine()}`)
+  const folder = Path.join(realParent, name)
   Fs.mkdirSync(folder, { recursive: true, mode: 0o700 })
   checkPrivate(folder, "directory")
   return folder
@@ -74,7 +75,7 @@ export const open = (cluster: string, parent: string | undefined) =>
   Effect.flatMap(SealedTransport.generateKey, (proposal) =>
     Effect.try({
       try: () => {
-        const folder = makeFolder(parent ?? defaultParent(), cluster)
+        const folder = makeFolder(parent ?? defaultParent(), `${slug(cluster)}.${user() ?? "user"}.${machine()}`)
         return { key: shareKey(Path.join(folder, "key"), proposal), database: Path.join(folder, "leases.sqlite") }
       },
       catch: blame("localDirectory", "Correct this, or set GOSSIP_LOCAL_DIRECTORY to a private, writable directory")

@@ -4,7 +4,7 @@ import * as Gossip from "@effect-gossip/core/Gossip"
 import * as Lease from "@effect-gossip/core/Lease"
 import { LeaseStore } from "@effect-gossip/core/LeaseStore"
 import { MembershipProtocol } from "@effect-gossip/core/MembershipProtocol"
-import { decode } from "@effect-gossip/core/OptionSchema"
+import { boolean, decode } from "@effect-gossip/core/OptionSchema"
 import { Transport } from "@effect-gossip/core/Transport"
 import * as UdpTransport from "@effect-gossip/transport-udp/UdpTransport"
 import type * as Context from "effect/Context"
@@ -35,7 +35,10 @@ const fields = {
   directory: Schema.optional(Schema.NonEmptyString),
   onDamage: Schema.optional(Schema.Literals(["fail", "recover"])),
   localDirectory: Schema.optional(Schema.NonEmptyString),
-  serviceAccountDirectory: Schema.optional(Schema.NonEmptyString)
+  serviceAccountDirectory: Schema.optional(Schema.NonEmptyString),
+  socket: boolean(true),
+  httpHost: Schema.optional(UdpTransport.Options.fields.host),
+  httpPort: Schema.optional(UdpTransport.Options.fields.port)
 }
 const Given = Schema.Struct(fields)
 type Given = typeof Given.Type
@@ -43,9 +46,10 @@ type Given = typeof Given.Type
 const tlsFields = Struct.pick(TlsTransport.Options.fields, ["cert", "key", "ca", "verifyNames"])
 const tlsVariables = Object.keys(tlsFields).map((option) => Variables.variableOf(option, "tls"))
 
-const knownVariables = [...Object.keys(fields), "keys"].map((option) => Variables.variableOf(option)).concat(
-  tlsVariables
-)
+const knownVariables = [...Object.keys(fields), "keys", "httpToken"].map((option) => Variables.variableOf(option))
+  .concat(
+    tlsVariables
+  )
 
 /** Seeds name a port, so all nodes need the same one. */
 const portWithSeeds = 7946
@@ -118,11 +122,12 @@ const chooseSources = Effect.fnUntraced(function*(given: Given) {
   return yield* invalid("leaseStore", `got ${chosenStore}, but the discovery ${discovery} needs its own store`)
 })
 
-const readKeys = Effect.fnUntraced(function*(variables: ReadonlyArray<string>) {
-  const keys = yield* Variables.text("GOSSIP_KEYS")
-  if (keys !== undefined) return Redacted.make(keys)
-  if (!variables.includes("GOSSIP_KEYS")) return undefined
-  return yield* invalid("keys", "GOSSIP_KEYS is empty. Check the secret from which it comes")
+const readSecret = Effect.fnUntraced(function*(option: string, variables: ReadonlyArray<string>) {
+  const variable = Variables.variableOf(option)
+  const secret = yield* Variables.text(variable)
+  if (secret !== undefined) return Redacted.make(secret)
+  if (!variables.includes(variable)) return undefined
+  return yield* invalid(option, `${variable} is empty. Check the secret from which it comes`)
 })
 
 const readTls = Effect.fnUntraced(function*({ tls }: Options, variables: ReadonlyArray<string>) {
@@ -143,13 +148,17 @@ export const read = Effect.fnUntraced(function*(options: Options) {
     yield* Effect.logWarning(`the variable ${name} is unknown, and has no effect. Known: ${knownVariables.join(", ")}`)
   }
   const given = yield* decode(Given, yield* Variables.complete(fields, options))
+  if (given.httpHost !== undefined && given.httpPort === undefined) {
+    return yield* invalid("httpHost", "it has no effect without a port. Set GOSSIP_HTTP_PORT")
+  }
   const sources = yield* chooseSources(given)
   const publishesPort = sources.discovery !== "seeds" && sources.discovery !== custom
   return {
     ...given,
     ...sources,
     name: given.name ?? uniqueName(),
-    keys: options.keys ?? (yield* readKeys(variables)),
+    keys: options.keys ?? (yield* readSecret("keys", variables)),
+    httpToken: options.httpToken ?? (yield* readSecret("httpToken", variables)),
     tls: yield* readTls(options, variables),
     metadata: options.metadata,
     defectRetryPolicy: options.defectRetryPolicy,

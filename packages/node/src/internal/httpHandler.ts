@@ -1,0 +1,20 @@
+/** Turns the routes of `GossipHttp` into a request listener of Node. */
+import * as GossipHttp from "@effect-gossip/core/GossipHttp"
+import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
+import * as Effect from "effect/Effect"
+import * as HttpRouter from "effect/http/HttpRouter"
+import * as HttpServer from "effect/http/HttpServer"
+import * as Layer from "effect/Layer"
+import * as NetAddress from "effect/net/NetAddress"
+import type * as Net from "node:net"
+
+/** @param listener the path of a socket, or the bound address */
+export const make = Effect.fnUntraced(function*(listener: string | Net.AddressInfo, options: GossipHttp.Options) {
+  const address = typeof listener === "string"
+    ? NetAddress.unixPathAddress(listener)
+    : NetAddress.inetAddressFromIpStringUnsafe(listener.address, listener.port)
+  // the guard must see this listener, and not a server of the application
+  const Server = Layer.succeed(HttpServer.HttpServer, { address, serve: () => Effect.void })
+  const routes = yield* HttpRouter.toHttpEffect(Layer.provide(GossipHttp.layer(options), Server))
+  return yield* NodeHttpServer.makeHandler(routes, { scope: yield* Effect.scope })
+})

@@ -1,0 +1,78 @@
+/** Serves the routes of `GossipHttp` on the local socket, and on a port if the settings have one. */
+import type * as Gossip from "@effect-gossip/core/Gossip"
+import * as Cause from "effect/Cause"
+import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
+import * as Layer from "effect/Layer"
+import type * as Scope from "effect/Scope"
+import type * as Http from "node:http"
+import type * as Net from "node:net"
+import { blame } from "./invalidOption.ts"
+import type { Settings } from "./settings.ts"
+import * as SocketFolder from "./socketFolder.ts"
+
+const maxConnections = 256
+
+/** The HTTP modules of Effect take long to load, and most nodes never get a request. */
+const loadHandler = Effect.promise(() => import("./httpHandler.ts"))
+
+/** Listens until the scope closes. Closing waits for no client, and needs no timer. */
+const listen = (options: Net.ListenOptions, onRequest: Http.RequestListener) =>
+  Effect.acquireRelease(
+    Effect.callback<Http.Server, Error>((resume) => {
+      // an `import` of this module would also load Node's `fetch`
+      const server = process.getBuiltinModule("node:http").createServer(onRequest)
+      server.maxConnections = maxConnections
+      server.on("error", (error) => resume(Effect.fail(error))).listen(options, () => resume(Effect.succeed(server)))
+    }),
+    (server) =>
+      Effect.callback<void>((resume) => {
+        server.close(() => resume(Effect.void))
+        server.closeAllConnections()
+      })
+  )
+
+const listenPrivately = Effect.fnUntraced(function*(path: string) {
+  const fork = Effect.runForkWith(yield* Effect.context<Gossip.Services | Scope.Scope>())
+  const track = Fiber.runIn(yield* Effect.scope)
+  const load = Effect.flatMap(loadHandler, ({ make }) => make(path, { privateSocket: true })).pipe(
+    Effect.tapCause((cause) =>
+      Cause.hasInterrupts(cause) ? Effect.void : Effect.logWarning("the local socket cannot answer", cause)
+    )
+  )
+  let loading: Fiber.Fiber<Http.RequestListener, unknown> | undefined
+  // without `exclusive`, the primary of `node:cluster` would own the socket of a worker
+  yield* listen({ path, exclusive: true }, (request, response) => {
+    loading ??= track(fork(load))
+    loading.addObserver((exit) => exit._tag === "Success" ? exit.value(request, response) : response.destroy())
+  })
+})
+
+/** A node also works without its socket, so a failure is only a warning. */
+export const layerSocket = ({ cluster, localDirectory, name, socket }: Settings) =>
+  !socket ? Layer.empty : Layer.effectDiscard(
+    Effect.suspend(() => SocketFolder.publish(localDirectory, { name, cluster, pid: process.pid }, listenPrivately))
+      .pipe(
+        Effect.andThen(Effect.forkScoped(SocketFolder.sweep(localDirectory))),
+        Effect.catch(({ message }) =>
+          Effect.logWarning(
+            `the command effect-gossip cannot find this node, because it has no local socket: ${message}`
+          )
+        )
+      )
+  )
+
+export const layerHttp = ({ httpHost: host = "127.0.0.1", httpPort: port, httpToken: token, name }: Settings) =>
+  port === undefined ? Layer.empty : Layer.effectDiscard(Effect.gen(function*() {
+    const { make } = yield* loadHandler
+    // the routes need the bound address
+    let handle: Http.RequestListener = (_, response) => response.writeHead(503).end()
+    const server = yield* Effect.mapError(
+      listen({ host, port }, (request, response) => handle(request, response)),
+      blame("httpPort", "Set GOSSIP_HTTP_PORT to a free port, and GOSSIP_HTTP_HOST to an address of this machine")
+    )
+    const bound = server.address() as Net.AddressInfo
+    handle = yield* make(bound, { token })
+    const shown = bound.address.includes(":") ? `[${bound.address}]` : bound.address
+    yield* Effect.logInfo(`${name} serves its status at http://${shown}:${bound.port}`)
+  }))
