@@ -5,7 +5,7 @@
 import * as fs from "node:fs"
 import * as path from "node:path"
 
-const protocols = ["membership", "broadcast", "replication", "presence", "lease"]
+const protocols = ["membership", "broadcast", "replication", "presence", "lease", "propagation"]
 
 /** The folders that run the protocols. A protocol may not import them. */
 const runtime = ["node", "link"]

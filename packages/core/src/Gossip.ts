@@ -46,6 +46,7 @@ import * as HandOver from "./internal/services/handOver.ts"
 import * as NodeStatus from "./internal/services/nodeStatus.ts"
 import * as NodeObserver from "./internal/services/observer.ts"
 import * as PresenceLists from "./internal/services/presenceLists.ts"
+import * as Canary from "./internal/services/propagation.ts"
 import * as Replica from "./internal/services/replica.ts"
 import * as Startup from "./internal/services/startup.ts"
 import * as Membership from "./Membership.ts"
@@ -53,6 +54,7 @@ import { MembershipProtocol } from "./MembershipProtocol.ts"
 import type { Observer } from "./Observer.ts"
 import * as OptionalLayer from "./OptionalLayer.ts"
 import { PeerSelection } from "./PeerSelection.ts"
+import type { Propagation } from "./Propagation.ts"
 import type { Readiness } from "./Readiness.ts"
 import { ReplicaStore } from "./ReplicaStore.ts"
 import { Replication } from "./Replication.ts"
@@ -122,6 +124,11 @@ export const Options = Schema.Struct({
    * collections and messages, and logs an error if that takes longer. All layers of the node share this time.
    */
   leaveTimeout: duration("20 seconds", { minimum: 0, maximum: "1 hour" }),
+  /**
+   * Time between two measurements of `Propagation` for the metrics, 1 s to 1 h. Default: `Infinity`, so the node measures
+   * only on request. Of all nodes with an interval, only the one with the lowest name measures.
+   */
+  canaryInterval: duration(Infinity, { minimum: "1 second", maximum: "1 hour", orInfinity: true }),
   /** Maximum number of membership events that wait for a slow subscriber, 1 to 1,000,000. Default: 1024. */
   changesCapacity: integer(1024, { minimum: 1, maximum: 1_000_000 }),
   /** Maximum number of messages that wait in the mailbox of the node, 16 to 1,000,000. Default: 4096. */
@@ -174,6 +181,7 @@ export type Services =
   | Readiness
   | Status
   | Observer
+  | Propagation
   | Startup.Startup
   | Broadcast.Broadcast
   | Replica.Replica
@@ -229,6 +237,7 @@ const layerChecked = (options: Options, { isFromConfig }: { readonly isFromConfi
       yield* OptionalLayer.markUsed(ReplicaStore, Strategy)
       return HandOver.layerLeave.pipe(
         Layer.provideMerge(NodeObserver.layer),
+        Layer.provideMerge(Canary.layer(settings)),
         Layer.provideMerge(PresenceLists.layer),
         Layer.provideMerge(Replica.layer),
         Layer.provideMerge(Broadcast.layer),

@@ -73,7 +73,10 @@ export const Propagation = Schema.Struct({
   /** Percentiles of the milliseconds until a member had the message. They are 0 if no member has confirmed it. */
   p50: Millis,
   p99: Millis,
-  /** The members that were much slower than the others. A member without `millis` has not confirmed the message. */
+  /**
+   * Up to 16 members that needed more than 3 times `p50` plus 100 ms, slowest first. A member without `millis` has not
+   * confirmed the message.
+   */
   late: Schema.Array(Schema.Struct({ name: Schema.String, millis: Schema.optionalKey(Millis) }))
 })
 

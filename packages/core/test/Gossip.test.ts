@@ -167,6 +167,7 @@ describe("Gossip.config", () => {
         seeds: [],
         cluster: "default",
         joinTimeout: 30_000,
+        canaryInterval: Infinity,
         insecure: false,
         leaveTimeout: 20_000,
         changesCapacity: 1024,
@@ -186,6 +187,7 @@ describe("Gossip.config", () => {
         changesCapacity: "10",
         mailboxCapacity: "20",
         sendCapacity: "30",
+        canaryInterval: "1 minute",
         maxRequestSize: "40000"
       })
       assert.deepStrictEqual(
@@ -195,6 +197,7 @@ describe("Gossip.config", () => {
           seeds: ["10.0.0.2:7946", "10.0.0.3:7946"],
           cluster: "c",
           joinTimeout: 30_000,
+          canaryInterval: 60_000,
           insecure: false,
           leaveTimeout: 2000,
           changesCapacity: 10,

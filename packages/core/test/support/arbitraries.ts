@@ -269,6 +269,9 @@ export const message: Arbitrary.Arbitrary<Message.Message> = oneOf<Message.Messa
     { leases: Arbitrary.array(Arbitrary.all({ name, holder: name, remaining: uint32 }), { maxLength: 3 }) }
   ),
   struct("LeaseMismatch", { voters: Arbitrary.array(name, { maxLength: 15 }), duration: uint32 }),
+  struct("CanaryAck", { canary: uint32 }),
+  struct("CanaryQuery", { origin: name, member: name, nonce: uint32, canary: uint32 }),
+  struct("CanaryReply", { origin: name, member: name, nonce: uint32 }, { held: uint32 }),
   struct("PresenceDigest", { hash: uint32 }),
   struct("PresenceCounts", { counts: some }),
   struct("PresencePull", {

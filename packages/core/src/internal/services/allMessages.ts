@@ -13,9 +13,10 @@ import * as Phi from "../membership/phi/messages.ts"
 import * as Swim from "../membership/swim/messages.ts"
 import * as probeCodec from "../membership/swim/probeCodec.ts"
 import * as Presence from "../presence/messages.ts"
+import * as Propagation from "../propagation/messages.ts"
 import * as Replication from "../replication/messages.ts"
 
-const modules = [Swim, Phi, Bus, Broadcast, Link, Lease, LastRun, Identity, Replication, Presence, {
+const modules = [Swim, Phi, Bus, Broadcast, Link, Lease, LastRun, Identity, Replication, Presence, Propagation, {
   Message: HandshakeMessage
 }]
 
