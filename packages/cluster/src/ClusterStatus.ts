@@ -22,6 +22,7 @@ import * as Stream from "effect/Stream"
 import * as SubscriptionRef from "effect/SubscriptionRef"
 import { machinePrefix } from "./internal/leases/runnerLease.ts"
 import { formerRunnerOf, RunnerInfo } from "./internal/runnerInfo.ts"
+import * as ShardStatus from "./internal/shardStatus.ts"
 
 // -----------------------------------------------------------------------------
 // models
@@ -113,6 +114,8 @@ const make = Effect.gen(function*() {
   const registered = yield* SubscriptionRef.make<ReadonlyArray<RunnerAddress>>([])
   const isChanged = yield* Latch.make(true)
 
+  const { recordMoves } = yield* ShardStatus.make(shards)
+
   const add = (ids: Iterable<ShardId>) => {
     const before = shards.size
     for (const id of ids) shards.add(String(id))
@@ -139,6 +142,7 @@ const make = Effect.gen(function*() {
     yield* isChanged.await
     yield* Effect.sleep(publishDelay)
     yield* isChanged.close
+    yield* recordMoves
     const held = yield* leases
     yield* published.set("runner", {
       shards: [...shards],

@@ -243,7 +243,7 @@ const layerChecked = (options: Options, { isFromConfig }: { readonly isFromConfi
         Layer.provideMerge(Broadcast.layer),
         Layer.provideMerge(HandOver.layer(settings)),
         Layer.provideMerge(Startup.layer(settings)),
-        Layer.provideMerge(NodeStatus.layer),
+        Layer.provideMerge(NodeStatus.layer(settings)),
         Layer.provideMerge(Layer.effect(Membership.Membership, Membership.make(settings))),
         Layer.provideMerge(Node.layer({ id: name, ...settings })),
         Layer.provide(discovery === undefined ? Layer.empty : DiscoverySeed.layer(discovery)),

@@ -57,7 +57,7 @@ import { monotonicMillis } from "./internal/base/monotonicTime.ts"
 import * as Offers from "./internal/base/offers.ts"
 import { decode, duration, integer, Texts, toConfig } from "./internal/base/optionSchema.ts"
 import { KeepNewest, Subscriptions } from "./internal/base/subscription.ts"
-import type { Change, Grantor, Holding } from "./internal/lease/grantor.ts"
+import { type Change, describeLeases, type Grantor, type Holding } from "./internal/lease/grantor.ts"
 import type { LastRuns } from "./internal/lease/lastRun.ts"
 import { LeaseName, maxVoters } from "./internal/lease/messages.ts"
 import { Node } from "./internal/node/node.ts"
@@ -258,6 +258,8 @@ const checkInterval = 0.1
 
 const Names = Schema.Struct({ names: Schema.Array(LeaseName) })
 
+const verbs = { Granted: "got", Lost: "lost", Released: "released" }
+
 const makeService = Effect.fnUntraced(function*<R>(
   settings: { readonly duration: number },
   makeGrantor: (
@@ -274,6 +276,10 @@ const makeService = Effect.fnUntraced(function*<R>(
   const onChange = ({ _tag, names }: Change): void => {
     counts[_tag] += names.length
     subscriptions.publish(held())
+    const shown = names.filter(node.status.showsLease)
+    if (shown.length === 0) return
+    const message = `${node.id} has ${verbs[_tag]} the ${describeLeases(shown)}`
+    node.status.recordUnsafe({ kind: `Lease${_tag}`, node: node.id, message })
   }
   const grantor = yield* makeGrantor(onChange)
   const { acquire, refresh } = grantor
@@ -295,6 +301,7 @@ const makeService = Effect.fnUntraced(function*<R>(
     const at = wallClockAt0()
     return grantor.held().map((holding) => toHeldLease(holding, at))
   }
+  yield* node.status.add(Effect.sync(() => ({ leases: grantor.held().map(({ name, token }) => ({ name, token })) })))
   node.gauge(GossipMetrics.leases, {}, () => grantor.held().length)
   for (const change of ["Granted", "Lost", "Released"] as const) {
     node.counter(GossipMetrics.leaseChanges, { change }, () => counts[change])

@@ -3,6 +3,7 @@
  *
  * @since 0.1.0
  */
+import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -24,6 +25,7 @@ import * as GossipMetrics from "./GossipMetrics.ts"
 import { codecOf } from "./internal/base/codec.ts"
 import { maxMetadataSize } from "./internal/base/fields.ts"
 import { wireVersion } from "./internal/base/formatVersion.ts"
+import { monotonicMillis } from "./internal/base/monotonicTime.ts"
 import { Subscriptions } from "./internal/base/subscription.ts"
 import { Message as BusMessage } from "./internal/membership/bus/messages.ts"
 import { EventBuffer } from "./internal/membership/eventBuffer.ts"
@@ -37,6 +39,7 @@ import { makeProtocol } from "./internal/membership/swim/detector.ts"
 import { Node } from "./internal/node/node.ts"
 import { secretBytes } from "./internal/security/secretBytes.ts"
 import { attachSigner, findSigner } from "./internal/services/identity.ts"
+import { MembersStatus } from "./internal/services/membersStatus.ts"
 import { packSections, type Sections } from "./internal/services/metadataSections.ts"
 import { MembershipProtocol } from "./MembershipProtocol.ts"
 import * as Swim from "./Swim.ts"
@@ -240,8 +243,11 @@ export const make: (
     })
   for (const [section, content] of Object.entries(options.metadata)) yield* setSection(section, content)
 
+  const clock = yield* Clock.Clock
+  const membersStatus = new MembersStatus(node, () => monotonicMillis(clock))
   const onEvent = (event: MembershipEvent) => {
     changes.publish(event)
+    membersStatus.onEvent(event)
     if (event._tag === "Conflict" || event.member.id === node.id) return
     const { address, id, incarnation, status } = event.member
     node.updateMember({
@@ -272,6 +278,7 @@ export const make: (
   }
   if (machine().localHealth !== undefined) node.gauge(GossipMetrics.localHealth, {}, () => machine().localHealth ?? 0)
 
+  yield* node.status.add(Effect.sync(() => membersStatus.describe(machine().members())))
   yield* changes.endWith(failure)
 
   const allChanges = changes.stream(

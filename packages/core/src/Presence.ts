@@ -63,6 +63,7 @@ import { type Binary, binary } from "./internal/base/binary.ts"
 import { fromText, toText } from "./internal/base/bytes.ts"
 import { ClusterName } from "./internal/base/fields.ts"
 import { decode, integer, withDefault } from "./internal/base/optionSchema.ts"
+import { unreadableData } from "./internal/base/problems.ts"
 import { Subscriptions } from "./internal/base/subscription.ts"
 import { Node } from "./internal/node/node.ts"
 import { OwnEntries } from "./internal/presence/ownEntries.ts"
@@ -293,12 +294,26 @@ const make = Effect.fnUntraced(function*<K, V>(
   const service = serviceId(name)
   const subscriptions = new Subscriptions<SlotChange, GossipError>()
   yield* subscriptions.endWith(node.failure)
+  let changes = 0
+  const onChange = (before: Slot | undefined, after: Slot | undefined) => {
+    changes++
+    subscriptions.publish({ before, after })
+  }
   const open = Effect.suspend(() =>
-    table.open(service, { ...settings, onChange: (before, after) => subscriptions.publish({ before, after }) })
+    table.open(service, { ...settings, onChange })
       ? Effect.void
       : fail(new CollectionTaken({ collection: name }))
   )
   yield* Effect.acquireRelease(open, () => Effect.sync(() => table.close(service)))
+  yield* node.status.add(Effect.sync(() => ({
+    collections: [{
+      name,
+      kind: "Presence",
+      isSynced: running.gate.isSynced(),
+      keys: table.size(service).entries,
+      changes
+    }]
+  })))
 
   const parts = { ...running, name, service, node, settings, keys: binary(options.key), values: binary(options.value) }
   return { ...makeReads(parts, subscriptions), ...yield* makeWrites(parts), awaitSynced } satisfies Presence<K, V>
@@ -329,7 +344,8 @@ const decoder = <K, V>({ keys, name, node, values }: Parts<K, V>) => {
     decoded.set(slot, entry)
     if (Result.isFailure(entry)) {
       node.drop("InvalidEntry")
-      node.warn(`UnreadableEntry ${name}`, `an entry of ${owner} in ${name} cannot be read: ${entry.failure}`)
+      const text = `an entry of ${owner} in ${name} cannot be read`
+      node.warn(`UnreadableEntry ${name}`, `${text}: ${entry.failure}`, unreadableData(name, text))
     }
     return entry
   }

@@ -20,12 +20,16 @@
  *
  * @since 0.1.0
  */
+import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import type { GossipError } from "./GossipError.ts"
+import { monotonicMillis } from "./internal/base/monotonicTime.ts"
+import { toProblem } from "./internal/base/problems.ts"
+import type { Status } from "./Status.ts"
 
 /**
  * A condition that is not met. `reason` is a sentence for operators.
@@ -79,16 +83,23 @@ export class Readiness extends Context.Service<Readiness, {
   readonly add: (name: string, reason: string) => Effect.Effect<Condition, never, Scope.Scope>
 }>()("@effect-gossip/core/Readiness") {}
 
+/** A condition that is missing for this many milliseconds is a problem. */
+const patience = 30_000
+
 /**
- * Creates the service for a node. After `failure` has failed, the condition `running` is missing.
+ * Creates the service for a node. After `failure` has failed, the condition `running` is missing. The `status` of the
+ * `node` shows the missing conditions.
  *
  * @category constructors
  * @since 0.1.0
  */
 export const make: (
-  failure: Effect.Effect<never, GossipError>
-) => Effect.Effect<Readiness["Service"], never, Scope.Scope> = Effect.fnUntraced(function*(failure) {
-  const missing = new Map<symbol, Missing>()
+  failure: Effect.Effect<never, GossipError>,
+  node?: { readonly id: string; readonly status: Status["Service"] }
+) => Effect.Effect<Readiness["Service"], never, Scope.Scope> = Effect.fnUntraced(function*(failure, node) {
+  const clock = yield* Clock.Clock
+  const missing = new Map<symbol, Missing & { readonly since: number }>()
+  const list = () => Array.from(missing.values(), ({ name, reason }) => ({ name, reason }))
   const ready = Latch.makeUnsafe(true)
   const isReadyUnsafe = () => missing.size === 0
 
@@ -96,7 +107,7 @@ export const make: (
     const key = Symbol(name)
     return (reason: string | undefined) => {
       if (reason === undefined) missing.delete(key)
-      else missing.set(key, { name, reason })
+      else missing.set(key, { name, reason, since: missing.get(key)?.since ?? monotonicMillis(clock) })
       if (isReadyUnsafe()) ready.openUnsafe()
       else ready.closeUnsafe()
     }
@@ -121,11 +132,21 @@ export const make: (
   yield* Effect.addFinalizer(() => Effect.sync(() => setRunning("this node has stopped")))
   yield* Effect.forkScoped(Effect.catch(failure, ({ message }) => Effect.sync(() => setRunning(message))))
 
+  const problemsOf = (self: string) => {
+    const overdue = [...missing.values()].find(({ since }) => monotonicMillis(clock) - since >= patience)
+    if (overdue === undefined) return []
+    const text = `this node has not been ready for over ${patience / 1000} s (${overdue.name}): ${overdue.reason}`
+    return [toProblem(self, text, { kind: "NotReady", severity: "Error", about: overdue.name })]
+  }
+  if (node !== undefined) {
+    yield* node.status.add(Effect.sync(() => ({ notReady: list(), problems: problemsOf(node.id) })))
+  }
+
   // The latch can open within a step of the node. Yielding keeps application code out of that step.
   const opened = Effect.andThen(Effect.raceFirst(ready.await, failure), Effect.yieldNow)
 
   return Readiness.of({
-    check: Effect.sync(() => [...missing.values()]),
+    check: Effect.sync(list),
     isReady: Effect.sync(isReadyUnsafe),
     isReadyUnsafe,
     await: Effect.whileLoop({ while: () => !isReadyUnsafe(), body: () => opened, step: () => {} }),

@@ -56,6 +56,7 @@ import type * as Crdt from "./Crdt.ts"
 import { maxStateSize } from "./Crdt.ts"
 import { CounterOverflow, fail, type GossipError, UnreadableState } from "./GossipError.ts"
 import { decode, integer, withDefault } from "./internal/base/optionSchema.ts"
+import { unreadableData } from "./internal/base/problems.ts"
 import { KeepNewest, Subscriptions } from "./internal/base/subscription.ts"
 import { statesOf } from "./internal/crdt/states.ts"
 import * as HybridLogicalClock from "./internal/replication/hybridLogicalClock.ts"
@@ -308,7 +309,10 @@ const make = Effect.fnUntraced(function*<C extends Crdt.Any>(id: string, { crdt,
     return count === 0 ? undefined : new UnreadableState({ crdt: id, count, problem })
   }
   const refuse = (reason: UnreadableState | CounterOverflow) => {
-    replica.warn(`${reason._tag} ${id}`, reason.message)
+    const diagnosis = reason._tag === "CounterOverflow"
+      ? { kind: reason._tag, about: id }
+      : unreadableData(id, `the schema of ${id} cannot read some of its values`)
+    replica.warn(`${reason._tag} ${id}`, reason.message, diagnosis)
     return fail(reason)
   }
 

@@ -67,6 +67,7 @@ import { toText } from "./internal/base/bytes.ts"
 import { NodeId } from "./internal/base/fields.ts"
 import { KeyLocks } from "./internal/base/keyLocks.ts"
 import { decode, duration, integer, text, withDefault } from "./internal/base/optionSchema.ts"
+import { unreadableData } from "./internal/base/problems.ts"
 import { Subscriptions } from "./internal/base/subscription.ts"
 import {
   type AllowedWriter,
@@ -494,7 +495,11 @@ const make = Effect.fnUntraced(function*<K, V>(
     if (reported.get(toText(entry.key)) !== version) {
       reported.set(toText(entry.key), version)
       replica.drop("InvalidEntry")
-      replica.warn(`UnreadableEntry ${id}`, unreadable(entry.key, result.failure).message)
+      replica.warn(
+        `UnreadableEntry ${id}`,
+        unreadable(entry.key, result.failure).message,
+        unreadableData(id, `the schema of ${id} cannot read an entry`)
+      )
     }
     return result
   }

@@ -38,6 +38,7 @@ import * as Clock from "effect/Clock"
 import * as Config from "effect/Config"
 import * as Effect from "effect/Effect"
 import * as Base64 from "effect/encoding/Base64"
+import * as Hex from "effect/encoding/Hex"
 import { FileSystem } from "effect/FileSystem"
 import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
@@ -144,6 +145,12 @@ const makeWithKeys = Effect.fnUntraced(function*(options: Options) {
   const transport = Transport.of({
     ...inner,
     protection: inner.protection ?? "key",
+    // each sealed datagram shows the id of its key, so the ids are no secret
+    settings: () => ({
+      ...inner.settings?.(),
+      sealing: mode,
+      keyIds: keys.all.map(({ id }) => Hex.encode(id)).join(", ")
+    }),
     ...SealedDatagrams.make(sealing, new Sessions(cipher, clock, yield* newSecret, age)),
     ...SealedConnections.make(sealing)
   })

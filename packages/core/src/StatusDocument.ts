@@ -7,7 +7,6 @@
  * @since 0.1.0
  */
 import * as Schema from "effect/Schema"
-import { Status as MemberStatus } from "./internal/membership/member.ts"
 
 const Count = Schema.Int
 const Millis = Schema.Finite
@@ -25,6 +24,8 @@ export const Problem = Schema.Struct({
   severity: Schema.Literals(["Error", "Warning"]),
   /** The names of the nodes that an operator should look at. */
   nodes: Schema.Array(Schema.String),
+  /** Tells problems of one kind apart: for example the name of a collection. */
+  about: Schema.optionalKey(Schema.String),
   /** A sentence that states the cause. */
   message: Schema.String,
   /** A sentence that states what to do. */
@@ -89,7 +90,7 @@ export type Propagation = typeof Propagation.Type
 const Member = Schema.Struct({
   name: Schema.String,
   address: Schema.String,
-  status: MemberStatus,
+  status: Schema.Literals(["Alive", "Suspect", "Dead", "Left"]),
   /** The names of the member's metadata sections. */
   metadata: Schema.Array(Schema.String)
 })
@@ -103,10 +104,10 @@ const Connection = Schema.Struct({
 
 const Topic = Schema.Struct({
   name: Schema.String,
-  /** Numbers of messages since the start of the node. */
+  /** Numbers of messages that this node has published, and that its subscribers have read, since its start. */
   published: Count,
   delivered: Count,
-  /** Number of messages that wait for the slowest subscriber. */
+  /** Number of messages that wait for the slowest subscriber. A batch of messages counts once. */
   backlog: Count
 })
 
@@ -119,7 +120,7 @@ const Collection = Schema.Struct({
   changes: Count,
   /** Replicas with the same content have the same digest. */
   digest: Schema.optionalKey(Schema.String),
-  /** Milliseconds since this replica last had all writes of a peer. */
+  /** Milliseconds for which this replica has differed from its peers without catching up. Normally near 0. */
   lag: Schema.optionalKey(Millis)
 })
 
@@ -142,6 +143,7 @@ export const StatusDocument = Schema.Struct({
   cluster: Schema.String,
   /** The address that the node advertises. */
   address: Schema.String,
+  /** If the clock is set, this time moves with it. */
   startedAt: Millis,
   /** The time at which the node has written this document. */
   writtenAt: Millis,
@@ -150,7 +152,7 @@ export const StatusDocument = Schema.Struct({
   /** The missing conditions of `Readiness`. The node is ready if the list is empty. */
   notReady: Schema.Array(Schema.Struct({ name: Schema.String, reason: Schema.String })),
   problems: Schema.Array(Problem),
-  /** The live members, including this node, and the members that have departed most recently. */
+  /** The live members, with this node first, and the 64 members that have departed most recently. */
   members: Schema.Array(Member),
   connections: Schema.Array(Connection),
   topics: Schema.Array(Topic),
@@ -165,7 +167,9 @@ export const StatusDocument = Schema.Struct({
   /** The latest measurements of this node, oldest first. */
   propagation: Schema.Array(Propagation),
   /** The sections that other layers have added, by name. */
-  sections: Schema.Record(Schema.String, Schema.Json)
+  sections: Schema.Record(Schema.String, Schema.Json),
+  /** The number of rows that each list lacks because of its limit. Absent if all lists are complete. */
+  omitted: Schema.optionalKey(Schema.Record(Schema.String, Count))
 })
 
 /**

@@ -56,8 +56,8 @@ import * as Tracer from "effect/Tracer"
 import { fail, type GossipError, InvalidPayload } from "./GossipError.ts"
 import { shorten } from "./internal/base/binary.ts"
 import { decode, integer } from "./internal/base/optionSchema.ts"
+import { unreadableData } from "./internal/base/problems.ts"
 import { DropOldest, Subscriptions } from "./internal/base/subscription.ts"
-import { makeWarn } from "./internal/base/warnings.ts"
 import { splitBatch } from "./internal/broadcast/messageBatch.ts"
 import { TopicName } from "./internal/broadcast/messages.ts"
 import { replicaTopicPrefix } from "./internal/broadcast/rumorStore.ts"
@@ -202,7 +202,7 @@ export const Service =
 // internals
 // -----------------------------------------------------------------------------
 
-/** A rumor that all subscribers of the topic get. `isCounted` makes sure that invalid messages are counted only once. */
+/** A rumor that all subscribers of the topic get. `isCounted` makes sure that messages are counted only once. */
 interface Delivery {
   readonly payload: Uint8Array
   readonly rumor: Rumor
@@ -218,7 +218,8 @@ const make = Effect.fnUntraced(function*<S extends Codec>(id: string, options: O
   const { topic } = settings
   const limits = { capacity: settings.capacity, maxBytes: maxBufferedBytes }
   const broadcast = yield* Broadcast
-  const warn = yield* makeWarn({ topic })
+  const { status, warn } = broadcast.node
+  const counts = { published: 0, delivered: 0 }
   const encode = Schema.encodeEffect(codec)
   const decoded = Schema.decodeUnknownEffect(codec)
   const subscriptions = new Subscriptions<Delivery, GossipError>()
@@ -228,13 +229,12 @@ const make = Effect.fnUntraced(function*<S extends Codec>(id: string, options: O
     onRumor: (rumor) => subscriptions.publish({ payload: rumor.payload, rumor, isCounted: false })
   })
   yield* checkPlacement(Strategy)
+  yield* status.add(Effect.sync(() => ({ topics: [{ name: topic, ...counts, backlog: subscriptions.backlog }] })))
 
   const skip = (delivery: Delivery, count: number, problem: unknown): void => {
-    if (delivery.isCounted) return
-    delivery.isCounted = true
     for (let i = 0; i < count; i++) broadcast.drop("InvalidPayload")
-    const reason = `it does not fit the schema of topic ${topic}: ${shorten(String(problem))}`
-    warn("InvalidPayload", `skipped a message of ${delivery.rumor.origin}, because ${reason}`)
+    const text = `skipped a message of ${delivery.rumor.origin}, because it does not fit the schema of topic ${topic}`
+    warn(`InvalidPayload ${topic}`, `${text}: ${shorten(String(problem))}`, unreadableData(topic, text))
   }
 
   const read = Effect.fnUntraced(function*(deliveries: ReadonlyArray<Delivery>) {
@@ -250,20 +250,29 @@ const make = Effect.fnUntraced(function*<S extends Codec>(id: string, options: O
         else if (Cause.hasInterrupts(exit.cause)) return yield* Effect.failCause(Cause.interrupt())
         else problems.push(Cause.squash(exit.cause))
       }
+      if (delivery.isCounted) continue
+      delivery.isCounted = true
+      counts.delivered += batch === undefined ? 0 : batch.length - problems.length
       if (problems.length > 0) skip(delivery, problems.length, problems[0])
     }
     return messages
   })
 
+  const overflow = `a subscriber of topic ${topic} is too slow, and misses messages. Speed it up, or raise \`capacity\``
+  const slowSubscriber = { kind: "SlowSubscriber", about: topic }
   const onOverflow = ({ payload }: Delivery): void => {
     for (const _ of splitBatch(payload) ?? [payload]) broadcast.drop("TopicBufferFull")
+    warn(`TopicBufferFull ${topic}`, overflow, slowSubscriber)
   }
 
   const publish = (payload: A) =>
     Effect.matchEffect(encode(payload), {
       onFailure: ({ message }) => fail(new InvalidPayload({ topic, problem: message })),
       // copy the payload, because the codec reuses its buffer
-      onSuccess: (bytes) => broadcast.publish(topic, bytes.slice())
+      onSuccess: (bytes) => {
+        counts.published++
+        return broadcast.publish(topic, bytes.slice())
+      }
     })
   const traced = Effect.withSpan("Topic.publish", { attributes: { topic } }, { captureStackTrace: false })
 

@@ -117,6 +117,9 @@ export class Transport extends Context.Service<Transport, {
   /** The means by which the transport keeps strangers out. Default: none. */
   readonly protection?: "key" | "tls" | undefined
 
+  /** Returns settings for the status document. They must contain no secret. */
+  readonly settings?: (() => Readonly<Record<string, string>>) | undefined
+
   /**
    * A transport that binds names to certificates has this function. The node calls it at its start, with its own name and
    * a function that returns the name of the live member at an address. A failure stops the start.

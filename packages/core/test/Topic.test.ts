@@ -13,7 +13,9 @@ import * as SchemaTransformation from "effect/SchemaTransformation"
 import * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 import { GaveUp, GossipError, PayloadTooLarge, Stopped, TopicTaken } from "../src/GossipError.ts"
+import { makeWarn } from "../src/internal/base/warnings.ts"
 import { Broadcast, type Subscription } from "../src/internal/services/broadcast.ts"
+import * as Status from "../src/Status.ts"
 import { type Rumor, Strategy } from "../src/Strategy.ts"
 import * as Topic from "../src/Topic.ts"
 import { between } from "./support/arbitraries.ts"
@@ -42,23 +44,31 @@ const makeFake = (limit = 1000) => {
       payload,
       ...rumor
     })
-  const layer = Layer.succeed(Broadcast, {
-    publishInStep: () => {},
-    reports: Effect.succeed(new Map()),
-    publish: (topic, payload) =>
-      payload.length > limit
-        ? Effect.fail(failed(new PayloadTooLarge({ size: payload.length, limit })))
-        : Effect.sync(() => deliver(topic, payload, { origin: "a", hops: 0 })),
-    subscribe: (topic, subscription) =>
-      subscriptions.has(topic)
-        ? Effect.fail(failed(new TopicTaken({ topic })))
-        : Effect.asVoid(Effect.acquireRelease(
-          Effect.sync(() => subscriptions.set(topic, subscription)),
-          () => Effect.sync(() => subscriptions.delete(topic))
-        )),
-    drop: (reason) => drops.push(reason),
-    failure: Deferred.await(ended)
+  const node = Effect.all({
+    warn: makeWarn({}),
+    status: Status.make({ name: "a", cluster: "default", address: "a:1" })
   })
+  const layer = Layer.effect(
+    Broadcast,
+    Effect.map(node, (node): Broadcast["Service"] => ({
+      node,
+      publishInStep: () => {},
+      reports: Effect.succeed(new Map()),
+      publish: (topic, payload) =>
+        payload.length > limit
+          ? Effect.fail(failed(new PayloadTooLarge({ size: payload.length, limit })))
+          : Effect.sync(() => deliver(topic, payload, { origin: "a", hops: 0 })),
+      subscribe: (topic, subscription) =>
+        subscriptions.has(topic)
+          ? Effect.fail(failed(new TopicTaken({ topic })))
+          : Effect.asVoid(Effect.acquireRelease(
+            Effect.sync(() => subscriptions.set(topic, subscription)),
+            () => Effect.sync(() => subscriptions.delete(topic))
+          )),
+      drop: (reason) => drops.push(reason),
+      failure: Deferred.await(ended)
+    }))
+  )
   return {
     layer,
     subscriptions,

@@ -1,5 +1,6 @@
-/** Reports the shards that no runner hosts: as a metric, and as one warning for each outage. */
+/** Reports the shards that no runner hosts: as a metric, as a problem, and as one warning for each outage. */
 import { Membership } from "@effect-gossip/core/Membership"
+import { Status } from "@effect-gossip/core/Status"
 import * as ShardId from "effect/cluster/ShardId"
 import { ShardingConfig } from "effect/cluster/ShardingConfig"
 import * as Effect from "effect/Effect"
@@ -9,6 +10,9 @@ import { ClusterStatus, shardsWithoutOwner } from "../ClusterStatus.ts"
 
 /** Seconds without an owner after which the node warns. */
 const patience = 10
+
+const remedy = "Check that the runners reach each other, and their voters, lease store or database. " +
+  "An entity that is slow to stop also holds up its shard"
 
 export const shardsOf = (groups: ReadonlyArray<string>, shardsPerGroup: number): ReadonlyArray<ShardId.ShardId> =>
   groups.flatMap((group) => Array.from({ length: shardsPerGroup }, (_, index) => ShardId.make(group, index + 1)))
@@ -21,23 +25,28 @@ export const layer = Layer.effectDiscard(Effect.gen(function*() {
   const all = shardsOf(config.availableShardGroups, config.shardsPerGroup).map(String)
   /** Maps each shard without an owner to the seconds for which it has had none. */
   let unowned = new Map<string, number>()
+  let overdue: ReadonlyArray<string> = []
   let hasWarned = false
+
+  const describe = () =>
+    `${overdue.length} of ${all.length} shards have had no owner for ${patience} s, for example ${overdue[0]}. ` +
+    "Calls to their entities wait."
+  const problem = { kind: "ShardsWithoutOwner", severity: "Error", nodes: [node], remedy: `${remedy}.` } as const
+  yield* (yield* Status).add(
+    Effect.sync(() => ({ problems: overdue.length === 0 ? [] : [{ ...problem, message: describe() }] }))
+  )
 
   const check = Effect.gen(function*() {
     const owned = new Set((yield* status.runners).flatMap(({ shards }) => shards))
     unowned = new Map(all.filter((shard) => !owned.has(shard)).map((shard) => [shard, (unowned.get(shard) ?? 0) + 1]))
     yield* Metric.update(gauge, unowned.size)
-    const overdue = [...unowned].filter(([, seconds]) => seconds > patience).map(([shard]) => shard)
+    overdue = [...unowned].filter(([, seconds]) => seconds > patience).map(([shard]) => shard)
     if (hasWarned && unowned.size === 0) {
       hasWarned = false
       yield* Effect.logInfo("all shards have an owner again")
     } else if (!hasWarned && overdue.length > 0) {
       hasWarned = true
-      yield* Effect.logWarning(
-        `${overdue.length} of ${all.length} shards have had no owner for ${patience} s, for example ${overdue[0]}. ` +
-          "Calls to their entities wait. Check that the runners reach each other, and their voters, lease store or " +
-          "database. An entity that is slow to stop also holds up its shard"
-      )
+      yield* Effect.logWarning(`${describe()} ${remedy}`)
     }
   })
   yield* Effect.addFinalizer(() => Metric.update(gauge, 0))

@@ -7,6 +7,7 @@ import { LeaseStore } from "@effect-gossip/core/LeaseStore"
 import { MembershipProtocol } from "@effect-gossip/core/MembershipProtocol"
 import { Readiness } from "@effect-gossip/core/Readiness"
 import { ReplicaStore } from "@effect-gossip/core/ReplicaStore"
+import { Status } from "@effect-gossip/core/Status"
 import * as Swim from "@effect-gossip/core/Swim"
 import { Transport, type TransportError } from "@effect-gossip/core/Transport"
 import * as UdpTransport from "@effect-gossip/transport-udp/UdpTransport"
@@ -24,7 +25,7 @@ import * as MissingLeases from "./missingLeases.ts"
 import * as Serving from "./serving.ts"
 import type { Settings } from "./settings.ts"
 import * as SharedDirectory from "./sharedDirectory.ts"
-import { logStart } from "./startLine.ts"
+import { describeNode } from "./startLine.ts"
 
 /** Passes on a service that the settings have found in the context. */
 const layerCustom = <I, S>(key: Context.Key<I, S>): Layer.Layer<I> =>
@@ -87,7 +88,7 @@ export const assemble = Effect.fnUntraced(function*(settings: Settings) {
   const Store = local === undefined ? layerSharedStore(settings) : LeaseStores.layerFile(local.database)
   const Voters = voters && Lease.layer({ voters, duration })
   const Node = layerGossip({ ...settings, keys: settings.keys ?? local?.key }).pipe(
-    Layer.tap(() => logStart(settings, local)),
+    Layer.tap((node) => describeNode(settings, local, Context.get(node, Status))),
     // before the leases, so that an operator can see a node that waits for its store
     (node) => Layer.provideMerge(Serving.layerSocket(settings), node),
     Layer.provide([layerProtocol(settings), layerTransport(settings)])

@@ -12,6 +12,7 @@
  */
 import type { Address } from "../../Address.ts"
 import type { AnyMessage, FastCodec, Messages } from "./codec.ts"
+import type { Warn } from "./problems.ts"
 
 /** The part of Effect's `Random` that a state machine needs. */
 export interface RandomSource {
@@ -150,8 +151,7 @@ export interface ProtocolContext<In = AnyMessage> {
   readonly count: (counter: Counter, label: string) => void
   /** @param fields annotations of the log line */
   readonly log: (level: LogLevel, text: string, fields?: LogFields) => void
-  /** Logs a warning, at most one per minute for each subject. */
-  readonly warn: (subject: string, text: string) => void
+  readonly warn: Warn
 }
 
 /**

@@ -63,6 +63,11 @@ export class Subscriptions<A, E extends { readonly reason: { readonly _tag: stri
   readonly #subscribers = new Set<Subscriber<A>>()
   #end: Effect.Effect<never, E | Cause.Done> | undefined
 
+  /** Number of events that wait for the slowest subscriber. */
+  get backlog(): number {
+    return [...this.#subscribers].reduce((most, { buffer }) => Math.max(most, buffer.size), 0)
+  }
+
   publish(event: A): void {
     for (const subscriber of this.#subscribers) {
       subscriber.buffer.add(event)

@@ -426,7 +426,8 @@ export class LeaseMachine implements Machine<Message> {
       "lease voters",
       `no leases are available: ${round.answered.length} of ${voters.length} voters answer (${
         voters.join(", ")
-      }). A majority of them must run with Lease.layer`
+      }). A majority of them must run with Lease.layer`,
+      { kind: "NoLeases", severity: "Error" }
     )
   }
 
@@ -463,7 +464,8 @@ export class LeaseMachine implements Machine<Message> {
           }, and its leases last ${duration} ms. ` +
             `The voters of this node are ${
               own.voters.join(", ")
-            }, and its leases last ${own.duration} ms. Give all nodes the same options`
+            }, and its leases last ${own.duration} ms. Give all nodes the same options`,
+          { kind: "WrongLeases", severity: "Error", remedy: "Give all nodes the same options" }
         )
       }
     }

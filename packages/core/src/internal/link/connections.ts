@@ -12,6 +12,7 @@ import * as Option from "effect/Option"
 import type * as Scope from "effect/Scope"
 import type { Address } from "../../Address.ts"
 import * as GossipMetrics from "../../GossipMetrics.ts"
+import type { StatusDocument } from "../../StatusDocument.ts"
 import * as Transport from "../../Transport.ts"
 import { toText } from "../base/bytes.ts"
 import { ConnectionEnd } from "../base/connectionEnd.ts"
@@ -66,6 +67,8 @@ export interface Connections {
   isReady: () => boolean
   /** Tells peers where the leases of this node come from. The lease service sets this value. */
   grantor?: GrantorClaim | undefined
+  /** Describes the open connections. */
+  readonly list: () => StatusDocument["connections"]
   /** Returns whether the transport has closed before the node. */
   readonly isCutOff: () => boolean
   /** Starts to open a connection. If that fails, `handlers.onEnd` gets the reason. */
@@ -295,6 +298,12 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     servers,
     isReady: constFalse,
     isCutOff: () => isCutOff,
+    list: () =>
+      select(({ connection }) => connection.remote !== undefined).map(({ side, target }) => ({
+        peer: target.name ?? target.address,
+        purpose: target.purpose,
+        direction: side === "opened" ? "Opened" : "Accepted"
+      })),
     accept,
     isProven: (remote) => isProven(directory(), remote),
     open: (target, handlers) => {

@@ -23,6 +23,7 @@ import {
   sealedMagic,
   versionOf
 } from "../base/frame.ts"
+import type { Warn } from "../base/problems.ts"
 import type { Directory, Peer } from "../base/protocol.ts"
 import { packRefusal, unpackRefusal } from "../base/sealRefusal.ts"
 import { secretBytes } from "../security/secretBytes.ts"
@@ -52,8 +53,7 @@ export interface Local extends Peer {
   /** Runs `Directory.admit` in a step of the node. */
   readonly admit: (host: string, peer: Peer, self: Uint8Array | undefined) => Effect.Effect<boolean>
   readonly drop: (reason: string) => void
-  /** Logs a warning, at most one per minute for each subject. */
-  readonly warn: (subject: string, text: string) => void
+  readonly warn: Warn
 }
 
 /** The node that an opener wants to reach. Without `name` and `isSeed`, any node at the address may accept. */
@@ -170,7 +170,9 @@ export class Handshake {
   }
 
   #refusedBy(to: Address, mismatch: Mismatch, problem: string, advice = ""): Effect.Effect<never, End> {
-    this.#local.warn(`${mismatch.cause} of ${to}`, `${to} refused this node: ${problem}${advice}`)
+    this.#local.warn(`${mismatch.cause} of ${to}`, `${to} refused this node: ${problem}${advice}`, {
+      kind: `Wrong${mismatch.cause}`
+    })
     return Effect.fail({ ...refused(problem), mismatch })
   }
 
@@ -215,7 +217,9 @@ export class Handshake {
       const { clusterName, drop, warn } = this.#local
       if (foreign === "ForeignVersion") {
         const version = versionOf(frame)
-        warn(`version ${version}`, `refused a node at ${host}: ${describeForeignVersion(version)}`)
+        warn(`version ${version}`, `refused a node at ${host}: ${describeForeignVersion(version)}`, {
+          kind: "WrongVersion"
+        })
         return this.#refuse(foreign)
       }
       if (foreign === "ForeignCluster") {
@@ -223,7 +227,8 @@ export class Handshake {
         warn(
           `cluster of ${host}`,
           `refused a node at ${host}: it belongs to another cluster (hash ${theirs}) than this node ("${clusterName}"). ` +
-            "Give both the same `cluster`, or remove the address of this node from its seeds"
+            "Give both the same `cluster`, or remove the address of this node from its seeds",
+          { kind: "WrongCluster" }
         )
         return this.#refuse(foreign)
       }
@@ -236,7 +241,9 @@ export class Handshake {
   #checkProtocol(host: string, theirs: string | undefined): Effect.Effect<void, End> {
     const own = this.#local.protocol()
     if (theirs === undefined || own === undefined || theirs === own) return Effect.void
-    this.#local.warn(`protocol of ${host}`, `refused a node at ${host}: ${describeProtocols(theirs, own)}`)
+    this.#local.warn(`protocol of ${host}`, `refused a node at ${host}: ${describeProtocols(theirs, own)}`, {
+      kind: "WrongProtocol"
+    })
     return this.#refuse("ForeignProtocol")
   }
 
@@ -244,7 +251,8 @@ export class Handshake {
     if (this.#connection.firstBytes[0] !== sealedMagic) return Effect.void
     this.#local.warn(
       "sealed connection",
-      `refused a sealed connection from ${host}: this node has no cluster key. Give all nodes the same \`keys\``
+      `refused a sealed connection from ${host}: this node has no cluster key. Give all nodes the same \`keys\``,
+      { kind: "WrongKey" }
     )
     this.#local.drop("Unverified")
     return this.#connection.sendRaw([packRefusal({ reason: "NoKey", isReady: this.#local.isReady() })])
@@ -283,7 +291,10 @@ export class Handshake {
 
   #isCertified(name: string, place: string): boolean {
     if (this.#channel.certifies?.(name) !== false) return true
-    this.#local.warn(`name at ${place}`, `refused the node ${name} at ${place}: its certificate lacks this name`)
+    this.#local.warn(`name at ${place}`, `refused the node ${name} at ${place}: its certificate lacks this name`, {
+      kind: "WrongCertificate",
+      remedy: "Give each node a certificate with its name"
+    })
     return false
   }
 

@@ -17,6 +17,7 @@ import {
   versionOf
 } from "../base/frame.ts"
 import { Fingerprint } from "../base/hash.ts"
+import type { Warn } from "../base/problems.ts"
 import type { RandomSource } from "../base/protocol.ts"
 import type { Remote } from "./connection.ts"
 import { decodeFor, type Route, type Routes } from "./routes.ts"
@@ -56,8 +57,7 @@ export interface Options {
   readonly random: RandomSource
   readonly counters: Counters
   readonly routes: Routes
-  /** Logs a warning, at most one per minute for each subject. */
-  readonly warn: (subject: string, text: string) => void
+  readonly warn: Warn
 }
 
 export class Receiver {
@@ -136,7 +136,9 @@ export class Receiver {
    */
   #warnOfVersion(from: Address, frame: Uint8Array): void {
     const version = versionOf(frame)
-    this.#options.warn(`version ${version}`, `refused a message of ${from}: ${describeForeignVersion(version)}`)
+    this.#options.warn(`version ${version}`, `refused a message of ${from}: ${describeForeignVersion(version)}`, {
+      kind: "WrongVersion"
+    })
   }
 
   #drop(reason: string): void {

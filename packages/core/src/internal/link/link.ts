@@ -8,6 +8,7 @@ import * as GossipMetrics from "../../GossipMetrics.ts"
 import type { AnyMessage } from "../base/codec.ts"
 import type { Counters } from "../base/counters.ts"
 import { addressHash, anyone, assemble, headerSize, recipientHash } from "../base/frame.ts"
+import type { Warn } from "../base/problems.ts"
 import type { Directory, LogLevel, RandomSource, Recipient, Sender, Timer, Traffic } from "../base/protocol.ts"
 import { RecentMap } from "../base/recentMap.ts"
 import type { Remote } from "./connection.ts"
@@ -53,8 +54,7 @@ export interface Callbacks {
   /** Sends a frame over a connection. Returns false if too many bytes wait. */
   readonly sendFrame: (target: Target, frame: Uint8Array) => boolean
   readonly request: (request: Request) => void
-  /** Logs a warning, at most one per minute for each subject. */
-  readonly warn: (subject: string, text: string) => void
+  readonly warn: Warn
 }
 
 export interface Options {

@@ -9,6 +9,7 @@
  */
 import { type Address, parts } from "../../Address.ts"
 import { headerSize } from "../base/frame.ts"
+import type { Diagnosis } from "../base/problems.ts"
 import type { ProtocolContext } from "../base/protocol.ts"
 import { RecentMap } from "../base/recentMap.ts"
 import { encodeMessage, type Message, type PathAck, type PathProbe } from "./messages.ts"
@@ -527,7 +528,8 @@ export class Paths {
       `${
         this.#advertiser(to)
       }, which this node cannot reach${reason}. The node answers at ${source}, so this node sends to ` +
-        `${source} instead. Check the address that the node advertises`
+        `${source} instead. Check the address that the node advertises`,
+      { ...this.#wrongAddress(to, () => this.senders.route(to) !== to), severity: "Warning" }
     )
   }
 
@@ -538,7 +540,8 @@ export class Paths {
       `${
         this.#advertiser(to)
       }, which this node cannot reach (${refusal}): only other members pass messages on to it. ` +
-        "Check the address that the node advertises"
+        "Check the address that the node advertises",
+      this.#wrongAddress(to, () => this.senders.isMissing(to))
     )
   }
 
@@ -550,7 +553,8 @@ export class Paths {
       `datagrams of more than ${path.limit} bytes do not reach ${
         this.#describe(path.to)
       }: this node sends larger messages ` +
-        "over connections. The MTU of a tunnel or VPN may be smaller. A lower maxDatagramSize avoids the connections"
+        "over connections. The MTU of a tunnel or VPN may be smaller. A lower maxDatagramSize avoids the connections",
+      this.#badPath("SmallDatagrams", path, () => path.limit > 0)
     )
   }
 
@@ -560,8 +564,32 @@ export class Paths {
     this.#context.warn(
       "blocked",
       `no datagram gets to ${this.#describe(path.to)} and back: this node sends to it over connections. ` +
-        `A firewall may block UDP port ${parts(path.to).port}`
+        `A firewall may block UDP port ${parts(path.to).port}`,
+      {
+        ...this.#badPath("BlockedUdp", path, () => path.limit === 0),
+        remedy: `A firewall may block UDP port ${parts(path.to).port}: open it in both directions`,
+        text: `no datagram gets from this node to ${
+          this.#describe(path.to)
+        } and back, so messages use TCP instead of UDP`
+      }
     )
+  }
+
+  #wrongAddress(to: Address, lasts: () => boolean): Diagnosis {
+    const name = this.#nameOf(to)
+    return {
+      kind: "WrongAddress",
+      severity: "Error",
+      nodes: [name ?? to],
+      remedy: "Check the address that the node advertises",
+      lasts: () => this.#nameOf(to) !== undefined && lasts()
+    }
+  }
+
+  #badPath(kind: string, path: Path, lasts: () => boolean): Diagnosis {
+    const { to } = path
+    const nodes = [this.#nameOf(to) ?? to]
+    return { kind, nodes, lasts: () => path.isReported && this.#nameOf(to) !== undefined && lasts() }
   }
 
   #describe(to: Address): string {

@@ -16,7 +16,7 @@ const maxLines = 20
 /** Length of a period, in milliseconds. */
 const period = 10_000
 
-const verbs = {
+export const verbs = {
   Joined: "joined",
   Suspected: "is suspected",
   Refuted: "refuted its suspicion",

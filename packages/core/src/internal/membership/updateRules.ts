@@ -77,7 +77,10 @@ export class UpdateRules {
     // this node cannot verify the key in the update, so it must not show the key to the application
     const { context } = this.state
     context.count("drops", "Unexpected")
-    context.warn("identity", `refused a signed update about ${update.id}. Provide \`Identity.layer\` to all nodes`)
+    context.warn("identity", `refused a signed update about ${update.id}. Provide \`Identity.layer\` to all nodes`, {
+      kind: "WrongIdentity",
+      nodes: [update.id]
+    })
     return false
   }
 

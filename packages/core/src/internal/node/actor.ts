@@ -8,6 +8,7 @@ import type { Address } from "../../Address.ts"
 import { Broken, GossipError, Stopped } from "../../GossipError.ts"
 import * as GossipMetrics from "../../GossipMetrics.ts"
 import type { AnyMessage } from "../base/codec.ts"
+import type { Diagnosis } from "../base/problems.ts"
 import type {
   Counter,
   Directory,
@@ -249,8 +250,8 @@ class MachineContext implements ProtocolContext {
     this.#actor.log(level, text, fields)
   }
 
-  warn(subject: string, text: string): void {
-    this.#actor.options.callbacks.warn(subject, text)
+  warn(subject: string, text: string, diagnosis?: Diagnosis): void {
+    this.#actor.options.callbacks.warn(subject, text, diagnosis)
   }
 }
 

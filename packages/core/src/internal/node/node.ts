@@ -27,11 +27,13 @@ import type * as Scope from "effect/Scope"
 import type { Address } from "../../Address.ts"
 import { GaveUp, GossipError, Stopped } from "../../GossipError.ts"
 import * as GossipMetrics from "../../GossipMetrics.ts"
+import * as Status from "../../Status.ts"
 import { Transport, type TransportError } from "../../Transport.ts"
 import type { AnyMessage } from "../base/codec.ts"
 import { Counters } from "../base/counters.ts"
 import { clusterHash } from "../base/frame.ts"
 import { monotonicMillis } from "../base/monotonicTime.ts"
+import { Problems, type Warn } from "../base/problems.ts"
 import type { LiveMembers, Machine, MemberChange, Protocol } from "../base/protocol.ts"
 import { makeWarn } from "../base/warnings.ts"
 import type { Connections } from "../link/connections.ts"
@@ -40,6 +42,8 @@ import { SendQueue } from "../link/sendQueue.ts"
 import { Actor, type Command, type LogLine, type Lookup } from "./actor.ts"
 import { Mailbox } from "./mailbox.ts"
 import * as Network from "./network.ts"
+import { refusalDiagnoses } from "./refusals.ts"
+import { Stalls } from "./stalls.ts"
 
 // -----------------------------------------------------------------------------
 // model
@@ -130,8 +134,13 @@ export class Node extends Context.Service<Node, {
   /** The connections of the node. Their bytes do not pass the mailbox. */
   readonly connections: Connections
 
-  /** Logs a warning, at most one per minute for each subject. */
-  readonly warn: (subject: string, text: string) => void
+  readonly warn: Warn
+
+  /** Each part of the node adds what it knows to this status. */
+  readonly status: Status.Status["Service"]
+
+  /** Returns the name of the membership protocol. */
+  readonly protocol: () => string | undefined
 
   /** The live members other than this node. */
   readonly members: LiveMembers
@@ -194,7 +203,6 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   const mailbox = new Mailbox(options.mailboxCapacity, dispatcher, () => outgoing.hasRoom)
   const logs = yield* Queue.bounded<LogLine>(logCapacity)
   const failed = yield* Deferred.make<never, GossipError>()
-  const warn = yield* makeWarn({ node: options.id })
   let requests: Array<Request> = []
   let lookups: Array<Lookup> = []
   let ended: GossipError | undefined
@@ -203,6 +211,20 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   const annotated = Effect.annotateLogs({ node: options.id })
   const fork = Effect.runForkWith(context)
   const run = <A, E, R>(effect: Effect.Effect<A, E, R>) => Effect.forkIn(annotated(effect), scope)
+
+  // ---------------------------------------------------------------------------
+  // the status
+  // ---------------------------------------------------------------------------
+
+  const status = yield* Status.make({ name: options.id, cluster: options.cluster, address: transport.address })
+  const problems = new Problems(options.id)
+  const logWarning = yield* makeWarn({ node: options.id })
+  const warn: Warn = (subject, text, diagnosis) => {
+    logWarning(subject, text)
+    if (diagnosis !== undefined) problems.raise(text, diagnosis, now())
+  }
+  const stalls = new Stalls({ node: options.id, now, wallClock: () => clock.currentTimeMillisUnsafe(), warn, status })
+  yield* status.add(Effect.sync(() => ({ problems: problems.current(now()), stalls: stalls.latest })))
 
   // ---------------------------------------------------------------------------
   // the parts
@@ -281,6 +303,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   const loop = Effect.gen(function*() {
     while (true) {
       actor.observeClock(now(), clock.currentTimeMillisUnsafe())
+      stalls.check(actor.now, actor.timers.next)
       outgoing.nextTurn()
       for (const { problem, to } of unreachable.splice(0)) if (!link.isStranger(to)) link.paths.refused(to, problem)
       for (let count = 0; count < mailPerTurn; count++) {
@@ -293,7 +316,10 @@ export const make = Effect.fnUntraced(function*(options: Options) {
         if (mail === undefined) break
         actor.handle(mail, now())
       }
-      actor.fire(now())
+      // a command can resume the application, which may block within this turn
+      const firedAt = now()
+      stalls.check(firedAt, actor.timers.next)
+      actor.fire(firedAt)
       actor.flush(now())
       for (const request of requests.splice(0)) yield* run(network.request(request))
       for (const lookup of lookups.splice(0)) yield* run(network.resolve(lookup))
@@ -309,6 +335,17 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     if (broken) {
       restarts++
       counters.add(GossipMetrics.restarts, {})
+      problems.clear()
+      problems.raise(
+        "this node has restarted after a defect. Report the stack trace in its log",
+        { kind: "Defect" },
+        now()
+      )
+      status.recordUnsafe({
+        kind: "Restarted",
+        node: options.id,
+        message: `${options.id} has restarted after a defect`
+      })
       actor.restart(now(), clock.currentTimeMillisUnsafe())
       broken = false
     }
@@ -372,7 +409,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     if (!mailbox.offer({ _tag: "Datagram", from, payload })) actor.drop("MailboxFull")
   }, (reason, text) => {
     actor.drop(reason)
-    warn(reason, text)
+    warn(reason, text, refusalDiagnoses.get(reason))
   })
   yield* transport.accept(connections.accept, () => connections.isReady())
 
@@ -384,6 +421,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     members: link.members,
     connections,
     warn,
+    status,
+    protocol: () => actor.membershipProtocol,
     updateMember: (change) => {
       actor.updateMember(change)
       if (change.status === "Dead") connections.disconnect(change)

@@ -202,7 +202,8 @@ export class Pulls {
     this.#context.count("drops", "PresenceFull")
     this.#context.warn(
       "PresenceFull",
-      `refused presence entries of ${list.owner}, because they exceed the limits. Raise \`maxEntries\` and \`maxBytes\``
+      `refused presence entries of ${list.owner}, because they exceed the limits. Raise \`maxEntries\` and \`maxBytes\``,
+      { kind: "WritesRefused", about: "presence" }
     )
   }
 }

@@ -145,7 +145,9 @@ export class AntiEntropy {
       collection.tombstones.sweep()
       const own = summaryOf(collection)
       const hasSameEntries = own.subarray(0, summarySize - 4).every((byte, index) => byte === theirs[index])
-      if (hasSameEntries) {
+      if (!hasSameEntries) collection.lag.differs(now)
+      else {
+        collection.lag.caughtUp()
         collection.folding.compared()
         const versions = { own: collection.writes.committed.hash, theirs: new Reader(theirs.subarray(-4)).uint32() }
         const former = this.#equalPairs.get(pairOf(collection, peer.id))
@@ -231,7 +233,7 @@ export class AntiEntropy {
     const former = this.#pauses.get(pair)
     this.#pauses.delete(pair)
     const { now, settings: { antiEntropyInterval } } = this.#context
-    if (!hasRefused) return
+    if (!hasRefused) return collection.lag.caughtUp()
     const length = former === undefined ? minPause : Math.min(maxPause, 2 * former.length)
     this.#pauses.set(pair, { until: now + length * antiEntropyInterval, length })
     const pause = Math.min(maxPause * antiEntropyInterval, (received + sent) * pauseOfEntry)

@@ -22,6 +22,7 @@ import {
 import { Entries, entryOf, idOf, isNewer, isSameVersion, type StoredEntry } from "./entries.ts"
 import type { Lifetime } from "./expiry.ts"
 import { next } from "./hybridLogicalClock.ts"
+import { Lag } from "./lag.ts"
 import type { Change, CollectionKind, CollectionLimits, Entry, Refusal, Version } from "./model.ts"
 import { ObservedWrites } from "./observedWrites.ts"
 import { Persistence } from "./persistence.ts"
@@ -77,6 +78,7 @@ export class ReplicatedCollection {
   readonly batch: WriteBatch
   /** Decides when this node can retire former writers. Undefined unless the collection is a CRDT. */
   readonly retirement: Retirement | undefined
+  readonly lag = new Lag()
   /** The id of this node's replica, which is part of the version of each write. */
   replica: ReplicaId
   /** Number of entries from peers that this node has refused. */

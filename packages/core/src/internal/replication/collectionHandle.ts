@@ -81,6 +81,15 @@ export class CollectionHandle {
     return this.collection?.entries.size ?? { keys: 0, tombstones: 0, bytes: 0 }
   }
 
+  /** Returns how this copy compares with those of the peers: see `digest` and `lag` in `StatusDocument`. */
+  compare(now: number): { readonly digest: string; readonly lag: number } | undefined {
+    if (this.collection === undefined) return undefined
+    const { entries, lag } = this.collection
+    entries.refresh()
+    const { high, low } = entries.index.checksum
+    return { digest: [high, low].map((half) => (half >>> 0).toString(16).padStart(8, "0")).join(""), lag: lag.at(now) }
+  }
+
   write(writes: ReadonlyArray<Write>, complete: (result: WriteResult) => void): void {
     if (this.#open === undefined) complete({ _tag: "NotOpen" })
     else this.#open.write(writes, complete)

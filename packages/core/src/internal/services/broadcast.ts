@@ -97,6 +97,9 @@ export class Broadcast extends Context.Service<Broadcast, {
   /** Counts a dropped message in the metric `gossip_drops`, with the given reason. */
   readonly drop: (reason: string) => void
 
+  /** The warnings and the status of the node. */
+  readonly node: Pick<Node["Service"], "warn" | "status">
+
   /**
    * Never succeeds. Fails with `GaveUp` when the node gives up restarting after defects, and with `Stopped` when it is
    * closed.
@@ -205,6 +208,7 @@ export const make: Effect.Effect<Broadcast["Service"], never, Node | HandOver | 
     }),
     reports: Effect.sync(() => attached.machine().reports()),
     drop: node.drop,
+    node,
     failure: node.failure
   })
 })

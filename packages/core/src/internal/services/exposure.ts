@@ -9,7 +9,8 @@ import { Node } from "../node/node.ts"
 /** The variable with the cluster keys, and its common misspelling. */
 const keyVariables = ["GOSSIP_KEYS", "GOSSIP_KEY"]
 
-const reachOf = ({ address, reach }: Transport["Service"]) => reach ?? (isLoopback(address) ? "loopback" : "network")
+export const reachOf = ({ address, reach }: Transport["Service"]) =>
+  reach ?? (isLoopback(address) ? "loopback" : "network")
 
 /** Fails if strangers could control the node. Warns if the node is safe, but the operator probably meant to set a key. */
 export const checkProtection = Effect.fnUntraced(function*(options: {
@@ -44,6 +45,7 @@ export const warnOfRemoteSeeds = Effect.fnUntraced(function*(seeds: ReadonlyArra
   node.warn(
     "loopback",
     `this node has the loopback address ${node.address}, so it cannot work with the seed ${remote} on another machine. `
-      + "Set `host` to 0.0.0.0, or to an address that the seed can reach"
+      + "Set `host` to 0.0.0.0, or to an address that the seed can reach",
+    { kind: "Loopback", severity: "Error", lasts: () => node.members.size === 0 }
   )
 })

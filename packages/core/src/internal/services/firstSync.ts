@@ -56,7 +56,9 @@ export const watchProgress = Effect.fnUntraced(function*(
     yield* Effect.sleep("1 second")
     idle = hasProgressed(1000) ? 0 : idle + 1
     gate.stall(idle < stallSeconds ? undefined : problem)
-    if (idle === stallSeconds) node.warn(`NotSynced ${name}`, `${name} is not synced: ${problem}`)
+    if (idle !== stallSeconds) continue
+    const diagnosis = { kind: "NotSynced", severity: "Error", about: name, lasts: gate.isFailing } as const
+    node.warn(`NotSynced ${name}`, `${name} is not synced: ${problem}`, diagnosis)
   }
 })
 

@@ -105,7 +105,16 @@ export const guard = Effect.fnUntraced(function*<G extends Grantor>(grantor: G, 
       if (obstacle === undefined) return yield* Effect.andThen(condition.met, passed.open)
       yield* condition.missing(obstacle.reason)
       if (obstacle.isLasting) {
-        node.warn("grantor", `this node takes no lease and is not ready until the other one stops: ${obstacle.reason}`)
+        node.warn(
+          "grantor",
+          `this node takes no lease and is not ready until the other one stops: ${obstacle.reason}`,
+          {
+            kind: "WrongLeases",
+            severity: "Error",
+            remedy: "Give all nodes the same voters or the same lease store, and each voter its own name",
+            lasts: () => !passed.isOpen()
+          }
+        )
       }
       yield* Effect.timeoutOption(obstacle === notJoined ? startup.joined : Effect.never, interval)
     }

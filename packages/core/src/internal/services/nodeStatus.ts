@@ -1,19 +1,30 @@
-/** Provides `Status`, with the parts that describe the node itself. */
+/** Provides `Status`, with the settings and the connections of the node. */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import { Membership } from "../../Membership.ts"
-import * as Status from "../../Status.ts"
+import type { Address } from "../../Address.ts"
+import { Status } from "../../Status.ts"
+import { Transport } from "../../Transport.ts"
+import { wireVersion } from "../base/formatVersion.ts"
+import { discoverySeed } from "../membership/seeds.ts"
 import { Node } from "../node/node.ts"
+import { reachOf } from "./exposure.ts"
 
-export const layer = Layer.effect(
-  Status.Status,
-  Effect.gen(function*() {
-    const { address, cluster, id } = yield* Node
-    const membership = yield* Membership
-    const status = yield* Status.make({ name: id, cluster, address })
-    yield* status.add(Effect.map(membership.members, (members) => ({
-      members: members.map(({ address, id, status }) => ({ name: id, address, status, metadata: [] }))
-    })))
-    return status
-  })
-)
+const make = Effect.fnUntraced(function*(seeds: ReadonlyArray<Address>) {
+  const { connections, protocol, status } = yield* Node
+  const transport = yield* Transport
+  yield* status.add(Effect.sync(() => ({
+    settings: {
+      protocol: protocol() ?? "none",
+      wireVersion: String(wireVersion.written),
+      protection: transport.protection ?? "none",
+      reach: reachOf(transport),
+      ...transport.settings?.(),
+      seeds: seeds.filter((seed) => seed !== discoverySeed).join(", ") || "none",
+      ...connections.grantor && { leases: connections.grantor.source }
+    },
+    connections: connections.list()
+  })))
+  return status
+})
+
+export const layer = (options: { readonly seeds: ReadonlyArray<Address> }) => Layer.effect(Status, make(options.seeds))

@@ -4,6 +4,7 @@
  *
  * @since 0.1.0
  */
+import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
 import * as Deferred from "effect/Deferred"
 import * as Duration from "effect/Duration"
@@ -38,8 +39,9 @@ import { memory, ReplicaStore, type Store } from "../../ReplicaStore.ts"
 import { Replication } from "../../Replication.ts"
 import type { Strategy } from "../../Strategy.ts"
 import { ClusterName } from "../base/fields.ts"
+import { monotonicMillis } from "../base/monotonicTime.ts"
 import { decode } from "../base/optionSchema.ts"
-import { makeWarn } from "../base/warnings.ts"
+import type { Warn } from "../base/problems.ts"
 import { replicaTopicPrefix } from "../broadcast/rumorStore.ts"
 import { Node } from "../node/node.ts"
 import { CollectionHandle } from "../replication/collectionHandle.ts"
@@ -193,8 +195,7 @@ export class Replica extends Context.Service<Replica, {
   /** Counts dropped data in the metric `gossip_drops`, with the given reason. */
   readonly drop: (reason: string) => void
 
-  /** Logs a warning: at most one per minute for each subject. */
-  readonly warn: (subject: string, text: string) => void
+  readonly warn: Warn
 
   /**
    * Never succeeds. Fails with `GaveUp` when the node gives up restarting after defects, and with `Stopped` when it is
@@ -238,7 +239,8 @@ export const make: Effect.Effect<
   const selection = yield* PeerSelection
   const nodeStore = (yield* ReplicaStore) ?? memory
   const news = yield* PubSub.sliding<News>(newsCapacity)
-  const warn = yield* makeWarn({ node: node.id })
+  const { warn } = node
+  const clock = yield* Clock.Clock
   const context = yield* Effect.context<never>()
   const fork = Effect.runForkWith(context)
   const runSync = Effect.runSyncWith(context)
@@ -251,7 +253,11 @@ export const make: Effect.Effect<
   const onEvent = (event: ReplicaEvent): void => {
     switch (event._tag) {
       case "Refused": {
-        warn(`${event.reason} ${event.node} ${event.collection}`, describeRefusal(event))
+        warn(`${event.reason} ${event.node} ${event.collection}`, describeRefusal(event), {
+          kind: "WritesRefused",
+          severity: "Error",
+          about: event.collection
+        })
         break
       }
       case "Dropped": {
@@ -260,7 +266,8 @@ export const make: Effect.Effect<
         const time = Duration.format(Duration.millis(settings.retention))
         warn(
           `Dropped ${collection} ${peer}`,
-          `dropped ${count} entries of ${collection}, because ${peer} reports that they were deleted. If that is wrong, call \`restoreDropped\` of the map within ${time}`
+          `dropped ${count} entries of ${collection}, because ${peer} reports that they were deleted. If that is wrong, call \`restoreDropped\` of the map within ${time}`,
+          { kind: "EntriesDropped", about: collection }
         )
         break
       }
@@ -268,7 +275,8 @@ export const make: Effect.Effect<
         const { collection, peer } = event
         warn(
           `LateWrites ${collection}`,
-          `updates of ${collection} may be lost, because this node and ${peer} were separated for longer than \`retention\`. Raise this option of \`Replication\` if nodes can be away for so long`
+          `updates of ${collection} may be lost, because this node and ${peer} were separated for longer than \`retention\`. Raise this option of \`Replication\` if nodes can be away for so long`,
+          { kind: "LateWrites", about: collection }
         )
         break
       }
@@ -283,7 +291,9 @@ export const make: Effect.Effect<
       }
       case "ClockSkewed": {
         clockSkew = event.ahead
-        if (clockSkew !== 0) warn("ClockSkewed", describeSkew(clockSkew))
+        if (clockSkew !== 0) {
+          warn("ClockSkewed", describeSkew(clockSkew), { kind: "WrongClock", lasts: () => clockSkew !== 0 })
+        }
       }
     }
     PubSub.publishUnsafe(news, event)
@@ -355,6 +365,7 @@ export const make: Effect.Effect<
     const closed = Deferred.makeUnsafe<never, GossipError>()
     /** Whether the hand-over has begun. It could miss a later write. */
     let isClosing = false
+    let changes = 0
     const handle = new CollectionHandle(name)
     /** The reason for the most recent commit failure. */
     let problem: GossipError["reason"] | undefined
@@ -397,7 +408,12 @@ export const make: Effect.Effect<
         ? yield* Scope.provide(
           makeCommitter(name, stored, ({ done }, isStored) => runStep(() => done(isStored)), ({ message, reason }) => {
             problem = reason
-            warn(`StoreFailed ${name}`, `${message}. The node tries again`)
+            warn(`StoreFailed ${name}`, `${message}. The node tries again`, {
+              kind: "StoreFails",
+              severity: "Error",
+              about: name,
+              text: `this node cannot store ${name}, so writes fail. Check the disk and the log of this node`
+            })
           }),
           committing
         )
@@ -407,7 +423,10 @@ export const make: Effect.Effect<
           kind: options.kind,
           limits: options.limits,
           recovered: store.isDurable ? { entries, metadata, isWhole: isConsistent } : undefined,
-          onChanges: options.onChanges,
+          onChanges: (applied) => {
+            changes += applied.length
+            options.onChanges(applied)
+          },
           publish: (batch) => broadcast.publishInStep(topic, batch),
           commit
         }, complete)
@@ -450,6 +469,16 @@ export const make: Effect.Effect<
           : error
     )
 
+    yield* node.status.add(Effect.sync(() => ({
+      collections: [{
+        name,
+        kind: options.kind._tag === "lww" ? "Map" : "Crdt",
+        isSynced: copy.gate.isSynced(),
+        keys: handle.size().keys,
+        changes,
+        ...handle.compare(monotonicMillis(clock))
+      }]
+    })))
     yield* copy.start(Effect.sync(() => isClosing = true))
 
     /** Waits until the collection is open again after a restart of the node. */

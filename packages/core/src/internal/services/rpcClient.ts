@@ -97,7 +97,8 @@ const makeProtocol = (member: string, endpoint: string) =>
               node.warn(
                 `link to ${member}`,
                 `calls from ${node.id} do not reach the member ${member} at ${address}: ${problem}. ` +
-                  "If that process is running, check the TCP link between the two nodes"
+                  "If that process is running, check the TCP link between the two nodes",
+                { kind: "BlockedTcp", severity: "Error", nodes: [member], patience: 15_000 }
               )
             }
             return failAll(session, lostCall(member, problem))

@@ -36,7 +36,7 @@ export class Startup extends Context.Service<Startup, {
 const make = Effect.fnUntraced(function*(options: Options) {
   const node = yield* Node
   const transport = yield* Transport
-  const readiness = yield* Readiness.make((yield* Membership).failure)
+  const readiness = yield* Readiness.make((yield* Membership).failure, node)
   const condition = yield* readiness.add("joined", "no seed has answered yet")
   node.connections.isReady = readiness.isReadyUnsafe
   const joined = Latch.makeUnsafe()
@@ -49,7 +49,9 @@ const make = Effect.fnUntraced(function*(options: Options) {
     refusal = problem
     condition.setUnsafe(problem)
     for (const gate of gates) gate.stall(problem, "Refused")
-    if (problem !== undefined) node.warn("refused", `this node is not ready, because ${problem}`)
+    if (problem === undefined) return
+    const diagnosis = { kind: "NotJoined", severity: "Error", lasts: () => refusal !== undefined } as const
+    node.warn("refused", `this node is not ready, because ${problem}`, diagnosis)
   }
 
   const goOn = () => {
@@ -60,7 +62,9 @@ const make = Effect.fnUntraced(function*(options: Options) {
 
   const join = Effect.map(checkJoin(options, setRefusal), (verdict) => {
     source = verdict.source
-    if (verdict.isAlone) node.warn("alone", describeAlone(options.joinTimeout))
+    const { size, version } = node.members
+    const lasts = () => size === 0 && node.members.version === version
+    if (verdict.isAlone) node.warn("alone", describeAlone(options.joinTimeout), { kind: "Alone", lasts, remedy })
     goOn()
   })
   if (options.seeds.every((seed) => seed === node.address)) goOn()
@@ -94,8 +98,10 @@ const make = Effect.fnUntraced(function*(options: Options) {
   return Context.add(Context.make(Startup, startup), Readiness.Readiness, readiness)
 })
 
+const remedy = "Check the option `seeds`"
+
 const describeAlone = (timeout: number): string =>
   `no ready seed has answered within ${timeout / 1000} s, so this node goes on alone. `
-  + "Its collections may lack data of the cluster. Check the option `seeds`"
+  + `Its collections may lack data of the cluster. ${remedy}`
 
 export const layer = (options: Options) => Layer.effectContext(make(options))

@@ -37,13 +37,19 @@ const timesOf = (duration: number) => ({
   stale: duration / 2
 })
 
+const storeFailure = {
+  kind: "LeaseStoreFails",
+  severity: "Error",
+  remedy: "Check the store and the permissions of this node",
+  patience: 2000
+} as const
+
 export const make = Effect.fnUntraced(function*(
   { duration, lastToken }: { readonly duration: number; readonly lastToken: number },
   onChange: (change: Change) => void
 ) {
   const node = yield* Node
   const clock = yield* Clock.Clock
-  const warnAbout = yield* makeWarn({ node: node.id })
   const inform = yield* makeWarn({ node: node.id }, Effect.logInfo)
   const times = timesOf(duration)
   const store = withDeadline(yield* LeaseStore, times.timeout)
@@ -56,13 +62,13 @@ export const make = Effect.fnUntraced(function*(
     onChange: (change, cause) => {
       const described = describeLeases(change.names)
       if (change._tag === "Granted") inform(described, `this node got the ${described}`)
-      if (cause !== undefined) warnAbout(cause, `this node lost the ${described}: ${cause}`)
+      if (cause !== undefined) node.warn(cause, `this node lost the ${described}: ${cause}`)
       onChange(change)
     }
   })
   const session = yield* StoreSession.make(store, leases, timing)
   const table = yield* StoreTable.make(store, leases, now)
-  const warn = (error: GossipError) => Effect.sync(() => warnAbout("lease store", error.message))
+  const warn = (error: GossipError) => Effect.sync(() => node.warn("lease store", error.message, storeFailure))
 
   // ---------------------------------------------------------------------------
   // rounds

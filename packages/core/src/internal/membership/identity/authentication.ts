@@ -160,7 +160,11 @@ export class Authentication {
   #refuse({ address, id }: MemberUpdate, reason: keyof typeof problems): false {
     const { context } = this.#state
     context.count("drops", reason)
-    context.warn(reason, `refused an update about ${id} at ${address}: ${problems[reason]}`)
+    context.warn(reason, `refused an update about ${id} at ${address}: ${problems[reason]}`, {
+      kind: "WrongIdentity",
+      nodes: [id],
+      patience: 5000
+    })
     return false
   }
 }

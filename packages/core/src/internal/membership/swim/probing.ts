@@ -385,7 +385,13 @@ export class Probing {
     if (!hasRefuted || !context.isMissing(address) || now - target.changedAt >= unreachableTime) return false
     context.warn(
       "unreachable",
-      `${id} runs, but never answers this node at ${address}. Check the address that it advertises`
+      `${id} runs, but never answers this node at ${address}. Check the address that it advertises`,
+      {
+        kind: "WrongAddress",
+        severity: "Error",
+        nodes: [id],
+        lasts: () => !target.isGone && context.isMissing(address)
+      }
     )
     return true
   }
@@ -404,11 +410,5 @@ export class Probing {
       probe.askAt = Math.max(probe.askAt, now) + Math.min(pause, probeTimeout)
       probe.deadline = Math.max(probe.deadline, now) + Math.min(pause, probeInterval)
     }
-    if (pause < probeInterval) return
-    const seconds = (pause / 1000).toFixed(1)
-    this.#state.context.warn(
-      "pause",
-      `this process stood still for ${seconds} s. Other members get that time again to answer`
-    )
   }
 }

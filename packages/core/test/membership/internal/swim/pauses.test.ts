@@ -4,14 +4,13 @@ import { addressOf, peer, SwimNode } from "./harness.ts"
 describe("a node that was paused, and whose timers run before it reads messages", () => {
   const statuses = (node: SwimNode) => node.machine.members().map((member) => member.status)
 
-  it("logs the pause, and suspects no member before it has read the waiting acks", () => {
+  it("suspects no member before it has read the waiting acks", () => {
     const node = new SwimNode({ peers: 5 })
     const { message, to } = node.untilPing()
     node.pause(30_000)
     assert.deepStrictEqual(node.eventTags, [])
     assert.strictEqual(node.countOf("probes failed"), 0)
     assert.strictEqual(node.machine.localHealth, 7)
-    assert.match(node.logs[0]!, /^Warn: this process stood still for (29|30)\.\d s/)
     node.receive({ _tag: "Ack", nonce: message.nonce }, to)
     node.live(20_000)
     assert.deepStrictEqual(node.eventTags, [])
