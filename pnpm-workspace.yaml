@@ -5,12 +5,19 @@ packages:
   - scripts/reference
 
 catalog:
+  "@effect/atom-react": 4.2.1
   "@effect/platform-node": 4.2.1
   "@effect/sql-pg": 4.2.1
   "@effect/sql-sqlite-node": 4.2.1
   "@effect/vitest": 4.2.1
+  "@types/react": 19.3.4
+  "@types/react-dom": 19.3.0
   effect: 4.2.1
+  react: 19.3.1
+  react-dom: 19.3.1
+  scheduler: 0.28.0
   typescript: 7.0.2
+  uplot: 1.6.32
   vitest: 5.1.2
 
 # `pnpm SCRIPT` installs first where needed, so that a fresh clone needs no set-up step.

@@ -39,6 +39,8 @@ const dependencies: ReadonlyArray<readonly [files: RegExp, packages: ReadonlyArr
     "node"
   ]],
   [/^packages\/transport-udp\/src\//, [...core, "@effect/platform-node", "node"]],
+  // only a clone runs the bundler: see `packages/dashboard/src/internal/page.ts`
+  [/^packages\/dashboard\/src\//, [...core, "rolldown", "node:crypto", "node:fs", "node:url"]],
   [/^packages\/cluster\/src\//, [...core, "@effect-gossip/testkit"]],
   // these tests run on every platform of core
   [

@@ -34,7 +34,15 @@ const readPackage = (directory: string): ModuleGroup => {
   return { name: manifest.name, description: manifest.description, modules }
 }
 
-export const groups: ReadonlyArray<ModuleGroup> = ["core", "node", "transport-udp", "cluster", "services", "testkit"]
+export const groups: ReadonlyArray<ModuleGroup> = [
+  "core",
+  "node",
+  "transport-udp",
+  "cluster",
+  "services",
+  "dashboard",
+  "testkit"
+]
   .map(
     readPackage
   )

@@ -1,0 +1,101 @@
+import { useEffect, useEffectEvent, useRef } from "react"
+import uPlot from "uplot"
+
+export interface Series {
+  readonly label: string
+  /** One value for each `x`. `null` leaves a gap. */
+  readonly values: ReadonlyArray<number | null>
+}
+
+export interface ChartProps {
+  /** Describes the chart for screen readers. */
+  readonly label: string
+  /** In ascending order. */
+  readonly x: ReadonlyArray<number>
+  /** The first series is a solid line with an area. The others are dashed. */
+  readonly series: ReadonlyArray<Series>
+  readonly formatX: (value: number) => string
+  readonly formatY: (value: number) => string
+  /** Whether `x` contains Unix times in milliseconds. */
+  readonly isTime?: boolean
+  readonly hasPoints?: boolean
+  /** In pixels, without the legend. */
+  readonly height?: number
+}
+
+const dashes = [[], [5, 4], [1.5, 3]]
+
+/** A line chart that fills the width of its parent. Its legend shows the last values, or those under the pointer. */
+export const Chart = (props: ChartProps) => {
+  const { hasPoints = false, height = 120, isTime = false, label, series, x } = props
+  const element = useRef<HTMLDivElement>(null)
+  const plot = useRef<uPlot>(null)
+  const formatX = useEffectEvent(props.formatX)
+  const formatY = useEffectEvent(props.formatY)
+  const labels = JSON.stringify(series.map(({ label }) => label))
+
+  useEffect(() => {
+    const parent = element.current!
+    const style = getComputedStyle(parent)
+    const colour = (name: string) => () => style.getPropertyValue(name)
+    const axis = { stroke: colour("--muted"), font: `11px ${style.fontFamily}`, ticks: { show: false } }
+    const legend = (format: (value: number) => string): uPlot.Series.Value => (self, value, index, pointed) => {
+      const shown = pointed === null ? self.data[index]?.at(-1) : value
+      return typeof shown === "number" ? format(shown) : "–"
+    }
+    const chart = new uPlot(
+      {
+        width: parent.clientWidth,
+        height,
+        ms: 1,
+        padding: [8, 24, 0, 0],
+        cursor: { y: false, drag: { x: false, y: false } },
+        legend: { markers: { dash: (_, index) => ["solid", "dashed", "dotted"][(index - 1) % 3]! } },
+        scales: {
+          x: { time: isTime },
+          y: { range: (_, __, max) => max > 0 ? uPlot.rangeNum(0, max, 0.1, true) : [0, 1] }
+        },
+        axes: [
+          { ...axis, size: 24, space: 90, grid: { show: false }, values: (_, ticks) => ticks.map((at) => formatX(at)) },
+          {
+            ...axis,
+            size: 52,
+            space: 28,
+            grid: { stroke: colour("--line"), width: 1 },
+            values: (_, ticks) => ticks.map((value) => formatY(value))
+          }
+        ],
+        series: [
+          { label: "at", value: legend((value) => formatX(value)) },
+          ...(JSON.parse(labels) as ReadonlyArray<string>).map((label, index): uPlot.Series => ({
+            label,
+            value: legend((value) => formatY(value)),
+            width: 1.5,
+            dash: dashes[index % 3]!.map((length) => length * devicePixelRatio),
+            stroke: colour(`--series-${index % 3 + 1}`),
+            points: { show: hasPoints, size: 5, fill: colour(`--series-${index % 3 + 1}`) },
+            ...index === 0 && { fill: colour("--area") }
+          }))
+        ]
+      },
+      undefined,
+      parent
+    )
+    plot.current = chart
+
+    const resizes = new ResizeObserver(() => chart.setSize({ width: parent.clientWidth, height }))
+    resizes.observe(parent)
+    const scheme = matchMedia("(prefers-color-scheme: dark)")
+    const redraw = () => chart.redraw()
+    scheme.addEventListener("change", redraw)
+    return () => {
+      scheme.removeEventListener("change", redraw)
+      resizes.disconnect()
+      chart.destroy()
+    }
+  }, [labels, height, isTime, hasPoints])
+
+  useEffect(() => plot.current!.setData([[...x], ...series.map(({ values }) => [...values])]))
+
+  return <div ref={element} className="chart" role="img" aria-label={label} />
+}

@@ -1,0 +1,45 @@
+import { memo, useState } from "react"
+import { eventsOf, measurementsOf } from "../model/events.ts"
+import type { History } from "../model/history.ts"
+import { nodesOf } from "../model/nodes.ts"
+import { groupsOf } from "../model/shards.ts"
+import { Collections, Topics } from "./Data.tsx"
+import { Events } from "./Events.tsx"
+import { Leases } from "./Leases.tsx"
+import { Members } from "./Members.tsx"
+import { NodeDetails } from "./NodeDetails.tsx"
+import { Problems } from "./Problems.tsx"
+import { type Measuring, Propagation } from "./Propagation.tsx"
+import { Shards } from "./Shards.tsx"
+import { Views } from "./Views.tsx"
+
+/** All sections of the dashboard. */
+export const Cluster = memo(({ history, measuring }: {
+  readonly history: History
+  readonly measuring?: Measuring | undefined
+}) => {
+  const [selected, select] = useState<string>()
+  const { at, overview } = history
+  const nodes = nodesOf(history)
+  return (
+    <div className="grid">
+      <Problems problems={overview.problems} nodes={nodes} onSelect={select} />
+      <Members nodes={nodes} at={at} onSelect={select} />
+      <Views nodes={nodes} />
+      <Events events={eventsOf(history)} at={at} />
+      <Propagation measurements={measurementsOf(history)} at={at} measuring={measuring} />
+      <Shards groups={groupsOf(history)} />
+      <Leases overview={overview} />
+      <Topics history={history} />
+      <Collections history={history} />
+      {selected !== undefined && (
+        <NodeDetails
+          name={selected}
+          node={nodes.find(({ name }) => name === selected)}
+          at={at}
+          onClose={() => select(undefined)}
+        />
+      )}
+    </div>
+  )
+})

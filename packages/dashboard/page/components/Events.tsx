@@ -1,0 +1,109 @@
+/** The events of all nodes on one time axis, and as a list. */
+import { useState } from "react"
+import * as Format from "../format.ts"
+import type { ClusterEvent } from "../model/events.ts"
+import { Card, Choice, Empty, Icon, Name, Scroll, type Tone } from "./basics.tsx"
+
+const tones = new Map<string, Tone>([
+  ["Joined", "good"],
+  ["Recovered", "good"],
+  ["Suspected", "warning"],
+  ["Stalled", "warning"],
+  ["LeaseLost", "warning"],
+  ["Died", "bad"],
+  ["Left", "off"],
+  ["Reaped", "off"]
+])
+
+const toneOf = ({ kind }: ClusterEvent): Tone => tones.get(kind) ?? "info"
+
+/** If events are too close for separate marks, the mark has the first of these tones. */
+const precedence: ReadonlyArray<Tone> = ["bad", "warning", "off", "good", "info"]
+
+const rankOf = (event: ClusterEvent): number => precedence.indexOf(toneOf(event))
+
+const ranges = [["1 min", 60_000], ["10 min", 600_000], ["1 h", 3_600_000], ["24 h", 86_400_000]] as const
+
+const maxLanes = 6
+const maxListed = 100
+const marksPerLane = 48
+
+/** Gives a lane to the nodes with the most severe events. The other nodes share the last lane. */
+const lanesOf = (
+  events: ReadonlyArray<ClusterEvent>
+): ReadonlyArray<readonly [string, ReadonlyArray<ClusterEvent>]> => {
+  const all = [...Map.groupBy(events.toSorted((a, b) => rankOf(a) - rankOf(b)), ({ node }) => node)]
+  const others = all.length > maxLanes ? all.splice(maxLanes - 1) : []
+  all.sort(([a], [b]) => Format.compareNames(a, b))
+  return others.length === 0 ? all : [...all, [`${others.length} others`, others.flatMap(([, events]) => events)]]
+}
+
+const Timeline = ({ at, events, range }: {
+  readonly events: ReadonlyArray<ClusterEvent>
+  readonly at: number
+  readonly range: number
+}) => (
+  <div className="timeline" role="img" aria-label="The events on a time axis. The list below contains the same events.">
+    {lanesOf(events).map(([name, events], lane) => (
+      <div key={lane} className="lane">
+        <Name>{name}</Name>
+        <div className="track">
+          {Array.from(Map.groupBy(events, (event) => Math.floor(event.at / range * marksPerLane)), ([slot, close]) => {
+            const event = close.reduce((a, b) => rankOf(b) < rankOf(a) ? b : a)
+            const lines = close.slice(0, 5).map(({ at, message }) => `${Format.timeOfDay(at)} ${message}`)
+            const left = `${Math.min(100, 100 - 100 * (at - event.at) / range)}%`
+            return (
+              <span key={slot} style={{ left }} title={lines.join("\n")}>
+                <Icon tone={toneOf(event)} />
+              </span>
+            )
+          })}
+        </div>
+      </div>
+    ))}
+    <div className="lane axis">
+      <span />
+      <div>{[1, 0.5, 0].map((part) => <span key={part}>{Format.timeOfDay(at - part * range)}</span>)}</div>
+    </div>
+  </div>
+)
+
+export const Events = ({ at, events }: { readonly events: ReadonlyArray<ClusterEvent>; readonly at: number }) => {
+  const [chosen, setChosen] = useState<number>()
+  // until the user chooses, show the shortest range that contains the latest events
+  const oldest = events.slice(0, 8).at(-1)?.at ?? at
+  const range = chosen ?? (ranges.find(([, range]) => oldest >= at - range) ?? ranges[3])[1]
+  const shown = events.filter((event) => event.at >= at - range)
+  return (
+    <Card
+      title="Events"
+      span={4}
+      note={shown.length > maxListed
+        ? `The list has the latest ${maxListed} of ${Format.count(shown.length)}`
+        : undefined}
+      actions={<Choice label="Time range" options={ranges} value={range} onChange={setChosen} />}
+    >
+      {shown.length === 0 ? <Empty>Nothing has happened in this time range.</Empty> : (
+        <>
+          <Timeline events={shown} at={at} range={range} />
+          <Scroll label="List of the events" size="short">
+            <ol className="events">
+              {shown.slice(0, maxListed).map((event, index) => (
+                <li key={index}>
+                  <time>{Format.timeOfDay(event.at)}</time>
+                  <Icon tone={toneOf(event)} />
+                  <span className="message">{event.message}</span>
+                  <span className="muted minor">
+                    <Name>
+                      {event.observers.size === 1 ? [...event.observers][0]! : `${event.observers.size} nodes`}
+                    </Name>
+                  </span>
+                </li>
+              ))}
+            </ol>
+          </Scroll>
+        </>
+      )}
+    </Card>
+  )
+}

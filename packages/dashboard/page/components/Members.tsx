@@ -1,0 +1,136 @@
+import { useState } from "react"
+import * as Format from "../format.ts"
+import type { Node, Seen } from "../model/nodes.ts"
+import { Card, type Column, Empty, Icon, Name, State, Table, type Tone } from "./basics.tsx"
+
+export const toneOf: Record<Seen, Tone> = {
+  Alive: "good",
+  Suspect: "warning",
+  Dead: "bad",
+  Left: "off",
+  Unknown: "off"
+}
+
+/** With more nodes, the table gets a filter, and shows the nodes with problems first. */
+const maxPlain = 8
+
+/** The worst status that another node reports for this node. */
+const worstOf = ({ isGone, seenAs, view }: Node): Seen =>
+  (["Dead", "Suspect", "Left"] as const).find((status) => seenAs[status] > 0)
+    ?? (!isGone && (seenAs.Unknown > 0 || (view === undefined && seenAs.Alive === 0)) ? "Unknown" : "Alive")
+
+export const SeenAs = ({ node }: { readonly node: Node }) => {
+  const status = worstOf(node)
+  const observers = Object.values(node.seenAs).reduce((sum, count) => sum + count)
+  return (
+    <State tone={toneOf[status]}>
+      {status}
+      {!node.isGone && node.seenAs[status] < observers && (
+        <span className="muted">{` for ${node.seenAs[status]} of ${observers}`}</span>
+      )}
+    </State>
+  )
+}
+
+/** Shows whether the node is ready. If its data is old, shows the age instead. */
+export const Answer = ({ at, node }: { readonly node: Node; readonly at: number }) => {
+  const { isGone, report, view } = node
+  if (view === undefined) {
+    const text = report === undefined ? "No answer" : `Silent for ${Format.age(at - report.receivedAt)}`
+    return <State tone={isGone ? "off" : "warning"}>{text}</State>
+  }
+  return report!.document.notReady.length === 0
+    ? <State tone="good">Ready</State>
+    : <State tone="warning">Not ready</State>
+}
+
+const urgencyOf = (node: Node): number =>
+  node.isGone && node.seenAs.Dead === 0
+    ? -1
+    : 2 * node.problems.length + Number(worstOf(node) !== "Alive") + Number(node.view === undefined)
+      + Number(node.report?.document.notReady.length !== 0)
+
+export const Members = ({ at, nodes, onSelect }: {
+  readonly nodes: ReadonlyArray<Node>
+  readonly at: number
+  readonly onSelect: (name: string) => void
+}) => {
+  const [filter, setFilter] = useState("")
+  const isLarge = nodes.length > maxPlain
+  const rows = isLarge
+    ? nodes.filter(({ address, name }) => `${name} ${address ?? ""}`.toLowerCase().includes(filter.toLowerCase()))
+      .sort((a, b) => urgencyOf(b) - urgencyOf(a))
+    : nodes
+  const current = ({ report, view }: Node) => view && report?.document
+  const columns: ReadonlyArray<Column<Node>> = [
+    {
+      title: "Node",
+      cell: ({ name, problems }) => (
+        <span className="state">
+          <button type="button" className="link" onClick={() => onSelect(name)}>
+            <Name>{name}</Name>
+          </button>
+          {problems.length > 0 && <Icon tone="warning" label={Format.plural(problems.length, "problem")} />}
+        </span>
+      )
+    },
+    { title: "Others see it as", cell: (node) => <SeenAs node={node} /> },
+    { title: "It reports", cell: (node) => <Answer node={node} at={at} /> },
+    {
+      title: "Address",
+      className: "minor",
+      cell: ({ address }) =>
+        address && (
+          <span className="muted">
+            <Name>{address}</Name>
+          </span>
+        )
+    },
+    {
+      title: "Uptime",
+      className: "number minor",
+      cell: (node) => {
+        const document = current(node)
+        return document && Format.age(document.writtenAt - document.startedAt)
+      }
+    },
+    { title: "Connections", className: "number minor", cell: (node) => current(node)?.connections.length },
+    {
+      title: "Last stall",
+      className: "number minor",
+      cell: (node) => {
+        const stall = current(node)?.stalls.at(-1)
+        return stall && Format.millis(stall.millis)
+      }
+    }
+  ]
+  const gone = nodes.filter(({ isGone }) => isGone).length
+  return (
+    <Card
+      title="Members"
+      span={4}
+      note={Format.plural(nodes.length - gone, "node") + (gone > 0 ? ` · ${Format.count(gone)} gone` : "")}
+      actions={isLarge && (
+        <input
+          type="search"
+          aria-label="Filter the members"
+          placeholder="Filter by name or address"
+          value={filter}
+          onChange={({ target }) => setFilter(target.value)}
+        />
+      )}
+    >
+      {rows.length === 0 ?
+        <Empty>{nodes.length === 0 ? "No node is known." : "No member matches the filter."}</Empty> :
+        (
+          <Table
+            label="List of the members"
+            columns={columns}
+            rows={rows}
+            keyOf={({ name }) => name}
+            rowClass={({ view }) => view === undefined ? "old" : undefined}
+          />
+        )}
+    </Card>
+  )
+}

@@ -1,0 +1,107 @@
+/** A dialog with the parts of one node's document that the other sections do not show. */
+import type { StatusDocument } from "@effect-gossip/core/StatusDocument"
+import { type ReactNode, useEffect, useId, useRef } from "react"
+import * as Format from "../format.ts"
+import type { Node } from "../model/nodes.ts"
+import { Empty, Name, State } from "./basics.tsx"
+import { Answer, SeenAs } from "./Members.tsx"
+import { ProblemList } from "./Problems.tsx"
+
+const maxFacts = 200
+
+const Facts = ({ facts, title }: {
+  readonly title?: string
+  readonly facts: ReadonlyArray<readonly [label: string, value: ReactNode]>
+}) =>
+  facts.length > 0 && (
+    <>
+      {title && <h3>{title}</h3>}
+      <dl className="facts">
+        {facts.slice(0, maxFacts).map(([label, value], index) => (
+          <div key={index}>
+            <dt>{label}</dt>
+            <dd>{value}</dd>
+          </div>
+        ))}
+      </dl>
+    </>
+  )
+
+const Document = ({ document }: { readonly document: StatusDocument }) => (
+  <>
+    <Facts title="Not ready" facts={document.notReady.map(({ name, reason }) => [name, reason])} />
+    <Facts title="Settings" facts={Object.entries(document.settings)} />
+    <Facts
+      title="Connections"
+      facts={document.connections.map((
+        { direction, peer, purpose }
+      ) => [peer, `${purpose}, ${direction.toLowerCase()}`])}
+    />
+    <Facts
+      title="Stalls of the event loop"
+      facts={document.stalls.toReversed()
+        .map(({ at, millis }) => [`${Format.age(document.writtenAt - at)} ago`, Format.millis(millis)])}
+    />
+    <Facts
+      title="Replicas"
+      facts={document.collections.map(({ isSynced, keys, kind, lag, name }) => [
+        name,
+        [kind, Format.plural(keys, "key"), !isSynced && "syncing", lag !== undefined && `lag ${Format.millis(lag)}`]
+          .filter(Boolean).join(", ")
+      ])}
+    />
+    <Facts
+      title="Other sections"
+      facts={Object.entries(document.sections).map((
+        [name, value]
+      ) => [name, <pre>{JSON.stringify(value, null, 2)}</pre>])}
+    />
+  </>
+)
+
+export const NodeDetails = ({ at, name, node, onClose }: {
+  readonly name: string
+  readonly node: Node | undefined
+  readonly at: number
+  readonly onClose: () => void
+}) => {
+  const id = useId()
+  const dialog = useRef<HTMLDialogElement>(null)
+  useEffect(() => dialog.current!.showModal(), [])
+  return (
+    <dialog ref={dialog} className="details" aria-labelledby={id} closedby="any" onClose={onClose}>
+      <header>
+        <h2 id={id}>
+          <Name>{name}</Name>
+        </h2>
+        <button type="button" onClick={() => dialog.current!.close()}>Close</button>
+      </header>
+      <div role="group" aria-label="Details of the node" tabIndex={0}>
+        {node === undefined ? <Empty>No member list contains this node.</Empty> : (
+          <>
+            {node.view === undefined && node.report !== undefined && (
+              <p className="banner">
+                <State tone="warning">These details are {Format.age(at - node.report.receivedAt)} old.</State>
+              </p>
+            )}
+            <Facts
+              facts={[
+                ["Others see it as", <SeenAs node={node} />],
+                ["It reports", <Answer node={node} at={at} />],
+                ...node.silence === undefined ? [] : [["Reason", node.silence] as const],
+                ["Address", node.address ?? "unknown"]
+              ]}
+            />
+            {node.problems.length > 0 && (
+              <>
+                <h3>Problems</h3>
+                <ProblemList problems={node.problems} />
+              </>
+            )}
+            {node.report && <Document document={node.report.document} />}
+          </>
+        )}
+      </div>
+    </dialog>
+  )
+}

@@ -1,0 +1,114 @@
+/** The latest overview, together with the facts that only successive overviews can give. */
+import type { Overview, Report } from "@effect-gossip/core/Overview"
+
+/** Rates per second by name, for the whole cluster. */
+export interface Rates {
+  readonly at: number
+  readonly published: ReadonlyMap<string, number>
+  readonly delivered: ReadonlyMap<string, number>
+  /** Each replica applies each change, so this is the highest rate of a replica. */
+  readonly changes: ReadonlyMap<string, number>
+}
+
+export interface Placement {
+  /** The node that has hosted the shard most recently. */
+  readonly node: string
+  /** The time at which the page has seen the shard move to this node. */
+  readonly movedAt: number | undefined
+}
+
+export interface History {
+  readonly overview: Overview
+  /** The time of the overview by the observer's clock. All times on the page use this clock. */
+  readonly at: number
+  /** The last report of each node that the overview still names, also if the node is silent now. */
+  readonly reports: ReadonlyMap<string, Report>
+  /** Oldest first, for at most five minutes. */
+  readonly rates: ReadonlyArray<Rates>
+  /** By group and shard id. */
+  readonly placements: ReadonlyMap<string, ReadonlyMap<number, Placement>>
+}
+
+const rateWindow = 300_000
+const maxRates = 300
+
+export const empty: History = {
+  overview: { reports: [], silent: [], problems: [] },
+  at: 0,
+  reports: new Map(),
+  rates: [],
+  placements: new Map()
+}
+
+/**
+ * Returns the milliseconds to add to a time of this node. The node has written its document between the question and the
+ * answer, so this is the smallest correction that is certain.
+ */
+export const clockOffset = ({ askedAt, document: { writtenAt }, receivedAt }: Report): number =>
+  Math.min(Math.max(writtenAt, askedAt), receivedAt) - writtenAt
+
+const byName = <A extends { readonly name: string }>(all: ReadonlyArray<A>) => new Map(all.map((a) => [a.name, a]))
+
+const ratesSince = (before: History, overview: Overview, at: number): Rates | undefined => {
+  const published = new Map<string, number>()
+  const delivered = new Map<string, number>()
+  const changes = new Map<string, number>()
+  let hasPair = false
+  for (const { document } of overview.reports) {
+    const former = before.reports.get(document.name)?.document
+    // the counters of a restarted node begin at zero again
+    if (former?.startedAt !== document.startedAt || document.writtenAt <= former.writtenAt) continue
+    hasPair = true
+    const rate = (now: number, then = now) => Math.max(0, now - then) * 1000 / (document.writtenAt - former.writtenAt)
+    const topics = byName(former.topics)
+    for (const { name, ...topic } of document.topics) {
+      published.set(name, (published.get(name) ?? 0) + rate(topic.published, topics.get(name)?.published))
+      delivered.set(name, (delivered.get(name) ?? 0) + rate(topic.delivered, topics.get(name)?.delivered))
+    }
+    const collections = byName(former.collections)
+    for (const { name, ...collection } of document.collections) {
+      changes.set(name, Math.max(changes.get(name) ?? 0, rate(collection.changes, collections.get(name)?.changes)))
+    }
+  }
+  return hasPair ? { at, published, delivered, changes } : undefined
+}
+
+const place = (before: History, overview: Overview, at: number): History["placements"] => {
+  const groups = new Map<string, Map<number, Placement>>()
+  for (const { document: { name: node, shards } } of overview.reports) {
+    for (const { group, hosted } of shards) {
+      const placements = groups.get(group) ?? new Map(before.placements.get(group))
+      groups.set(group, placements)
+      for (const id of hosted) {
+        const former = before.placements.get(group)?.get(id)
+        if (former?.node !== node) placements.set(id, { node, movedAt: former && at })
+      }
+    }
+  }
+  // a shard that two nodes claim has not moved while its former host still claims it
+  for (const { document: { name: node, shards } } of overview.reports) {
+    for (const { group, hosted, total } of shards) {
+      const placements = groups.get(group)!
+      for (const id of hosted) {
+        const former = before.placements.get(group)?.get(id)
+        if (former?.node === node) placements.set(id, former)
+        if (id < 1 || id > total) placements.delete(id)
+      }
+    }
+  }
+  return groups
+}
+
+/** Adds an overview. `now` is the time to use if no node has answered. */
+export const add = (before: History, overview: Overview, now: number): History => {
+  const at = overview.reports.length === 0 ? now : Math.max(...overview.reports.map(({ receivedAt }) => receivedAt))
+  const named = new Set(overview.silent.map(({ name }) => name))
+  for (const { document } of overview.reports) for (const { name } of document.members) named.add(name)
+  const reports = new Map([...before.reports].filter(([name]) => named.has(name) || overview.reports.length === 0))
+  for (const report of overview.reports) reports.set(report.document.name, report)
+  const latest = ratesSince(before, overview, at)
+  const rates = latest === undefined
+    ? before.rates
+    : [...before.rates.filter((old) => old.at < at && old.at > at - rateWindow), latest].slice(-maxRates)
+  return { overview, at, reports, rates, placements: place(before, overview, at) }
+}
