@@ -186,9 +186,6 @@ importers:
       '@effect/vitest':
         specifier: 'catalog:'
         version: 4.2.1(effect@4.2.1)(vitest@5.1.2)
-      axe-core:
-        specifier: 4.14.1
-        version: 4.14.1
       playwright-core:
         specifier: 1.64.1
         version: 1.64.1
@@ -274,9 +271,15 @@ importers:
       '@types/react-dom':
         specifier: 'catalog:'
         version: 19.3.0(@types/react@19.3.4)
+      axe-core:
+        specifier: 4.14.1
+        version: 4.14.1
       effect:
         specifier: 'catalog:'
         version: 4.2.1
+      playwright-core:
+        specifier: 1.64.1
+        version: 1.64.1
       react:
         specifier: 'catalog:'
         version: 19.3.1

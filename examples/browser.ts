@@ -9,8 +9,13 @@ const executablePath = process.env["PATH"]?.split(Path.delimiter).map((folder) =
 
 export const hasBrowser = executablePath !== undefined
 
-/** Starts the browser. It ends when the scope closes. */
+/** Starts the browser, which can reach only loopback. It ends when the scope closes. */
 export const launchBrowser = Effect.acquireRelease(
-  Effect.promise(() => chromium.launch({ executablePath: executablePath! })),
+  Effect.promise(() => chromium.launch({
+    executablePath: executablePath!,
+    // the sandbox does not start for root
+    chromiumSandbox: process.getuid?.() !== 0,
+    args: ["--disable-background-networking", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE localhost, EXCLUDE 127.*"]
+  })),
   (browser) => Effect.promise(() => browser.close())
 )

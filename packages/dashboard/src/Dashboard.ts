@@ -1,27 +1,47 @@
 /**
  * A read-only page that shows an `Overview` of a cluster. The page is prebuilt, and loads nothing from other hosts.
  *
- * | route, after the prefix | response                                                            |
- * | ----------------------- | ------------------------------------------------------------------- |
- * | `GET /`                 | the page. It contains no data                                       |
- * | `GET /api/overview`     | the data that the page shows, or 503 with a reason                  |
- * | `POST /api/propagation` | measures the propagation time once, if the source has a way to do so |
+ * | route, after the prefix | response                                                              |
+ * | ----------------------- | --------------------------------------------------------------------- |
+ * | `GET /`                 | the page. It contains no data, and asks for the token if it needs one |
+ * | `GET /api/overview`     | the data that the page shows, or 503 with a reason                    |
+ * | `POST /api/propagation` | 204 after one measurement of the propagation time, or 503             |
+ *
+ * Each route needs the right to read from `HttpAccess`: the token, or a request to a loopback listener without one.
+ *
+ * **Example** (The dashboard at `http://localhost:8080/dashboard`)
+ *
+ * ```ts import.meta.vitest check
+ * import { Dashboard } from "@effect-gossip/dashboard"
+ * import { NodeGossip } from "@effect-gossip/node"
+ * import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
+ * import { Layer } from "effect"
+ * import { HttpRouter } from "effect/http"
+ * import { createServer } from "node:http"
+ *
+ * const Main = HttpRouter.serve(Dashboard.layer()).pipe(
+ *   Layer.provide(NodeHttpServer.layer(createServer, { host: "127.0.0.1", port: 8080 })),
+ *   Layer.provide(NodeGossip.layer({ cluster: "shop" }))
+ * )
+ * ```
  *
  * @since 0.1.0
  */
 import type { GossipError } from "@effect-gossip/core/GossipError"
+import * as HttpAccess from "@effect-gossip/core/HttpAccess"
+import { Observer } from "@effect-gossip/core/Observer"
 import * as OptionSchema from "@effect-gossip/core/OptionSchema"
 import type { Overview } from "@effect-gossip/core/Overview"
 import * as Effect from "effect/Effect"
 import * as HttpRouter from "effect/http/HttpRouter"
-import type * as HttpServerRequest from "effect/http/HttpServerRequest"
+import { HttpServerRequest } from "effect/http/HttpServerRequest"
 import * as HttpServerResponse from "effect/http/HttpServerResponse"
 import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import { type Answer, intentHeader } from "./internal/answer.ts"
 
 /**
- * Options of the dashboard.
+ * Options of the dashboard, which also takes those of `HttpAccess`.
  *
  * @category options
  * @since 0.1.0
@@ -38,7 +58,7 @@ export const Options = Schema.Struct({
  * @category options
  * @since 0.1.0
  */
-export type Options = typeof Options.Encoded
+export type Options = typeof Options.Encoded & HttpAccess.Options
 
 /**
  * The origin of the data. If an effect fails, the page shows the `message` of its error.
@@ -61,7 +81,7 @@ const headers = { "cache-control": "no-store", "x-content-type-options": "nosnif
 const unavailable = ({ message }: { readonly message: string }) =>
   Effect.succeed(HttpServerResponse.text(message, { status: 503, headers }))
 
-const page = Effect.map(
+const loadPage = Effect.map(
   Effect.promise(() => import("./internal/page.ts").then(({ load }) => load())),
   ({ html, policy }) =>
     HttpServerResponse.text(html, {
@@ -69,6 +89,12 @@ const page = Effect.map(
       headers: { ...headers, "content-security-policy": policy }
     })
 )
+
+/** The page has its own form for the token. The guard's challenge would open the browser's login dialog instead. */
+const withoutLogin = (response: HttpServerResponse.HttpServerResponse) =>
+  response.status === 401
+    ? HttpServerResponse.setHeader(response, "www-authenticate", `Bearer realm="effect-gossip"`)
+    : response
 
 /**
  * Adds the dashboard to a router, with data from any source. Fails with `InvalidOption`.
@@ -82,6 +108,7 @@ export const layerFrom = <R = never>(
 ): Layer.Layer<never, GossipError, HttpRouter.HttpRouter | R> =>
   Layer.unwrap(Effect.gen(function*() {
     const { prefix } = yield* OptionSchema.decode(Options, options)
+    const { read } = yield* HttpAccess.make(options)
     const context = yield* Effect.context<R>()
     const canMeasure = source.measure !== undefined
 
@@ -97,14 +124,35 @@ export const layerFrom = <R = never>(
       Effect.provideContext(context),
       Effect.cachedWithTTL("1 second")
     )
-    const measure = (request: HttpServerRequest.HttpServerRequest) =>
+    const measure = HttpServerRequest.use((request) =>
       request.headers[intentHeader] === undefined
-        ? Effect.succeed(HttpServerResponse.text(`the header ${intentHeader} is missing`, { status: 400, headers }))
+        ? Effect.succeed(HttpServerResponse.text(`The header ${intentHeader} is missing.`, { status: 400, headers }))
         : measured
+    )
+    const page = yield* Effect.cached(loadPage)
+    const pageOrForm = Effect.filterOrElse(
+      read(page),
+      ({ status }) => status !== 401,
+      () => Effect.map(page, HttpServerResponse.setStatus(401))
+    )
 
     return HttpRouter.addAll([
-      HttpRouter.route("GET", "/", yield* Effect.cached(page)),
-      HttpRouter.route("GET", "/api/overview", overview),
-      ...canMeasure ? [HttpRouter.route("POST", "/api/propagation", measure)] : []
+      HttpRouter.route("GET", "/", Effect.map(pageOrForm, withoutLogin)),
+      HttpRouter.route("GET", "/api/overview", Effect.map(read(overview), withoutLogin)),
+      ...canMeasure ? [HttpRouter.route("POST", "/api/propagation", Effect.map(read(measure), withoutLogin))] : []
     ], { prefix })
   }))
+
+/**
+ * Adds the dashboard to a router. It shows the cluster as this node sees it. Fails with `InvalidOption`.
+ *
+ * **Details**
+ *
+ * While a page is open and visible, the node fetches the status of each member once per second. Above 40 members, the
+ * interval is 25 ms per member.
+ *
+ * @category layers
+ * @since 0.1.0
+ */
+export const layer = (options: Options = {}): Layer.Layer<never, GossipError, HttpRouter.HttpRouter | Observer> =>
+  layerFrom({ overview: Observer.use(({ overview }) => overview) }, options)

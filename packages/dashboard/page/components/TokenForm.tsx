@@ -12,7 +12,7 @@ export const TokenForm = ({ onSubmit, wasRefused }: {
     }}
   >
     <h2>This dashboard needs a token</h2>
-    <p>Enter the status token of the cluster. The browser keeps it until you close this tab.</p>
+    <p>Enter the value of GOSSIP_HTTP_TOKEN on its server. The browser keeps it until you close this tab.</p>
     <label htmlFor="token">Token</label>
     <div className="field">
       <input

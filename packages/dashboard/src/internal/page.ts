@@ -29,8 +29,8 @@ export const load = async (): Promise<Page> => {
     output: { minify: true, codeSplitting: false, comments: { legal: true, annotation: false, jsdoc: false } },
     write: false
   })
-  // these sequences would end the element, or change how the browser finds its end
-  const script = code.replaceAll(/<(?=\/script|!--)/gi, "\\x3c")
+  // the HTML parser would end the element at these sequences, or replace them
+  const script = code.replaceAll(/<(?=\/script|!--)/gi, "\\x3c").replaceAll("\0", "\\x00")
   const style = [fileURLToPath(import.meta.resolve("uplot/dist/uPlot.min.css")), source("style.css")]
     .map((file) => readFileSync(file, "utf8").replaceAll("\r", "")).join("\n")
   return {

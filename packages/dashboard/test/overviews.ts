@@ -1,0 +1,217 @@
+/** Invented overviews, for tests and for screenshots. `tick` is the number of seconds since the first overview. */
+import type { Overview, Report } from "@effect-gossip/core/Overview"
+import type { Problem, StatusDocument } from "@effect-gossip/core/StatusDocument"
+
+const start = Date.UTC(2026, 0, 15, 9, 30)
+
+const timeOf = (tick: number) => start + tick * 1000
+
+export const report = (name: string, tick: number, fields: Partial<StatusDocument> = {}): Report => ({
+  askedAt: timeOf(tick),
+  receivedAt: timeOf(tick),
+  document: {
+    name,
+    cluster: "shop",
+    address: "127.0.0.1:7946",
+    startedAt: start - 9_000_000,
+    writtenAt: timeOf(tick),
+    settings: {},
+    notReady: [],
+    problems: [],
+    members: [{ name, address: "127.0.0.1:7946", status: "Alive", metadata: [] }],
+    connections: [],
+    topics: [],
+    collections: [],
+    leases: [],
+    shards: [],
+    stalls: [],
+    events: [],
+    propagation: [],
+    sections: {},
+    ...fields
+  }
+})
+
+export const overviewOf = (...reports: ReadonlyArray<Report>): Overview => ({ reports, silent: [], problems: [] })
+
+const range = (length: number) => Array.from({ length }, (_, index) => index)
+
+type Status = StatusDocument["members"][number]["status"]
+
+interface Scene {
+  readonly size: number
+  readonly nameOf?: (index: number) => string
+  readonly sees?: (observer: number, member: number) => Status
+  /** These nodes answer only in the first overview. */
+  readonly silent?: ReadonlyArray<number>
+  readonly problems?: ReadonlyArray<Problem>
+  readonly fields?: (index: number) => Partial<StatusDocument>
+}
+
+const cluster = (scene: Scene) => (tick: number): Overview => {
+  const { fields, nameOf = (index) => `shop-${index + 1}`, problems = [], sees = (): Status => "Alive", size } = scene
+  const silent = tick === 0 ? [] : scene.silent ?? []
+  const all = range(size)
+  const addressOf = (index: number) => `10.0.${index >> 6}.${10 + index % 64}:7946`
+  const counter = (rate: number) => Math.round(rate * (1000 + tick + Math.sin(tick) / 3))
+  const hostOf = (shard: number) => {
+    const host = (Math.imul(shard * shard + 7, 0x9e3779b1) >>> 8) % size
+    return silent.includes(host) && sees(0, host) === "Dead" ? shard % 2 : host
+  }
+  const reports = all.filter((index) => !silent.includes(index)).map((index) =>
+    report(nameOf(index), tick, {
+      address: addressOf(index),
+      settings: { protocol: "Swim", protection: "cluster key", seeds: "gossip.default.svc:7946", leases: "voters" },
+      members: all.map((member) => ({
+        name: nameOf(member),
+        address: addressOf(member),
+        status: member === index ? "Alive" : sees(index, member),
+        metadata: []
+      })),
+      connections: [1, 2].map((step) => ({
+        peer: nameOf((index + step) % size),
+        purpose: "sync",
+        direction: "Opened"
+      })),
+      topics: [
+        { name: "Orders", published: counter(14), delivered: counter(14 * size), backlog: 2 },
+        { name: "Invalidations", published: counter(3), delivered: counter(3 * size), backlog: 0 }
+      ],
+      collections: [
+        { name: "Flags", kind: "Map", isSynced: true, keys: 48, changes: 90, digest: "a", lag: 420 },
+        {
+          name: "Carts",
+          kind: "Map",
+          isSynced: true,
+          keys: 18_204,
+          changes: counter(60),
+          digest: `${index % 2}`,
+          lag: 980
+        }
+      ],
+      leases: index < 2 ? [{ name: ["daily-report", "mailer"][index]!, token: 41 + index }] : [],
+      shards: [{
+        group: "default",
+        total: 300,
+        hosted: range(300).map((id) => id + 1).filter((id) => hostOf(id) === index)
+      }],
+      events: all.slice(0, 40).flatMap((member) => {
+        const node = nameOf(member)
+        const status = member === index ? "Alive" : sees(index, member)
+        const event = (ago: number, kind: string, text: string) => ({
+          at: start - ago,
+          kind,
+          node,
+          message: `${node} ${text}`
+        })
+        return [
+          event(52_000 - member * 7000 % 19_000, "Joined", "has joined"),
+          ...status === "Alive" ? [] : [event(14_000, "Suspected", "is suspected")],
+          ...status === "Dead" ? [event(9000, "Died", "is dead")] : []
+        ]
+      }).sort((a, b) => a.at - b.at),
+      propagation: index > 0 ? [] : range(8).map((step) => ({
+        at: start - (8 - step) * 30_000,
+        members: size - 1,
+        reached: size - 1 - silent.length,
+        p50: 3 + size / 8 + Math.sin(step * 2),
+        p99: 9 + size / 3 + 3 * Math.cos(step),
+        late: silent.map((member) => ({ name: nameOf(member) }))
+      })),
+      ...fields?.(index)
+    })
+  )
+  return {
+    reports,
+    problems,
+    silent: silent.map((index) => ({ name: nameOf(index), reason: "it has not answered within 2 s" }))
+  }
+}
+
+const split = (nodes: ReadonlyArray<string>): Problem => ({
+  kind: "Split",
+  severity: "Error",
+  nodes,
+  message: "The cluster has split into two groups. Each group considers the other one dead.",
+  remedy: "Check the network between the groups. The cluster heals by itself when they can reach each other."
+})
+
+const stall = (node: string): Problem => ({
+  kind: "Stalled",
+  severity: "Warning",
+  nodes: [node],
+  message: `The event loop of ${node} has stalled 3 times in the last minute, for up to 2.4 s.`,
+  remedy: "Move long synchronous work to a worker thread, or give the process more CPU."
+})
+
+/** Markup, a reversal of the direction of text, and a length that fits no column. */
+export const hostileText = `<img src=x onerror=alert(1)></script>\u202egnp.exe${"W".repeat(300)}`
+
+export const overviews = {
+  healthy: cluster({ size: 3 }),
+  problems: cluster({
+    size: 5,
+    silent: [3, 4],
+    sees: (observer, member) => member === 4 ? "Dead" : member === 3 && observer < 2 ? "Suspect" : "Alive",
+    problems: [{
+      kind: "WrongKey",
+      severity: "Error",
+      nodes: ["shop-5"],
+      message: "shop-5 seals its messages with a key that the other nodes do not have.",
+      remedy: "Give all nodes the same GOSSIP_KEYS, and restart shop-5."
+    }, stall("shop-3")],
+    fields: (index) =>
+      index !== 2 ? {} : {
+        stalls: [{ at: start - 20_000, millis: 2400 }],
+        notReady: [{ name: "Carts", reason: "the first sync has not finished" }]
+      }
+  }),
+  split: cluster({
+    size: 5,
+    sees: (observer, member) => observer % 2 === member % 2 ? "Alive" : "Dead",
+    problems: [split(["shop-2", "shop-4"])]
+  }),
+  empty: (tick: number) => overviewOf(report("shop-1", tick)),
+  silent: (): Overview => ({
+    reports: [],
+    silent: [{ name: "http://10.0.0.10:8080", reason: "it refuses" }],
+    problems: []
+  }),
+  large: cluster({
+    size: 200,
+    silent: [16, 90],
+    sees: (observer, member) =>
+      member === 90 ? "Suspect" : (observer % 5 === 3) === (member % 5 === 3) && member !== 16 ? "Alive" : "Dead",
+    problems: [
+      split(range(40).map((index) => `shop-${index * 5 + 4}`)),
+      ...range(5).map((index) => stall(`shop-${index + 50}`))
+    ]
+  }),
+  hostile: cluster({
+    size: 3,
+    nameOf: (index) => [hostileText, "__proto__", "constructor"][index]!,
+    problems: [{ ...stall(hostileText), remedy: hostileText }],
+    fields: () => ({
+      cluster: hostileText,
+      startedAt: -1e300,
+      settings: { [hostileText]: hostileText },
+      sections: { [hostileText]: [hostileText] },
+      leases: [{ name: hostileText, token: Number.MAX_SAFE_INTEGER }],
+      shards: [{ group: hostileText, total: Number.MAX_SAFE_INTEGER, hosted: [-1, 5, 5] }],
+      events: [1e300, -1e300, start].map((at) => ({
+        at,
+        kind: "constructor",
+        node: hostileText,
+        message: hostileText
+      })),
+      propagation: [1e300, -1e300].map((at) => ({
+        at,
+        members: -1,
+        reached: 1,
+        p50: -at,
+        p99: at,
+        late: [{ name: hostileText }]
+      }))
+    })
+  })
+} satisfies Record<string, (tick: number) => Overview>
