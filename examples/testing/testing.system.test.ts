@@ -146,6 +146,15 @@ describe("the example", () => {
       assert.match(yield* fs.readFileString(file), /^<!doctype html>[^]*never two leaders/i)
     }).pipe(Effect.provide(NodeServices.layer)))
 
+  it.live("the lost update has the steps that the guide shows", () =>
+    Effect.gen(function*() {
+      const fs = yield* FileSystem.FileSystem
+      const example = yield* start(Path.join(import.meta.dirname, "lostUpdate.ts"), [])
+      assert.strictEqual(yield* example.ended, 0)
+      const shown = /```text example:lostUpdate\n([^]*?)```/.exec(yield* fs.readFileString(guide))?.[1]
+      assert.strictEqual(yield* example.stdout, shown)
+    }).pipe(Effect.provide(NodeServices.layer)))
+
   it.live("ends on Ctrl-C", () =>
     Effect.gen(function*() {
       const example = yield* start(main, ["--fixed", "--seeds", "10000"])

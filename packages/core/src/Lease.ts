@@ -61,6 +61,7 @@ import { type Change, describeLeases, type Grantor, type Holding } from "./inter
 import type { LastRuns } from "./internal/lease/lastRun.ts"
 import { LeaseName, maxVoters } from "./internal/lease/messages.ts"
 import { Node } from "./internal/node/node.ts"
+import { ActionObserver } from "./internal/services/actions.ts"
 import { guard } from "./internal/services/grantorGuard.ts"
 import * as LeaseCron from "./internal/services/leaseCron.ts"
 import { oneLeaseService } from "./internal/services/oneLeaseService.ts"
@@ -272,9 +273,11 @@ const makeService = Effect.fnUntraced(function*<R>(
   const subscriptions = new Subscriptions<ReadonlyArray<HeldLease>, GossipError>()
   yield* subscriptions.endWith(node.failure)
   const counts = { Granted: 0, Lost: 0, Released: 0 }
+  const observer = yield* ActionObserver
 
   const onChange = ({ _tag, names }: Change): void => {
     counts[_tag] += names.length
+    observer?.leasesChanged(_tag, names)
     subscriptions.publish(held())
     const shown = names.filter(node.status.showsLease)
     if (shown.length === 0) return

@@ -70,6 +70,7 @@ import type * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 import type { GossipError } from "./GossipError.ts"
 import { Node } from "./internal/node/node.ts"
+import { ActionObserver } from "./internal/services/actions.ts"
 import * as Calls from "./internal/services/rpcClient.ts"
 import * as ServerProtocol from "./internal/services/rpcServer.ts"
 import { isLive, Membership } from "./Membership.ts"
@@ -267,6 +268,7 @@ export const client = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
 ): Effect.fn.Return<Client<Rpcs>, never, Node | Membership | Rpc.MiddlewareClient<Rpcs> | Scope.Scope> {
   const membership = yield* Membership
   const node = yield* Node
+  const observer = yield* ActionObserver
   const clients = yield* RcMap.make({
     lookup: (member: string) =>
       Effect.flatMap(makeClientProtocol(member, options), (protocol) =>
@@ -291,9 +293,12 @@ export const client = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
           )
         }
         const call = Effect.flatMap(connected, send<Effect.Effect<unknown, RpcClientError>>)
-        return isStream
-          ? call
-          : Effect.catchCause(Effect.scoped(call), (cause) => Effect.failCause(typed(member, cause)))
+        if (isStream) return call
+        const response = Effect.catchCause(Effect.scoped(call), (cause) => Effect.failCause(typed(member, cause)))
+        return observer?.perform(
+          { kind: "Call", subject: member, method: tag, input: [payload], result: (value) => value },
+          response
+        ) ?? response
       }
     }
     return result as RpcClient.RpcClient<Rpcs, RpcClientError>

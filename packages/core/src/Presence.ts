@@ -69,6 +69,7 @@ import { Node } from "./internal/node/node.ts"
 import { OwnEntries } from "./internal/presence/ownEntries.ts"
 import { serviceId, type Slot } from "./internal/presence/slot.ts"
 import { defaultLimits } from "./internal/presence/table.ts"
+import { ActionObserver, first, observed } from "./internal/services/actions.ts"
 import { ChangedEntries, type SlotChange } from "./internal/services/presenceChanges.ts"
 import { PresenceLists, type Running } from "./internal/services/presenceLists.ts"
 
@@ -316,7 +317,9 @@ const make = Effect.fnUntraced(function*<K, V>(
   })))
 
   const parts = { ...running, name, service, node, settings, keys: binary(options.key), values: binary(options.value) }
-  return { ...makeReads(parts, subscriptions), ...yield* makeWrites(parts), awaitSynced } satisfies Presence<K, V>
+  const presence: Presence<K, V> = { ...makeReads(parts, subscriptions), ...yield* makeWrites(parts), awaitSynced }
+  const writes = { track: first(2), set: first(2), setAll: first(1), delete: first(1), deleteAll: first(1) }
+  return observed(yield* ActionObserver, { kind: "Write", subject: id }, writes, presence)
 })
 
 const encoder = <A>(name: string, what: "key" | "value", codec: Binary<A>, limit: number) => (input: A) =>

@@ -61,6 +61,7 @@ import { KeepNewest, Subscriptions } from "./internal/base/subscription.ts"
 import { statesOf } from "./internal/crdt/states.ts"
 import * as HybridLogicalClock from "./internal/replication/hybridLogicalClock.ts"
 import type { Version } from "./internal/replication/model.ts"
+import { ActionObserver, observed } from "./internal/services/actions.ts"
 import { awaitStable } from "./internal/services/awaitStable.ts"
 import { checkPlacement } from "./internal/services/placement.ts"
 import { type Progress, Replica } from "./internal/services/replica.ts"
@@ -333,7 +334,7 @@ const make = Effect.fnUntraced(function*<C extends Crdt.Any>(id: string, { crdt,
   }
 
   const attributes = { crdt: id }
-  return {
+  const service: ReplicatedCrdt<C> = {
     awaitSynced: collection.gate.awaitSynced,
     value: synced.read(value),
     state: synced.read(Effect.sync(currentState)),
@@ -373,5 +374,11 @@ const make = Effect.fnUntraced(function*<C extends Crdt.Any>(id: string, { crdt,
         awaitStable(id, collection.progress(version), options)
     ),
     progress: collection.progress
-  } satisfies ReplicatedCrdt<C>
+  }
+  return observed(
+    yield* ActionObserver,
+    { kind: "Write", subject: id },
+    { update: () => ({ input: [], result: () => crdt.value(currentState()) }) },
+    service
+  )
 })

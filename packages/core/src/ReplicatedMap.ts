@@ -77,6 +77,7 @@ import {
   type Write
 } from "./internal/replication/model.ts"
 import { keySize } from "./internal/security/signer.ts"
+import { ActionObserver, first, observed } from "./internal/services/actions.ts"
 import { awaitStable } from "./internal/services/awaitStable.ts"
 import { ChangedKeys, type KeyEvent } from "./internal/services/changedKeys.ts"
 import { checkPlacement } from "./internal/services/placement.ts"
@@ -617,7 +618,7 @@ const make = Effect.fnUntraced(function*<K, V>(
 
   const synced = collection.gate.guards(settings.waitForSync)
   const attributes = { map: id }
-  return {
+  const map: ReplicatedMap<K, V> = {
     awaitSynced: collection.gate.awaitSynced,
     get: (key) => synced.read(Effect.flatMap(encodeKey(key), (bytes) => valueOf(find(bytes)))),
     entries: synced.read(readAll(collection.entries)),
@@ -677,5 +678,21 @@ const make = Effect.fnUntraced(function*<K, V>(
         awaitStable(id, collection.progress(version), options)
     ),
     progress: collection.progress
-  } satisfies ReplicatedMap<K, V>
+  }
+
+  const stored = (key: K) => {
+    const entry = find(Result.getOrThrow(keys.encode(key)))
+    return entry === undefined ? Option.none() : Result.getSuccess(values.decode(entry.value))
+  }
+  return observed(
+    yield* ActionObserver,
+    { kind: "Write", subject: id },
+    {
+      set: first(2),
+      setAll: first(1),
+      delete: first(1),
+      update: ([key]) => ({ input: [key], result: () => stored(key as K) })
+    },
+    map
+  )
 })

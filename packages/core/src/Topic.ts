@@ -61,6 +61,7 @@ import { DropOldest, Subscriptions } from "./internal/base/subscription.ts"
 import { splitBatch } from "./internal/broadcast/messageBatch.ts"
 import { TopicName } from "./internal/broadcast/messages.ts"
 import { replicaTopicPrefix } from "./internal/broadcast/rumorStore.ts"
+import { ActionObserver, first, observed } from "./internal/services/actions.ts"
 import { Broadcast } from "./internal/services/broadcast.ts"
 import { checkPlacement } from "./internal/services/placement.ts"
 import { type Rumor, Strategy } from "./Strategy.ts"
@@ -276,12 +277,13 @@ const make = Effect.fnUntraced(function*<S extends Codec>(id: string, options: O
     })
   const traced = Effect.withSpan("Topic.publish", { attributes: { topic } }, { captureStackTrace: false })
 
-  return {
+  const service: Topic<A> = {
     // a message does not start a trace of its own, because a span is a large part of its cost
     publish: (payload) =>
       Effect.withFiber(({ context }) =>
         Context.getOrUndefined(context, Tracer.ParentSpan) === undefined ? publish(payload) : traced(publish(payload))
       ),
     messages: subscriptions.stream(() => new DropOldest(limits, onOverflow), read)
-  } satisfies Topic<A>
+  }
+  return observed(yield* ActionObserver, { kind: "Publish", subject: id }, { publish: first(1) }, service)
 })

@@ -68,6 +68,7 @@ export { signBatch, signEntries } from "./internal/replication/signedWrites.ts"
 export { replicaId, VersionVector } from "./internal/replication/versionVector.ts"
 export { Proofs } from "./internal/security/proofs.ts"
 export { Signer } from "./internal/security/signer.ts"
+export { type Action, ActionObserver } from "./internal/services/actions.ts"
 export {
   decode,
   decodeMessage,

@@ -485,6 +485,7 @@ const build = Effect.fnUntraced(function*<R, E>(
   const onFailure = (cause: Cause.Cause<SimulationError>) => Deferred.doneUnsafe(failure, Effect.failCause(cause))
   const onDefect = (defect: unknown) => onFailure(Cause.die(defect))
   const trace = new Trace(network, virtualTime, onDefect)
+  trace.recorder = observer
   if (observer !== undefined) yield* trace.observe(observer)
 
   // works for both clocks, because virtual time implements `TestClock`
@@ -940,7 +941,7 @@ const search = <A, E, R, E2>(
 }
 
 /**
- * Formats the result of a search as text: the problem, the faults, and the token that replays the run.
+ * Formats the result of a search as text: the problem, the faults, the actions of the application, and the token that replays the run.
  *
  * @category searching
  * @since 0.1.0

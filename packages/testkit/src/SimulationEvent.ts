@@ -49,9 +49,29 @@ export type NodeEvent =
   | { readonly _tag: "RunEnded" }
 
 /**
+ * An event that only a timeline contains. It is not part of the trace hash.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export type ApplicationEvent =
+  /** The application in a node starts an action. `text` describes it, such as `Prices.set("tea", 250)`. */
+  | {
+    readonly _tag: "ActionBegan"
+    readonly id: number
+    readonly node: string
+    readonly kind: "Write" | "Publish" | "Call" | "Lease"
+    readonly text: string
+  }
+  /** `outcome` describes the result or the error. It is empty if the action has no result. */
+  | { readonly _tag: "ActionEnded"; readonly id: number; readonly isFailure: boolean; readonly outcome: string }
+  /** The program has failed, for example at an assertion. */
+  | { readonly _tag: "Failed"; readonly problem: string }
+
+/**
  * An event with its time, in milliseconds since the start of the simulation.
  *
  * @category models
  * @since 0.1.0
  */
-export type SimulationEvent = SimulatedNetwork.Event | ({ readonly at: number } & NodeEvent)
+export type SimulationEvent = SimulatedNetwork.Event | ({ readonly at: number } & (NodeEvent | ApplicationEvent))

@@ -1,6 +1,7 @@
 /**
- * Draws a simulated run as a space-time diagram: a line for each node, an arrow for each message, and marks for changes
- * of membership.
+ * Draws a simulated run as a space-time diagram: a line for each node, with the failure, the faults, and the writes,
+ * messages, calls and leases of the application. Arrows show messages, and marks show changes of membership. Routine
+ * messages, such as pings, are hidden by default.
  *
  * {@link html} makes a page that can be zoomed down to a single message. {@link svg} makes a static picture. The page
  * and the picture are single files that load nothing from the network.
@@ -29,6 +30,7 @@ import type { PlatformError } from "effect/PlatformError"
 import { RingBuffer } from "./internal/ringBuffer.ts"
 import * as Models from "./internal/timeline/model.ts"
 import { page } from "./internal/timeline/page.ts"
+import * as Steps from "./internal/timeline/steps.ts"
 import * as Svg from "./internal/timeline/svg.ts"
 import type { SimulationEvent } from "./SimulationEvent.ts"
 
@@ -76,6 +78,8 @@ export interface SvgOptions {
    * sees this one.
    */
   readonly focus?: string | undefined
+  /** Whether the picture also shows routine messages, such as pings and digests. Default: false. */
+  readonly routine?: boolean | undefined
 }
 
 // -----------------------------------------------------------------------------
@@ -107,9 +111,20 @@ export const svg = (timeline: Timeline, options?: SvgOptions): string => {
     from,
     to,
     width: Math.max(options?.width ?? 1600, 400),
+    routine: options?.routine ?? false,
     focus: timeline.nodes.findIndex((node) => node.name === options?.focus)
   })
 }
+
+/**
+ * Returns the last 30 steps of a run as lines of text: the actions of the application, the faults and the failure.
+ *
+ * @category drawing
+ * @since 0.1.0
+ */
+export const text = (timeline: Timeline): string =>
+  // leave out the datagrams, because it takes time to decode them
+  Steps.format(Models.make({ ...timeline, events: timeline.events.filter((event) => !isTraffic(event)) }).steps)
 
 /**
  * Writes a timeline to a file: a static picture if the name ends in `.svg`, and a page otherwise.
@@ -174,7 +189,7 @@ export const defaults: { readonly capacity: number; readonly maxBytes: number } 
 /**
  * Makes a recorder.
  *
- * A full recorder drops the oldest messages first. The recorder drops node events only when no messages are left.
+ * A full recorder drops the oldest messages first, then the oldest actions, and then the other events.
  *
  * @category recording
  * @since 0.1.0
@@ -183,13 +198,14 @@ export const recorder = (options?: RecorderOptions): Recorder => {
   const capacity = Math.max(1, Math.floor(options?.capacity ?? defaults.capacity))
   const maxBytes = Math.max(0, options?.maxBytes ?? defaults.maxBytes)
   const traffic = new RingBuffer<Recorded>()
+  const actions = new RingBuffer<Recorded>()
   const nodeEvents = new RingBuffer<Recorded>()
   let order = 0
   let bytes = 0
   let dropped = 0
-  const isOver = () => traffic.size + nodeEvents.size > capacity || bytes > maxBytes
+  const isOver = () => traffic.size + actions.size + nodeEvents.size > capacity || bytes > maxBytes
   const drop = (): void => {
-    const oldest = traffic.shift() ?? nodeEvents.shift()
+    const oldest = traffic.shift() ?? actions.shift() ?? nodeEvents.shift()
     if (oldest !== undefined) bytes -= sizeOf(oldest.event)
     dropped++
   }
@@ -198,20 +214,21 @@ export const recorder = (options?: RecorderOptions): Recorder => {
       bytes += sizeOf(event)
       // copy the payload, because the receiver may change it
       const kept = "payload" in event ? { ...event, payload: event.payload.slice() } : event
-      const isTraffic = event._tag.startsWith("Datagram") || event._tag.startsWith("Stream")
-      const ring = isTraffic ? traffic : nodeEvents
+      const ring = isTraffic(event) ? traffic : event._tag.startsWith("Action") ? actions : nodeEvents
       ring.push({ order: order++, event: kept })
       while (isOver()) drop()
     },
     dropped: () => dropped,
     timeline: (run) => {
-      const events = [...traffic.toArray(), ...nodeEvents.toArray()]
+      const events = [...traffic.toArray(), ...actions.toArray(), ...nodeEvents.toArray()]
         .sort((a, b) => a.order - b.order)
         .map(({ event }) => event)
       return { ...run, events, truncated: dropped }
     }
   }
 }
+
+const isTraffic = ({ _tag }: SimulationEvent): boolean => _tag.startsWith("Datagram") || _tag.startsWith("Stream")
 
 const sizeOf = (event: SimulationEvent): number => "payload" in event ? event.payload.length : 0
 

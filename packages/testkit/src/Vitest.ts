@@ -1,7 +1,7 @@
 /**
  * Vitest tests that run a simulation: Effect's `it`, with `it.simulation`.
  *
- * A failed test prints its seed, its faults and a command that runs it again. If `@effect/platform-node` is installed,
+ * A failed test prints its seed, its faults, its last steps and a command that runs it again. If `@effect/platform-node` is installed,
  * it also writes a timeline of the run to `.vitest/timelines`.
  *
  * **When to use**
@@ -199,7 +199,8 @@ const runOnce = async (
   const exit = Simulation.run({ trace: true, ...options }, program)
   if (Exit.isSuccess(exit)) return
   const { timeline } = Simulation.record({ ...options, title: context.task.name }, program)
-  throw await failure(describe(exit.cause, options), replay, timeline, exit.cause, context)
+  const problem = `${describe(exit.cause, options)}\n\n${Timeline.text(timeline)}`
+  throw await failure(problem, replay, timeline, exit.cause, context)
 }
 
 // -----------------------------------------------------------------------------

@@ -48,6 +48,9 @@ const attack: Timeline.Timeline = timeline([
   { ...believes(hostile, "b", "Died", 2500), change: hostile as "Died" } as SimulationEvent,
   { _tag: "FaultBegan", at: 3000, id: 0, fault: { _tag: "Pause", at: 3000, for: 100, node: hostile } },
   { _tag: "Note", at: 4000, text: hostile },
+  { _tag: "ActionBegan", at: 4100, id: 0, node: hostile, kind: "Write", text: hostile },
+  { _tag: "ActionEnded", at: 4200, id: 0, isFailure: true, outcome: hostile },
+  { _tag: "Failed", at: 5000, problem: hostile },
   { _tag: "Violated", at: 5000, invariant: hostile, problem: hostile }
 ], {
   ...{ title: hostile, seed: hostile, replay: hostile },
@@ -79,13 +82,18 @@ describe("Timeline.svg", () => {
       const text of [
         "a run",
         "seed 1",
-        "1 connection<",
+        "1 connection ",
         "after 9 s: all agree: a and b do not",
         ">Suspect 1<"
       ]
     ) {
       assert.include(svg, text)
     }
+  })
+
+  it("shows routine messages only on request", () => {
+    assert.notInclude(Timeline.svg(everything), ">Ping 3<")
+    assert.include(Timeline.svg(everything, { routine: true }), ">Ping 3<")
   })
 
   it("shows a time window and highlights a node", () => {

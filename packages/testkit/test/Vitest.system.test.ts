@@ -45,6 +45,7 @@ describe("the report of a failed simulation", () => {
     assert.include(report, "expected 2 to equal 3")
     assert.include(report, "with seed 42 and these faults:")
     assert.include(report, "at 1 s  n1 is paused for 1 s")
+    assert.include(report, "0 s  ✗ the test fails: expected 2 to equal 3")
     assert.strictEqual(
       replay?.[1],
       "{\"seed\":42,\"faults\":[{\"_tag\":\"Pause\",\"at\":1000,\"for\":1000,\"node\":\"n1\"}]}"

@@ -11,12 +11,12 @@ import { Membership, type MembershipEvent } from "@effect-gossip/core/Membership
 import type { MembershipProtocol } from "@effect-gossip/core/MembershipProtocol"
 import type { PhiDetector } from "@effect-gossip/core/PhiDetector"
 import type { Quorum } from "@effect-gossip/core/Quorum"
+import { ActionObserver } from "@effect-gossip/core/testing"
 import { Transport, type TransportError } from "@effect-gossip/core/Transport"
 import * as Arr from "effect/Array"
 import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
-import { simulatedCipher } from "../simulatedCipher.ts"
 // oxlint-disable-next-line determinism/same-every-run -- this module provides a seeded SecureRandom
 import * as SecureRandom from "effect/crypto/SecureRandom"
 import * as Effect from "effect/Effect"
@@ -38,8 +38,10 @@ import type { SimulatedNetwork } from "../../SimulatedNetwork.ts"
 import type { Families, Host, Options, SeenEvent, Services, SimulatedNode, StartOptions } from "../../Simulation.ts"
 import { isSameFamily } from "../network/routes.ts"
 import { NodeTime } from "../nodeTime.ts"
+import { simulatedCipher } from "../simulatedCipher.ts"
 import * as SplitRandom from "../splitRandom.ts"
 import type { Timing } from "../timing.ts"
+import { actionObservers } from "./actions.ts"
 import {
   AlreadyRunning,
   InvalidOption,
@@ -228,6 +230,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
       Effect.suspend(() => Fiber.join(forkOutside(Layer.buildWithMemoMap(layer, memoMap, simulationScope))))
   })
   const leaseStore = yield* SimulatedLeaseStore.make({ seed: `${seed}/lease store` })
+  const observerOf = actionObservers(trace)
   let fibers = 0
   const fiberMetrics = {
     recordFiberStart: () => void fibers++,
@@ -410,6 +413,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
       Context.add(Random.Random, SplitRandom.make(`${seed}/${name}/${number}`)),
       Context.add(SecureRandom.SecureRandom, SplitRandom.makeSecure(`${seed}/${name}/${number}/secrets`)),
       Context.add(Cipher, simulatedCipher),
+      Context.add(ActionObserver, observerOf(name, () => node.starts === number && (isUp(node) || !!node.leaving))),
       Context.add(Metric.MetricRegistry, registry),
       Context.add(Metric.FiberRuntimeMetrics, fiberMetrics),
       Context.add(References.MinimumLogLevel, options.minimumLogLevel ?? "None")

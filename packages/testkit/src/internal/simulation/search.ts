@@ -12,6 +12,7 @@ import type { Attempt, Broken, Exploration } from "../../Simulation.ts"
 import type { SimulationEvent } from "../../SimulationEvent.ts"
 import * as Timeline from "../../Timeline.ts"
 import { many } from "../timeline/text.ts"
+import { describeFailure } from "./actions.ts"
 import { InvalidOption, InvalidReplay, SimulationError } from "./errors.ts"
 
 /** Seed and faults of a run, as JSON. */
@@ -95,13 +96,21 @@ export const record = <A, E>(
 ): { readonly exit: Exit.Exit<A, E>; readonly timeline: Timeline.Timeline } => {
   const recorder = Timeline.recorder()
   let end: number | undefined
+  let last = 0
+  let isViolated = false
   const exit = run(attempt, (event) => {
     if (event._tag === "RunEnded") end = event.at
     // the timeline ends when the run ends, so it does not show the nodes shutting down
-    if (end === undefined) recorder.record(event)
+    if (end !== undefined) return
+    recorder.record(event)
+    last = event.at
+    isViolated ||= event._tag === "Violated"
   })
+  if (Exit.isFailure(exit) && !isViolated) {
+    recorder.record({ _tag: "Failed", at: end ?? last, problem: describeFailure(exit.cause) })
+  }
   const replay = formatReplay(attempt)
-  return { exit, timeline: recorder.timeline({ ...labels, seed: attempt.seed, end: end ?? 0, replay }) }
+  return { exit, timeline: recorder.timeline({ ...labels, seed: attempt.seed, end: end ?? last, replay }) }
 }
 
 /** Runs one attempt. */
@@ -230,7 +239,7 @@ export const format = (
   if (exploration._tag === "Held") {
     return `all invariants held in ${many(exploration.runs, "run")} with ${many(exploration.faults, "fault")}`
   }
-  const { faults, found, problem, replay, runs, seed, shrinkRuns } = exploration
+  const { faults, found, problem, replay, runs, seed, shrinkRuns, timeline } = exploration
   if (runs === 0) return problem
   return [
     problem,
@@ -240,6 +249,8 @@ export const format = (
       : `found in run ${runs}, with seed ${JSON.stringify(seed)} and ${many(found.length, "fault")}\n` +
         `smallest schedule that still fails, after ${many(shrinkRuns, "more run")}:`,
     ...(faults.length === 0 ? [] : [Fault.describe(faults).replaceAll(/^/gm, "  ")]),
+    // without actions, the steps would only repeat the faults
+    ...(timeline.events.some(({ _tag }) => _tag === "ActionBegan") ? ["", Timeline.text(timeline)] : []),
     ...(options?.replay === false ? [] : ["", `replay: ${replay}`])
   ].join("\n")
 }

@@ -5,7 +5,7 @@
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { SimulatedNetwork } from "../../SimulatedNetwork.ts"
-import type { NodeEvent, SimulationEvent } from "../../SimulationEvent.ts"
+import type { ApplicationEvent, NodeEvent, SimulationEvent } from "../../SimulationEvent.ts"
 import type { VirtualTime } from "../../VirtualTime.ts"
 import { TraceHash } from "../traceHash.ts"
 
@@ -14,6 +14,8 @@ type Observer = (event: SimulationEvent) => void
 export class Trace {
   /** While this is above 0, observers get no notes from the network. */
   muted = 0
+  /** Gets the actions of the application. Without it, nobody spends time on their descriptions. */
+  recorder: Observer | undefined
   private readonly observers: Array<Observer> = []
   private readonly nodeEvents = new TraceHash()
   private readonly network: SimulatedNetwork["Service"]
@@ -35,6 +37,11 @@ export class Trace {
     this.nodeEvents.millis(at)
     this.nodeEvents.text(JSON.stringify(event))
     for (const observer of this.observers) observer({ at, ...event })
+  }
+
+  /** Passes an event to the recorder only, and leaves the hash as it is. */
+  show(event: ApplicationEvent): void {
+    this.recorder?.({ at: this.network.now(), ...event })
   }
 
   /** Passes all events to `observe` until the scope closes. An exception in `observe` ends the run. */

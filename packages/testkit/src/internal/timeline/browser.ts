@@ -32,6 +32,8 @@ model.arrows.forEach((arrow, i) => {
 // ---- state
 
 const state = { from: first, to: last, scroll: 0, hidden: {}, focus: -1 };
+const routine = model.kinds.filter((kind) => kind.isRoutine).map((kind) => kind.name);
+const showsRoutine = () => routine.some((kind) => !state.hidden[kind]);
 let theme = dark.matches ? 1 : 0, drawing, hover, pinned, pointer, frame = 0, going = 0, brush;
 const colour = (name) => colours[name][theme];
 const nodeName = (lane) => model.lanes[lane].name;
@@ -73,7 +75,8 @@ const remember = () => {
     const parts = [];
     if (state.to - state.from < (last - first) * 0.999) parts.push("t=" + round(state.from) + "-" + round(state.to));
     if (state.focus >= 0) parts.push("focus=" + encodeURIComponent(nodeName(state.focus)));
-    const hide = Object.keys(state.hidden).filter((kind) => state.hidden[kind]);
+    if (showsRoutine()) parts.push("routine");
+    const hide = Object.keys(state.hidden).filter((kind) => state.hidden[kind] && (showsRoutine() || !routine.includes(kind)));
     if (hide.length > 0) parts.push("hide=" + hide.map(encodeURIComponent).join(","));
     const hash = parts.join("&");
     if (hash !== location.hash.slice(1)) try { history.replaceState(null, "", hash === "" ? location.pathname + location.search : "#" + hash) } catch {}
@@ -84,6 +87,7 @@ const recall = (isFirst) => {
   const found = {};
   for (const part of location.hash.slice(1).split("&")) { const [key, ...rest] = part.split("="); found[key] = rest.join("=") }
   if (isFirst || "focus" in found) state.focus = model.lanes.findIndex((lane) => lane.name === decode(found.focus || ""));
+  if (isFirst) for (const kind of routine) state.hidden[kind] = !("routine" in found);
   if (isFirst) for (const kind of (found.hide || "").split(",")) if (kind !== "") state.hidden[decode(kind)] = true;
   const window = /^(-?[\d.]+)-(-?[\d.]+)$/.exec(found.t || "");
   const from = window ? Number(window[1]) * 1000 : first, to = window ? Number(window[2]) * 1000 : last;
@@ -188,7 +192,7 @@ const renderOver = () => {
           ctx.beginPath(); ctx.moveTo(x2, y2); ctx.lineTo(x2 - ux * 10 - uy * 5, y2 - uy * 10 + ux * 5); ctx.lineTo(x2 - ux * 10 + uy * 5, y2 - uy * 10 - ux * 5); ctx.fill();
         }
       }
-    } else if (target.sort === "Marks") {
+    } else if (target.sort === "Marks" || target.sort === "Actions") {
       ctx.globalAlpha = 1; ctx.strokeStyle = colour("ink"); ctx.lineWidth = 1.2; ctx.setLineDash([]); ctx.beginPath();
       ctx.roundRect(target.x, target.y, target.w, target.h, 5); ctx.stroke();
     }
@@ -257,7 +261,7 @@ const find = (x, y) => {
   for (let i = spots.length - 1; i >= 0; i--) {
     const s = spots[i];
     if (x < s.x || x > s.x + s.w || y < s.y || y > s.y + s.h) continue;
-    if ((s.sort === "Marks" || s.sort === "Lane") && (y < top || y > bottom)) continue;
+    if ((s.sort === "Marks" || s.sort === "Actions" || s.sort === "Lane") && (y < top || y > bottom)) continue;
     if (s.sort === "Marks" && (x < left || x > right)) continue;
     return s;
   }
@@ -309,6 +313,11 @@ const describe = (target) => {
     head(nodeName(of[0].lane), of.length === 1 ? seconds(of[0].at) : of.length + " events, " + seconds(of[0].at) + " to " + seconds(of[of.length - 1].at));
     for (const mark of of.slice(0, 16)) out.push(row((of.length > 1 ? seconds(mark.at) + "  " : "") + model.texts[mark.text], model.looks[mark.look].colour));
     if (of.length > 16) out.push(el("div", "facts", "and " + (of.length - 16) + " more: zoom in to see them"));
+  } else if (target.sort === "Actions") {
+    const of = target.of.map((i) => model.actions[i]);
+    head(nodeName(of[0].lane), of.length === 1 ? seconds(of[0].at) : of.length + " actions");
+    if (of.length > 16) out.push(el("div", "facts", (of.length - 16) + " earlier actions: zoom in to see them"));
+    for (const action of of.slice(-16)) out.push(row((of.length > 1 ? seconds(action.at) + "  " : "") + action.text, action.colour));
   } else if (target.sort === "Fault") {
     const fault = model.faults[target.of[0]];
     head(fault.kind, seconds(fault.at) + (fault.end > fault.at ? " to " + seconds(fault.end) : ""));
@@ -459,7 +468,20 @@ document.addEventListener("keydown", (event) => {
 for (const button of document.querySelectorAll("[data-act]")) button.addEventListener("click", () => acts[button.dataset.act]());
 
 const toggles = [...document.querySelectorAll("[data-kind]")];
-const showToggles = () => { for (const toggle of toggles) toggle.setAttribute("aria-pressed", String(!state.hidden[toggle.dataset.kind])) };
+const showToggles = () => {
+  for (const toggle of toggles) {
+    toggle.setAttribute("aria-pressed", String(!state.hidden[toggle.dataset.kind]));
+    toggle.hidden = routine.includes(toggle.dataset.kind) && !showsRoutine();
+  }
+  byId("routine").checked = showsRoutine();
+};
+const switchRoutine = () => {
+  const hides = showsRoutine();
+  for (const kind of routine) state.hidden[kind] = hides;
+  pinned = undefined; hover = undefined; showToggles(); render(); remember();
+};
+byId("routine").addEventListener("change", switchRoutine);
+document.addEventListener("keypress", (event) => { if (event.key === "r") switchRoutine() });
 for (const toggle of toggles) toggle.addEventListener("click", (event) => {
   const { kind, group } = toggle.dataset, peers = toggles.filter((other) => other.dataset.group === group).map((other) => other.dataset.kind);
   if (event.altKey || event.shiftKey) {
@@ -491,5 +513,6 @@ new ResizeObserver(render).observe(plot);
 recall(true);
 if (state.focus >= 0) { byId("beliefs").hidden = false; byId("believed").textContent = nodeName(state.focus) }
 showToggles();
+byId("steps").scrollTop = 1e9;
 render();
 `

@@ -80,7 +80,7 @@ export interface Layer {
 
 /** An area of the drawing that shows a description when the pointer is over it. */
 export interface Spot {
-  readonly sort: "Marks" | "Fault" | "Note" | "Violation" | "Lane"
+  readonly sort: "Marks" | "Actions" | "Fault" | "Note" | "Violation" | "Lane"
   readonly x: number
   readonly y: number
   readonly w: number
@@ -222,13 +222,18 @@ export const draw = (model: Model, view: View): Drawing => {
   const axisTop = noteTop + noteRows.count * 16 + 2
   const top = axisTop + 24
   const foot = 8
-  const laneHeight = view.laneHeight ??
-    Math.min(Math.max(Math.floor((view.height - top - foot) / Math.max(lanes.length, 1)), 21), 92)
+  // the labels of actions need space below the line of a lane
+  const hasActions = model.actions.length > 0
+  const laneHeight = Math.max(
+    view.laneHeight ?? Math.min(Math.max(Math.floor((view.height - top - foot) / Math.max(lanes.length, 1)), 21), 92),
+    hasActions ? 48 : 0
+  )
+  const aboveLine = hasActions ? Math.max(19, laneHeight * 0.34) : laneHeight * (laneHeight < 34 ? 0.62 : 0.58)
   const content = laneHeight * lanes.length
   const height = view.laneHeight === undefined ? view.height : top + content + foot
   const bottom = Math.min(height - foot, top + content)
   const laneTop = (lane: number): number => top + lane * laneHeight - view.scroll
-  const y = (lane: number): number => Math.round(laneTop(lane) + laneHeight * (laneHeight < 34 ? 0.62 : 0.58))
+  const y = (lane: number): number => Math.round(laneTop(lane) + aboveLine)
   const isSeen = (lane: number): boolean => laneTop(lane) + laneHeight > top && laneTop(lane) < bottom
   const faint = (isRelated: boolean): number => focus < 0 || isRelated ? 1 : 0.1
 
@@ -463,10 +468,11 @@ export const draw = (model: Model, view: View): Drawing => {
       const said = isShown.find(([, , about]) => about === focus) ?? isShown[0]!
       const about = isStream
         ? ` ${arrow.sort.toLowerCase()}`
-        : kind.weight >= 2
+        : kind.weight >= 2 && kind.name !== "Rumor" && kind.name !== "PullResponse"
         ? ` ${model.texts[said[1]]!.split(" ")[0]!}`
         : ""
-      const more = parts.length > 1 ? ` +${parts.length - 1}` : ""
+      const visible = parts.filter(([part]) => hidden[model.kinds[part]!.name] !== true).length
+      const more = visible > 1 ? ` +${visible - 1}` : ""
       const text = `${kind.name}${about}${more}`
       // place the label near the start of the arrow
       const share = Math.min(0.5, 15 / Math.max(Math.abs(y2 - y1), 1))
@@ -651,6 +657,52 @@ export const draw = (model: Model, view: View): Drawing => {
     }
   }
 
+  // ---------------------------------------------------------------------------
+  // actions of the application: a mark on the line, and a label below it
+  // ---------------------------------------------------------------------------
+
+  const acts: Array<Shape> = []
+  const actLabels: Array<Shape> = []
+  const labelTop = focus < 0 ? 8 : 13
+  const labelRows = Math.max(1, Math.floor((laneHeight - aboveLine - labelTop) / 17))
+  const groups: Array<Array<Array<number>>> = lanes.map(() => [])
+  for (let i = 0; i < model.actions.length; i++) {
+    const { at, colour, end, kind, lane } = model.actions[i]!
+    if (hidden[kind] === true || !isSeen(lane) || end < from || at > to) continue
+    const [x0, x1] = [Math.max(x(at), left), Math.min(x(end), right)]
+    if (x1 > x0 + 6) acts.push({ k: "rect", c: colour, a: 0.35, x: x0, y: y(lane) - 3, w: x1 - x0, h: 6, r: 3 })
+    const last = groups[lane]!.at(-1)
+    if (last !== undefined && x0 - Math.max(x(model.actions[last[0]!]!.at), left) < 11) last.push(i)
+    else groups[lane]!.push([i])
+  }
+  for (let lane = 0; lane < lanes.length; lane++) {
+    // the latest actions get their labels first, because they are closest to the failure
+    const limits = new Array<number>(labelRows).fill(right)
+    for (const of of groups[lane]!.reverse()) {
+      const members = of.map((i) => model.actions[i]!)
+      const { colour: c, glyph: g, text } = members.find(({ colour }) => colour === "violation") ?? members.at(-1)!
+      const at = Math.max(x(members[0]!.at), left)
+      acts.push({ k: "rect", c: "paper", a: 1, x: at - 6, y: y(lane) - 6, w: 12, h: 12, r: 3 })
+      acts.push({ k: "glyph", c, a: 1, x: at, y: y(lane), g, scale: 1.05 })
+      spots.push({ sort: "Actions", x: at - 7, y: y(lane) - 7, w: 14, h: 14, of })
+      const more = of.length > 1 ? ` +${of.length - 1}` : ""
+      const whole = Math.min(widthOf(text + more, 11) + 10, 380, right - left)
+      const startIn = (limit: number): number => Math.max(left, Math.min(at - 6, limit - whole))
+      let row = limits.findIndex((limit) => limit >= at + 6 && limit - startIn(limit) >= whole)
+      if (row < 0) row = limits.indexOf(Math.max(...limits))
+      const start = startIn(limits[row]!)
+      const room = Math.min(whole, limits[row]! - start)
+      if (limits[row]! < at + 6 || room < 40) continue
+      limits[row] = start - 4
+      const box = { x: start, y: y(lane) + labelTop + row * 17, w: room, h: 15 }
+      if (row > 0) acts.push({ k: "lines", c, a: 0.6, w: 1, dash: undefined, p: [at, y(lane) + 6, at, box.y] })
+      actLabels.push({ k: "rect", c: "paper", a: 0.92, ...box, r: 3 }, { k: "rect", c, a: 0.12, ...box, r: 3 })
+      label(actLabels, cut(text, 11, room - 9.9 - widthOf(more, 11)) + more, start + 5, box.y + 11.5, { c })
+      taken.push(box)
+      spots.push({ sort: "Actions", ...box, of })
+    }
+  }
+
   // arrows get a label only where there is free space
   const arrowTexts: Array<Shape> = []
   for (const { c, text, w, x: at, y: line } of arrowLabels) {
@@ -774,7 +826,10 @@ export const draw = (model: Model, view: View): Drawing => {
   const plot = [left, top, right - left + 1, bottom - top] as const
   const beside = [left - 8, 0, right - left + 26, height] as const
   layers.push({ clip: undefined, shapes: axis })
-  layers.push({ clip: plot, shapes: [...beneath, ...messages, ...beliefs, ...lives, ...marks, ...arrowTexts] })
+  layers.push({
+    clip: plot,
+    shapes: [...beneath, ...messages, ...beliefs, ...lives, ...marks, ...arrowTexts, ...acts, ...actLabels]
+  })
   layers.push({ clip: [0, top, left, bottom - top], shapes: names })
   layers.push({ clip: beside, shapes: [...strip, ...alarm] })
   return { layers, left, right, top, bottom, height, laneHeight, content, arrows, spots }

@@ -10,7 +10,8 @@ import * as Fault from "../../Fault.ts"
 import { isOperation } from "../../Operation.ts"
 import type { SimulationEvent } from "../../SimulationEvent.ts"
 import type { Timeline } from "../../Timeline.ts"
-import { type Colour, faultColour, type Glyph, kindColour, lookOf } from "./palette.ts"
+import { actions as actionLooks, type Colour, faultColour, type Glyph, kindColour, lookOf } from "./palette.ts"
+import type { Step } from "./steps.ts"
 import { count, many, printable, seconds, spaced } from "./text.ts"
 
 // -----------------------------------------------------------------------------
@@ -35,6 +36,8 @@ export interface Kind {
   readonly colour: Colour
   readonly weight: number
   readonly count: number
+  /** Whether nodes also send this kind when nothing happens. Such kinds are hidden by default. */
+  readonly isRoutine: boolean
 }
 
 /** A datagram, a duplicate of one, or a write to a connection: by its opener (`Request`) or the peer (`Response`). */
@@ -85,6 +88,19 @@ export interface MarkLook {
   readonly isFate: boolean
 }
 
+/** Something that the application has done in a node. */
+export interface Action {
+  readonly lane: number
+  readonly at: number
+  /** Equals `at` for an action that takes no time. */
+  readonly end: number
+  readonly kind: keyof typeof actionLooks
+  readonly glyph: Glyph
+  readonly colour: Colour
+  /** The action with its result or its error. */
+  readonly text: string
+}
+
 export interface FaultSpan {
   readonly kind: string
   readonly colour: Colour
@@ -112,8 +128,12 @@ export interface Model {
   readonly looks: ReadonlyArray<MarkLook>
   /** Sorted by time. */
   readonly marks: ReadonlyArray<Mark>
+  /** The latest actions, sorted by their start. */
+  readonly actions: ReadonlyArray<Action>
   readonly faults: ReadonlyArray<FaultSpan>
+  readonly steps: ReadonlyArray<Step>
   readonly notes: ReadonlyArray<{ readonly at: number; readonly text: string }>
+  /** Violated invariants, or the failure of the program. */
   readonly violations: ReadonlyArray<{ readonly at: number; readonly invariant: string; readonly problem: string }>
   /**
    * The details that the drawing omits. `events` counts unrecorded events, and `undrawn` counts events beyond the drawing's limits.
@@ -135,6 +155,7 @@ export interface Model {
 /** Maximum number of arrows. A page with more arrows is too large. */
 export const maxArrows = 40_000
 const maxMarks = 20_000
+const maxActions = 5000
 const maxFlags = 2000
 const maxUnknownAddresses = 6
 const maxDetails = 16
@@ -162,6 +183,22 @@ const weights: Readonly<Record<string, number>> = {
   Stream: 8,
   Undecodable: 9
 }
+
+/** The kinds of messages that nodes send only because something has happened. */
+const eventful: ReadonlySet<string> = new Set<Wire.Tag | "Undecodable">([
+  "Rumor",
+  "PullResponse",
+  "Entrust",
+  "PresenceSlots",
+  "Suspect",
+  "Dead",
+  "Fail",
+  "Left",
+  "Refusal",
+  "LeaseMismatch",
+  "Revocations",
+  "Undecodable"
+])
 
 const subjectOf = (message: Wire.Message): string | undefined =>
   "target" in message
@@ -272,6 +309,8 @@ class Interned<A> {
   }
 }
 
+type EventOf<Tag> = Extract<SimulationEvent, { readonly _tag: Tag }>
+
 interface Sent {
   readonly from: number
   readonly to: number
@@ -323,6 +362,7 @@ class Builder {
   readonly faults = new Map<number, { at: number; end: number | undefined; fault: Fault.Fault }>()
   arrows: Array<Arrow> = []
   readonly marks: Array<Mark> = []
+  readonly actions = new Map<number, { began: EventOf<"ActionBegan">; ended?: EventOf<"ActionEnded"> }>()
   readonly notes: Array<{ at: number; text: string }> = []
   readonly violations: Array<{ at: number; invariant: string; problem: string }> = []
   readonly cluster: number
@@ -482,7 +522,7 @@ class Builder {
     })
   }
 
-  private connection(event: Extract<SimulationEvent, { readonly _tag: "StreamOpened" | "StreamSent" }>): Connection {
+  private connection(event: EventOf<"StreamOpened" | "StreamSent">): Connection {
     this.firstArrow ??= event.at
     const opening = { from: this.at(event.from), to: this.at(event.to), sent: event.at, bytes: 0 }
     const connection = this.connections.get(event.id) ?? { opening, undelivered: [], isUsed: false }
@@ -606,6 +646,19 @@ class Builder {
         }`
         return this.mark(node, at, change, member, text, member)
       }
+      case "ActionBegan":
+        return void this.actions.set(event.id, { began: event })
+      case "ActionEnded": {
+        const action = this.actions.get(event.id)
+        if (action !== undefined) action.ended = event
+        return
+      }
+      case "Failed":
+        return void this.violations.push({
+          at: round(at),
+          invariant: "the test fails",
+          problem: shorten(event.problem, 4000)
+        })
       case "Violated":
         if (this.violations.length >= maxFlags) return void this.undrawn++
         return void this.violations.push({
@@ -639,6 +692,60 @@ class Builder {
     return lanes.sort((a, b) => a - b)
   }
 
+  private latestActions(): Map<number, Action> {
+    const all = [...this.actions.values()].filter(({ began }) => this.laneOfName.has(began.node))
+    this.undrawn += this.actions.size - Math.min(all.length, maxActions)
+    return new Map(
+      all.slice(-maxActions).map(({ began: { at, id, kind, node, text }, ended }) => {
+        const duration = (ended?.at ?? at) - at
+        const outcome = ended === undefined
+          ? " does not end"
+          : ended.isFailure
+          ? ` fails${duration < 1 ? "" : ` after ${seconds(duration)}`}: ${ended.outcome}`
+          : `${ended.outcome === "" ? "" : ` → ${ended.outcome}`}${duration < 500 ? "" : ` after ${seconds(duration)}`}`
+        return [id, {
+          ...{ lane: this.laneOfName.get(node)!, at: round(at), end: round(ended?.at ?? at), kind },
+          glyph: actionLooks[kind].glyph,
+          colour: ended?.isFailure === true ? "violation" : actionLooks[kind].colour,
+          text: shorten(text + outcome)
+        }]
+      })
+    )
+  }
+
+  /** Lists the steps in the order of their events, because many steps of a test have the same time. */
+  private steps(events: ReadonlyArray<SimulationEvent>, actions: ReadonlyMap<number, Action>): Array<Step> {
+    const steps: Array<Step> = []
+    const add = (at: number, text: string, colour: Colour, end = at) =>
+      steps.push({ at: round(at), end: round(end), node: "", text: shorten(text), colour })
+    const isOfProcess = ({ _tag }: Fault.Fault) => _tag === "Crash" || _tag === "Pause"
+    // the step of a fault already says that a node crashes
+    let crashing: string | undefined
+    for (const event of events) {
+      const { at } = event
+      if (event._tag === "ActionBegan" && actions.has(event.id)) {
+        const { colour, end, lane, text } = actions.get(event.id)!
+        steps.push({ at: round(at), end, node: this.lanes[lane]!.name, text, colour })
+      } else if (event._tag === "FaultBegan") {
+        if (event.fault._tag === "Crash") crashing = event.fault.node
+        add(at, Fault.format(event.fault), faultColour(event.fault._tag), this.faults.get(event.id)?.end)
+      } else if (event._tag === "FaultEnded" && !isOfProcess(event.fault)) {
+        add(at, `end of: ${Fault.format(event.fault)}`, faultColour(event.fault._tag))
+      } else if (event._tag === "NodeCrashed") {
+        if (crashing !== event.node) add(at, `${event.node} crashes`, "dead")
+        crashing = undefined
+      } else if (event._tag === "NodeStarted" && (event.life > 1 || at > 0)) {
+        add(at, `${event.node} starts${event.life > 1 ? " again" : ""}`, "alive")
+      } else if (event._tag === "NodeStopped") add(at, `${event.node} leaves`, "left")
+      else if (event._tag === "NodeResumed") add(at, `${event.node} resumes`, "faultPause")
+      else if (event._tag === "Note") add(at, this.named(event.text), "note")
+    }
+    for (const { at, invariant, problem } of this.violations) {
+      add(at, `✗ ${invariant}: ${problem.split("\n")[0]}`, "violation")
+    }
+    return steps
+  }
+
   finish(timeline: Timeline): Model {
     for (const sent of this.sent.values()) if (sent.fates === 0) this.fate(sent, this.end, "UnderWay", undefined)
     for (const connection of this.connections.values()) {
@@ -655,6 +762,7 @@ class Builder {
       firstArrow = this.arrows[0]!.sent
     }
     const events = (timeline.truncated ?? 0) + Math.max(0, tooMany)
+    const actions = this.latestActions()
     let nth = 0
     // sorted by name, so that a kind has the same colour in every run
     const colours = new Map(
@@ -678,13 +786,15 @@ class Builder {
         pauses: pauses.map(([from, to]) => [from, Math.min(to, this.end)] as const)
       })),
       kinds: this.kinds.values.map(({ count, name }) => ({
-        ...{ name, count, colour: colours.get(name)!, weight: weights[name] ?? 3 }
+        ...{ name, count, colour: colours.get(name)!, weight: weights[name] ?? 3, isRoutine: !eventful.has(name) }
       })),
       texts: this.texts.values,
       contents: this.contents.values,
       arrows: this.arrows,
       looks: this.looks.values,
       marks: this.marks.sort((a, b) => a.at - b.at),
+      actions: [...actions.values()],
+      steps: this.steps(timeline.events, actions),
       faults: Array.from(this.faults.values(), ({ at, end, fault }) => ({
         kind: fault._tag,
         colour: faultColour(fault._tag),
@@ -724,6 +834,10 @@ export const summary = (model: Model): ReadonlyArray<string> => {
     `${many(connections, "connection")}${failed === 0 ? "" : `, ${count(failed)} failed`}`
   ]
 }
+
+/** Returns the kinds that a drawing hides by default. */
+export const routine = (model: Model): Readonly<Record<string, boolean>> =>
+  Object.fromEntries(model.kinds.filter(({ isRoutine }) => isRoutine).map(({ name }) => [name, true]))
 
 const order = [...Wire.tags]
 

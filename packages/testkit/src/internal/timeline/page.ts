@@ -2,7 +2,7 @@
 import { script } from "./browser.ts"
 import { draw } from "./draw.ts"
 import { type Arrow, legend, type Model, summary } from "./model.ts"
-import { changes, type Colour, colours, fates, type Glyph, glyphs } from "./palette.ts"
+import { actions, changes, type Colour, colours, fates, type Glyph, glyphs } from "./palette.ts"
 import { style } from "./style.ts"
 import { count, escape, json, many, seconds } from "./text.ts"
 
@@ -14,7 +14,7 @@ const sorts: ReadonlyArray<Arrow["sort"]> = ["Datagram", "Copy", "Request", "Res
 const outcomes: ReadonlyArray<Arrow["fate"]> = ["Arrived", "Lost", "UnderWay"]
 
 /** Returns the data for the script. Large lists are arrays without field names, to make the page smaller. */
-const pack = ({ arrows, contents, marks, ...model }: Model) => ({
+const pack = ({ arrows, contents, marks, steps: _, ...model }: Model) => ({
   model,
   contents: contents.map((content) => content.flat()),
   arrows: arrows.map((arrow) => [
@@ -45,12 +45,9 @@ const moment = (from: number, to: number): string =>
 
 const facts = (model: Model): string => {
   const [duration, ...rest] = summary(model)
-  const broken = model.violations.length === 0
-    ? ""
-    : `<span class="bad">${escape(many(model.violations.length, "violation"))}</span>`
   return `<div class="facts"><span>seed <b>${escape(model.seed)}</b></span><span>${duration}</span>${
     rest.map((fact) => `<span>${escape(fact)}</span>`).join("")
-  }${broken}</div>`
+  }</div>`
 }
 
 const replay = (line: string | undefined): string =>
@@ -63,7 +60,7 @@ const replay = (line: string | undefined): string =>
 const violations = (model: Model): string =>
   model.violations.length === 0
     ? ""
-    : `<section class="violations" aria-label="Violations">${
+    : `<section class="violations" aria-label="Failures">${
       model.violations.slice(0, 50).map(({ at, invariant, problem }) =>
         `<div><a href="${moment(at - 4000, at + 1000)}">${seconds(at)}</a><b>${escape(invariant)}</b><pre>${
           escape(problem)
@@ -71,17 +68,28 @@ const violations = (model: Model): string =>
       ).join("")
     }</section>`
 
-const faults = (model: Model): string =>
-  model.faults.length === 0
-    ? ""
-    : `<details class="faults" open><summary>${many(model.faults.length, "fault")}</summary><ol class="list">${
-      model.faults.map(({ at, colour, end, words }) => {
-        const pad = end > at ? Math.max((end - at) * 0.15, 300) : 2000
-        return `<li><a href="${moment(at - pad, end + pad)}" title="${escape(words)}"><span class="at">${
-          seconds(at)
-        }</span><i style="background:var(--${colour})"></i><span>${escape(words)}</span></a></li>`
-      }).join("")
-    }</ol></details>`
+/** Maximum number of steps in the list. */
+const maxSteps = 500
+
+const story = (model: Model): string => {
+  const all = model.steps
+  const shown = all.slice(-maxSteps)
+  const title = shown.length < all.length
+    ? `the last ${maxSteps} of ${count(all.length)} steps`
+    : many(all.length, "step")
+  return `<details class="steps" open${
+    all.length === 0 ? " hidden" : ""
+  }><summary>${title}</summary><ol class="list" id="steps">${
+    shown.map(({ at, colour, end, node, text }) => {
+      const pad = end - at > 500 ? Math.max((end - at) * 0.15, 300) : 1000
+      return `<li><a href="${moment(at - pad, end + pad)}" title="${escape(text)}"><span class="at">${
+        seconds(at)
+      }</span><i style="background:var(--${colour})"></i><span>${node === "" ? "" : `<b>${escape(node)}</b> `}${
+        escape(text)
+      }</span></a></li>`
+    }).join("")
+  }</ol></details>`
+}
 
 const warning = ({ missing: { events, undrawn, until } }: Model): string => {
   const said = [
@@ -134,7 +142,14 @@ const key = (model: Model): string => {
     const index = model.looks.findIndex((look) => look.kind === kind)
     return index < 0 ? [] : [toggle(kind, "mark", words, picture(glyph, colour), counts.get(index) ?? 0)]
   })
-  return group("messages", kinds) + group("delivery", fate) + group("events", looks)
+  const done = Object.entries(actions).flatMap(([kind, { colour, glyph, words }]) => {
+    const total = model.actions.filter((action) => action.kind === kind).length
+    return total === 0 ? [] : [toggle(kind, "action", words, picture(glyph, colour), total)]
+  })
+  const routine = `<label class="toggle" title="Pings, digests and other messages that nodes send all the time">` +
+    `<input type="checkbox" id="routine">routine traffic</label>`
+  return group("application", done) + group("events", looks) + group("messages", [routine, ...kinds]) +
+    group("delivery", fate)
 }
 
 const help = [
@@ -146,8 +161,9 @@ const help = [
   ["+ − ← → ↑ ↓", "zoom and move"],
   ["click a message or mark", "keep its description open; Esc closes it"],
   ["click a node's name", "highlight its messages, and show how each other node sees it"],
-  ["click a fault", "zoom to the fault"],
-  ["V", "show the first violation"],
+  ["click a fault or a step", "zoom to it"],
+  ["R", "show or hide routine traffic"],
+  ["V", "zoom to the failure"],
   ["Shift + click a button", "show only this kind"],
   ["URL", "contains the visible time, for example #t=9.5-14"]
 ].map(([term, words]) => `<dt>${escape(term!)}</dt><dd>${escape(words!)}</dd>`).join("")
@@ -182,10 +198,10 @@ export const page = (model: Model): string => `<!doctype html>
 <header>
 <div class="title"><h1>${escape(model.title)}</h1>
 ${facts(model)}
-${replay(model.replay)}
 ${violations(model)}
+${replay(model.replay)}
 ${warning(model)}</div>
-${faults(model)}
+${story(model)}
 </header>
 <nav aria-label="Legend">${
   key(model)

@@ -24,6 +24,7 @@ export const colours = {
   other3: ["#3c6e57", "#79bf9d"],
   broken: ["#d6006f", "#ff5fb0"],
   violation: ["#d1001f", "#ff4b52"],
+  action: ["#0550ae", "#79c0ff"],
   note: ["#6b5bb5", "#a99bf0"],
   faultCut: ["#7d4fd1", "#a682f5"],
   faultLink: ["#b7660b", "#e59a3c"],
@@ -103,6 +104,14 @@ export const fates: Readonly<Record<string, Look>> = {
   Stopped: { glyph: "stop", colour: "left", words: "leave", weight: 4 },
   Crashed: { glyph: "cross", colour: "dead", words: "crash", weight: 5 }
 }
+
+/** Actions of the application. */
+export const actions = {
+  Write: { glyph: "square", colour: "action", words: "write" },
+  Publish: { glyph: "up", colour: "action", words: "publish" },
+  Call: { glyph: "diamond", colour: "action", words: "call" },
+  Lease: { glyph: "ring", colour: "action", words: "lease" }
+} as const satisfies Record<string, Omit<Look, "weight">>
 
 /** Returns the appearance of a mark. Unknown kinds get a default. */
 export const lookOf = (kind: string): Look =>

@@ -16,7 +16,6 @@ header{display:grid;grid-template-columns:minmax(0,1fr) minmax(0,auto);gap:6px 2
 h1{font-size:19px;line-height:1.25;margin:0 0 2px;font-weight:650;overflow-wrap:anywhere}
 .facts{color:var(--soft)}
 .facts b{color:var(--ink);font-weight:600}
-.facts .bad{color:var(--violation);font-weight:600}
 .facts>span+span::before{content:"·";margin:0 7px;color:var(--soft);font-weight:400}
 .replay{display:flex;gap:8px;align-items:center;margin-top:6px;min-width:0}
 code,pre{font:12px/1.4 ui-monospace,SFMono-Regular,Menlo,Consolas,"DejaVu Sans Mono",monospace}
@@ -29,14 +28,14 @@ button:focus-visible,a:focus-visible,canvas:focus-visible,summary:focus-visible{
 .violations div+div{margin-top:6px}
 .violations a{color:var(--violation);font-weight:600;margin-right:8px;font-variant-numeric:tabular-nums}
 .violations pre{margin:2px 0 0;white-space:pre-wrap;overflow-wrap:anywhere}
-.faults{min-width:260px;max-width:640px}
-.faults summary{cursor:pointer;color:var(--soft)}
-.list{list-style:none;margin:2px 0 0;padding:0;max-height:146px;overflow:auto}
+.steps{min-width:260px;max-width:min(720px,50vw)}
+.steps summary{cursor:pointer;color:var(--soft)}
+.list{list-style:none;margin:2px 0 0;padding:0;max-height:190px;overflow:auto}
 .list li{display:flex;min-width:0}
 .list a{display:flex;gap:8px;color:inherit;text-decoration:none;border-radius:4px;padding:0 4px}
 .list a span:last-child{white-space:nowrap;overflow:hidden;text-overflow:ellipsis}
 .list a{min-width:0}.list a:hover{background:var(--stripe);text-decoration:underline}
-.list .at{min-width:52px;text-align:right;color:var(--soft);font-variant-numeric:tabular-nums;flex:none}
+.list .at{min-width:62px;text-align:right;color:var(--soft);font-variant-numeric:tabular-nums;flex:none}
 .list i{width:9px;height:9px;border-radius:2px;margin-top:5px;flex:none}
 .warning{margin-top:6px;color:var(--suspect)}
 nav{display:flex;flex-wrap:wrap;gap:5px 5px;align-items:center;padding:4px 18px 6px;border-bottom:1px solid var(--grid);flex:none}
@@ -45,6 +44,8 @@ nav .toggle+.group{margin-left:8px}
 nav .group .toggle{color:var(--ink)}
 nav .end{margin-left:auto;display:flex;gap:5px}
 .toggle{display:inline-flex;align-items:center;gap:6px;padding:1px 8px 1px 6px;font-size:12px;white-space:nowrap}
+.toggle[hidden]{display:none}
+.toggle input{margin:0}
 .toggle svg{flex:none;overflow:visible}
 .toggle small{color:var(--soft);font-size:11px;font-variant-numeric:tabular-nums}
 .toggle[aria-pressed=false]{opacity:.45;text-decoration:line-through;border-style:dashed}
@@ -74,6 +75,6 @@ main canvas{position:absolute;inset:0;width:100%;height:100%;display:block}
 .help dl{position:absolute;right:0;top:30px;z-index:3;width:390px;margin:0;padding:10px 14px;background:var(--paper);border:1px solid var(--soft);border-radius:8px;box-shadow:0 6px 24px #0003;display:grid;grid-template-columns:auto 1fr;gap:3px 14px}
 .help dt{font-weight:600;white-space:nowrap}
 .help dd{margin:0;color:var(--soft)}
-@media (max-width:820px){header{grid-template-columns:minmax(0,1fr)}.help dl{position:fixed;right:8px;left:8px;top:auto;width:auto}}
+@media (max-width:820px){header{grid-template-columns:minmax(0,1fr)}.steps{max-width:none}.help dl{position:fixed;right:8px;left:8px;top:auto;width:auto}}
 @media print{nav,.replay button,#map,#tip{display:none}body{height:auto}main{height:600px}}
 `

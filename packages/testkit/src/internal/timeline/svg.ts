@@ -1,7 +1,7 @@
 /** Draws a run, or a part of it, as a static SVG picture. */
-import { draw, type Drawing, type Layer, type Shape } from "./draw.ts"
-import { legend, type Model, summary } from "./model.ts"
-import { changes, type Colour, colours, fates, type Glyph, glyphs } from "./palette.ts"
+import { draw, type Drawing, type Layer, type Shape, type View } from "./draw.ts"
+import { legend, type Model, routine, summary } from "./model.ts"
+import { actions, changes, type Colour, colours, fates, type Glyph, glyphs } from "./palette.ts"
 import { count, escape, many, seconds } from "./text.ts"
 
 /** Options of the picture. */
@@ -10,6 +10,8 @@ export interface Picture {
   readonly to: number
   readonly width: number
   readonly focus: number
+  /** Whether the picture shows routine messages. */
+  readonly routine: boolean
 }
 
 // one decimal is enough
@@ -111,8 +113,8 @@ const text = (content: string, x: number, y: number, size: number, colour: Colou
     escape(content)
   }</text>`
 
-const key = (model: Model, left: number, right: number, top: number) => {
-  const kinds = legend(model).map((index) => {
+const key = (model: Model, hidden: View["hidden"], left: number, right: number, top: number) => {
+  const kinds = legend(model).filter((index) => hidden[model.kinds[index]!.name] !== true).map((index) => {
     const { colour, count: of, name } = model.kinds[index]!
     const words = `${name} ${count(of)}`
     const dash = name === "Stream"
@@ -127,8 +129,8 @@ const key = (model: Model, left: number, right: number, top: number) => {
         text(words, x + 26, y, 11, "soft")
     }
   })
-  const looks = [...Object.entries(fates), ...Object.entries(changes)]
-    .filter(([kind]) => model.looks.some((look) => look.kind === kind))
+  const looks = [...Object.entries(actions), ...Object.entries(fates), ...Object.entries(changes)]
+    .filter(([kind]) => [model.looks, model.actions].some((all) => all.some((each) => each.kind === kind)))
     .map(([, look]) => ({
       w: 18 + widthOf(look.words, 11),
       draw: (x: number, y: number) =>
@@ -140,20 +142,22 @@ const key = (model: Model, left: number, right: number, top: number) => {
       `<path class="s-violation" stroke-width="1.4" d="M${n(x + 2)} ${n(y - 7)}l6 6m0-6l-6 6"/>` +
       text("lost", x + 15, y, 11, "soft")
   }]
-  return flow([...kinds, ...lost, ...looks], left, right, top)
+  return flow([...looks, ...kinds, ...lost], left, right, top)
 }
 
 /** Returns the picture. */
 export const svg = (model: Model, picture: Picture): string => {
   const { focus, from, to, width } = picture
   const laneHeight = Math.round(Math.min(Math.max(500 / Math.max(model.lanes.length, 1), 24), 84))
-  const drawing: Drawing = draw(model, { from, to, width, height: 0, laneHeight, scroll: 0, hidden: {}, focus })
+  const hidden = picture.routine ? {} : routine(model)
+  const drawing: Drawing = draw(model, { from, to, width, height: 0, laneHeight, scroll: 0, hidden, focus })
   const left = 18
   const head: Array<string> = [text(model.title, left, 32, 20, "ink", true)]
   const facts = [`seed ${model.seed}`, ...summary(model)]
   if (from > 0 || to < model.end) {
     facts.push(`shown from ${seconds(Math.max(from, 0))} to ${seconds(Math.min(to, model.end))}`)
   }
+  if (Object.keys(hidden).length > 0) facts.push("routine traffic is hidden")
   if (model.missing.events > 0) facts.push(`${many(model.missing.events, "event")} not recorded`)
   head.push(text(facts.join("  ·  "), left, 54, 12, "soft"))
   let top = 66
@@ -163,7 +167,7 @@ export const svg = (model: Model, picture: Picture): string => {
     head.push(text(line.length > 180 ? `${line.slice(0, 179)}…` : line, left + 18, top + 9, 13, "violation", true))
     top += 20
   }
-  const { bottom, content } = key(model, left, width - left, top + drawing.height + 18)
+  const { bottom, content } = key(model, hidden, left, width - left, top + drawing.height + 18)
   const height = Math.ceil(bottom)
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="${

@@ -125,6 +125,14 @@ describe("timeline/script", () => {
     assert.strictEqual(location.hash, "/run.html")
   })
 
+  it("hides routine messages until the user asks for them", () => {
+    const { location, painted, send } = open(page, "#t=0.99-1.06")
+    assert.notInclude(painted, "Ping")
+    send("routine.change", {})
+    assert.include(painted, "Ping")
+    assert.match(location.hash, /&routine$/)
+  })
+
   it("ignores an invalid URL", () => {
     for (const hash of ["#t=5-5", "#t=x", "#t=9-1&focus=%", "#&&=", "#hide=%E0%A4%A"]) {
       assert.include(open(page, hash).painted, "10 s")
@@ -132,7 +140,7 @@ describe("timeline/script", () => {
   })
 
   it("describes the item under the pointer, and keeps the description after a click [slow]", () => {
-    const { send, texts } = open(page, "#t=0.9-1.2")
+    const { send, texts } = open(page, "#t=0.9-1.2&routine")
     for (let y = 0; y < 600; y += 9) {
       for (let x = 0; x < 1000; x += 23) send("over.pointermove", { clientX: x, clientY: y })
     }
@@ -144,7 +152,7 @@ describe("timeline/script", () => {
     }
     assert.notInclude(all, "undefined")
     assert.notInclude(all, "NaN")
-    const whole = open(page)
+    const whole = open(page, "#routine")
     for (let y = 0; y < 600; y += 9) {
       for (let x = 0; x < 1000; x += 11) {
         whole.send("over.pointermove", { clientX: x, clientY: y })
@@ -167,17 +175,17 @@ describe("timeline/script", () => {
   })
 
   it("dragging moves the time window, and a button hides a kind of message", () => {
-    const { location, send } = open(page, "#t=4-6")
+    const { location, send } = open(page, "#t=4-6&routine")
     send("over.pointerdown", { clientX: 500, clientY: 300 })
     send("over.pointermove", { clientX: 400, clientY: 300 })
     send("over.pointerup", { type: "pointerup", clientX: 400, clientY: 300 })
-    assert.match(location.hash, /^#t=4\.\d+-6\.\d+$/)
+    assert.match(location.hash, /^#t=4\.\d+-6\.\d+&routine$/)
     send("toggle.Ping.click", {})
     assert.match(location.hash, /&hide=Ping$/)
     send("toggle.Ping.click", {})
     assert.notMatch(location.hash, /hide/)
     send("toggle.Ping.click", { shiftKey: true })
-    assert.match(location.hash, /&hide=Ack,Suspect,Stream$/)
+    assert.match(location.hash, /&hide=Ack,Stream,Suspect$/)
     send("toggle.Ping.click", { shiftKey: true })
     assert.notMatch(location.hash, /hide/)
   })

@@ -1,0 +1,96 @@
+/** Describes the actions of the application and the failure of a program, for the timeline. */
+import type { Action, ActionObserver } from "@effect-gossip/core/testing"
+import * as Cause from "effect/Cause"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Formatter from "effect/Formatter"
+import * as Option from "effect/Option"
+import * as Predicate from "effect/Predicate"
+import { many } from "../timeline/text.ts"
+import type { Trace } from "./trace.ts"
+
+const maxItems = 6
+const maxString = 60
+const maxDepth = 3
+
+/** Formats the start of a value. It never reads from an iterator, because the application may still need it. */
+const preview = (value: unknown, depth = 0): string => {
+  if (typeof value === "string") {
+    return JSON.stringify(value.length > maxString ? `${value.slice(0, maxString)}…` : value)
+  }
+  if (typeof value === "function" || depth > maxDepth && Predicate.isObjectKeyword(value)) return "…"
+  if (!Predicate.isObjectKeyword(value) || Predicate.isDate(value)) return Formatter.format(value)
+  if (value instanceof Uint8Array) return many(value.length, "byte")
+  if (Option.isOption(value)) return Option.isSome(value) ? preview(value.value, depth) : "none"
+  const list = <A>(items: ReadonlyArray<A>, show: (item: A) => string) =>
+    [...items.slice(0, maxItems).map(show), ...items.length > maxItems ? [`${items.length - maxItems} more`] : []]
+      .join(", ")
+  if (Array.isArray(value) || value instanceof Set || value instanceof Map) {
+    return `[${list([...value], (item) => preview(item, depth + 1))}]`
+  }
+  // values such as `DateTime` and `Redacted` describe themselves
+  if (value.toString !== Object.prototype.toString && "toString" in value) return String(value).slice(0, 2 * maxString)
+  if (Predicate.isIterable(value)) return "…"
+  const fields = list(Object.entries(value), ([name, field]) => `${name}: ${preview(field, depth + 1)}`)
+  return fields === "" ? "{}" : `{ ${fields} }`
+}
+
+const describe = ({ input, kind, method, subject }: Action): string => {
+  const list = input.filter(Predicate.isNotUndefined).map((value) => preview(value)).join(", ")
+  // an id such as `shop/Prices` ends with the name of its class
+  return kind === "Call" ? `calls ${method}(${list}) at ${subject}` : `${subject.split("/").at(-1)}.${method}(${list})`
+}
+
+const messageOf = (error: unknown): string =>
+  error instanceof Error ? error.message || error.name : typeof error === "string" ? error : preview(error)
+
+/** Describes a failure. Adds the values of a failed assertion, if its message has shortened them. */
+export const describeFailure = (cause: Cause.Cause<unknown>): string => {
+  if (Cause.hasInterruptsOnly(cause)) return "interrupted"
+  const error = Cause.squash(cause)
+  const hasValues = Predicate.hasProperty(error, "actual") && Predicate.hasProperty(error, "expected") &&
+    [error.actual, error.expected].some(Predicate.isObjectKeyword)
+  return hasValues
+    ? `${messageOf(error)}\nexpected: ${preview(error.expected)}\nactual: ${preview(error.actual)}`
+    : messageOf(error)
+}
+
+const leaseVerbs = { Granted: "gets", Lost: "loses", Released: "releases" }
+
+/**
+ * Returns a function that makes the observer of a process. A crashed process still runs its finalizers, so the observer
+ * ignores it as soon as `isAlive` returns false.
+ *
+ * An observer runs the same effects with and without a recorder. So a recorded run equals the run that has failed.
+ */
+export const actionObservers = (trace: Trace) => {
+  let count = 0
+  return (node: string, isAlive: () => boolean): ActionObserver => {
+    const isShown = () => trace.recorder !== undefined && isAlive()
+    return {
+      perform: (action, effect) =>
+        Effect.suspend(() => {
+          const id = count++
+          if (isShown()) trace.show({ _tag: "ActionBegan", id, node, kind: action.kind, text: describe(action) })
+          return Effect.onExitPrimitive(effect, (exit) => {
+            if (!isShown()) return undefined
+            const result = Exit.isSuccess(exit) ? action.result?.(exit.value) : undefined
+            const outcome = Exit.isFailure(exit)
+              ? describeFailure(exit.cause)
+              : result === undefined
+              ? ""
+              : preview(result)
+            trace.show({ _tag: "ActionEnded", id, isFailure: Exit.isFailure(exit), outcome })
+            return undefined
+          }, true)
+        }),
+      leasesChanged: (change, names) => {
+        if (!isShown() || names.length === 0) return
+        const id = count++
+        const leases = names.length === 1 ? `the lease ${preview(names[0])}` : `the leases ${preview(names)}`
+        trace.show({ _tag: "ActionBegan", id, node, kind: "Lease", text: `${leaseVerbs[change]} ${leases}` })
+        trace.show({ _tag: "ActionEnded", id, isFailure: false, outcome: "" })
+      }
+    }
+  }
+}
