@@ -68,6 +68,9 @@ importers:
       '@dprint/typescript':
         specifier: 0.101.0
         version: 0.101.0
+      '@effect-gossip/cli':
+        specifier: workspace:*
+        version: link:packages/cli
       '@effect-gossip/cluster':
         specifier: workspace:*
         version: link:packages/cluster
@@ -192,6 +195,33 @@ importers:
       pm2:
         specifier: 7.0.4
         version: 7.0.4(supports-color@7.2.0)
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
+
+  packages/cli:
+    devDependencies:
+      '@effect-gossip/cluster':
+        specifier: workspace:^
+        version: link:../cluster
+      '@effect-gossip/core':
+        specifier: workspace:^
+        version: link:../core
+      '@effect-gossip/dashboard':
+        specifier: workspace:^
+        version: link:../dashboard
+      '@effect-gossip/node':
+        specifier: workspace:^
+        version: link:../node
+      '@effect/platform-node':
+        specifier: 'catalog:'
+        version: 4.2.1(effect@4.2.1)(redis@6.3.1)
+      '@effect/vitest':
+        specifier: 'catalog:'
+        version: 4.2.1(effect@4.2.1)(vitest@5.1.2)
+      effect:
+        specifier: 'catalog:'
+        version: 4.2.1
       vitest:
         specifier: 'catalog:'
         version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))

@@ -21,7 +21,7 @@ const resolveAll = (specifiers: ReadonlyArray<string>): ReadonlyArray<string | u
   return (JSON.parse(output) as ReadonlyArray<string | null>).map((url) => url ?? undefined)
 }
 
-for (const directory of ["core", "testkit", "node", "transport-udp", "cluster", "services", "dashboard"]) {
+for (const directory of ["core", "testkit", "node", "transport-udp", "cluster", "services", "dashboard", "cli"]) {
   const base = path.join(root, "packages", directory)
   const manifest: Manifest = JSON.parse(fs.readFileSync(path.join(base, "package.json"), "utf8"))
 

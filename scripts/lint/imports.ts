@@ -38,6 +38,13 @@ const dependencies: ReadonlyArray<readonly [files: RegExp, packages: ReadonlyArr
     "@effect/sql-sqlite-node",
     "node"
   ]],
+  [/^packages\/cli\/src\//, [
+    ...core,
+    "@effect-gossip/dashboard",
+    "@effect-gossip/node",
+    "@effect/platform-node",
+    "node"
+  ]],
   [/^packages\/transport-udp\/src\//, [...core, "@effect/platform-node", "node"]],
   // only a clone runs the bundler: see `packages/dashboard/src/internal/page.ts`
   [/^packages\/dashboard\/src\//, [...core, "rolldown", "node:crypto", "node:fs", "node:url"]],

@@ -41,6 +41,7 @@ export const groups: ReadonlyArray<ModuleGroup> = [
   "cluster",
   "services",
   "dashboard",
+  "cli",
   "testkit"
 ]
   .map(

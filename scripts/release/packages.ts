@@ -9,7 +9,7 @@ interface Manifest {
   readonly version: string
   readonly private?: boolean
   readonly devDependencies?: Record<string, string>
-  readonly publishConfig: { readonly access: string; readonly exports: object }
+  readonly publishConfig: { readonly access: string; readonly bin?: object; readonly exports: object }
 }
 
 interface Package {
@@ -66,8 +66,8 @@ export const build = run("npm", ["run", "build"])
 /** Returns the `package.json` for npm, without the parts that only this repository needs. */
 const toPublished = (manifest: Manifest, version: string): string => {
   const { devDependencies: _, publishConfig, ...rest } = manifest
-  const { access, exports } = publishConfig
-  return JSON.stringify({ ...rest, version, exports, publishConfig: { access } }, null, 2)
+  const { access, ...overrides } = publishConfig
+  return JSON.stringify({ ...rest, version, ...overrides, publishConfig: { access } }, null, 2)
     .replaceAll("\"workspace:^\"", `"^${version}"`)
 }
 

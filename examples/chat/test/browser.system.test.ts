@@ -13,14 +13,17 @@ const send = async (page: Page, line: string) => {
 
 it.live.runIf(hasBrowser)("three users chat through three processes", () =>
   Effect.gen(function*() {
-    const example = yield* start(Path.join(import.meta.dirname, "../local.ts"))
+    const example = yield* start(Path.join(import.meta.dirname, "../../../packages/cli/src/internal/main.ts"), [
+      "dev",
+      Path.join(import.meta.dirname, "../main.ts")
+    ])
     yield* Effect.addFinalizer(() => Effect.andThen(example.signal("SIGINT"), example.ended))
-    const [, ...urls] = yield* example.wrote(new RegExp("open (http\\S+)\\n".repeat(3)))
+    const [, ...urls] = yield* example.wrote(new RegExp("Listening on (http\\S+)\\n[^]*?".repeat(3)))
     const browser = yield* launchBrowser
 
     yield* Effect.promise(async () => {
       const [ada, bob, cleo] = await Promise.all([browser.newPage(), browser.newPage(), browser.newPage()])
-      for (const [index, page] of [ada, bob, cleo].entries()) await page.goto(urls[index]!)
+      for (const [user, page] of Object.entries({ ada, bob, cleo })) await page.goto(`${urls.pop()}/?user=${user}`)
       for (const page of [ada, bob, cleo]) await page.getByRole("listitem").nth(2).waitFor()
       await ada.getByText("Visits: 3").waitFor()
 

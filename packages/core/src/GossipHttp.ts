@@ -11,6 +11,7 @@
  * | `GET /status`             | the `StatusDocument` of this node                                               | read   |
  * | `GET /overview`           | the `Overview` of all members: see `Observer`                                   | read   |
  * | `GET /lookup/NAME?key=`   | the answer of a lookup of `Observer`, or `null`                                 | read   |
+ * | `POST /propagation`       | a new measurement of `Propagation`, after up to 10 s                            | read   |
  * | `POST /forget?name=`      | 204 after `Membership.forget`, otherwise 409 with the reason                    | write  |
  *
  * `HttpAccess` decides who may read and write. In short, a request needs the token, except for reading on loopback.
@@ -58,6 +59,7 @@ import { decode, withDefault } from "./internal/base/optionSchema.ts"
 import { Member, Membership } from "./Membership.ts"
 import * as Metadata from "./Metadata.ts"
 import { Observer } from "./Observer.ts"
+import { Propagation } from "./Propagation.ts"
 import { Readiness } from "./Readiness.ts"
 import { Status } from "./Status.ts"
 
@@ -104,7 +106,7 @@ const withParameter = <E>(
  */
 export const layer = (
   options: Options = {}
-): Layer.Layer<never, GossipError, HttpRouter.HttpRouter | Membership | Readiness | Status | Observer> =>
+): Layer.Layer<never, GossipError, HttpRouter.HttpRouter | Membership | Readiness | Status | Observer | Propagation> =>
   Layer.unwrap(Effect.gen(function*() {
     const { prefix } = yield* decode(Options, options)
     const membership = yield* Membership
@@ -141,6 +143,11 @@ export const layer = (
         )
     )
 
+    const measure = Effect.match((yield* Propagation).measure, {
+      onSuccess: HttpServerResponse.jsonUnsafe,
+      onFailure: ({ message }) => status(false, message)
+    })
+
     const forget = withParameter("name", (name) =>
       Effect.match(membership.forget(name), {
         onSuccess: () => HttpServerResponse.empty(),
@@ -155,6 +162,7 @@ export const layer = (
         HttpRouter.route("GET", "/status", read(Effect.map(document, HttpServerResponse.jsonUnsafe))),
         HttpRouter.route("GET", "/overview", read(Effect.map(observer.overview, HttpServerResponse.jsonUnsafe))),
         HttpRouter.route("GET", "/lookup/:name", read(lookup)),
+        HttpRouter.route("POST", "/propagation", read(measure)),
         HttpRouter.route("POST", "/forget", write(forget))
       ], { prefix }),
       PrometheusMetrics.layerHttp({ path: `${prefix}/metrics` as HttpRouter.PathInput })

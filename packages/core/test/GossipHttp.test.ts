@@ -65,7 +65,7 @@ describe("GossipHttp", () => {
       for (const path of ["/members", "/status", "/overview", "/lookup/entity?key=a"]) {
         assert.strictEqual(yield* statusOf(path), 401)
       }
-      assert.strictEqual(yield* statusOf("/forget?name=n2", "POST"), 401)
+      for (const path of ["/forget?name=n2", "/propagation"]) assert.strictEqual(yield* statusOf(path, "POST"), 401)
     }))
 
   it.effect("`/status` shows this node, and `/overview` shows all members", () =>

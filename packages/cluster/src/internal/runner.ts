@@ -20,6 +20,7 @@ import * as GossipRunnerStorage from "../GossipRunnerStorage.ts"
 import * as AcquisitionClock from "./acquisitionClock.ts"
 import * as PingHealth from "./database/pingHealth.ts"
 import * as ShardResets from "./database/shardResets.ts"
+import * as EntityLookup from "./entityLookup.ts"
 import * as LockGuard from "./lockGuard.ts"
 import * as PromptShutdown from "./promptShutdown.ts"
 import * as RunnerClients from "./runnerClients.ts"
@@ -73,7 +74,11 @@ export const runner = <E, R>(
       Layer.provide(MemberRpc.layerServerProtocol({ endpoint: RunnerClients.endpoint }))
     )
   return Layer.mergeAll(
-    sharding.pipe(Layer.provide(RunnerClients.layer), Layer.provide(RpcSerialization.layerSchemaBinary())),
+    EntityLookup.layer.pipe(
+      Layer.provideMerge(sharding),
+      Layer.provide(RunnerClients.layer),
+      Layer.provide(RpcSerialization.layerSchemaBinary())
+    ),
     UnownedShards.layer,
     Layer.effect(ClusterStatus.ClusterStatus, ClusterStatus.ClusterStatus)
   ).pipe(Layer.provide(observed))

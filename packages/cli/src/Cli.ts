@@ -1,0 +1,65 @@
+/**
+ * The command `effect-gossip`. Most users run it with `npx`, and do not need this module.
+ *
+ * | exit code | meaning                                                                    |
+ * | --------- | -------------------------------------------------------------------------- |
+ * | 0         | success                                                                    |
+ * | 1         | the cluster has a problem, or has refused the request                      |
+ * | 2         | the arguments are wrong                                                    |
+ * | 3         | no node was found, or none has answered                                    |
+ * | 130       | the command was interrupted                                                |
+ *
+ * @since 0.1.0
+ */
+import type { NodeServices } from "@effect/platform-node/NodeServices"
+import * as CliConfig from "effect/cli/CliConfig"
+import * as Command from "effect/cli/Command"
+import * as GlobalFlag from "effect/cli/GlobalFlag"
+import * as Effect from "effect/Effect"
+import * as Fs from "node:fs"
+import { dashboard } from "./internal/commands/dashboard.ts"
+import { dev } from "./internal/commands/dev.ts"
+import { doctor } from "./internal/commands/doctor.ts"
+import { forget } from "./internal/commands/forget.ts"
+import { keygen } from "./internal/commands/keygen.ts"
+import { leases } from "./internal/commands/leases.ts"
+import { members } from "./internal/commands/members.ts"
+import { propagation } from "./internal/commands/propagation.ts"
+import { watch } from "./internal/commands/watch.ts"
+import { where } from "./internal/commands/where.ts"
+import { exitCodes } from "./internal/failure.ts"
+import * as Output from "./internal/output.ts"
+
+const command = Command.make("effect-gossip").pipe(
+  Command.withDescription(
+    "Shows a cluster of effect-gossip. It finds the nodes of this machine by itself, and others through --url.\n"
+      + "  Exit codes: 0 success, 1 a problem in the cluster, 2 wrong arguments, 3 no node has answered."
+  ),
+  Command.withSubcommands([doctor, members, watch, leases, where, propagation, forget, keygen, dashboard, dev]),
+  Command.withGlobalFlags([Output.Json])
+)
+
+const readVersion = Effect.sync((): string =>
+  JSON.parse(Fs.readFileSync(new URL("../package.json", import.meta.url), "utf8")).version
+)
+
+/**
+ * Runs the command with these arguments, prints its result or its error, and returns the exit code.
+ *
+ * @category running
+ * @since 0.1.0
+ */
+export const run = (args: ReadonlyArray<string>): Effect.Effect<number, never, NodeServices> =>
+  Effect.flatMap(readVersion, (version) => Command.runWith(command, { version })(args)).pipe(
+    Effect.match({
+      onSuccess: () => 0,
+      onFailure: (error) => {
+        if (error._tag === "Failure") return exitCodes[error.reason]
+        return error._tag === "ShowHelp" && error.errors.length === 0 ? 0 : exitCodes.Usage
+      }
+    }),
+    Effect.provide([
+      CliConfig.layer({ builtIns: [GlobalFlag.Help, GlobalFlag.Version, GlobalFlag.Completions] }),
+      Output.layerPresenter
+    ])
+  )

@@ -1,0 +1,56 @@
+/** Finds what is new in each overview of a series. */
+import type { Overview } from "@effect-gossip/core/Overview"
+import type { Event, Problem } from "@effect-gossip/core/StatusDocument"
+
+export type Change =
+  | { readonly _tag: "Event"; readonly seenBy: string } & Event
+  | { readonly _tag: "Problem" | "Solved"; readonly at: number } & Problem
+
+/** The same event counts as an echo if another node reports it within this many milliseconds. */
+const echoTime = 30_000
+
+/** The message of a problem can contain figures that change. */
+const keyOfProblem = ({ about, kind, nodes }: Problem): string => JSON.stringify([kind, about, nodes])
+
+const keyOfEvent = ({ kind, message, node }: Event): string => JSON.stringify([kind, node, message])
+
+export class Changes {
+  /** The events in the last document of each node that has answered or was silent. */
+  #known: Map<string, ReadonlySet<string>> | undefined
+  #problems = new Map<string, Problem>()
+  /** The events that were shown recently, with the nodes that have reported them. */
+  readonly #shown = new Map<string, { readonly at: number; readonly by: Set<string> }>()
+
+  /** The first call returns only the current problems. */
+  next(overview: Overview, now: number): Array<Change> {
+    const before = this.#problems
+    const after = this.#problems = new Map(overview.problems.map((problem) => [keyOfProblem(problem), problem]))
+    const only = (_tag: "Problem" | "Solved", these: typeof after, others: typeof after): Array<Change> =>
+      [...these].flatMap(([key, problem]) => others.has(key) ? [] : [{ _tag, at: now, ...problem }])
+    return [...this.#events(overview, now), ...only("Solved", before, after), ...only("Problem", after, before)]
+  }
+
+  #events({ reports, silent }: Overview, now: number): Array<Change> {
+    const before = this.#known
+    const known = this.#known = new Map<string, ReadonlySet<string>>()
+    for (const { name } of silent) if (before?.has(name)) known.set(name, before.get(name)!)
+    for (const [key, { at }] of this.#shown) if (now - at > echoTime) this.#shown.delete(key)
+    const fresh = reports.flatMap(({ document: { events, name, writtenAt }, receivedAt }) => {
+      const keys = events.map((event) => `${event.at} ${keyOfEvent(event)}`)
+      const old = before?.get(name)
+      known.set(name, new Set(keys))
+      return events
+        // a new node learns of all members, which is no news
+        .filter((event, index) =>
+          old === undefined ? before !== undefined && event.node === name : !old.has(keys[index]!)
+        )
+        .map((event) => ({ _tag: "Event" as const, ...event, at: event.at - writtenAt + receivedAt, seenBy: name }))
+    })
+    return fresh.sort((a, b) => a.at - b.at).filter((event) => {
+      const shown = this.#shown.get(keyOfEvent(event))
+      if (shown !== undefined && !shown.by.has(event.seenBy)) return !shown.by.add(event.seenBy)
+      this.#shown.set(keyOfEvent(event), { at: now, by: new Set([event.seenBy]) })
+      return true
+    })
+  }
+}

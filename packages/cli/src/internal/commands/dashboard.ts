@@ -1,0 +1,26 @@
+import * as Command from "effect/cli/Command"
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import * as DashboardServer from "../dashboardServer.ts"
+import { askAll } from "../gather.ts"
+import * as Output from "../output.ts"
+import * as Targets from "../targets.ts"
+
+export const dashboard = Command.make(
+  "dashboard",
+  { port: DashboardServer.portFlag("port"), ...Targets.flags(2) },
+  Effect.fnUntraced(
+    function*({ port, ...flags }) {
+      const source = yield* Targets.source(flags)
+      // report a wrong URL or token here, and not on the page
+      yield* askAll(source)
+      const url = yield* DashboardServer.serve(source, port, Option.getOrUndefined(flags.token))
+      yield* Output.print({ url }, ({ url }, { paint }) => [
+        `${paint("bold", "Dashboard")}  ${paint("underline", url)}  ${paint("dim", "Ctrl-C ends.")}`
+      ])
+      return yield* Effect.never
+    },
+    Effect.scoped,
+    Output.reportFailure
+  )
+).pipe(Command.withDescription("Serve the dashboard on this machine"))

@@ -1,0 +1,134 @@
+import * as Argument from "effect/cli/Argument"
+import * as Command from "effect/cli/Command"
+import * as Flag from "effect/cli/Flag"
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import * as Schedule from "effect/Schedule"
+import * as Schema from "effect/Schema"
+import * as Path from "node:path"
+import { stripVTControlCharacters } from "node:util"
+import * as DashboardServer from "../dashboardServer.ts"
+import * as DevLog from "../devLog.ts"
+import { Failure } from "../failure.ts"
+import { askAll } from "../gather.ts"
+import * as Output from "../output.ts"
+import * as Processes from "../processes.ts"
+import { localNodes, type Source } from "../targets.ts"
+
+const maxNodes = 64
+
+const flags = {
+  program: Argument.File("program", { mustExist: true }).pipe(
+    Argument.withDescription("A program that uses NodeGossip.layer")
+  ),
+  args: Argument.String("arguments").pipe(
+    Argument.withDescription("The arguments of the program. Put -- before its flags"),
+    Argument.variadic()
+  ),
+  nodes: Flag.Int("nodes").pipe(
+    Flag.withAlias("n"),
+    Flag.withDescription("The number of processes. Default: 3"),
+    Flag.withSchema(Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: maxNodes }))),
+    Flag.withDefault(3)
+  ),
+  port: Flag.Int("port").pipe(
+    Flag.withAlias("p"),
+    Flag.withDescription("The variable PORT of the first process. The others count up. Default: 0 for all"),
+    Flag.withSchema(Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: 65_536 - maxNodes }))),
+    Flag.optional
+  ),
+  dashboardPort: DashboardServer.portFlag("dashboard-port")
+}
+
+/** Skips the names of running nodes, so that a second `dev` adds nodes to the first one. */
+const freeNames = (count: number) =>
+  Effect.map(localNodes, (running) =>
+    Array.from({ length: count + running.length }, (_, index) => `node-${index + 1}`)
+      .filter((name) => !running.some((node) => node.name === name))
+      .slice(0, count))
+
+/** A program can choose its own name, or start its node in a child process. */
+const sourceOf = (children: ReadonlyArray<DevLog.Child>): Source => ({
+  timeout: 2000,
+  targets: localNodes.pipe(
+    Effect.map((all) => all.filter((node) => children.some(({ name, pid }) => node.pid === pid || node.name === name))),
+    Effect.filterOrFail(
+      (targets) => targets.length > 0,
+      () => new Failure({ reason: "NoAnswer", error: "No process has started a node with NodeGossip.layer yet." })
+    )
+  )
+})
+
+const awaitReady = (source: Source, count: number) =>
+  askAll(source).pipe(
+    Effect.map(({ answers }) => answers.filter(({ document }) => document.notReady.length === 0).length >= count),
+    Effect.orElseSucceed(() => false),
+    Effect.repeat({ until: (isReady) => isReady, schedule: Schedule.spaced("500 millis") })
+  )
+
+export const dev = Command.make(
+  "dev",
+  flags,
+  Effect.fnUntraced(
+    function*({ args, dashboardPort, nodes, port, program }) {
+      const names = yield* freeNames(nodes)
+      const children: Array<DevLog.Child> = []
+      const source = sourceOf(children)
+      const dashboard = yield* DashboardServer.serve(source, dashboardPort)
+      const log = (entry: DevLog.Entry) => Output.print(entry, DevLog.show(names))
+      const links = new Map<string, string>()
+      yield* log({ _tag: "Starting", program: Path.relative("", program), nodes, dashboard })
+
+      const processes = yield* Effect.forEach(
+        names,
+        Effect.fnUntraced(function*(name, index) {
+          const PORT = String(Option.match(port, { onNone: () => 0, onSome: (first) => first + index }))
+          const onLine = (raw: string) => {
+            const line = stripVTControlCharacters(raw).replaceAll("\t", "  ")
+            const link = /listening (?:on|at) (https?:\/\/\S+)/i.exec(line)?.[1]
+            if (link !== undefined && !links.has(name)) links.set(name, link)
+            return log({ _tag: "Line", name, line })
+          }
+          const child = yield* Effect.mapError(
+            Processes.start({
+              args: [program, ...args],
+              env: { GOSSIP_NAME: name, PORT },
+              hasInput: index === 0,
+              onLine
+            }),
+            ({ message }) => new Failure({ reason: "Problem", error: `Cannot start ${program}: ${message}.` })
+          )
+          children.push({ name, pid: child.handle.pid })
+          return child
+        })
+      )
+
+      // the servers of a program usually start after its node
+      yield* awaitReady(source, nodes).pipe(
+        Effect.andThen(Effect.sleep("1 second")),
+        Effect.andThen(Effect.suspend(() => {
+          const nodes = children.map((child) => ({ ...child, url: links.get(child.name) }))
+          return log({ _tag: "Ready", dashboard, nodes })
+        })),
+        Effect.forkScoped
+      )
+
+      const statuses = yield* Effect.forEach(
+        processes,
+        ({ ended }, index) => Effect.tap(ended, (status) => log({ _tag: "Ended", name: names[index]!, status })),
+        { concurrency: "unbounded" }
+      ).pipe(Effect.onInterrupt(() => Effect.andThen(log({ _tag: "Stopping" }), Processes.stop(processes))))
+      if (statuses.every((status) => status === 0)) return
+      return yield* new Failure({
+        reason: "Problem",
+        error: "All processes have ended.",
+        remedy: "Read their log above."
+      })
+    },
+    Effect.scoped,
+    Output.reportFailure
+  )
+).pipe(
+  Command.withDescription("Run a program as a local cluster, with one log and the dashboard"),
+  Command.withExamples([{ command: "effect-gossip dev -n 3 main.ts" }])
+)

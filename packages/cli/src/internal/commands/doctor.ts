@@ -1,0 +1,49 @@
+import type { Overview } from "@effect-gossip/core/Overview"
+import * as Command from "effect/cli/Command"
+import * as Effect from "effect/Effect"
+import { Failure } from "../failure.ts"
+import { overviewOf } from "../gather.ts"
+import { count, some } from "../layout.ts"
+import * as Output from "../output.ts"
+import { showProblem } from "../problems.ts"
+import * as Targets from "../targets.ts"
+import { whoSeesWhom } from "../whoSeesWhom.ts"
+
+const maxProblems = 20
+
+export const showDiagnosis: Output.View<Overview> = (overview, screen) => {
+  const { problems, reports, silent } = overview
+  const { paint } = screen
+  const clusters = [...new Set(reports.map(({ document }) => document.cluster))]
+  const answered = silent.length === 0
+    ? count(reports.length, "node")
+    : `${reports.length} of ${reports.length + silent.length} nodes have answered`
+  const errors = problems.filter(({ severity }) => severity === "Error").length
+  const totals = [count(errors, "error"), count(problems.length - errors, "warning")].filter((text) => text[0] !== "0")
+  const hidden = problems.length > maxProblems ? ` These are the first ${maxProblems}. --json shows all of them.` : ""
+  return [
+    `${paint("bold", `Who sees whom in ${some(clusters)}`)}  ${paint("dim", answered)}`,
+    "",
+    ...whoSeesWhom(overview, screen),
+    "",
+    ...problems.slice(0, maxProblems).flatMap((problem) => [...showProblem(problem, screen), ""]),
+    problems.length === 0 ? paint("green", "✓ No problems.") : paint("bold", `${totals.join(" and ")}.`) + hidden
+  ]
+}
+
+export const doctor = Command.make(
+  "doctor",
+  Targets.flags(),
+  Effect.fnUntraced(function*(flags) {
+    // a node with a wrong cluster name must not hide
+    const overview = yield* overviewOf(yield* Targets.source(flags, { mayMix: true }))
+    yield* Output.print(overview, showDiagnosis)
+    if (overview.problems.length > 0) return yield* new Failure({ reason: "Problem" })
+  }, Output.reportFailure)
+).pipe(
+  Command.withDescription("Compare the status of the nodes, and name the cause of each problem"),
+  Command.withExamples([
+    { command: "effect-gossip doctor", description: "The nodes of this machine" },
+    { command: "effect-gossip doctor --url http://chat-nodes:8080", description: "All addresses of a DNS name" }
+  ])
+)

@@ -1,0 +1,53 @@
+import * as Argument from "effect/cli/Argument"
+import * as Command from "effect/cli/Command"
+import * as Effect from "effect/Effect"
+import * as Schema from "effect/Schema"
+import { Failure } from "../failure.ts"
+import { askAll } from "../gather.ts"
+import { some } from "../layout.ts"
+import { isLive } from "../memberStatus.ts"
+import * as Output from "../output.ts"
+import { send, toFailure } from "../request.ts"
+import * as Targets from "../targets.ts"
+
+const name = Argument.String("name").pipe(Argument.withDescription("The name of a member that will not return"))
+
+export const forget = Command.make(
+  "forget",
+  { name, ...Targets.flags() },
+  Effect.fnUntraced(function*({ name, ...flags }) {
+    const source = yield* Targets.source(flags)
+    const { answers } = yield* askAll(source)
+    const statusAt = ({ document }: typeof answers[number]) =>
+      document.members.find((member) => member.name === name)?.status
+    // one side of a split would agree to forget the other side
+    const witnesses = answers.filter((answer) => isLive(statusAt(answer) ?? "Dead")).map(({ document }) =>
+      document.name
+    )
+    if (witnesses.length > 0) {
+      return yield* new Failure({
+        reason: "Problem",
+        error: `${name} is still a live member for ${some(witnesses)}.`,
+        remedy: "Stop its process, and wait until \"effect-gossip members\" shows it as dead."
+      })
+    }
+    const knowing = answers.find((answer) => statusAt(answer) !== undefined)
+    // a document lists only the latest departures, so the node may still know the name
+    const { target } = knowing ?? answers[0]!
+    const path = `/forget?${new URLSearchParams({ name })}`
+    yield* Effect.mapError(
+      send(target, { method: "POST", path, answer: Schema.Null, timeout: source.timeout }),
+      (error) =>
+        error.status !== 409 ? toFailure(error) : new Failure({
+          reason: "Problem",
+          error: knowing === undefined
+            ? `No member has the name ${name}.`
+            : `${target.name} has refused: ${error.body}.`,
+          remedy: "Check the name with \"effect-gossip members --all\"."
+        })
+    )
+    yield* Output.print({ forgotten: name }, ({ forgotten }, { paint }) => [
+      `${paint("green", "✓")} The cluster forgets ${paint("bold", forgotten)}.`
+    ])
+  }, Output.reportFailure)
+).pipe(Command.withDescription("Remove a dead member on all nodes"))

@@ -1,0 +1,89 @@
+import type { Overview } from "@effect-gossip/core/Overview"
+import * as Command from "effect/cli/Command"
+import * as Flag from "effect/cli/Flag"
+import * as Effect from "effect/Effect"
+import { overviewOf } from "../gather.ts"
+import { compareNames, duration, shorten, table } from "../layout.ts"
+import { label, type MemberStatus, statuses } from "../memberStatus.ts"
+import * as Output from "../output.ts"
+import { noteSilent } from "../problems.ts"
+import * as Targets from "../targets.ts"
+
+interface Member {
+  readonly name: string
+  readonly address: string
+  /** The status that most nodes see. */
+  readonly status: MemberStatus
+  /** The number of nodes that see each status. */
+  readonly seenAs: { readonly [S in MemberStatus]?: number }
+  /** Only a member that has answered has the following fields. `uptime` is in milliseconds. */
+  readonly isReady?: boolean
+  readonly uptime?: number
+  readonly shards?: number
+  readonly leases?: number
+}
+
+export const membersOf = ({ reports }: Overview): Array<Member> => {
+  const documents = new Map(reports.map(({ document }) => [document.name, document]))
+  const views = new Map<string, { address: string; seenAs: { [S in MemberStatus]?: number } }>()
+  for (const { address, name, status } of reports.flatMap(({ document }) => document.members)) {
+    const { seenAs } = views.get(name) ?? views.set(name, { address, seenAs: {} }).get(name)!
+    seenAs[status] = (seenAs[status] ?? 0) + 1
+  }
+  return Array.from(views, ([name, { address, seenAs }]): Member => {
+    const own = documents.get(name)
+    const status = Object.entries(seenAs).reduce((a, b) => b[1] > a[1] ? b : a)[0] as MemberStatus
+    return {
+      name,
+      address: own?.address ?? address,
+      status,
+      seenAs,
+      ...own && {
+        isReady: own.notReady.length === 0,
+        uptime: own.writtenAt - own.startedAt,
+        shards: own.shards.reduce((sum, { hosted }) => sum + hosted.length, 0),
+        leases: own.leases.length
+      }
+    }
+  }).sort((a, b) => compareNames(a.name, b.name))
+}
+
+export const showMembers: Output.View<ReadonlyArray<Member>> = (members, screen) => {
+  const none = screen.paint("dim", "–")
+  const showStatus = ({ seenAs }: Member) => {
+    const seen = statuses.filter((status): status is MemberStatus => status in seenAs)
+    return seen.map((status) => label(screen, status) + (seen.length > 1 ? ` for ${seenAs[status]}` : "")).join(", ")
+  }
+  return table(
+    screen,
+    ["NAME", "ADDRESS", "STATUS", "READY", "UPTIME", "SHARDS", "LEASES"],
+    members.map((member) => [
+      screen.paint("bold", shorten(member.name)),
+      shorten(member.address),
+      showStatus(member),
+      member.isReady === undefined ? none : member.isReady ? "yes" : screen.paint("yellow", "no"),
+      member.uptime === undefined ? none : duration(member.uptime),
+      String(member.shards ?? none),
+      String(member.leases ?? none)
+    ])
+  )
+}
+
+const all = Flag.Boolean("all").pipe(
+  Flag.withAlias("a"),
+  Flag.withDescription("Also list the members that have left in order"),
+  Flag.withDefault(false)
+)
+
+export const members = Command.make(
+  "members",
+  { all, ...Targets.flags() },
+  Effect.fnUntraced(function*(flags) {
+    const overview = yield* overviewOf(yield* Targets.source(flags))
+    const listed = membersOf(overview).filter(({ status, uptime }) =>
+      flags.all || status !== "Left" || uptime !== undefined
+    )
+    yield* Output.print(listed, showMembers)
+    yield* noteSilent(overview)
+  }, Output.reportFailure)
+).pipe(Command.withDescription("List the members"))

@@ -1,0 +1,64 @@
+import * as Command from "effect/cli/Command"
+import * as Clock from "effect/Clock"
+import * as Effect from "effect/Effect"
+import { type Change, Changes } from "../changes.ts"
+import type { Failure } from "../failure.ts"
+import { overviewOf } from "../gather.ts"
+import { clockTime, count, padEnd, some, type Style, wrap } from "../layout.ts"
+import * as Output from "../output.ts"
+import { showProblem, titleOf } from "../problems.ts"
+import * as Targets from "../targets.ts"
+
+const colors = new Map<string, Style>([
+  ["Joined", "green"],
+  ["Recovered", "green"],
+  ["Suspected", "yellow"],
+  ["Stalled", "yellow"],
+  ["LeaseLost", "yellow"],
+  ["Died", "red"],
+  ["Conflict", "red"]
+])
+
+const show: Output.View<Change> = (change, screen) => {
+  const { paint, width } = screen
+  const time = `${paint("dim", clockTime(change.at))}  `
+  const title = titleOf(change.kind)
+  switch (change._tag) {
+    case "Event":
+      return wrap(screen, time + padEnd(paint(colors.get(change.kind) ?? "cyan", `${title} `), 15), change.message)
+    case "Solved":
+      return [`${time}${paint("green", `✓ Over: ${title}`)}  ${paint("dim", some(change.nodes))}`]
+    case "Problem":
+      return showProblem(change, { paint, width: width - 10 }).map((line, index) =>
+        (index === 0 ? time : " ".repeat(10)) + line
+      )
+  }
+}
+
+export const watch = Command.make(
+  "watch",
+  Targets.flags(2),
+  Effect.fnUntraced(function*(flags) {
+    const next = overviewOf(yield* Targets.source(flags))
+    const changes = new Changes()
+    let overview = yield* next
+    let outage: string | undefined
+    yield* Output.note({ watching: overview.reports.length }, ({ watching }, { paint }) => [
+      paint("dim", `Watching ${count(watching, "node")}. Ctrl-C ends.`)
+    ])
+    // the nodes may be restarting, so go on, and report each cause once
+    const survive = (failure: Failure) => {
+      const isNew = outage !== failure.error
+      outage = failure.error
+      return isNew ? Effect.ignore(Output.reportFailure(Effect.fail(failure))) : Effect.void
+    }
+    while (true) {
+      for (const change of changes.next(overview, yield* Clock.currentTimeMillis)) yield* Output.print(change, show)
+      yield* Effect.sleep("1 second")
+      overview = yield* next.pipe(
+        Effect.tap(() => Effect.sync(() => outage = undefined)),
+        Effect.catch((failure) => Effect.as(survive(failure), overview))
+      )
+    }
+  }, Output.reportFailure)
+).pipe(Command.withDescription("Print events and problems as they happen"))

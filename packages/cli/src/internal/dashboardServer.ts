@@ -1,0 +1,52 @@
+/** Serves the dashboard on loopback. */
+import * as Dashboard from "@effect-gossip/dashboard/Dashboard"
+import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
+import * as Flag from "effect/cli/Flag"
+import * as Effect from "effect/Effect"
+import * as HttpRouter from "effect/http/HttpRouter"
+import * as HttpServer from "effect/http/HttpServer"
+import * as Layer from "effect/Layer"
+import * as Option from "effect/Option"
+import type * as Redacted from "effect/Redacted"
+import * as Schema from "effect/Schema"
+import { Failure } from "./failure.ts"
+import { overviewOf } from "./gather.ts"
+import { measure } from "./measure.ts"
+import type { Source } from "./targets.ts"
+
+/** A fixed port lets an open page survive a restart of the command. */
+const usualPort = 7950
+
+export const portFlag = (name: string) =>
+  Flag.Int(name).pipe(
+    Flag.withDescription(`The port of the dashboard on 127.0.0.1. Default: ${usualPort}, or a free one`),
+    Flag.withSchema(Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 65_535 }))),
+    Flag.optional
+  )
+
+const listen = (port: number) =>
+  NodeHttpServer.make(() => process.getBuiltinModule("node:http").createServer(), {
+    host: "127.0.0.1",
+    port,
+    gracefulShutdownTimeout: 0
+  }).pipe(Effect.mapError(() =>
+    new Failure({
+      reason: "Usage",
+      error: `The dashboard cannot listen on the port ${port}.`,
+      remedy: "Choose another port, or 0 for a free one."
+    })
+  ))
+
+/** Serves until the scope closes, and returns the URL. If the nodes need a token, the page needs the same one. */
+export const serve = Effect.fnUntraced(
+  function*(source: Source, port: Option.Option<number>, token?: Redacted.Redacted<string>) {
+    const server = yield* Option.isSome(port) ? listen(port.value) : Effect.catch(listen(usualPort), () => listen(0))
+    const Page = Dashboard.layerFrom({ overview: overviewOf(source), measure: measure(source) }, { prefix: "", token })
+    yield* HttpRouter.serve(Page, { disableLogger: true, disableListenLog: true }).pipe(
+      Layer.provide(Layer.succeed(HttpServer.HttpServer, server)),
+      Layer.build,
+      Effect.mapError(({ message }) => new Failure({ reason: "Usage", error: message }))
+    )
+    return HttpServer.formatAddress(server.address).replace(/\/$/, "")
+  }
+)

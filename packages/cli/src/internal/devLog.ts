@@ -1,0 +1,85 @@
+/** The output of `dev`. */
+import { count, padEnd, type Screen, type Style, widest, wrap } from "./layout.ts"
+import type { View } from "./output.ts"
+
+export interface Child {
+  readonly name: string
+  readonly pid: number
+}
+
+export type Entry =
+  | { readonly _tag: "Starting"; readonly program: string; readonly nodes: number; readonly dashboard: string }
+  | { readonly _tag: "Line"; readonly name: string; readonly line: string }
+  | {
+    readonly _tag: "Ready"
+    readonly dashboard: string
+    readonly nodes: ReadonlyArray<Child & { readonly url: string | undefined }>
+  }
+  /** `status` is an exit code, or the name of a signal. */
+  | { readonly _tag: "Ended"; readonly name: string; readonly status: number | string }
+  | { readonly _tag: "Stopping" }
+
+/** Red and yellow are for errors and warnings. */
+const colors: ReadonlyArray<Style> = [
+  "cyan",
+  "magenta",
+  "green",
+  "blueBright",
+  "cyanBright",
+  "magentaBright",
+  "greenBright"
+]
+
+/** The annotations of a node's own log lines repeat the prefix and the message. */
+const nodeAnnotations = / \{ node: '[^']*'(, (event|member|seed): '[^']*')* \}$/
+
+/** Shortens the start of a line of Effect's default logger, and marks its level. */
+const showLine = (line: string, { paint }: Screen): string =>
+  line.replace(nodeAnnotations, "").replace(
+    /^\[([\d:]{8})\.\d+\] ([A-Z]+) \(#\d+\):?/,
+    (_, time: string, level: string) => {
+      const mark = level === "INFO"
+        ? ""
+        : ` ${paint(level === "WARN" ? "yellow" : /ERROR|FATAL/.test(level) ? "red" : "dim", level)}`
+      return paint("dim", time) + mark
+    }
+  )
+
+export const show = (names: ReadonlyArray<string>): View<Entry> => (entry, screen) => {
+  const { paint } = screen
+  const colored = (name: string, text: string) => paint(colors[names.indexOf(name) % colors.length]!, text)
+  const prefix = (name: string) => colored(name, `${padEnd(name, widest(names))} │`)
+  const link = (url: string) => paint("underline", url)
+  switch (entry._tag) {
+    case "Starting":
+      return [
+        `Starting ${paint("bold", entry.program)} on ${count(entry.nodes, "node")}. Dashboard: ${
+          link(entry.dashboard)
+        }`,
+        ""
+      ]
+    case "Line":
+      return wrap(screen, `${prefix(entry.name)} `, showLine(entry.line, screen), `${prefix(entry.name)}          `)
+    case "Ready":
+      return [
+        "",
+        `  ${paint(["green", "bold"], "✓ The cluster is ready.")} ${paint("dim", "Ctrl-C ends all processes.")}`,
+        "",
+        `    ${paint("bold", "Dashboard")}  ${link(entry.dashboard)}`,
+        ...entry.nodes.map(({ name, pid, url }) =>
+          `    ${colored(name, padEnd(name, 9))}  ${url === undefined ? "" : `${link(url)}  `}${
+            paint("dim", `pid ${pid}`)
+          }`
+        ),
+        ""
+      ]
+    case "Ended": {
+      const how = typeof entry.status === "string"
+        ? `was killed by ${entry.status}`
+        : `has ended with code ${entry.status}`
+      return [`${prefix(entry.name)} ${paint(entry.status === 0 ? "dim" : ["red", "bold"], `The process ${how}.`)}`]
+    }
+    case "Stopping":
+      return ["", paint("dim", "Stopping all processes. Another Ctrl-C kills them.")]
+  }
+}

@@ -1,0 +1,86 @@
+/** Fetches the status documents of the nodes, without joining their cluster. */
+import * as Overview from "@effect-gossip/core/Overview"
+import { StatusDocument } from "@effect-gossip/core/StatusDocument"
+import * as Arr from "effect/Array"
+import * as Clock from "effect/Clock"
+import * as Effect from "effect/Effect"
+import * as Result from "effect/Result"
+import { isLive } from "./memberStatus.ts"
+import { decodeBody, fetchBody, type RequestError, send, toFailure } from "./request.ts"
+import { localNodes, type Source, type Target } from "./targets.ts"
+
+export interface Answer extends Overview.Report {
+  readonly target: Target
+}
+
+export const concurrency = 256
+
+/** Maximum number of nodes that are asked for the documents of others. Each side of a split needs one. */
+const maxRelays = 4
+
+/** The time that a node gives its members, in milliseconds. */
+const relayTime = 2000
+
+/** Asks each target for its own document. */
+export const askAll = Effect.fnUntraced(function*({ targets, timeout }: Source) {
+  const request = { path: "/status", answer: StatusDocument, timeout }
+  const ask = Effect.fnUntraced(function*(target: Target) {
+    const askedAt = yield* Clock.currentTimeMillis
+    const body = yield* fetchBody(target, request)
+    return { target, body, askedAt, receivedAt: yield* Clock.currentTimeMillis }
+  })
+  const asked = yield* targets
+  const received = yield* Effect.forEach(asked, (target) => Effect.result(ask(target)), { concurrency })
+  // decode afterwards, so that this does not count as the delay of other nodes
+  const results = yield* Effect.forEach(received, (result) =>
+    Effect.fromResult(result).pipe(
+      Effect.flatMap(({ body, ...rest }) =>
+        Effect.map(decodeBody(rest.target, request, body), (document): Answer => ({ ...rest, document }))
+      ),
+      Effect.result
+    ))
+  // a local node that has stopped in the meantime is not silent
+  const running = results.some(Result.isFailure) ? new Set((yield* localNodes).map(({ socket }) => socket)) : undefined
+  const isGone = (target: Target) => target._tag === "Local" && running?.has(target.socket) === false
+  const errors: Array<RequestError> = results.flatMap((result, index) =>
+    Result.isFailure(result) && !isGone(asked[index]!) ? [result.failure] : []
+  )
+  // several URLs can lead to one node
+  const answers = Arr.dedupeWith(
+    results.filter(Result.isSuccess).map(({ success }) => success),
+    ({ document: a }, { document: b }) => a.name === b.name && a.address === b.address && a.startedAt === b.startedAt
+  )
+  if (answers.length > 0) return { answers, errors }
+  return yield* toFailure(results.find(Result.isFailure)!.failure)
+})
+
+/** Converts the times of a report from the clock of the relay to the clock of this process, and keeps them as bounds. */
+const throughRelay = (relay: Answer, report: Overview.Report): Overview.Report => ({
+  document: report.document,
+  askedAt: report.askedAt - relay.document.writtenAt + relay.askedAt,
+  receivedAt: report.receivedAt - relay.document.writtenAt + relay.receivedAt
+})
+
+/** Asks each target. Members that are not among the targets are asked through a node that knows them. */
+export const gather = Effect.fnUntraced(function*(source: Source) {
+  const { answers, errors } = yield* askAll(source)
+  const reports: Array<Overview.Report> = answers.map(({ target: _, ...report }) => report)
+  const silent: Array<Overview.Silent> = errors.map(({ problem, target }) => ({ name: target, reason: problem }))
+  const covered = new Set([...reports.map(({ document }) => document.name), ...silent.map(({ name }) => name)])
+  const cover = (name: string) => !covered.has(name) && covered.add(name)
+  let relays = 0
+  for (const relay of answers) {
+    const missing = relay.document.members.filter(({ name, status }) => isLive(status) && !covered.has(name))
+    if (missing.length === 0 || ++relays > maxRelays) continue
+    const request = { path: "/overview", answer: Overview.Overview, timeout: source.timeout + relayTime, maxSize: 96 }
+    const relayed = yield* Effect.catch(send(relay.target, request), ({ problem }) => {
+      const reason = `${relay.document.name} should have asked it, but ${problem}`
+      return Effect.succeed({ reports: [], silent: missing.map(({ name }) => ({ name, reason })) })
+    })
+    for (const report of relayed.reports) if (cover(report.document.name)) reports.push(throughRelay(relay, report))
+    for (const entry of relayed.silent) if (cover(entry.name)) silent.push(entry)
+  }
+  return { answers, overview: Overview.make(reports, silent) }
+})
+
+export const overviewOf = (source: Source) => Effect.map(gather(source), ({ overview }) => overview)

@@ -1,0 +1,79 @@
+/** Arranges escaped text in a terminal. */
+import { displayWidth } from "effect/cli/CliOutput"
+import { styleText } from "node:util"
+
+export type Style = Parameters<typeof styleText>[0]
+
+export interface Screen {
+  /** The number of columns. A file or a pipe has no limit. */
+  readonly width: number
+  readonly paint: (style: Style, text: string) => string
+}
+
+export const screen = (width: number, hasColor: boolean): Screen => ({
+  width,
+  paint: (style, text) => hasColor ? styleText(style, text, { validateStream: false }) : text
+})
+
+export const padEnd = (text: string, width: number): string =>
+  text + " ".repeat(Math.max(0, width - displayWidth(text)))
+
+export const widest = (texts: ReadonlyArray<string>): number =>
+  texts.reduce((width, text) => Math.max(width, displayWidth(text)), 0)
+
+/** Removes the middle of a long name, because generated names differ at their end. */
+export const shorten = (name: string, length = 48): string => {
+  const characters = Array.from(name)
+  if (characters.length <= length) return name
+  const half = Math.floor((length - 1) / 2)
+  return `${characters.slice(0, half).join("")}…${characters.slice(half + 1 - length).join("")}`
+}
+
+export const count = (number: number, noun: string): string => `${number} ${noun}${number === 1 ? "" : "s"}`
+
+/** Lists the first names, and counts the others. */
+export const some = (names: ReadonlyArray<string>, limit = 3): string => {
+  const shown = names.slice(0, names.length > limit + 1 ? limit : undefined).map((name) => shorten(name))
+  return shown.join(", ") + (shown.length < names.length ? ` and ${names.length - shown.length} more` : "")
+}
+
+/** Orders `node-2` before `node-10`. */
+export const compareNames = new Intl.Collator("en", { numeric: true }).compare
+
+/**
+ * Breaks a text into lines at spaces. The first line starts with `lead`, and the others with `nextLead`. By default they
+ * are indented to match.
+ */
+export const wrap = ({ width }: Screen, lead: string, text: string, nextLead?: string): Array<string> => {
+  if (width === Infinity) return [lead + text]
+  const indent = nextLead ?? " ".repeat(displayWidth(lead))
+  const lines: Array<string> = []
+  let used = 0
+  for (const word of text.split(" ")) {
+    const fits = lines.length > 0 && used + 1 + displayWidth(word) <= width
+    const addition = fits ? ` ${word}` : (lines.length === 0 ? lead : indent) + word
+    used = (fits ? used : 0) + displayWidth(addition)
+    lines.push((fits ? lines.pop() : "") + addition)
+  }
+  return lines
+}
+
+export const table = (
+  { paint }: Screen,
+  titles: ReadonlyArray<string>,
+  rows: ReadonlyArray<ReadonlyArray<string>>
+): Array<string> => {
+  const all = [titles.map((title) => paint("dim", title)), ...rows]
+  const widths = titles.map((_, column) => widest(all.map((row) => row[column]!)))
+  return all.map((row) => row.map((cell, column) => padEnd(cell, widths[column]!)).join("  ").trimEnd())
+}
+
+const units = [["d", 86_400_000], ["h", 3_600_000], ["min", 60_000], ["s", 1000]] as const
+
+export const duration = (millis: number): string => {
+  const [unit, size] = units.find(([, size]) => millis >= 2 * size) ?? ["ms", 1]
+  return `${Number((millis / size).toFixed(millis < 10 ? 1 : 0))} ${unit}`
+}
+
+/** The local time of day. */
+export const clockTime = (at: number): string => new Date(at).toLocaleTimeString("en-GB").slice(0, 8)

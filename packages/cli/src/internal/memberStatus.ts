@@ -1,0 +1,23 @@
+/** Shows the status of a member. The signs also differ without colour. */
+import type { StatusDocument } from "@effect-gossip/core/StatusDocument"
+import type { Screen } from "./layout.ts"
+
+export type MemberStatus = StatusDocument["members"][number]["status"]
+
+export const isLive = (status: MemberStatus): boolean => status === "Alive" || status === "Suspect"
+
+const looks = {
+  Alive: ["green", "●"],
+  Suspect: ["yellow", "?"],
+  Dead: ["red", "✗"],
+  Left: ["dim", "○"],
+  Unknown: ["red", "·"]
+} as const
+
+export type Seen = keyof typeof looks
+
+export const statuses = Object.keys(looks) as ReadonlyArray<Seen>
+
+export const sign = ({ paint }: Screen, status: Seen): string => paint(looks[status][0], looks[status][1])
+
+export const label = (screen: Screen, status: Seen): string => `${sign(screen, status)} ${status.toLowerCase()}`

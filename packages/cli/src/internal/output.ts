@@ -1,0 +1,54 @@
+/** All output of the commands goes through this module, so no view ever gets the raw text of a node. */
+import * as CliOutput from "effect/cli/CliOutput"
+import * as Flag from "effect/cli/Flag"
+import * as GlobalFlag from "effect/cli/GlobalFlag"
+import { TerminalCapabilities } from "effect/cli/TerminalCapabilities"
+import * as Console from "effect/Console"
+import * as Effect from "effect/Effect"
+import * as Escape from "./escape.ts"
+import type { Failure } from "./failure.ts"
+import * as Layout from "./layout.ts"
+
+export const Json = GlobalFlag.Setting("json")({
+  flag: Flag.Boolean("json").pipe(Flag.withDescription("Print JSON, one value per line"), Flag.withDefault(false))
+})
+
+/** Returns the lines that show a value to people. */
+export type View<A> = (value: A, screen: Layout.Screen) => ReadonlyArray<string>
+
+const render = Effect.fnUntraced(function*<A>(value: A, view: View<A>) {
+  if (yield* Json) return Escape.json(value)
+  const width = process.stdout.columns || Infinity
+  return view(Escape.deep(value), Layout.screen(width, (yield* TerminalCapabilities).canColor)).join("\n")
+})
+
+export const print = <A>(value: A, view: View<A>) => Effect.flatMap(render(value, view), Console.log)
+
+/** Prints to standard error, so that a program can still parse the result. */
+export const note = <A>(value: A, view: View<A>) => Effect.flatMap(render(value, view), Console.error)
+
+export const showFailure: View<Pick<Failure, "error" | "remedy">> = ({ error = "", remedy }, screen) => [
+  ...Layout.wrap(screen, screen.paint("red", "✗ "), error),
+  ...remedy === undefined ? [] : Layout.wrap(screen, screen.paint("cyan", "  → "), remedy)
+]
+
+/** Prints the error of a command. */
+export const reportFailure = <A, R>(command: Effect.Effect<A, Failure, R>) =>
+  Effect.tapError(
+    command,
+    ({ error, remedy }) => error === undefined ? Effect.void : note({ error, ...remedy && { remedy } }, showFailure)
+  )
+
+/** Answers wrong arguments with their errors, and not with the whole help. */
+export const layerPresenter = CliOutput.layerPresenter({
+  present: (event) =>
+    event._tag !== "InvalidInvocation" ? CliOutput.defaultPresenter.present(event) : TerminalCapabilities.use(
+      ({ canColor }) => {
+        const { paint } = Layout.screen(Infinity, canColor)
+        const errors = event.errors.map(({ message }) => `${paint("red", "✗")} ${message.replace(/\s+/g, " ")}\n`).join(
+          ""
+        )
+        return Console.error(`${errors}  ${paint("cyan", "→")} Run "${event.commandPath.join(" ")} --help".`)
+      }
+    )
+})

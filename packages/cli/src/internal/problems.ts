@@ -1,0 +1,28 @@
+/** Shows what is wrong. The nodes and `Overview.make` supply all the words. */
+import type { Overview } from "@effect-gossip/core/Overview"
+import type { Problem } from "@effect-gossip/core/StatusDocument"
+import * as Effect from "effect/Effect"
+import { type Screen, shorten, some, wrap } from "./layout.ts"
+import * as Output from "./output.ts"
+
+/** Turns `WrongKey` into "Wrong key". */
+export const titleOf = (kind: string): string =>
+  shorten(kind).replace(/(?<=[a-z])[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`)
+
+export const showProblem = ({ kind, message, nodes, remedy, severity }: Problem, screen: Screen): Array<string> => {
+  const [color, sign] = severity === "Error" ? ["red", "✗"] as const : ["yellow", "!"] as const
+  return [
+    `${screen.paint([color, "bold"], `${sign} ${titleOf(kind)}`)}  ${screen.paint("dim", some(nodes))}`,
+    ...wrap(screen, "  ", message),
+    ...wrap(screen, screen.paint("cyan", "  → "), remedy)
+  ]
+}
+
+/** Warns that a result may be incomplete. */
+export const noteSilent = ({ silent }: Overview) =>
+  silent.length === 0 ? Effect.void : Output.note({ silent }, ({ silent }, screen) =>
+    wrap(
+      screen,
+      screen.paint("yellow", "! "),
+      `No answer from ${some(silent.map(({ name }) => name))}, so this may be incomplete. Run "effect-gossip doctor".`
+    ))

@@ -1,0 +1,68 @@
+/** Runs the processes of `dev`. Each one leads a process group, so that its own children end with it. */
+import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
+import * as ChildProcess from "effect/process/ChildProcess"
+import type { ChildProcessHandle } from "effect/process/ChildProcessSpawner"
+import * as Stream from "effect/Stream"
+
+export interface Options<R> {
+  readonly args: ReadonlyArray<string>
+  readonly env: Record<string, string>
+  readonly hasInput: boolean
+  readonly onLine: (line: string) => Effect.Effect<void, never, R>
+}
+
+export interface Process {
+  readonly handle: ChildProcessHandle
+  /** Waits until the process has ended, and its output is printed. Returns its exit code, or the name of a signal. */
+  readonly ended: Effect.Effect<number | string>
+}
+
+/** Starts a program with the runtime of this command. Closing the scope kills it, so call {@link stop} before. */
+export const start = Effect.fnUntraced(function*<R>({ args, env, hasInput, onLine }: Options<R>) {
+  const handle = yield* ChildProcess.make(process.execPath, args, {
+    env,
+    extendEnv: true,
+    stdin: hasInput ? "inherit" : "pipe",
+    killSignal: "SIGKILL"
+  })
+  const readers = yield* Effect.forEach(
+    [handle.stdout, handle.stderr],
+    (output) =>
+      output.pipe(Stream.decodeText(), Stream.splitLines, Stream.runForEach(onLine), Effect.ignore, Effect.forkScoped)
+  )
+  const ended = handle.exitStatus.pipe(
+    Effect.map((status) => status._tag === "Exited" ? Number(status.code) : status.signal),
+    Effect.orElseSucceed(() => "an unknown cause"),
+    // a child of the process can keep the output open
+    Effect.tap(() => Effect.timeoutOption(Fiber.awaitAll(readers), "1 second"))
+  )
+  return { handle, ended } satisfies Process
+})
+
+/** A node takes up to 20 s to hand its data over. */
+const stopTimeout = "25 seconds"
+
+/** Waits for another Ctrl-C. Package managers repeat the first one, so signals in the first second do not count. */
+const impatience = Effect.andThen(
+  Effect.sleep("1 second"),
+  Effect.callback<void>((resume) => {
+    const onSignal = () => resume(Effect.void)
+    process.once("SIGINT", onSignal)
+    return Effect.sync(() => process.off("SIGINT", onSignal))
+  })
+)
+
+const signal = ({ handle }: Process, name: NodeJS.Signals) =>
+  Effect.flatMap(handle.isRunning, (isRunning) => Effect.try(() => isRunning && process.kill(handle.pid, name))).pipe(
+    Effect.ignore
+  )
+
+/** Asks all processes to end, and waits for them for a limited time. */
+export const stop = (processes: ReadonlyArray<Process>) =>
+  Effect.forEach(
+    processes,
+    // a frozen process handles no signal
+    (child) => Effect.all([signal(child, "SIGTERM"), signal(child, "SIGCONT"), child.ended]),
+    { concurrency: "unbounded", discard: true }
+  ).pipe(Effect.raceFirst(impatience), Effect.timeoutOption(stopTimeout), Effect.asVoid)

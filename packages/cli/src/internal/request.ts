@@ -1,0 +1,109 @@
+/**
+ * Sends one request to the routes of `GossipHttp`.
+ *
+ * Effect's `HttpClient` does not fit here. A request must go to a socket, or to one chosen address of a DNS name.
+ */
+import * as Effect from "effect/Effect"
+import * as Redacted from "effect/Redacted"
+import * as Schema from "effect/Schema"
+import type * as Http from "node:http"
+import { isIP } from "node:net"
+import { Failure } from "./failure.ts"
+import type { Target } from "./targets.ts"
+
+export class RequestError extends Schema.TaggedError<RequestError>()("RequestError", {
+  /** The name of the target. */
+  target: Schema.String,
+  /** A clause about the node. */
+  problem: Schema.String,
+  status: Schema.optionalKey(Schema.Int),
+  /** The start of the node's own explanation. */
+  body: Schema.optionalKey(Schema.String)
+}) {}
+
+export interface Request<A> {
+  readonly method?: "POST"
+  readonly path: string
+  readonly answer: Schema.Codec<A, unknown>
+  /** In milliseconds. */
+  readonly timeout: number
+  /** Maximum size of the answer, in mebibytes. Default: 4. */
+  readonly maxSize?: number
+}
+
+const optionsOf = (target: Target, path: string) => {
+  if (target._tag === "Local") return { socketPath: target.socket, path }
+  const { address, token, url } = target
+  return {
+    host: address,
+    port: url.port,
+    path: url.pathname.replace(/\/$/, "") + path,
+    ...isIP(url.hostname.replace(/^\[|\]$/g, "")) === 0 && { servername: url.hostname },
+    headers: { host: url.host, ...token && { authorization: `Bearer ${Redacted.value(token).trim()}` } }
+  }
+}
+
+const exchange = (target: Target, { maxSize = 4, method, path }: Request<unknown>) =>
+  Effect.callback<{ readonly status: number; readonly body: string }, RequestError>((resume, signal) => {
+    const fail = (problem: string) => resume(Effect.fail(new RequestError({ target: target.name, problem })))
+    const onError = ({ code, message }: NodeJS.ErrnoException) =>
+      fail(code === "ECONNREFUSED" ? "nothing listens there" : `the request has failed: ${message}`)
+    const onResponse = (response: Http.IncomingMessage) => {
+      const chunks: Array<Buffer> = []
+      let size = 0
+      response.on("error", onError).on("data", (chunk: Buffer) => {
+        if ((size += chunk.length) <= maxSize * 1024 * 1024) return void chunks.push(chunk)
+        fail(`its answer is larger than ${maxSize} MiB`)
+        response.destroy()
+      })
+      response.on(
+        "end",
+        () => resume(Effect.succeed({ status: response.statusCode!, body: `${Buffer.concat(chunks)}` }))
+      )
+    }
+    const isTls = target._tag === "Remote" && target.url.protocol === "https:"
+    const client = isTls ? process.getBuiltinModule("node:https") : process.getBuiltinModule("node:http")
+    try {
+      client.request({ ...optionsOf(target, path), method, signal, agent: false }, onResponse).on("error", onError)
+        .end()
+    } catch (error) {
+      onError(error as Error)
+    }
+  })
+
+/** Returns the body of a successful answer. It follows no redirect, so the token reaches only the given host. */
+export const fetchBody = Effect.fnUntraced(function*(target: Target, request: Request<unknown>) {
+  const problem = `it has not answered within ${request.timeout / 1000} s`
+  const { body, status } = yield* Effect.timeoutOrElse(exchange(target, request), {
+    duration: request.timeout,
+    orElse: () => Effect.fail(new RequestError({ target: target.name, problem }))
+  })
+  if (status < 300) return body
+  const explanation = body.slice(0, 400).trim()
+  return yield* new RequestError({
+    target: target.name,
+    problem: status === 401 ? "it needs another token" : `it has answered with the HTTP status ${status}`,
+    status,
+    body: explanation
+  })
+})
+
+export const decodeBody = <A>(target: Target, { answer }: Request<A>, body: string) =>
+  Effect.mapError(
+    Schema.decodeEffect(Schema.fromJsonString(answer))(body || "null"),
+    () => new RequestError({ target: target.name, problem: "its answer is invalid", status: 200 })
+  )
+
+export const send = <A>(target: Target, request: Request<A>): Effect.Effect<A, RequestError> =>
+  Effect.flatMap(fetchBody(target, request), (body) => decodeBody(target, request, body))
+
+const remedyOf = ({ body, status }: RequestError): string => {
+  if (status === 401) return "Set GOSSIP_HTTP_TOKEN to the token of the nodes."
+  if (status === 403 && body) return body
+  if (status === undefined) return "Check that the process runs, is not frozen, and can be reached. Or raise --timeout."
+  return "Check that --url has the port and the prefix of GossipHttp, and that the node has this release."
+}
+
+/** Ends a command that needs the answer. */
+export const toFailure = (error: RequestError): Failure =>
+  new Failure({ reason: "NoAnswer", error: `Cannot ask ${error.target}: ${error.problem}.`, remedy: remedyOf(error) })

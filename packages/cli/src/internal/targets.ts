@@ -1,0 +1,132 @@
+/** Finds the nodes that a command asks. */
+import * as LocalNodes from "@effect-gossip/node/LocalNodes"
+import * as Flag from "effect/cli/Flag"
+import * as Config from "effect/Config"
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import type * as Redacted from "effect/Redacted"
+import * as Schema from "effect/Schema"
+import * as Dns from "node:dns/promises"
+import { Failure } from "./failure.ts"
+import { compareNames, some } from "./layout.ts"
+
+export type Target =
+  | { readonly _tag: "Local" } & LocalNodes.LocalNode
+  | {
+    readonly _tag: "Remote"
+    /** The URL with the IP address. */
+    readonly name: string
+    readonly url: URL
+    readonly address: string
+    readonly token: Redacted.Redacted<string> | undefined
+  }
+
+/** The nodes of a command. */
+export interface Source {
+  /** Returns at least one target. A command that keeps running calls this again and again. */
+  readonly targets: Effect.Effect<ReadonlyArray<Target>, Failure>
+  /** The time that a node has for its answer, in milliseconds. */
+  readonly timeout: number
+}
+
+const parseUrl = (text: string): Option.Option<URL> =>
+  Option.fromNullishOr(URL.parse(text.includes("://") ? text : `http://${text}`)).pipe(
+    Option.filter(({ protocol }) => protocol === "http:" || protocol === "https:")
+  )
+
+export const flags = (timeout = 5) => ({
+  urls: Flag.String("url").pipe(
+    Flag.withAlias("u"),
+    Flag.withDescription("Ask the nodes at this URL. Repeatable. A DNS name stands for all its addresses"),
+    Flag.filterMap(parseUrl, () => "a URL such as http://10.0.0.1:8080"),
+    Flag.atLeast(0)
+  ),
+  token: Flag.Redacted("token").pipe(
+    Flag.withDescription("The token for --url. Prefer the variable GOSSIP_HTTP_TOKEN, which other users cannot see"),
+    Flag.withFallbackConfig(Config.Redacted("GOSSIP_HTTP_TOKEN")),
+    Flag.optional
+  ),
+  cluster: Flag.String("cluster").pipe(
+    Flag.withAlias("c"),
+    Flag.withDescription("Choose among the clusters of this machine"),
+    Flag.optional
+  ),
+  timeout: Flag.Finite("timeout").pipe(
+    Flag.withDescription(`Seconds that a node has for its answer. Default: ${timeout}`),
+    Flag.withSchema(Schema.Finite.check(Schema.isBetween({ minimum: 0.1, maximum: 600 }))),
+    Flag.withDefault(timeout)
+  )
+})
+
+export type Flags = { readonly [K in keyof ReturnType<typeof flags>]: ValueOf<ReturnType<typeof flags>[K]> }
+type ValueOf<F> = F extends Flag.Flag<infer A> ? A : never
+
+export const localNodes: Effect.Effect<Array<Target & { readonly _tag: "Local" }>> = Effect.gen(function*() {
+  const directory = yield* Effect.orDie(Config.withDefault(Config.String("GOSSIP_LOCAL_DIRECTORY"), undefined))
+  const nodes = yield* LocalNodes.list(directory)
+  return nodes.map((node) => ({ _tag: "Local" as const, ...node })).sort((a, b) => compareNames(a.name, b.name))
+})
+
+const findLocal = Effect.fnUntraced(function*(cluster: string | undefined, mayMix: boolean) {
+  const all = yield* localNodes
+  const clusters = [...new Set(all.map((node) => node.cluster))].sort()
+  const chosen = all.filter((node) => cluster === undefined || node.cluster === cluster)
+  const remedy = `Add --cluster with one of these names: ${some(clusters, 10)}.`
+  if (all.length === 0) {
+    return yield* new Failure({
+      reason: "NoAnswer",
+      error: "No node of this user runs on this machine.",
+      remedy: "Start a program that uses NodeGossip.layer, or add --url for nodes on other machines. "
+        + "If the nodes have GOSSIP_LOCAL_DIRECTORY, set it here too."
+    })
+  }
+  if (chosen.length === 0) {
+    return yield* new Failure({ reason: "NoAnswer", error: `No node of the cluster "${cluster}" runs here.`, remedy })
+  }
+  if (cluster === undefined && clusters.length > 1 && !mayMix) {
+    return yield* new Failure({ reason: "Usage", error: "Several clusters run on this machine.", remedy })
+  }
+  return chosen
+})
+
+const resolve = Effect.fnUntraced(function*(url: URL, token: Redacted.Redacted<string> | undefined, timeout: number) {
+  const found = yield* Effect.tryPromise(() => Dns.lookup(url.hostname.replace(/^\[|\]$/g, ""), { all: true })).pipe(
+    Effect.timeout(timeout),
+    Effect.mapError(() =>
+      new Failure({
+        reason: "NoAnswer",
+        error: `The name ${url.hostname} has no address.`,
+        remedy: "Check --url. The name of a Kubernetes service works only inside its cluster."
+      })
+    )
+  )
+  // a node with addresses of both families usually listens on IPv4
+  const family = found.some(({ family }) => family === 4) ? 4 : 6
+  return found.filter((entry) => entry.family === family).map(({ address }): Target => {
+    const name = `${url.protocol}//${family === 6 ? `[${address}]` : address}${url.port && `:${url.port}`}`
+    return { _tag: "Remote", name: name + url.pathname.replace(/\/$/, ""), url, address, token }
+  })
+})
+
+/** @param mayMix whether the command accepts the local nodes of several clusters */
+export const source = Effect.fnUntraced(
+  function*(flags: Flags, { mayMix = false } = {}): Effect.fn.Return<Source, Failure> {
+    const timeout = flags.timeout * 1000
+    const cluster = Option.getOrUndefined(flags.cluster)
+    if (flags.urls.length === 0) {
+      // keep the cluster of the start, also if another one starts later
+      const first = yield* findLocal(cluster, mayMix)
+      return { timeout, targets: findLocal(mayMix ? cluster : first[0]!.cluster, mayMix) }
+    }
+    if (cluster !== undefined) {
+      return yield* new Failure({
+        reason: "Usage",
+        error: "--cluster chooses among the nodes of this machine, and --url names other nodes.",
+        remedy: "Remove one of them."
+      })
+    }
+    const token = Option.getOrUndefined(flags.token)
+    const all = Effect.forEach(flags.urls, (url) => resolve(url, token, timeout), { concurrency: 4 })
+    return { timeout, targets: Effect.map(all, (targets) => targets.flat()) }
+  }
+)

@@ -1,0 +1,70 @@
+/** Shows how each node sees the others: as a matrix if that fits, and otherwise as groups of nodes that agree. */
+import type { Overview } from "@effect-gossip/core/Overview"
+import * as Arr from "effect/Array"
+import { compareNames, count, padEnd, type Screen, shorten, some, widest, wrap } from "./layout.ts"
+import { isLive, label, type Seen, sign, statuses } from "./memberStatus.ts"
+
+const maxMatrixSize = 24
+const maxGroups = 8
+
+interface Row {
+  readonly name: string
+  /** The status of each column. A node that has not answered has none. */
+  readonly sees: ReadonlyArray<Seen> | undefined
+}
+
+const matrix = (screen: Screen, names: ReadonlyArray<string>, rows: ReadonlyArray<Row>): Array<string> => {
+  const number = (name: string) => screen.paint("dim", String(names.indexOf(name) + 1).padStart(3))
+  const labels = rows.map(({ name }) => `${number(name)}  ${shorten(name, 36)}`)
+  const width = widest(labels) + 1
+  const used = statuses.filter((status) => rows.some(({ sees }) => sees?.includes(status)))
+  return [
+    " ".repeat(width) + names.map(number).join(""),
+    ...rows.map(({ sees }, index) =>
+      padEnd(labels[index]!, width)
+      + (sees?.map((status) => `  ${sign(screen, status)}`).join("") ?? screen.paint("yellow", "  no answer"))
+    ),
+    "",
+    `  ${used.map((status) => label(screen, status)).join("   ")}   ${
+      screen.paint("dim", "Each row is one node's view.")
+    }`
+  ]
+}
+
+const groups = (screen: Screen, names: ReadonlyArray<string>, rows: ReadonlyArray<Row>): Array<string> => {
+  const all = Object.values(Arr.groupBy(rows, ({ sees }) => sees?.join() ?? "")).sort((a, b) => b.length - a.length)
+  const digits = String(names.length).length
+  const show = (group: Arr.NonEmptyArray<Row>) => {
+    const { sees } = group[0]
+    const verb = sees === undefined ? "without an answer" : group.length === 1 ? "sees" : "see"
+    const title = `${screen.paint("bold", `${count(group.length, "node")} ${verb}`)} `
+    const lines = statuses.flatMap((status) => {
+      const seen = names.filter((_, column) => sees?.[column] === status)
+      const lead = `    ${String(seen.length).padStart(digits)} ${padEnd(label(screen, status), 11)}`
+      return seen.length === 0 ? [] : wrap(screen, lead, seen.length === names.length ? "all nodes" : some(seen))
+    })
+    return ["", ...wrap(screen, `  ${title}`, `(${some(group.map(({ name }) => name))})`), ...lines]
+  }
+  const rest = all.slice(maxGroups).flat()
+  const more = `  ${count(rest.length, "more node")} with other views. --json shows all of them.`
+  return [...all.slice(0, maxGroups).flatMap(show), ...rest.length === 0 ? [] : ["", more]].slice(1)
+}
+
+/** Leaves out the members that have departed in the view of all nodes. */
+export const whoSeesWhom = ({ reports, silent }: Overview, screen: Screen): Array<string> => {
+  const documents = reports.map(({ document }) => document)
+  const answering = new Set(documents.map(({ name }) => name))
+  const seen = documents.flatMap(({ members }) =>
+    members.filter(({ status }) => isLive(status)).map(({ name }) => name)
+  )
+  const names = [...new Set([...answering, ...silent.map(({ name }) => name), ...seen])].sort(compareNames)
+  const rows: Array<Row> = [
+    ...documents.map(({ members, name }): Row => {
+      const view = new Map(members.map((member) => [member.name, member.status]))
+      return { name, sees: names.map((column) => view.get(column) ?? "Unknown") }
+    }),
+    ...names.filter((name) => !answering.has(name)).map((name) => ({ name, sees: undefined }))
+  ].sort((a, b) => compareNames(a.name, b.name))
+  const lines = names.length <= maxMatrixSize ? matrix(screen, names, rows) : undefined
+  return lines !== undefined && widest(lines.slice(0, 1)) <= screen.width ? lines : groups(screen, names, rows)
+}
