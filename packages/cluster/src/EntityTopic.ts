@@ -40,6 +40,8 @@ import type * as Gossip from "@effect-gossip/core/Gossip"
 import { GossipError, InvalidPayload } from "@effect-gossip/core/GossipError"
 import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import * as Presence from "@effect-gossip/core/Presence"
+import type * as Topic from "@effect-gossip/core/Topic"
+import * as TraceContext from "@effect-gossip/core/TraceContext"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import { toCodec } from "effect/encoding/SchemaBinary"
@@ -57,6 +59,14 @@ import * as Outboxes from "./internal/outboxes.ts"
 // -----------------------------------------------------------------------------
 
 /**
+ * A message with the span of its publisher, if that has published within a sampled trace.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export type Message<A> = Pick<Topic.Message<A>, "payload" | "span">
+
+/**
  * A topic with any number of channels.
  *
  * @category models
@@ -68,6 +78,9 @@ export interface EntityTopic<A> {
    * by more than 1024 messages misses the oldest ones. A channel name longer than 1 KiB causes a defect.
    */
   readonly subscribe: (channel: string) => Effect.Effect<Stream.Stream<A>, never, Scope.Scope>
+
+  /** Like `subscribe`, but with the span of each publisher. A handler continues the trace with `Topic.traced`. */
+  readonly messages: (channel: string) => Effect.Effect<Stream.Stream<Message<A>>, never, Scope.Scope>
 
   /**
    * Sends a message to all subscribers of a channel, in order. Returns the number of runners that have subscribers.
@@ -102,13 +115,20 @@ export interface Definition<Self, S extends Presence.Codec>
 /** Maximum number of messages that wait for a slow subscriber. */
 const capacity = 1024
 
-const Message = Schema.Struct({ channel: Schema.String, payload: Schema.Uint8Array })
+const Envelope = Schema.Struct({
+  channel: Schema.String,
+  payload: Schema.Uint8Array,
+  trace: Schema.optionalKey(Schema.Uint8Array)
+})
 
-class Requests extends RpcGroup.make(Rpc.make("Deliver", { payload: { messages: Schema.Array(Message) } })) {}
+// a call carries the messages of several traces, so it has no span of its own
+class Requests extends RpcGroup.make(
+  Rpc.make("Deliver", { payload: { messages: Schema.Array(Envelope) } }).annotate(Rpc.TracingEnabled, "none")
+) {}
 
 /** The subscribers of a channel at this runner. */
 interface Local<A> {
-  readonly messages: PubSub.PubSub<A>
+  readonly messages: PubSub.PubSub<Message<A>>
   count: number
 }
 
@@ -147,7 +167,7 @@ const make = Effect.fnUntraced(function*<I, A>(
   const subscribers = new Map<string, Local<A>>()
 
   const join = Effect.fnUntraced(function*(channel: string) {
-    const local = subscribers.get(channel) ?? { messages: yield* PubSub.sliding<A>(capacity), count: 0 }
+    const local = subscribers.get(channel) ?? { messages: yield* PubSub.sliding<Message<A>>(capacity), count: 0 }
     subscribers.set(channel, local)
     local.count++
     return local
@@ -158,9 +178,11 @@ const make = Effect.fnUntraced(function*<I, A>(
       if (--local.count === 0) subscribers.delete(channel)
     })
 
-  const receive = Effect.fnUntraced(function*({ channel, payload }: typeof Message.Type) {
+  const receive = Effect.fnUntraced(function*({ channel, payload, trace }: typeof Envelope.Type) {
     const local = subscribers.get(channel)
-    if (local !== undefined) yield* PubSub.publish(local.messages, yield* decode(payload))
+    if (local === undefined) return
+    const span = trace && TraceContext.decode(trace)
+    yield* PubSub.publish(local.messages, { payload: yield* decode(payload), ...span && { span } })
   })
 
   // an invalid message does not affect the rest of its batch
@@ -168,28 +190,36 @@ const make = Effect.fnUntraced(function*<I, A>(
     Deliver: ({ messages }) => Effect.orDie(Effect.validate(messages, receive, { discard: true }))
   })
   yield* Layer.build(Layer.provide(MemberRpc.layerServer(Requests, { endpoint: id }), handlers))
-  const send = yield* Outboxes.make((runner, messages: ReadonlyArray<typeof Message.Type>) =>
+  const send = yield* Outboxes.make((runner, messages: ReadonlyArray<typeof Envelope.Type>) =>
     client.to(runner).Deliver({ messages })
   )
 
-  return {
-    subscribe: Effect.fnUntraced(function*(channel) {
-      const local = yield* Effect.acquireRelease(join(channel), (local) => leave(channel, local))
-      const subscription = yield* PubSub.subscribe(local.messages)
-      yield* Effect.orDie(channels.track(channel, {}))
-      return Stream.fromSubscription(subscription)
-    }),
-    publish: Effect.fnUntraced(function*(channel, payload) {
-      // copy the bytes, because the encoder reuses its buffer
-      const bytes = (yield* Effect.mapError(
-        encode(payload),
-        ({ message }) => new GossipError({ reason: new InvalidPayload({ topic: id, problem: message }) })
-      )).slice()
-      const runners = yield* channels.get(channel)
-      yield* Effect.forEach(runners, ({ owner }) => send(owner, { channel, payload: bytes }), {
-        concurrency: "unbounded"
-      })
-      return runners.length
+  const messages = Effect.fnUntraced(function*(channel: string) {
+    const local = yield* Effect.acquireRelease(join(channel), (local) => leave(channel, local))
+    const subscription = yield* PubSub.subscribe(local.messages)
+    yield* Effect.orDie(channels.track(channel, {}))
+    return Stream.fromSubscription(subscription)
+  })
+
+  const publish = Effect.fnUntraced(function*(channel: string, payload: A, trace: Uint8Array | undefined) {
+    // copy the bytes, because the encoder reuses its buffer
+    const bytes = (yield* Effect.mapError(
+      encode(payload),
+      ({ message }) => new GossipError({ reason: new InvalidPayload({ topic: id, problem: message }) })
+    )).slice()
+    const runners = yield* channels.get(channel)
+    yield* Effect.forEach(runners, ({ owner }) => send(owner, { channel, payload: bytes, ...trace && { trace } }), {
+      concurrency: "unbounded"
     })
+    return runners.length
+  })
+
+  const attributes = { topic: id }
+
+  return {
+    messages,
+    subscribe: (channel) => Effect.map(messages(channel), Stream.map(({ payload }) => payload)),
+    publish: (channel, payload) =>
+      TraceContext.produce("EntityTopic.publish", attributes, (trace) => publish(channel, payload, trace))
   } satisfies EntityTopic<A>
 })

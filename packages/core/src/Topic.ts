@@ -52,19 +52,20 @@ import * as Exit from "effect/Exit"
 import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import type * as Stream from "effect/Stream"
-import * as Tracer from "effect/Tracer"
+import type * as Tracer from "effect/Tracer"
 import { fail, type GossipError, InvalidPayload } from "./GossipError.ts"
 import { shorten } from "./internal/base/binary.ts"
 import { decode, integer } from "./internal/base/optionSchema.ts"
 import { unreadableData } from "./internal/base/problems.ts"
 import { DropOldest, Subscriptions } from "./internal/base/subscription.ts"
-import { splitBatch } from "./internal/broadcast/messageBatch.ts"
+import { isTrace, splitBatch, traceOf, withTrace } from "./internal/broadcast/messageBatch.ts"
 import { TopicName } from "./internal/broadcast/messages.ts"
 import { replicaTopicPrefix } from "./internal/broadcast/rumorStore.ts"
 import { ActionObserver, first, observed } from "./internal/services/actions.ts"
 import { Broadcast } from "./internal/services/broadcast.ts"
 import { checkPlacement } from "./internal/services/placement.ts"
 import { type Rumor, Strategy } from "./Strategy.ts"
+import * as TraceContext from "./TraceContext.ts"
 
 // -----------------------------------------------------------------------------
 // models
@@ -87,6 +88,8 @@ export interface Message<A> {
   readonly publishedAt: DateTime.Utc
   /** Number of hops from the origin: 0 at the origin, 1 at a node that got the message directly from the origin. */
   readonly hops: number
+  /** The span of the publisher, if it has published within a sampled trace. {@link traced} continues that trace. */
+  readonly span?: Tracer.ExternalSpan
 }
 
 /**
@@ -102,7 +105,8 @@ export interface Topic<A> {
    *
    * If messages are published too fast, this effect waits, so that all nodes can keep up. Dead or slow nodes never
    * delay a publisher. Fails with `InvalidPayload` if the schema rejects the value, with `PayloadTooLarge`, or if the
-   * node has ended. Within a trace, the effect has the span `Topic.publish`.
+   * node has ended. With a tracer and within a sampled trace, the effect has the span `Topic.publish`, and the message
+   * carries it in 26 more bytes.
    */
   readonly publish: (payload: A) => Effect.Effect<void, GossipError>
 
@@ -200,6 +204,43 @@ export const Service =
   }
 
 // -----------------------------------------------------------------------------
+// tracing
+// -----------------------------------------------------------------------------
+
+/**
+ * Makes a handler continue the trace of the publisher, in a span named `Topic.receive`. The handler of a message without
+ * a trace gets no span. The messages of `EntityTopic` also fit.
+ *
+ * **Example** (A handler within the trace of each message)
+ *
+ * ```ts import.meta.vitest check
+ * import { Topic } from "@effect-gossip/core"
+ * import { Effect, Schema, Stream } from "effect"
+ *
+ * class Evict extends Topic.Service<Evict>()("app/Evict", { payload: Schema.String }) {}
+ *
+ * const subscriber = Evict.use(({ messages }) =>
+ *   Stream.runForEach(messages, Topic.traced(({ payload }) => Effect.log(`evicting ${payload}`)))
+ * )
+ * ```
+ *
+ * @category tracing
+ * @since 0.1.0
+ */
+export const traced =
+  <M extends Pick<Message<unknown>, "payload" | "span">, A, E, R>(
+    handler: (message: M) => Effect.Effect<A, E, R>
+  ): (message: M) => Effect.Effect<A, E, R> =>
+  (message) =>
+    message.span === undefined
+      ? handler(message)
+      : Effect.withSpan(Effect.suspend(() => handler(message)), "Topic.receive", {
+        parent: message.span,
+        kind: "consumer",
+        captureStackTrace: false
+      })
+
+// -----------------------------------------------------------------------------
 // internals
 // -----------------------------------------------------------------------------
 
@@ -245,15 +286,24 @@ const make = Effect.fnUntraced(function*<S extends Codec>(id: string, options: O
       const publishedAt = DateTime.makeUnsafe(delivery.rumor.publishedAt)
       const batch = splitBatch(delivery.payload)
       const problems: Array<unknown> = batch === undefined ? ["the payload is malformed"] : []
-      for (const bytes of batch ?? []) {
-        const exit = yield* Effect.exit(decoded(bytes))
-        if (Exit.isSuccess(exit)) messages.push({ payload: exit.value, origin, publishedAt, hops })
-        else if (Cause.hasInterrupts(exit.cause)) return yield* Effect.failCause(Cause.interrupt())
+      const before = messages.length
+      let span: Tracer.ExternalSpan | undefined
+      for (const frame of batch ?? []) {
+        if (isTrace(frame)) {
+          span = TraceContext.decode(traceOf(frame))
+          continue
+        }
+        const exit = yield* Effect.exit(decoded(frame))
+        if (Exit.isSuccess(exit)) {
+          const message = { payload: exit.value, origin, publishedAt, hops }
+          messages.push(span === undefined ? message : { ...message, span })
+        } else if (Cause.hasInterrupts(exit.cause)) return yield* Effect.failCause(Cause.interrupt())
         else problems.push(Cause.squash(exit.cause))
+        span = undefined
       }
       if (delivery.isCounted) continue
       delivery.isCounted = true
-      counts.delivered += batch === undefined ? 0 : batch.length - problems.length
+      counts.delivered += messages.length - before
       if (problems.length > 0) skip(delivery, problems.length, problems[0])
     }
     return messages
@@ -262,27 +312,33 @@ const make = Effect.fnUntraced(function*<S extends Codec>(id: string, options: O
   const overflow = `a subscriber of topic ${topic} is too slow, and misses messages. Speed it up, or raise \`capacity\``
   const slowSubscriber = { kind: "SlowSubscriber", about: topic }
   const onOverflow = ({ payload }: Delivery): void => {
-    for (const _ of splitBatch(payload) ?? [payload]) broadcast.drop("TopicBufferFull")
+    for (const frame of splitBatch(payload) ?? [payload]) if (!isTrace(frame)) broadcast.drop("TopicBufferFull")
     warn(`TopicBufferFull ${topic}`, overflow, slowSubscriber)
   }
 
-  const publish = (payload: A) =>
+  const send = (message: Uint8Array, context: Uint8Array | undefined) =>
+    context === undefined
+      ? broadcast.publish(topic, message)
+      // a message must not fail because of the size of its trace
+      : Effect.catchIf(
+        broadcast.publish(topic, withTrace(context, message)),
+        ({ reason }) => reason._tag === "PayloadTooLarge",
+        () => broadcast.publish(topic, message)
+      )
+
+  const publish = (payload: A, context: Uint8Array | undefined) =>
     Effect.matchEffect(encode(payload), {
       onFailure: ({ message }) => fail(new InvalidPayload({ topic, problem: message })),
       // copy the payload, because the codec reuses its buffer
       onSuccess: (bytes) => {
         counts.published++
-        return broadcast.publish(topic, bytes.slice())
+        return send(bytes.slice(), context)
       }
     })
-  const traced = Effect.withSpan("Topic.publish", { attributes: { topic } }, { captureStackTrace: false })
+  const attributes = { topic }
 
   const service: Topic<A> = {
-    // a message does not start a trace of its own, because a span is a large part of its cost
-    publish: (payload) =>
-      Effect.withFiber(({ context }) =>
-        Context.getOrUndefined(context, Tracer.ParentSpan) === undefined ? publish(payload) : traced(publish(payload))
-      ),
+    publish: (payload) => TraceContext.produce("Topic.publish", attributes, (context) => publish(payload, context)),
     messages: subscriptions.stream(() => new DropOldest(limits, onOverflow), read)
   }
   return observed(yield* ActionObserver, { kind: "Publish", subject: id }, { publish: first(1) }, service)

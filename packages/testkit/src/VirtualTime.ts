@@ -30,6 +30,7 @@
  * @since 0.1.0
  */
 import { Cipher } from "@effect-gossip/core/Cipher"
+import { DefaultTracer } from "@effect-gossip/core/TraceContext"
 import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
@@ -279,11 +280,13 @@ const runGuarded = <A, E>(
   const loop = makeLoop(options, undefined)
   const limit = toMicros("atMost", options?.atMost ?? defaults.atMost)
   const seed = String(options?.seed ?? defaults.seed)
+  const tracer = SeededTracer.make(seed)
   const context = contextOf(fromLoop(loop, options, undefined)).pipe(
     Context.add(Random.Random, SplitRandom.make(seed)),
     Context.add(SecureRandom.SecureRandom, SplitRandom.makeSecure(`${seed}/secrets`)),
     Context.add(Cipher, simulatedCipher),
-    Context.add(Tracer.Tracer, SeededTracer.make(seed))
+    Context.add(Tracer.Tracer, tracer),
+    Context.add(DefaultTracer, tracer)
   )
   let fiber: Fiber.Fiber<A, E> | undefined
   const isDone = () => fiber !== undefined && fiber.pollUnsafe() !== undefined
