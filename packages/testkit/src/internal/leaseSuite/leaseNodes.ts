@@ -10,13 +10,14 @@ import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
 import * as Schedule from "effect/Schedule"
 import * as Scope from "effect/Scope"
+import * as Interceptor from "../../Interceptor.ts"
 
 export interface LeaseNode {
   readonly name: string
   readonly lease: Lease.Lease["Service"]
   readonly scope: Scope.Scope
   readonly stop: Effect.Effect<void>
-  /** Blocks the node's datagrams and its writes to the store. */
+  /** Destroys all that the node sends, also on connections, and blocks its writes to the store. */
   readonly cutOff: Effect.Effect<unknown>
 }
 
@@ -35,7 +36,7 @@ const layerGated = (store: LeaseStore["Service"], link: Latch.Latch) =>
     Layer.effect(
       Transport,
       Transport.useSync((inner) =>
-        Transport.of({ ...inner, send: (...args) => link.isOpen() ? inner.send(...args) : undefined })
+        Interceptor.transport(inner, ({ bytes }) => link.isOpen() ? bytes : new Uint8Array())
       )
     )
   )
