@@ -66,7 +66,7 @@ export const App = () => {
         {isStale && !needsToken && (
           <p className="banner">
             <State tone="warning">
-              <b>This data is {Format.age(age)} old.</b>{" "}
+              <b>This data is {Format.age(Math.max(1000, age))} old.</b>{" "}
               {isPaused ? "The updates are paused." : error?.message ?? "The next answer is late."}
             </State>
           </p>
@@ -74,7 +74,12 @@ export const App = () => {
       </header>
       <main className={isStale && !isPaused && !needsToken ? "stale" : undefined}>
         {needsToken
-          ? <TokenForm wasRefused={token.value !== ""} onSubmit={(value) => setToken({ value })} />
+          ? (
+            <TokenForm
+              wasRefused={token.value !== "" && token.value === feed.usedToken}
+              onSubmit={(value) => setToken({ value })}
+            />
+          )
           : history !== undefined
           ? <Cluster history={history} measuring={canMeasure ? measuring : undefined} />
           : (

@@ -25,10 +25,10 @@ const request = Effect.fnUntraced(function*(method: "GET" | "POST", path: string
   }).pipe(Effect.timeoutOrElse({ duration: "30 seconds", orElse: () => Effect.fail(unreachable()) }))
   if (ok) return text
   // a proxy answers with a whole document
-  const detail = text === "" || text.startsWith("<") ? "" : `: ${text.trim().slice(0, 300)}`
+  const isSentence = text !== "" && !/^\s*[<{]/.test(text)
   return yield* new RequestError({
     reason: status === 401 ? "Unauthorized" : "Refused",
-    message: `The server has answered with status ${status}${detail}`
+    message: isSentence ? revealInvisible(text.slice(0, 300)) : `The server has answered with status ${status}.`
   })
 })
 

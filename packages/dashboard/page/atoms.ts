@@ -10,8 +10,9 @@ export interface Feed {
   readonly canMeasure: boolean
   /** The time of the last answer, by the browser's clock. */
   readonly receivedAt: number
-  /** The error of the last request. */
-  readonly error?: RequestError | undefined
+  /** The error of the last request, and the token that this request has carried. */
+  readonly error?: RequestError
+  readonly usedToken?: string
 }
 
 export const feed = Atom.keepAlive(Atom.make<Feed>({ canMeasure: false, receivedAt: 0 }))
@@ -46,7 +47,7 @@ const poll = Effect.fnUntraced(function*(token: string) {
         receivedAt
       }))
     } else {
-      yield* Atom.update(feed, (before) => ({ ...before, error: result.failure }))
+      yield* Atom.update(feed, (before) => ({ ...before, error: result.failure, usedToken: token }))
       if (result.failure.reason === "Unauthorized") return
     }
     yield* Effect.sleep(intervalOf(yield* Atom.get(feed)))

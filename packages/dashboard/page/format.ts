@@ -2,15 +2,17 @@
 
 const whole = new Intl.NumberFormat("en", { maximumFractionDigits: 0 })
 const compact = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 })
+const scientific = new Intl.NumberFormat("en", { notation: "scientific", maximumSignificantDigits: 2 })
 const tenths = new Intl.NumberFormat("en", { maximumFractionDigits: 1 })
 const clock = new Intl.DateTimeFormat("en-GB", { timeStyle: "medium" })
 
-export const count = (value: number): string => (Math.abs(value) < 1e6 ? whole : compact).format(value)
+export const count = (value: number): string =>
+  (Math.abs(value) < 1e6 ? whole : Math.abs(value) < 1e15 ? compact : scientific).format(value)
 
 export const plural = (value: number, noun: string): string => `${count(value)} ${noun}${value === 1 ? "" : "s"}`
 
 /** Formats a rate or another number that can have a fraction. */
-export const decimal = (value: number): string => value < 100 ? tenths.format(value) : count(value)
+export const decimal = (value: number): string => Math.abs(value) < 100 ? tenths.format(value) : count(value)
 
 /** Formats a measured time, such as `4.2 ms` or `1.5 s`. */
 export const millis = (value: number): string =>

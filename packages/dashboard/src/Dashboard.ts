@@ -32,6 +32,7 @@ import * as HttpAccess from "@effect-gossip/core/HttpAccess"
 import { Observer } from "@effect-gossip/core/Observer"
 import * as OptionSchema from "@effect-gossip/core/OptionSchema"
 import type { Overview } from "@effect-gossip/core/Overview"
+import { Propagation } from "@effect-gossip/core/Propagation"
 import * as Effect from "effect/Effect"
 import * as HttpRouter from "effect/http/HttpRouter"
 import { HttpServerRequest } from "effect/http/HttpServerRequest"
@@ -154,5 +155,10 @@ export const layerFrom = <R = never>(
  * @category layers
  * @since 0.1.0
  */
-export const layer = (options: Options = {}): Layer.Layer<never, GossipError, HttpRouter.HttpRouter | Observer> =>
-  layerFrom({ overview: Observer.use(({ overview }) => overview) }, options)
+export const layer = (
+  options: Options = {}
+): Layer.Layer<never, GossipError, HttpRouter.HttpRouter | Observer | Propagation> =>
+  layerFrom<Observer | Propagation>({
+    overview: Observer.use(({ overview }) => overview),
+    measure: Propagation.use(({ measure }) => measure)
+  }, options)

@@ -204,7 +204,7 @@ export const overviews = {
         node: hostileText,
         message: hostileText
       })),
-      propagation: [1e300, -1e300].map((at) => ({
+      propagation: [1e300, start, -1e300].map((at) => ({
         at,
         members: -1,
         reached: 1,

@@ -23,6 +23,9 @@ export interface ChartProps {
   readonly height?: number
 }
 
+/** In milliseconds. On a shorter time axis, each new value would change the whole picture. */
+const minTimeSpan = 20_000
+
 const dashes = [[], [5, 4], [1.5, 3]]
 
 /** A line chart that fills the width of its parent. Its legend shows the last values, or those under the pointer. */
@@ -36,6 +39,7 @@ export const Chart = (props: ChartProps) => {
 
   useEffect(() => {
     const parent = element.current!
+    const minSpan = isTime ? minTimeSpan : 0
     const style = getComputedStyle(parent)
     const colour = (name: string) => () => style.getPropertyValue(name)
     const axis = { stroke: colour("--muted"), font: `11px ${style.fontFamily}`, ticks: { show: false } }
@@ -47,16 +51,29 @@ export const Chart = (props: ChartProps) => {
       {
         width: parent.clientWidth,
         height,
-        ms: 1,
-        padding: [8, 24, 0, 0],
+
+        padding: [8, 26, 0, 0],
         cursor: { y: false, drag: { x: false, y: false } },
-        legend: { markers: { dash: (_, index) => ["solid", "dashed", "dotted"][(index - 1) % 3]! } },
+        legend: {
+          markers: {
+            stroke: (_, index) => `var(--series-${(index - 1) % 3 + 1})`,
+            dash: (_, index) => ["solid", "dashed", "dotted"][(index - 1) % 3]!
+          }
+        },
         scales: {
-          x: { time: isTime },
+          x: { time: false, range: (_, min, max) => [Math.min(min, max - minSpan), max] },
           y: { range: (_, __, max) => max > 0 ? uPlot.rangeNum(0, max, 0.1, true) : [0, 1] }
         },
         axes: [
-          { ...axis, size: 24, space: 90, grid: { show: false }, values: (_, ticks) => ticks.map((at) => formatX(at)) },
+          {
+            ...axis,
+            size: 26,
+            gap: 8,
+            space: 90,
+            grid: { show: false },
+            values: (_, ticks) => ticks.map((at) => formatX(at)),
+            ...isTime && { splits: (_, __, min, max) => [min, (min + max) / 2, max] }
+          },
           {
             ...axis,
             size: 52,

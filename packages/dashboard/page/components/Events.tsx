@@ -6,13 +6,14 @@ import { Card, Choice, Empty, Icon, Name, Scroll, type Tone } from "./basics.tsx
 
 const tones = new Map<string, Tone>([
   ["Joined", "good"],
-  ["Recovered", "good"],
+  ["Refuted", "good"],
   ["Suspected", "warning"],
   ["Stalled", "warning"],
   ["LeaseLost", "warning"],
+  ["Restarted", "warning"],
   ["Died", "bad"],
-  ["Left", "off"],
-  ["Reaped", "off"]
+  ["Conflict", "bad"],
+  ["Left", "off"]
 ])
 
 const toneOf = ({ kind }: ClusterEvent): Tone => tones.get(kind) ?? "info"
@@ -63,7 +64,11 @@ const Timeline = ({ at, events, range }: {
     ))}
     <div className="lane axis">
       <span />
-      <div>{[1, 0.5, 0].map((part) => <span key={part}>{Format.timeOfDay(at - part * range)}</span>)}</div>
+      <div>
+        {[1, 0.5, 0].map((part) => (
+          <span key={part}>{part === 0 ? Format.timeOfDay(at) : `${Format.age(part * range)} before`}</span>
+        ))}
+      </div>
     </div>
   </div>
 )
@@ -95,7 +100,7 @@ export const Events = ({ at, events }: { readonly events: ReadonlyArray<ClusterE
                   <span className="message">{event.message}</span>
                   <span className="muted minor">
                     <Name>
-                      {event.observers.size === 1 ? [...event.observers][0]! : `${event.observers.size} nodes`}
+                      {`from ${event.observers.size === 1 ? [...event.observers][0] : `${event.observers.size} nodes`}`}
                     </Name>
                   </span>
                 </li>

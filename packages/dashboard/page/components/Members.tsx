@@ -47,7 +47,7 @@ export const Answer = ({ at, node }: { readonly node: Node; readonly at: number 
 const urgencyOf = (node: Node): number =>
   node.isGone && node.seenAs.Dead === 0
     ? -1
-    : 2 * node.problems.length + Number(worstOf(node) !== "Alive") + Number(node.view === undefined)
+    : 4 * Number(node.view === undefined) + 2 * node.problems.length + Number(worstOf(node) !== "Alive")
       + Number(node.report?.document.notReady.length !== 0)
 
 export const Members = ({ at, nodes, onSelect }: {

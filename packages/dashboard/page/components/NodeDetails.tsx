@@ -50,6 +50,7 @@ const Document = ({ document }: { readonly document: StatusDocument }) => (
           .filter(Boolean).join(", ")
       ])}
     />
+    <Facts title="Rows that the node has omitted" facts={Object.entries(document.omitted ?? {})} />
     <Facts
       title="Other sections"
       facts={Object.entries(document.sections).map((

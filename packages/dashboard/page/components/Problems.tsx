@@ -58,9 +58,7 @@ export const Problems = ({ nodes, onSelect, problems }: {
         <h2 aria-live="polite">{title}</h2>
         {expected > 0 && (
           <p className="note">
-            {answering.length} of {Format.plural(expected, "node")} {answering.length === 1 ? "answers" : "answer"}
-            {" · "}
-            {ready} ready
+            {Format.plural(expected, "node")} · {answering.length} answering · {ready} ready
           </p>
         )}
       </header>

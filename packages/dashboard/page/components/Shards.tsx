@@ -17,10 +17,12 @@ const Hosts = ({ group: { hosts, missing, name, total }, hasCaption }: {
   readonly group: Group
   readonly hasCaption: boolean
 }) => (
-  <table className="hosts">
-    <caption className={hasCaption ? undefined : "hidden"}>
-      Group <Name>{name}</Name>
-    </caption>
+  <table className="hosts" aria-label={`Shards of the group ${name}`}>
+    {hasCaption && (
+      <caption>
+        Group <Name>{name}</Name>
+      </caption>
+    )}
     <tbody>
       {missing.length > 0 && (
         <tr>

@@ -1,6 +1,7 @@
 /** Puts the events of all nodes on the observer's clock. */
+import type { Report } from "@effect-gossip/core/Overview"
 import type { Event, Propagation } from "@effect-gossip/core/StatusDocument"
-import { clockOffset, type History } from "./history.ts"
+import type { History } from "./history.ts"
 
 /** An event that one or more nodes have reported. `at` is the time of the first report. */
 export interface ClusterEvent extends Event {
@@ -10,22 +11,31 @@ export interface ClusterEvent extends Event {
 /** Equal events of different nodes count as one event if they are this close, in milliseconds. */
 const mergeWindow = 10_000
 
+/**
+ * Moves times to the observer's clock. The node has written its document between the question and the answer, which
+ * gives the smallest correction that is certain. A time after the writing is dropped, because it would always be the latest.
+ */
+const observed = <A extends { readonly at: number }>(report: Report, all: ReadonlyArray<A>): ReadonlyArray<A> => {
+  const { askedAt, document: { writtenAt }, receivedAt } = report
+  const offset = Math.min(Math.max(writtenAt, askedAt), receivedAt) - writtenAt
+  return all.filter(({ at }) => at <= writtenAt).map((one) => ({ ...one, at: one.at + offset }))
+}
+
 /** Returns the events, newest first. */
 export const eventsOf = ({ reports }: History): ReadonlyArray<ClusterEvent> => {
-  const all = [...reports].flatMap(([observer, report]) => {
-    const offset = clockOffset(report)
-    return report.document.events.map((event) => ({ event, observer, at: event.at + offset }))
-  }).sort((a, b) => a.at - b.at)
+  const all = [...reports].flatMap(([observer, report]) =>
+    observed(report, report.document.events).map((event) => ({ event, observer }))
+  ).sort((a, b) => a.event.at - b.event.at)
 
   const merged: Array<ClusterEvent> = []
   const latest = new Map<string, { readonly at: number; readonly observers: Set<string> }>()
-  for (const { at, event, observer } of all) {
+  for (const { event, observer } of all) {
     const key = `${event.kind}\0${event.node}\0${event.message}`
     const same = latest.get(key)
-    if (same !== undefined && at - same.at <= mergeWindow && !same.observers.has(observer)) {
+    if (same !== undefined && event.at - same.at <= mergeWindow && !same.observers.has(observer)) {
       same.observers.add(observer)
     } else {
-      const first = { ...event, at, observers: new Set([observer]) }
+      const first = { ...event, observers: new Set([observer]) }
       latest.set(key, first)
       merged.push(first)
     }
@@ -41,5 +51,5 @@ export interface Measurement extends Propagation {
 /** Returns the measurements of the propagation time, oldest first. */
 export const measurementsOf = ({ reports }: History): ReadonlyArray<Measurement> =>
   [...reports].flatMap(([origin, report]) =>
-    report.document.propagation.map((one) => ({ ...one, origin, at: one.at + clockOffset(report) }))
+    observed(report, report.document.propagation).map((one) => ({ ...one, origin }))
   ).sort((a, b) => a.at - b.at)

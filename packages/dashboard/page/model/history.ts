@@ -40,13 +40,6 @@ export const empty: History = {
   placements: new Map()
 }
 
-/**
- * Returns the milliseconds to add to a time of this node. The node has written its document between the question and the
- * answer, so this is the smallest correction that is certain.
- */
-export const clockOffset = ({ askedAt, document: { writtenAt }, receivedAt }: Report): number =>
-  Math.min(Math.max(writtenAt, askedAt), receivedAt) - writtenAt
-
 const byName = <A extends { readonly name: string }>(all: ReadonlyArray<A>) => new Map(all.map((a) => [a.name, a]))
 
 const ratesSince = (before: History, overview: Overview, at: number): Rates | undefined => {

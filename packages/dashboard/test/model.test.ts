@@ -1,0 +1,133 @@
+import type { Overview } from "@effect-gossip/core/Overview"
+import { assert, describe, it } from "@effect/vitest"
+import * as Format from "../page/format.ts"
+import { eventsOf, measurementsOf } from "../page/model/events.ts"
+import * as History from "../page/model/history.ts"
+import { nodesOf, sidesOf } from "../page/model/nodes.ts"
+import { groupsOf } from "../page/model/shards.ts"
+import { overviewOf, overviews, report } from "./overviews.ts"
+
+const after = (...all: ReadonlyArray<Overview>) =>
+  all.reduce((history, overview) => History.add(history, overview, history.at + 1000), History.empty)
+
+describe("rates", () => {
+  const counted = (name: string, tick: number, count: number, fields = {}) =>
+    report(name, tick, {
+      topics: [{ name: "t", published: count, delivered: 2 * count, backlog: 0 }],
+      collections: [{ name: "c", kind: "Map", isSynced: true, keys: 1, changes: count }],
+      ...fields
+    })
+
+  it("adds the rates of a topic, and takes the highest rate of a collection", () => {
+    const { rates: [rates] } = after(
+      overviewOf(counted("a", 0, 100), counted("b", 0, 0)),
+      overviewOf(counted("a", 2, 120), counted("b", 2, 6))
+    )
+    assert.deepStrictEqual(
+      [rates!.published.get("t"), rates!.delivered.get("t"), rates!.changes.get("c")],
+      [13, 26, 10]
+    )
+  })
+
+  it("does not count the totals of a new or restarted node as a rate", () => {
+    const { rates: [rates] } = after(
+      overviewOf(counted("a", 0, 0), counted("restarted", 0, 10)),
+      overviewOf(counted("a", 1, 1), counted("restarted", 1, 500, { startedAt: 7 }), counted("new", 1, 900))
+    )
+    assert.strictEqual(rates!.published.get("t"), 1)
+  })
+
+  it("takes no rate from a repeated overview", () => {
+    assert.isEmpty(after(overviewOf(counted("a", 0, 5)), overviewOf(counted("a", 0, 5))).rates)
+  })
+
+  it("keeps five minutes", () => {
+    const { rates } = after(...Array.from({ length: 100 }, (_, step) => overviewOf(counted("a", step * 10, step))))
+    assert.lengthOf(rates, 30)
+  })
+})
+
+describe("nodes", () => {
+  it("keeps the last report of a silent node, and marks it as old", () => {
+    const history = after(overviews.problems(0), overviews.problems(7))
+    const { report, seenAs, view } = nodesOf(history).find(({ name }) => name === "shop-4")!
+    assert.isUndefined(view)
+    assert.strictEqual(history.at - report!.receivedAt, 7000)
+    assert.deepStrictEqual([seenAs.Alive, seenAs.Suspect], [1, 2])
+  })
+
+  it("forgets a node that no document names", () => {
+    const history = after(overviewOf(report("old", 0)), overviewOf(report("new", 1)))
+    assert.deepStrictEqual(nodesOf(history).map(({ name }) => name), ["new"])
+  })
+
+  it("groups the sides of a split", () => {
+    const sides = sidesOf(nodesOf(after(overviews.split(0)))).map((side) => side.map(({ name }) => name))
+    assert.deepStrictEqual(sides, [["shop-1", "shop-3", "shop-5"], ["shop-2", "shop-4"]])
+  })
+})
+
+describe("events", () => {
+  const now = report("a", 0).receivedAt
+  const died = (at: number) => ({ at, kind: "Died", node: "c", message: "c died" })
+
+  it("shows an event once, also if a node with a wrong clock reports it", () => {
+    const hour = 3_600_000
+    const events = eventsOf(after(overviewOf(
+      report("a", 0, { events: [died(now - 500)] }),
+      report("b", 0, { events: [died(now + hour - 700)], writtenAt: now + hour })
+    )))
+    assert.deepStrictEqual(events.map(({ at, observers }) => [at, observers.size]), [[now - 700, 2]])
+  })
+
+  it("shows each repetition at one node", () => {
+    assert.lengthOf(eventsOf(after(overviewOf(report("a", 0, { events: [died(now - 9), died(now - 5)] })))), 2)
+  })
+
+  it("does not let a measurement from the future hide the latest one", () => {
+    const propagation = [now, now + 1e9].map((at) => ({ at, members: 1, reached: 1, p50: 1, p99: 1, late: [] }))
+    assert.strictEqual(measurementsOf(after(overviewOf(report("a", 0, { propagation })))).at(-1)!.at, now)
+  })
+})
+
+describe("shards", () => {
+  const hosting = (tick: number, hosts: Record<string, ReadonlyArray<number>>, total = 4) =>
+    overviewOf(
+      ...Object.entries(hosts).map(([name, hosted]) => report(name, tick, { shards: [{ group: "g", total, hosted }] }))
+    )
+  const arrived = (...all: ReadonlyArray<Overview>) => groupsOf(after(...all))[0]!.hosts.map(({ arrived }) => arrived)
+  const crash = [hosting(0, { a: [1, 2], b: [3, 4] }), hosting(1, { a: [1, 2] }), hosting(2, { a: [1, 2, 3, 4] })]
+
+  it("marks the shards that have moved, also after a time without a host", () => {
+    assert.deepStrictEqual(arrived(...crash), [[3, 4]])
+  })
+
+  it("removes the mark after a minute", () => {
+    assert.deepStrictEqual(arrived(...crash, hosting(62, { a: [1, 2, 3, 4] })), [[]])
+  })
+
+  it("does not mark a shard that two nodes keep claiming", () => {
+    assert.deepStrictEqual(arrived(hosting(0, { a: [1], b: [1] }), hosting(1, { a: [1], b: [1] })), [[], []])
+  })
+
+  it("finds the shards without a host, also in a huge group", () => {
+    const [group] = groupsOf(after(hosting(0, { a: [2, 3, -1], b: [6] }, 1e15)))
+    assert.deepStrictEqual(group!.missing, [[1, 1], [4, 5], [7, 1e15]])
+  })
+})
+
+describe("text", () => {
+  it("reveals invisible characters, and changes nothing else", () => {
+    const texts = ["a\u202eb", "\u001b[2J", "\u{e0041}", "\\\u200b", "\\u001b", "ü 日本 \"q\""]
+    assert.deepStrictEqual(
+      JSON.parse(Format.revealInvisible(JSON.stringify(texts))),
+      ["a\\u{202e}b", "\\u{1b}[2J", "\\u{e0041}", "\\\\u{200b}", "\\u001b", "ü 日本 \"q\""]
+    )
+  })
+
+  it("keeps the text of any number short", () => {
+    for (const format of [Format.age, Format.count, Format.decimal, Format.millis, Format.timeOfDay]) {
+      for (const value of [1e300, -1e300, 1e-300, NaN]) assert.isBelow(format(value).length, 12)
+    }
+  })
+})
