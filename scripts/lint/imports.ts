@@ -16,7 +16,7 @@ const levels: ReadonlyArray<ReadonlyArray<string>> = [
   protocols,
   ["node"],
   ["link"],
-  ["reconciliation", "crdt", "store", "security"],
+  ["reconciliation", "crdt", "store", "security", "comparison"],
   ["base"]
 ]
 

@@ -4,7 +4,14 @@
  *
  * @since 0.1.0
  */
+import * as Order from "effect/Order"
 import * as Schema from "effect/Schema"
+import { errorsFirst } from "./internal/base/problems.ts"
+import { joinCauses, separations } from "./internal/comparison/causes.ts"
+import { compareClocks } from "./internal/comparison/clocks.ts"
+import { compareReplicas, compareShards } from "./internal/comparison/data.ts"
+import { compareSettings } from "./internal/comparison/settings.ts"
+import { checkSilent, compareSight } from "./internal/comparison/sight.ts"
 import { Problem, StatusDocument } from "./StatusDocument.ts"
 
 /**
@@ -63,13 +70,34 @@ export const Overview = Schema.Struct({
 export type Overview = typeof Overview.Type
 
 /**
- * Compares the documents of the nodes.
+ * Compares the documents of the nodes. This function is pure, and also runs in a browser.
+ *
+ * **Details**
+ *
+ * If nodes disagree, a problem names those that differ from the majority. Without a majority it names both sides. A
+ * node counts for a split only after it has run for 10 s, so a deploy causes no problem.
  *
  * @category constructors
  * @since 0.1.0
  */
-export const make = (reports: ReadonlyArray<Report>, silent: ReadonlyArray<Silent> = []): Overview => ({
-  reports: reports.toSorted((a, b) => a.document.name < b.document.name ? -1 : 1),
-  silent,
-  problems: reports.flatMap(({ document }) => document.problems)
-})
+export const make = (reports: ReadonlyArray<Report>, silent: ReadonlyArray<Silent> = []): Overview => {
+  const sorted = reports.toSorted(({ document: a }, { document: b }) => Order.String(a.name, b.name))
+  const documents = sorted.map(({ document }) => document)
+  const settings = compareSettings(documents)
+  const known = [...settings, ...documents.flatMap(({ problems }) => problems)]
+  const namedBy = (isCause: (problem: Problem) => boolean) =>
+    new Set(known.filter(isCause).flatMap(({ nodes }) => nodes))
+  const apart = namedBy(({ kind, severity }) => severity === "Error" && separations.has(kind))
+  // nodes whose only seed is broken cannot find each other
+  const stranded = namedBy(({ kind }) => apart.size > 0 && (kind === "NotJoined" || kind === "Alone"))
+  const together = documents.filter(({ name }) => !apart.has(name) && !stranded.has(name))
+  const compared = [
+    ...settings,
+    ...checkSilent(documents, silent),
+    ...compareSight(together, namedBy(({ kind }) => kind === "Stalled")),
+    ...compareClocks(sorted),
+    ...compareShards(documents),
+    ...compareReplicas(together)
+  ]
+  return { reports: sorted, silent, problems: joinCauses(documents, compared).sort(errorsFirst) }
+}

@@ -15,7 +15,7 @@ const maxSections = 8
 const maxSectionName = 64
 
 /** A replacement can join this many milliseconds before the suspicion of a crashed member begins. */
-const suspicionDelay = 3000
+const suspicionDelay = 5000
 
 const toRow = ({ address, id, metadata, status }: Member) => {
   const sections = [...unpackSections(metadata)?.keys() ?? []].slice(0, maxSections)
@@ -67,9 +67,12 @@ export class MembersStatus {
 
   #died({ address, id }: Member): void {
     const since = (this.#suspectedAt.get(id) ?? this.#now()) - suspicionDelay
-    // members that have joined together do not replace each other
-    const earliest = Math.max(since, (this.#spare.get(id) ?? -Infinity) + suspicionDelay)
+    const knownSince = this.#spare.get(id) ?? -Infinity
     this.#spare.delete(id)
+    // this node has only just learned of the member, and may itself be its replacement
+    if (knownSince > since) return
+    // members that have joined together do not replace each other
+    const earliest = Math.max(since, knownSince + suspicionDelay)
     const replacement = [...this.#spare].find(([, joinedAt]) => joinedAt > earliest)
     if (replacement === undefined) this.#lost.set(id, address)
     else this.#spare.delete(replacement[0])

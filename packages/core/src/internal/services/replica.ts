@@ -552,6 +552,7 @@ export const make: Effect.Effect<
 })
 
 const advice: Partial<Record<Refusal, string>> = {
+  Full: ". Give the collection the same limits at all nodes, or raise them",
   Malformed: ". Another node may use the name for another kind of CRDT: give each kind its own name",
   Forged: ". They lack a valid signature of this member. If they are older than the identities, write the keys again",
   Revoked: ". Write or delete these keys again at a node that still has them",

@@ -1,0 +1,74 @@
+/** Joins the problems of all nodes with those of the comparison, so that each cause appears once. */
+import type { Problem } from "../../StatusDocument.ts"
+import { blame, type Documents, groupBy, list } from "./nodes.ts"
+
+/** A problem, and the node that has reported it. */
+interface Reported extends Problem {
+  readonly reporter: string
+}
+
+/** Each end of a bad link names the other end. */
+const linkKinds = new Set(["BlockedUdp", "BlockedTcp", "SmallDatagrams"])
+
+/** These causes keep nodes apart. */
+export const separations: ReadonlySet<string> = new Set([
+  "WrongCluster",
+  "WrongTransport",
+  "WrongKey",
+  "WrongProtocol",
+  "WrongAddress",
+  "Loopback",
+  "NameConflict"
+])
+
+/** Healthy nodes also report these kinds when they are kept apart from others. */
+const symptoms = new Set(["NotJoined", "Alone", "NoLeases", "BlockedTcp"])
+
+/** A node speaks of itself as "this node". */
+const withName = (text: string, name: string): string => text.replaceAll(/\bthis (node|process)\b/gi, () => name)
+
+const merge = (group: ReadonlyArray<Reported>): Problem => {
+  const isLink = linkKinds.has(group[0]!.kind)
+  const nodes = isLink
+    ? blame(group.flatMap(({ nodes, reporter }) => nodes.map((node) => [reporter, node] as const)))
+    : [...new Set(group.flatMap(({ nodes }) => nodes))]
+  const { reporter, ...first } = group.find((one) => one.nodes.some((node) => nodes.includes(node))) ?? group[0]!
+  const message = withName(first.message, reporter)
+  const reporters = [...new Set([reporter, ...group.map((one) => one.reporter)])]
+  const isClear = reporters.length === 1 && message !== first.message
+  return {
+    ...first,
+    severity: group.some(({ severity }) => severity === "Error") ? "Error" : "Warning",
+    nodes,
+    message: isClear ? message : `${message} Reported by ${list(reporters)}.`,
+    remedy: withName(first.remedy, reporter)
+  }
+}
+
+/** @param compared the problems that the comparison has found. They replace the reports of the same kind */
+export const joinCauses = (documents: Documents, compared: ReadonlyArray<Problem>): Array<Problem> => {
+  const reported = documents.flatMap(({ name, problems }) => problems.map((one) => ({ ...one, reporter: name })))
+  const comparedKinds = new Set(compared.map(({ kind }) => kind))
+  const isApart = [...compared, ...reported].some(({ kind, severity }) =>
+    severity === "Error" && (separations.has(kind) || kind === "Split")
+  )
+  const silent = compared.filter(({ kind }) => kind === "Silent").flatMap(({ nodes }) => nodes)
+  const running = new Set([...documents.map(({ name }) => name), ...silent])
+  const explained = new Set(
+    [...compared, ...reported].filter(({ kind, severity }) => severity === "Error" && kind !== "NotReady")
+      .flatMap(({ nodes }) => nodes)
+  )
+
+  const isCause = ({ kind, nodes, reporter }: Reported): boolean => {
+    if (comparedKinds.has(kind) || isApart && symptoms.has(kind)) return false
+    if (kind === "WrongKey" && comparedKinds.has("WrongTransport")) return false
+    if (kind === "BlockedTcp") return !nodes.some((node) => silent.includes(node))
+    if (kind === "MemberDied") return !nodes.some((node) => running.has(node))
+    return kind !== "NotReady" || !explained.has(reporter)
+  }
+  const merged = groupBy(reported.filter(isCause), ({ about, kind }) => `${kind} ${about}`).map(merge)
+  // shards lose their owners because of another problem, so that one comes first
+  const isEffect = ({ kind }: Problem) => kind === "ShardsWithoutOwner"
+  const all = [...compared, ...merged]
+  return [...all.filter((one) => !isEffect(one)), ...all.filter(isEffect)]
+}
