@@ -16,6 +16,8 @@ import * as NodePath from "node:path"
 export interface Example {
   /** Sends a signal without waiting for its effect. */
   readonly signal: (signal: NodeJS.Signals) => Effect.Effect<void>
+  /** Sends SIGINT to the example and its process group, as Ctrl-C does. */
+  readonly interrupt: Effect.Effect<void>
   /** Writes a line to standard input. */
   readonly type: (line: string) => Effect.Effect<void, PlatformError.PlatformError>
   /** Waits for the end of the process. Returns its exit status, or a message with the signal that ended it. */
@@ -86,6 +88,7 @@ export const startCommand = Effect.fnUntraced(function*(
 
   return {
     signal: (signal) => Effect.sync(() => process.kill(handle.pid, signal)),
+    interrupt: Effect.ignore(Effect.try(() => process.kill(-handle.pid, "SIGINT"))),
     type: (line) => Stream.run(Stream.encodeText(Stream.make(`${line}\n`)), handle.stdin),
     ended: Fiber.awaitAll([out, err]).pipe(
       Effect.andThen(Effect.catch(handle.exitCode, ({ message }) => Effect.succeed(message)))

@@ -1,7 +1,7 @@
 /** Runs the same program on several JavaScript runtimes. Their processes form one cluster, with a generated key. */
 import { Duration, Effect, Schema } from "effect"
-import * as Path from "node:path"
 import { type Example, startCommand } from "../../examples/processes.ts"
+import * as Command from "./command.ts"
 
 export interface Runtime {
   readonly name: string
@@ -42,7 +42,7 @@ export const run = Effect.fnUntraced(function*(folder: string, runtimes: Readonl
   const join = Effect.fnUntraced(function*(runtime: Runtime, times: number) {
     const process = yield* startCommand(runtime.command, [...runtime.args, "main.ts"], {
       cwd: folder,
-      env: { GOSSIP_NAME: runtime.name, GOSSIP_LOCAL_DIRECTORY: Path.join(folder, "local") }
+      env: { GOSSIP_NAME: runtime.name, ...Command.variables(folder) }
     })
     yield* wrote(runtime, process, `${runtime.name} listens at`)
     for (const other of nodes.values()) {
@@ -55,6 +55,7 @@ export const run = Effect.fnUntraced(function*(folder: string, runtimes: Readonl
   })
 
   for (const runtime of runtimes) yield* join(runtime, 1)
+  yield* Command.checkDoctor(folder, runtimes.map(({ name }) => name))
   for (const runtime of runtimes) {
     const { process } = nodes.get(runtime)!
     nodes.delete(runtime)

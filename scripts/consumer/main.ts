@@ -11,6 +11,7 @@ import * as Path from "node:path"
 import { release } from "../release/packages.ts"
 import { run } from "../release/run.ts"
 import * as Cluster from "./cluster.ts"
+import * as Command from "./command.ts"
 import { readmes } from "./readmes.ts"
 
 const tools = {
@@ -86,6 +87,7 @@ const program = Effect.gen(function*() {
     `${runtimes.map(({ name }) => name).join(", ")} formed one cluster, and saw each other leave and return`,
     Cluster.run(project, runtimes)
   )
+  yield* step("npx effect-gossip ran a cluster with its dashboard", Command.checkDev(project))
 })
 
 program.pipe(

@@ -6,7 +6,7 @@ import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import type * as Redacted from "effect/Redacted"
 import * as Schema from "effect/Schema"
-import * as Dns from "node:dns/promises"
+import { promises as Dns } from "node:dns"
 import { Failure } from "./failure.ts"
 import { compareNames, some } from "./layout.ts"
 

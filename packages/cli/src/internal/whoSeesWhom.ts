@@ -36,26 +36,26 @@ const groups = (screen: Screen, names: ReadonlyArray<string>, rows: ReadonlyArra
   const digits = String(names.length).length
   const show = (group: Arr.NonEmptyArray<Row>) => {
     const { sees } = group[0]
-    const verb = sees === undefined ? "without an answer" : group.length === 1 ? "sees" : "see"
-    const title = `${screen.paint("bold", `${count(group.length, "node")} ${verb}`)} `
+    const title = `${sees === undefined ? "No answer from" : "The view of"} ${count(group.length, "node")}:`
     const lines = statuses.flatMap((status) => {
       const seen = names.filter((_, column) => sees?.[column] === status)
       const lead = `    ${String(seen.length).padStart(digits)} ${padEnd(label(screen, status), 11)}`
       return seen.length === 0 ? [] : wrap(screen, lead, seen.length === names.length ? "all nodes" : some(seen))
     })
-    return ["", ...wrap(screen, `  ${title}`, `(${some(group.map(({ name }) => name))})`), ...lines]
+    return ["", ...wrap(screen, `  ${screen.paint("bold", title)} `, some(group.map(({ name }) => name))), ...lines]
   }
   const rest = all.slice(maxGroups).flat()
   const more = `  ${count(rest.length, "more node")} with other views. --json shows all of them.`
   return [...all.slice(0, maxGroups).flatMap(show), ...rest.length === 0 ? [] : ["", more]].slice(1)
 }
 
-/** Leaves out the members that have departed in the view of all nodes. */
-export const whoSeesWhom = ({ reports, silent }: Overview, screen: Screen): Array<string> => {
+/** Leaves out the members that have departed in the view of all nodes, unless a problem names them. */
+export const whoSeesWhom = ({ problems, reports, silent }: Overview, screen: Screen): Array<string> => {
   const documents = reports.map(({ document }) => document)
   const answering = new Set(documents.map(({ name }) => name))
+  const named = new Set(problems.flatMap(({ nodes }) => nodes))
   const seen = documents.flatMap(({ members }) =>
-    members.filter(({ status }) => isLive(status)).map(({ name }) => name)
+    members.filter(({ name, status }) => isLive(status) || named.has(name)).map(({ name }) => name)
   )
   const names = [...new Set([...answering, ...silent.map(({ name }) => name), ...seen])].sort(compareNames)
   const rows: Array<Row> = [

@@ -11,10 +11,12 @@ import { whoSeesWhom } from "../whoSeesWhom.ts"
 
 const maxProblems = 20
 
-export const showDiagnosis: Output.View<Overview> = (overview, screen) => {
+const clustersOf = ({ reports }: Overview) => [...new Set(reports.map(({ document }) => document.cluster))]
+
+const showDiagnosis: Output.View<Overview> = (overview, screen) => {
   const { problems, reports, silent } = overview
   const { paint } = screen
-  const clusters = [...new Set(reports.map(({ document }) => document.cluster))]
+  const clusters = clustersOf(overview)
   const answered = silent.length === 0
     ? count(reports.length, "node")
     : `${reports.length} of ${reports.length + silent.length} nodes have answered`
@@ -38,6 +40,9 @@ export const doctor = Command.make(
     // a node with a wrong cluster name must not hide
     const overview = yield* overviewOf(yield* Targets.source(flags, { mayMix: true }))
     yield* Output.print(overview, showDiagnosis)
+    if (flags.urls.length === 0 && clustersOf(overview).length > 1) {
+      yield* Output.note({ hint: "To look at one cluster only, add --cluster NAME." }, ({ hint }) => [hint])
+    }
     if (overview.problems.length > 0) return yield* new Failure({ reason: "Problem" })
   }, Output.reportFailure)
 ).pipe(

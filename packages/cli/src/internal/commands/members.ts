@@ -23,7 +23,7 @@ interface Member {
   readonly leases?: number
 }
 
-export const membersOf = ({ reports }: Overview): Array<Member> => {
+const membersOf = ({ reports }: Overview): Array<Member> => {
   const documents = new Map(reports.map(({ document }) => [document.name, document]))
   const views = new Map<string, { address: string; seenAs: { [S in MemberStatus]?: number } }>()
   for (const { address, name, status } of reports.flatMap(({ document }) => document.members)) {
@@ -48,7 +48,7 @@ export const membersOf = ({ reports }: Overview): Array<Member> => {
   }).sort((a, b) => compareNames(a.name, b.name))
 }
 
-export const showMembers: Output.View<ReadonlyArray<Member>> = (members, screen) => {
+const showMembers: Output.View<ReadonlyArray<Member>> = (members, screen) => {
   const none = screen.paint("dim", "–")
   const showStatus = ({ seenAs }: Member) => {
     const seen = statuses.filter((status): status is MemberStatus => status in seenAs)

@@ -1,0 +1,131 @@
+/** The command with `--url`, against real nodes and against servers that lie. */
+import { Membership } from "@effect-gossip/core"
+import { NodeGossip } from "@effect-gossip/node"
+import { assert, describe, it, vi } from "@effect/vitest"
+import { Context, Effect, Layer, Logger, Redacted } from "effect"
+import { promises as Dns } from "node:dns"
+import * as Http from "node:http"
+import type * as Net from "node:net"
+import { documentOf } from "./documents.ts"
+import { run } from "./run.ts"
+
+const serve = (listener: Http.RequestListener, host = "127.0.0.1", port = 0) =>
+  Effect.acquireRelease(
+    Effect.callback<Http.Server>((resume) => {
+      const server = Http.createServer(listener).listen(port, host, () => resume(Effect.succeed(server)))
+    }),
+    (server) => Effect.sync(() => server.close().closeAllConnections())
+  ).pipe(Effect.map((server) => `${host}:${(server.address() as Net.AddressInfo).port}`))
+
+const serveJson = (value: unknown, host?: string, port?: number) =>
+  serve((_, response) => response.end(JSON.stringify(value)), host, port)
+
+const token = "0123456789abcdef"
+
+const startNode = Effect.fnUntraced(function*(name: string) {
+  const lines: Array<string> = []
+  const context = yield* NodeGossip.layer({ name, httpPort: 0, httpToken: token, socket: false, leaveTimeout: 0 }).pipe(
+    Layer.provide(Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])),
+    Layer.build
+  )
+  return { url: /status at (\S+)/.exec(lines.join("\n"))![1]!, membership: Context.get(context, Membership.Membership) }
+})
+
+const namesIn = (out: string) => JSON.parse(out).reports.map((report: any) => report.document.name)
+
+describe("with real nodes", () => {
+  it.live("one URL and the token show all members", () =>
+    Effect.gen(function*() {
+      const nodes = yield* Effect.forEach(["a", "b"], startNode)
+      for (const { membership } of nodes) yield* membership.awaitMembers(2)
+      const { code, out } = yield* run("doctor", "--json", "--url", nodes[0]!.url, "--token", token)
+      assert.deepStrictEqual(namesIn(out), ["a", "b"])
+      assert.strictEqual(code, JSON.parse(out).problems.length === 0 ? 0 : 1)
+    }))
+
+  it.live("a missing token ends with the code 3, and names the variable", () =>
+    Effect.gen(function*() {
+      const { code, err } = yield* run("members", "--url", (yield* startNode("a")).url)
+      assert.strictEqual(code, 3)
+      assert.include(err, "Set GOSSIP_HTTP_TOKEN")
+    }))
+})
+
+describe("with other servers", () => {
+  it.live("a DNS name stands for all its addresses", () =>
+    Effect.gen(function*() {
+      const port = Number((yield* serveJson(documentOf("a"))).split(":")[1])
+      yield* serveJson(documentOf("b"), "127.0.0.2", port)
+      const addresses = ["127.0.0.1", "127.0.0.2"].map((address) => ({ address, family: 4 }))
+      yield* Effect.acquireRelease(
+        Effect.sync(() => vi.spyOn(Dns, "lookup").mockResolvedValue(addresses as never)),
+        (spy) => Effect.sync(() => spy.mockRestore())
+      )
+      assert.deepStrictEqual(namesIn((yield* run("doctor", "--json", "--url", `nodes.test:${port}`)).out), ["a", "b"])
+    }))
+
+  const unusable: Record<string, [Http.RequestListener, reason: string]> = {
+    "never ends its answer": [(_, response) => response.write("{"), "has not answered within 2 s"],
+    "sends too much": [(_, response) => response.end("x".repeat(5 * 1024 * 1024)), "larger than 4 MiB"],
+    "sends something else": [(_, response) => response.end("<html>"), "invalid"],
+    redirects: [(_, response) => response.writeHead(302, { location: "/other" }).end(), "status 302"]
+  }
+  for (const [title, [listener, reason]] of Object.entries(unusable)) {
+    it.live(`a server that ${title} counts as silent`, () =>
+      Effect.gen(function*() {
+        const urls = ["--url", yield* serve(listener), "--url", yield* serveJson(documentOf("a"))]
+        const { code, out } = yield* run("doctor", "--json", "--timeout", "2", ...urls)
+        assert.deepStrictEqual(namesIn(out), ["a"])
+        assert.include(JSON.parse(out).silent[0].reason, reason)
+        assert.strictEqual(code, 1)
+      }))
+  }
+
+  it.live("no command passes hostile text on to the terminal", () =>
+    Effect.gen(function*() {
+      const text = `\u001b]0;title\u0007\u009b2J\u202e\r\n\u{e0041}a${"\u0301".repeat(50)}${"x".repeat(100_000)}`
+      const document = documentOf(text, undefined, {
+        cluster: text,
+        leases: [{ name: text, token: 1 }],
+        problems: [{ kind: text, severity: "Error", nodes: [text], message: text, remedy: text }]
+      })
+      const urls = [yield* serveJson(document), yield* serve((_, response) => response.writeHead(403).end(text))]
+      const harmful = /(?!\n)[\p{Cc}\p{Cf}]|\p{M}{5}/u
+      for (const url of urls) {
+        for (const command of ["doctor", "members", "leases"]) {
+          const { err, out } = yield* run(command, "--url", url)
+          assert.include(out + err, "\\u001b")
+          assert.notMatch(out + err, harmful)
+          assert.isBelow((out + err).length, 10_000)
+        }
+      }
+      const { out } = yield* run("leases", "--json", "--url", urls[0]!)
+      assert.notMatch(out, harmful)
+      assert.strictEqual(JSON.parse(out)[0].name, text)
+    }))
+})
+
+describe("without a node", () => {
+  it.live("wrong arguments end with the code 2", () =>
+    Effect.gen(function*() {
+      for (const args of [["wher"], ["where", "lobby"], ["doctor", "--url", "ftp://a"], ["dev", "missing.ts"]]) {
+        assert.strictEqual((yield* run(...args)).code, 2, args.join(" "))
+      }
+    }))
+
+  it.live("`--json` prints the error as JSON, and ends with the code 3", () =>
+    Effect.gen(function*() {
+      const { code, err, out } = yield* run("members", "--json")
+      assert.deepStrictEqual([code, out, Object.keys(JSON.parse(err))], [3, "", ["error", "remedy"]])
+    }))
+
+  it.live("`keygen` prints a key that a node accepts", () =>
+    Effect.gen(function*() {
+      const { out } = yield* run("keygen")
+      const Node = NodeGossip.layer({ keys: [Redacted.make(out)], httpPort: 0, httpToken: out, leaveTimeout: 0 })
+      yield* Layer.build(Layer.provide(Node, Logger.layer([])))
+    }))
+
+  it.live("`--completions` prints a script with the commands", () =>
+    Effect.map(run("--completions", "bash"), ({ out }) => assert.include(out, "doctor")))
+})
