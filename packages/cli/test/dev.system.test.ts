@@ -29,7 +29,12 @@ const until = (isDone: (result: any, code: number) => boolean, ...args: Readonly
       until: ({ code, result }) => result !== "" && isDone(result, code),
       schedule: Schedule.spaced(300)
     }),
-    Effect.map(({ result }) => result)
+    Effect.map(({ result }) => result),
+    Effect.timeoutOrElse({
+      duration: "1 minute",
+      orElse: () =>
+        Effect.map(run(...args), ({ err, out }) => assert.fail(`${args.join(" ")} still prints:\n${out}${err}`))
+    })
   )
 
 const test = <E>(title: string, body: Effect.Effect<void, E, Effect.Services<ReturnType<typeof dev>>>) =>

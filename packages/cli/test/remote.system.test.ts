@@ -64,6 +64,18 @@ describe("with other servers", () => {
       assert.deepStrictEqual(namesIn((yield* run("doctor", "--json", "--url", `nodes.test:${port}`)).out), ["a", "b"])
     }))
 
+  it.live("a silent URL gets the name of the member at its host", () =>
+    Effect.gen(function*() {
+      const { members } = documentOf("a", { a: "Alive", b: "Suspect" })
+      const known = members.map((member, index) => ({ ...member, address: `127.0.0.${index + 1}:7946` }))
+      const urls = [
+        yield* serveJson(documentOf("a", {}, { members: known })),
+        yield* serve(({ socket }) => socket.destroy(), "127.0.0.2")
+      ]
+      const { out } = yield* run("doctor", "--json", ...urls.flatMap((url) => ["--url", url]))
+      assert.deepStrictEqual(JSON.parse(out).silent.map(({ name }: any) => name), ["b"])
+    }))
+
   const unusable: Record<string, [Http.RequestListener, reason: string]> = {
     "never ends its answer": [(_, response) => response.write("{"), "has not answered within 2 s"],
     "sends too much": [(_, response) => response.end("x".repeat(5 * 1024 * 1024)), "larger than 4 MiB"],

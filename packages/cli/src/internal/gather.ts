@@ -61,6 +61,24 @@ const throughRelay = (relay: Answer, report: Overview.Report): Overview.Report =
   receivedAt: report.receivedAt - relay.document.writtenAt + relay.receivedAt
 })
 
+const hostOf = (address: string): string => /^(?:https?:\/\/)?(\[.*\]|[^:/]*)/.exec(address)![1]!
+
+/** A silent URL gets the name of the only missing member at its host. `127.0.0.1` says nothing about a node. */
+const withNames = (silent: ReadonlyArray<Overview.Silent>, reports: ReadonlyArray<Overview.Report>) => {
+  const answering = new Set(reports.map(({ document }) => document.name))
+  const missing = reports.flatMap(({ document }) =>
+    document.members.filter(({ name, status }) => status !== "Left" && !answering.has(name))
+  )
+  const named = silent.map((entry) => {
+    if (!/^https?:\/\/(?!127\.0\.0\.1\b|\[::1\])/.test(entry.name)) return entry
+    const [name, ...others] = new Set(
+      missing.filter(({ address }) => hostOf(address) === hostOf(entry.name)).map(({ name }) => name)
+    )
+    return name === undefined || others.length > 0 ? entry : { name, reason: `${entry.reason} (${entry.name})` }
+  })
+  return Arr.dedupeWith(named, (a, b) => a.name === b.name)
+}
+
 /** Asks each target. Members that are not among the targets are asked through a node that knows them. */
 export const gather = Effect.fnUntraced(function*(source: Source) {
   const { answers, errors } = yield* askAll(source)
@@ -80,7 +98,7 @@ export const gather = Effect.fnUntraced(function*(source: Source) {
     for (const report of relayed.reports) if (cover(report.document.name)) reports.push(throughRelay(relay, report))
     for (const entry of relayed.silent) if (cover(entry.name)) silent.push(entry)
   }
-  return { answers, overview: Overview.make(reports, silent) }
+  return { answers, overview: Overview.make(reports, withNames(silent, reports)) }
 })
 
 export const overviewOf = (source: Source) => Effect.map(gather(source), ({ overview }) => overview)
