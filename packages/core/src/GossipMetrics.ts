@@ -146,6 +146,25 @@ export const syncs = Metric.counter("gossip_syncs", { description: "Exchanges of
 export const restarts = Metric.counter("gossip_restarts", { description: "Restarts of the node after a defect" })
 
 /**
+ * Number of current problems, by `kind` and `severity`. The status document describes them. It also has problems that
+ * this metric does not count: `NotReady`, `MemberDied`, and those that other layers add, such as `ShardsWithoutOwner`.
+ *
+ * @category metrics
+ * @since 0.1.0
+ */
+export const problems = Metric.gauge("gossip_problems", { description: "Current problems of the node" })
+
+/**
+ * Total time for which the event loop has stalled, in milliseconds. Only stalls above 250 ms count.
+ *
+ * @category metrics
+ * @since 0.1.0
+ */
+export const stallTime = Metric.counter("gossip_stall_millis", {
+  description: "Total time for which the event loop has stalled, in milliseconds"
+})
+
+/**
  * Datagrams, requests and commands that wait to be handled.
  *
  * @category metrics

@@ -67,16 +67,24 @@ const isCurrent = ({ diagnosis: { lasts, patience = 0 }, firstAt, lastAt, longes
   lastAt - firstAt >= patience &&
   (lasts?.() ?? now - lastAt < Math.min(maxSilence, Math.max(minSilence, 2.5 * longestPause)))
 
+/** Called once for each kind and severity, when the first such problem is raised. */
+type OnFirst = (kind: string, severity: Problem["severity"]) => void
+
 export class Problems {
   readonly #self: string
   readonly #kinds = new Map<string, RecentMap<string, Entry>>()
+  readonly #onFirst: OnFirst | undefined
+  readonly #reported = new Set<string>()
 
-  constructor(self: string) {
+  constructor(self: string, onFirst?: OnFirst) {
     this.#self = self
+    this.#onFirst = onFirst
   }
 
   raise(text: string, diagnosis: Diagnosis, now: number): void {
-    const { about = "", kind, nodes = [] } = diagnosis
+    const { about = "", kind, nodes = [], severity = "Warning" } = diagnosis
+    if (!this.#reported.has(`${kind} ${severity}`)) this.#onFirst?.(kind, severity)
+    this.#reported.add(`${kind} ${severity}`)
     let entries = this.#kinds.get(kind)
     if (entries === undefined) this.#kinds.set(kind, entries = new RecentMap(maxPerKind))
     const key = `${about} ${nodes.join(" ")}`
@@ -91,6 +99,12 @@ export class Problems {
     return [...this.#kinds.values()].flatMap((entries) => [...entries.values()])
       .filter((entry) => isCurrent(entry, now))
       .map(({ diagnosis, text }) => toProblem(this.#self, text, diagnosis))
+  }
+
+  /** Returns the number of current problems of one kind and severity. */
+  count(kind: string, severity: Problem["severity"], now: number): number {
+    return [...this.#kinds.get(kind)?.values() ?? []]
+      .filter((entry) => (entry.diagnosis.severity ?? "Warning") === severity && isCurrent(entry, now)).length
   }
 
   /** Forgets all problems, because a restart has replaced the state that they describe. */

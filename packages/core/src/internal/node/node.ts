@@ -217,13 +217,15 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   // ---------------------------------------------------------------------------
 
   const status = yield* Status.make({ name: options.id, cluster: options.cluster, address: transport.address })
-  const problems = new Problems(options.id)
+  const problems: Problems = new Problems(options.id, (kind, severity) =>
+    counters.gauge(GossipMetrics.problems, { kind, severity }, () => problems.count(kind, severity, now())))
   const logWarning = yield* makeWarn({ node: options.id })
   const warn: Warn = (subject, text, diagnosis) => {
     logWarning(subject, text)
     if (diagnosis !== undefined) problems.raise(text, diagnosis, now())
   }
   const stalls = new Stalls({ node: options.id, now, wallClock: () => clock.currentTimeMillisUnsafe(), warn, status })
+  counters.counter(GossipMetrics.stallTime, {}, () => stalls.totalMillis)
   yield* status.add(Effect.sync(() => ({ problems: problems.current(now()), stalls: stalls.latest })))
 
   // ---------------------------------------------------------------------------
@@ -330,11 +332,12 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   })
 
   let restarts = 0
+  // this metric starts at 0, because an alert on its increase would otherwise miss the first restart
+  counters.counter(GossipMetrics.restarts, {}, () => restarts)
   let broken = false
   const attempt = Effect.suspend(() => {
     if (broken) {
       restarts++
-      counters.add(GossipMetrics.restarts, {})
       problems.clear()
       problems.raise(
         "this node has restarted after a defect. Report the stack trace in its log",

@@ -36,6 +36,8 @@ interface Options {
 }
 
 export class Stalls {
+  /** The sum of all stalls. */
+  totalMillis = 0
   readonly #options: Options
   readonly #detector = new PauseDetector(tolerance)
   readonly #stalls: Array<{ readonly at: number; readonly millis: number; readonly endedAt: number }> = []
@@ -58,6 +60,7 @@ export class Stalls {
 
   #add(millis: number, now: number): void {
     const { node, status, wallClock, warn } = this.#options
+    this.totalMillis += millis
     if (this.#stalls.push({ at: wallClock(), millis, endedAt: now }) > maxStalls) this.#stalls.shift()
     if (millis >= longStall) {
       status.recordUnsafe({ kind: "Stalled", node, message: `${node} stood still for ${seconds(millis)} s` })

@@ -1,0 +1,96 @@
+# Alert rules for Prometheus. Add this file to `rule_files`, and scrape `/metrics` of each node.
+#
+# The nodes of one cluster must have the same labels `job` and `namespace`, and other clusters must not have both.
+groups:
+  - name: effect-gossip
+    rules:
+      - alert: GossipClusterSplit
+        # compares with the scraped nodes, because the two halves of an even split see the same number of members
+        expr: >-
+          count by (job, namespace) (gossip_members{status="Alive"})
+          - min by (job, namespace) (sum without (status) (gossip_members{status=~"Alive|Suspect"}))
+          > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "A node of {{ $labels.job }} does not see {{ $value }} of the running nodes."
+          remedy: "Run `effect-gossip doctor`, which shows who sees whom. Check the firewall, the seeds and the keys."
+
+      - alert: GossipNodeError
+        expr: gossip_problems{severity="Error"} > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} fails at a task: {{ $labels.kind }}."
+          remedy: "Run `effect-gossip doctor`, or read `/status` of this node. Both state the cause and what to do."
+
+      - alert: GossipShardsWithoutOwner
+        expr: max by (job, namespace) (gossip_shards_without_owner) > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} shards of {{ $labels.job }} have no owner, so calls to their entities wait."
+          remedy: "Check that the runners reach each other, and their voters, lease store or database."
+
+      - alert: GossipNodeWarning
+        # the excluded kinds have rules of their own
+        expr: gossip_problems{severity="Warning", kind!~"Defect|SlowSubscriber|Stalled"} > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has a lasting problem: {{ $labels.kind }}."
+          remedy: "Run `effect-gossip doctor`, or read `/status` of this node. Both state the cause and what to do."
+
+      - alert: GossipLeasesLost
+        expr: increase(gossip_lease_changes{change="Lost"}[10m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has lost leases, and has interrupted the work under them."
+          remedy: "Check the latency of the lease store or the voters, and look for stalls. Or raise the lease duration."
+
+      - alert: GossipSlowPropagation
+        # needs the option `canaryInterval`, with a value of at most 2 minutes
+        expr: >-
+          1 - sum by (job, namespace) (rate(gossip_propagation_millis_bucket{le=~"1000(.0)?"}[5m]))
+          / sum by (job, namespace) (rate(gossip_propagation_millis_count[5m]) + rate(gossip_propagation_unconfirmed[5m]))
+          > 0.01
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the members of {{ $labels.job }} get updates after more than 1 s."
+          remedy: "The status document of the measuring node names the late members. Check their load and their links."
+
+      - alert: GossipEventLoopStalls
+        # in more than 5% of the time
+        expr: rate(gossip_stall_millis[5m]) > 50
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The event loop of {{ $labels.instance }} stalls for {{ $value | humanize }} ms per second."
+          remedy: "Look for code that blocks the event loop, for long garbage collections, or for a lack of CPU time."
+
+      - alert: GossipMessagesDropped
+        expr: >-
+          rate(gossip_drops{reason=~"MailboxFull|PublishQueueFull|ReceiveBufferFull|SendQueueFull|TopicBufferFull"}[2m])
+          > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} keeps dropping messages: {{ $labels.reason }}."
+          remedy: "Publish less, speed up the subscribers, or raise the capacity of this queue."
+
+      - alert: GossipNodeDefect
+        expr: increase(gossip_restarts[10m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "The node at {{ $labels.instance }} has restarted after a defect."
+          remedy: "Report the stack trace from its log. If `/live` returns 503, restart the process."

@@ -1,0 +1,103 @@
+/** A cluster on loopback whose nodes serve their metrics over HTTP. A test breaks its edges while it runs. */
+import { GossipCluster } from "@effect-gossip/cluster"
+import { Gossip, Lease, LeaseStore, ReplicatedMap, Strategy, Swim, Topic, Transport } from "@effect-gossip/core"
+import * as GossipHttp from "@effect-gossip/core/GossipHttp"
+import { UdpTransport } from "@effect-gossip/transport-udp"
+import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
+import { Clock, Context, Effect, Layer, Metric, Schema } from "effect"
+import { HttpRouter } from "effect/http"
+import { createServer } from "node:http"
+import type { AddressInfo } from "node:net"
+
+export class News extends Topic.Service<News>()("News", { payload: Schema.String, capacity: 4 }) {}
+class Flags extends ReplicatedMap.Service<Flags>()("Flags", { key: Schema.String, value: Schema.Boolean }) {}
+
+/** A message on this topic causes a defect in the node. */
+export class Poison extends Topic.Service<Poison>()("Poison", { payload: Schema.String }) {}
+
+const poisonous = Layer.succeed(Strategy.Strategy, {
+  ...{ kind: 200, name: "poisonous", roundInterval: 1000 },
+  make: () => ({
+    onRumor: () => {
+      throw new Error("poison")
+    },
+    ...{ onDuplicate: () => {}, receive: () => {}, onRound: () => false, forget: () => {} }
+  })
+})
+
+/** The faults of one node. */
+interface Faults {
+  /** The addresses that the node cannot reach. */
+  cutOff: ReadonlyArray<string>
+  blocksUdp: boolean
+  /** Milliseconds by which the node's datagrams are late. */
+  latency: number
+  /** Milliseconds by which the node's wall clock is ahead. */
+  skew: number
+  isStoreDown: boolean
+}
+
+const faultyTransport = (inner: Transport.Transport["Service"], faults: Faults): Transport.Transport["Service"] => ({
+  ...inner,
+  send: (to, datagram) => {
+    if (faults.blocksUdp || faults.cutOff.includes(to)) return undefined
+    if (faults.latency === 0) return inner.send(to, datagram)
+    return void setTimeout(() => inner.send(to, datagram), faults.latency).unref()
+  },
+  connect: (to) => Effect.suspend(() => faults.cutOff.includes(to) ? Effect.never : inner.connect(to))
+})
+
+const faultyClock = (inner: Clock.Clock, faults: Faults): Clock.Clock => {
+  const now = () => inner.currentTimeMillisUnsafe() + faults.skew
+  return Object.create(inner, { currentTimeMillisUnsafe: { value: now }, currentTimeMillis: { value: Effect.sync(now) } })
+}
+
+const faultyStore = (inner: LeaseStore.LeaseStore["Service"], faults: Faults): LeaseStore.LeaseStore["Service"] => {
+  const guard = <A, E>(call: Effect.Effect<A, E>) => Effect.suspend(() => faults.isStoreDown ? Effect.never : call)
+  return {
+    list: guard(inner.list),
+    read: (key) => guard(inner.read(key)),
+    compareAndSet: (key, expected, value) => guard(inner.compareAndSet(key, expected, value)),
+    delete: (key, expected) => guard(inner.delete(key, expected))
+  }
+}
+
+export interface Options {
+  readonly nodes: number
+  readonly swim?: Swim.Options
+  readonly hasEntities?: boolean
+}
+
+export const start = Effect.fnUntraced(function*({ hasEntities = false, nodes, swim }: Options) {
+  const store = yield* LeaseStore.makeMemory
+  const clock = yield* Clock.Clock
+  const seeds: Array<string> = []
+
+  const startNode = Effect.fnUntraced(function*(name: string) {
+    const faults: Faults = { cutOff: [], blocksUdp: false, latency: 0, skew: 0, isStoreDown: false }
+    const transport = yield* UdpTransport.make({ host: "127.0.0.1", port: 0 })
+    const server = createServer()
+    const entities = GossipCluster.layer({ storage: "none", shardingConfig: { shardsPerGroup: 4 } })
+    const services = yield* HttpRouter.serve(GossipHttp.layer(), { disableLogger: true }).pipe(
+      Layer.provide(NodeHttpServer.layer(() => server, { host: "127.0.0.1", port: 0 })),
+      Layer.provideMerge([News.layer, Flags.layer, Layer.provide(Poison.layer, poisonous)]),
+      Layer.provide(hasEntities ? entities : Layer.empty),
+      Layer.provide(Lease.layerStore()),
+      Layer.provideMerge(Gossip.layer({ name, seeds: [...seeds], canaryInterval: "1 second", leaveTimeout: 0 })),
+      Layer.provide([
+        Swim.layer(swim),
+        Layer.succeed(Transport.Transport, faultyTransport(transport, faults)),
+        Layer.succeed(LeaseStore.LeaseStore, faultyStore(store, faults))
+      ]),
+      Layer.fresh,
+      Layer.build,
+      Effect.provideContext(Context.add(Context.make(Clock.Clock, faultyClock(clock, faults)), Metric.MetricRegistry, new Map()))
+    )
+    seeds.push(transport.address)
+    return { faults, services, address: transport.address, http: `127.0.0.1:${(server.address() as AddressInfo).port}` }
+  })
+
+  return yield* Effect.forEach(Array.from({ length: nodes }, (_, index) => `n${index}`), startNode)
+})
+
+export type Node = Effect.Success<ReturnType<typeof start>>[number]
