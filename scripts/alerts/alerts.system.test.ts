@@ -2,10 +2,11 @@
  * A real Prometheus evaluates `deploy/alerts.yaml` against running clusters, with one job and one fault for each. The
  * test changes only the durations of the rules: a minute becomes a second.
  */
-import { Readiness } from "@effect-gossip/core"
+import { type GossipError, Readiness } from "@effect-gossip/core"
 import { assert, it } from "@effect/vitest"
 import { Effect, References, Schedule, type Scope, Stream } from "effect"
 import * as fs from "node:fs"
+import { monitorEventLoopDelay } from "node:perf_hooks"
 import * as Prometheus from "../servers/prometheus.ts"
 import * as Cluster from "./cluster.ts"
 
@@ -13,10 +14,13 @@ const read = (file: string) => fs.readFileSync(new URL(`../../${file}`, import.m
 const text = read("deploy/alerts.yaml")
 const names = Array.from(text.matchAll(/- alert: (\w+)/g), ([, name]) => name!)
 
+/** Text without the gap that an unknown label leaves, and without the error of a template. */
+const sentences = /^[^\s<]+( [^\s<.][^\s<]*)+\.$/
+
 interface Scenario extends Cluster.Options {
   /** The names of the alerts that the fault causes, each with its `kind` if it has one. */
   readonly alerts: ReadonlyArray<string>
-  readonly fault: (nodes: ReadonlyArray<Cluster.Node>) => Effect.Effect<unknown, unknown, Scope.Scope>
+  readonly fault: (nodes: ReadonlyArray<Cluster.Node>) => Effect.Effect<unknown, GossipError.GossipError, Scope.Scope>
 }
 
 const set = (nodes: ReadonlyArray<Cluster.Node>, faults: Partial<Cluster.Node["faults"]>) =>
@@ -26,7 +30,7 @@ const scenarios: Record<string, Scenario> = {
   "even-split": {
     nodes: 2,
     alerts: ["GossipClusterSplit"],
-    fault: (nodes) => set(nodes, { cutOff: nodes.map(({ address }) => address) })
+    fault: (nodes) => Effect.forEach(nodes, ({ faults }) => faults.cutOff.open)
   },
   "store-outage": {
     nodes: 2,
@@ -44,12 +48,10 @@ const scenarios: Record<string, Scenario> = {
     alerts: ["GossipNodeWarning WrongClock"],
     fault: (nodes) => set(nodes.slice(2), { skew: -600_000 })
   },
-  "slow-link": {
+  "late-rumors": {
     nodes: 2,
-    // with the default timeout, the nodes would avoid the slow datagrams
-    swim: { probeInterval: "5 seconds", probeTimeout: "4 seconds" },
     alerts: ["GossipSlowPropagation"],
-    fault: (nodes) => set(nodes, { latency: 1100 })
+    fault: (nodes) => set(nodes, { rumorDelay: 1500 })
   },
   "slow-subscriber": {
     nodes: 1,
@@ -65,7 +67,8 @@ const scenarios: Record<string, Scenario> = {
   defect: {
     nodes: 1,
     alerts: ["GossipNodeDefect"],
-    fault: ([node]) => Effect.provideContext(Cluster.Poison.use(({ publish }) => Effect.flip(publish("x"))), node!.services)
+    fault: ([node]) =>
+      Effect.provideContext(Cluster.Poison.use(({ publish }) => Effect.ignore(publish("x"))), node!.services)
   }
 }
 
@@ -76,7 +79,7 @@ const stalls = Effect.repeat(
 )
 
 /** Repeats a check until it returns nothing, and fails with the rest after a minute. */
-const awaitNone = <E>(title: string, missing: Effect.Effect<ReadonlyArray<string>, E>) =>
+const awaitNone = <E>(title: string, missing: Effect.Effect<ReadonlyArray<unknown>, E>) =>
   Effect.repeat(missing, { until: (rest) => rest.length === 0, schedule: Schedule.spaced(500), times: 120 }).pipe(
     Effect.map((rest) => assert.deepStrictEqual(rest, [], title))
   )
@@ -99,37 +102,50 @@ it.live.skipIf(Prometheus.isSkipped)(
         text.replaceAll(/(?<=\[|for: )(\d+)m\b/g, "$1s"),
         new Map(clusters.map(({ job, nodes }) => [job, nodes.map(({ http }) => http)]))
       )
-      const fired = () =>
+      const fired = (within: string) =>
         Effect.map(
-          prometheus.query(`count_over_time(ALERTS{alertstate="firing"}[1h])`),
+          prometheus.query(`count_over_time(ALERTS{alertstate="firing"}[${within}])`),
           (all) => all.map(({ alertname, job, kind }) => `${job}: ${alertname} ${kind ?? ""}`.trim())
         )
-      const awaitAlerts = (expected: ReadonlyArray<string>) =>
-        awaitNone("missing alerts", Effect.map(fired(), (all) => expected.filter((alert) => !all.includes(alert))))
+      const awaitAlerts = (expected: ReadonlyArray<string>) => {
+        const missing = new Set(expected)
+        const check = Effect.gen(function*() {
+          for (const alert of yield* fired("10s")) missing.delete(alert)
+          for (const { annotations } of (yield* prometheus.rules).flatMap(({ alerts }) => alerts)) {
+            assert.match(annotations["summary"]!, sentences)
+            assert.match(annotations["remedy"]!, sentences)
+          }
+          return [...missing]
+        })
+        return awaitNone("missing alerts", check)
+      }
 
+      const delays = monitorEventLoopDelay()
+      delays.enable()
       const unscraped = Effect.map(
         prometheus.query("up == 1"),
         (up) => nodes.map(({ http }) => http).filter((http) => !up.some(({ instance }) => instance === http))
       )
       yield* awaitNone("nodes that Prometheus does not scrape", unscraped)
-      // longer than the longest `for`
-      yield* Effect.sleep("12 seconds")
-      assert.deepStrictEqual(yield* fired(), [], "alerts of healthy clusters")
+      const unowned = prometheus.query("absent(max(gossip_shards_without_owner) == 0)")
+      yield* awaitNone("shards without an owner", unowned)
+      // the start takes a few seconds, which are minutes for the shortened rules. So only the last 12 s count
+      yield* Effect.sleep("14 seconds")
+      delays.disable()
+      // on an overloaded machine, this process really stalls
+      const isTrue = (alert: string) => alert.endsWith("GossipEventLoopStalls") && delays.max > 250e6
+      assert.deepStrictEqual((yield* fired("12s")).filter((alert) => !isTrue(alert)), [], "alerts of healthy clusters")
 
       for (const { fault, nodes } of clusters) yield* fault(nodes)
       yield* awaitAlerts(clusters.flatMap(({ alerts, job }) => alerts.map((alert) => `${job}: ${alert}`)))
       yield* Effect.scoped(Effect.andThen(Effect.forkScoped(stalls), awaitAlerts(["defect: GossipEventLoopStalls"])))
 
       const rules = yield* prometheus.rules
-      assert.sameMembers([...new Set((yield* fired()).map((alert) => alert.split(" ")[1]))], names)
-      for (const { alerts, health, name, query } of rules) {
+      assert.sameMembers([...new Set((yield* fired("1h")).map((alert) => alert.split(" ")[1]))], names)
+      for (const { health, name, query } of rules) {
         assert.strictEqual(health, "ok", name)
         for (const [selector] of query.matchAll(/gossip_\w+(\{[^}]*\})?/g)) {
           assert.isNotEmpty(yield* prometheus.query(`last_over_time(${selector}[1h])`), `${name}: ${selector}`)
-        }
-        // an unknown label leaves a gap in the text
-        for (const { annotations: { remedy, summary } } of alerts) {
-          for (const sentence of [summary, remedy]) assert.match(sentence ?? "", /^[^\s<]+( [^\s<.][^\s<]*)+\.$/, name)
         }
       }
     }).pipe(Effect.scoped, Effect.provideService(References.MinimumLogLevel, "Fatal")),

@@ -4,13 +4,16 @@ import { Gossip, Lease, LeaseStore, ReplicatedMap, Strategy, Swim, Topic, Transp
 import * as GossipHttp from "@effect-gossip/core/GossipHttp"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
-import { Clock, Context, Effect, Layer, Metric, Schema } from "effect"
+import { Clock, Context, Effect, Latch, Layer, Metric, Schema } from "effect"
+import { Entity } from "effect/cluster"
 import { HttpRouter } from "effect/http"
+import { Rpc } from "effect/rpc"
 import { createServer } from "node:http"
 import type { AddressInfo } from "node:net"
 
 export class News extends Topic.Service<News>()("News", { payload: Schema.String, capacity: 4 }) {}
 class Flags extends ReplicatedMap.Service<Flags>()("Flags", { key: Schema.String, value: Schema.Boolean }) {}
+const Room = Entity.make("Room", [Rpc.make("Ping")])
 
 /** A message on this topic causes a defect in the node. */
 export class Poison extends Topic.Service<Poison>()("Poison", { payload: Schema.String }) {}
@@ -27,11 +30,11 @@ const poisonous = Layer.succeed(Strategy.Strategy, {
 
 /** The faults of one node. */
 interface Faults {
-  /** The addresses that the node cannot reach. */
-  cutOff: ReadonlyArray<string>
+  /** Once this latch is open, the node reaches no other node. */
+  readonly cutOff: Latch.Latch
   blocksUdp: boolean
-  /** Milliseconds by which the node's datagrams are late. */
-  latency: number
+  /** Milliseconds by which the node's rumors are late. A node would avoid a link on which all datagrams are late. */
+  rumorDelay: number
   /** Milliseconds by which the node's wall clock is ahead. */
   skew: number
   isStoreDown: boolean
@@ -40,16 +43,18 @@ interface Faults {
 const faultyTransport = (inner: Transport.Transport["Service"], faults: Faults): Transport.Transport["Service"] => ({
   ...inner,
   send: (to, datagram) => {
-    if (faults.blocksUdp || faults.cutOff.includes(to)) return undefined
-    if (faults.latency === 0) return inner.send(to, datagram)
-    return void setTimeout(() => inner.send(to, datagram), faults.latency).unref()
+    if (faults.blocksUdp || faults.cutOff.isOpen()) return undefined
+    if (faults.rumorDelay === 0 || !Buffer.from(datagram).includes("@canary")) return inner.send(to, datagram)
+    return void setTimeout(() => inner.send(to, datagram), faults.rumorDelay).unref()
   },
-  connect: (to) => Effect.suspend(() => faults.cutOff.includes(to) ? Effect.never : inner.connect(to))
+  connect: (to) => Effect.suspend(() => faults.cutOff.isOpen() ? Effect.never : inner.connect(to)),
+  accept: (handler, isReady) =>
+    inner.accept((from, connection) => Effect.raceFirst(handler(from, connection), faults.cutOff.await), isReady)
 })
 
 const faultyClock = (inner: Clock.Clock, faults: Faults): Clock.Clock => {
   const now = () => inner.currentTimeMillisUnsafe() + faults.skew
-  return Object.create(inner, { currentTimeMillisUnsafe: { value: now }, currentTimeMillis: { value: Effect.sync(now) } })
+  return Object.assign(Object.create(inner), { currentTimeMillisUnsafe: now, currentTimeMillis: Effect.sync(now) })
 }
 
 const faultyStore = (inner: LeaseStore.LeaseStore["Service"], faults: Faults): LeaseStore.LeaseStore["Service"] => {
@@ -64,37 +69,41 @@ const faultyStore = (inner: LeaseStore.LeaseStore["Service"], faults: Faults): L
 
 export interface Options {
   readonly nodes: number
-  readonly swim?: Swim.Options
   readonly hasEntities?: boolean
 }
 
-export const start = Effect.fnUntraced(function*({ hasEntities = false, nodes, swim }: Options) {
+export const start = Effect.fnUntraced(function*({ hasEntities = false, nodes }: Options) {
   const store = yield* LeaseStore.makeMemory
   const clock = yield* Clock.Clock
   const seeds: Array<string> = []
 
   const startNode = Effect.fnUntraced(function*(name: string) {
-    const faults: Faults = { cutOff: [], blocksUdp: false, latency: 0, skew: 0, isStoreDown: false }
+    const faults: Faults = { cutOff: Latch.makeUnsafe(), blocksUdp: false, rumorDelay: 0, skew: 0, isStoreDown: false }
     const transport = yield* UdpTransport.make({ host: "127.0.0.1", port: 0 })
     const server = createServer()
-    const entities = GossipCluster.layer({ storage: "none", shardingConfig: { shardsPerGroup: 4 } })
+    const entities = Layer.provide(
+      Room.toLayer({ Ping: () => Effect.void }),
+      GossipCluster.layer({ storage: "none", shardingConfig: { shardsPerGroup: 4 } })
+    )
     const services = yield* HttpRouter.serve(GossipHttp.layer(), { disableLogger: true }).pipe(
       Layer.provide(NodeHttpServer.layer(() => server, { host: "127.0.0.1", port: 0 })),
       Layer.provideMerge([News.layer, Flags.layer, Layer.provide(Poison.layer, poisonous)]),
       Layer.provide(hasEntities ? entities : Layer.empty),
-      Layer.provide(Lease.layerStore()),
+      Layer.provide(Lease.layerStore({ duration: "6 seconds" })),
       Layer.provideMerge(Gossip.layer({ name, seeds: [...seeds], canaryInterval: "1 second", leaveTimeout: 0 })),
       Layer.provide([
-        Swim.layer(swim),
+        Swim.layer(),
         Layer.succeed(Transport.Transport, faultyTransport(transport, faults)),
         Layer.succeed(LeaseStore.LeaseStore, faultyStore(store, faults))
       ]),
       Layer.fresh,
       Layer.build,
-      Effect.provideContext(Context.add(Context.make(Clock.Clock, faultyClock(clock, faults)), Metric.MetricRegistry, new Map()))
+      Effect.provideContext(
+        Context.add(Context.make(Clock.Clock, faultyClock(clock, faults)), Metric.MetricRegistry, new Map())
+      )
     )
     seeds.push(transport.address)
-    return { faults, services, address: transport.address, http: `127.0.0.1:${(server.address() as AddressInfo).port}` }
+    return { faults, services, http: `127.0.0.1:${(server.address() as AddressInfo).port}` }
   })
 
   return yield* Effect.forEach(Array.from({ length: nodes }, (_, index) => `n${index}`), startNode)

@@ -17,7 +17,7 @@ const Rules = Schema.Struct({
       name: Schema.String,
       query: Schema.String,
       health: Schema.String,
-      alerts: Schema.Array(Schema.Struct({ state: Schema.String, labels: Labels, annotations: Labels }))
+      alerts: Schema.Array(Schema.Struct({ annotations: Labels }))
     }))
   }))
 })
@@ -62,6 +62,7 @@ export const start = Effect.fnUntraced(function*(rules: string, jobs: ReadonlyMa
     /** Returns the rules, each with its pending and firing alerts. */
     rules: Effect.map(get("rules", Rules), ({ groups }) => groups.flatMap((group) => group.rules)),
     /** Returns the labels of the series that match a query. */
-    query: (query: string) => Effect.map(get("query", Series, { query }), ({ result }) => result.map(({ metric }) => metric))
+    query: (query: string) =>
+      Effect.map(get("query", Series, { query }), ({ result }) => result.map(({ metric }) => metric))
   }
 }, Effect.provide([NodeServices.layer, FetchHttpClient.layer]))

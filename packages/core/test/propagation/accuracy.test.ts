@@ -1,4 +1,4 @@
-import { DirectMail, Identity, PushThenPull, RumorMongering, Topic } from "@effect-gossip/core"
+import { DirectMail, GossipMetrics, Identity, PushThenPull, RumorMongering, Topic } from "@effect-gossip/core"
 import { Fault, Latency, SimulatedSignatures, type Simulation } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert, describe } from "@effect/vitest"
@@ -38,6 +38,7 @@ describe("with wrong clocks, the result is within 20% of the true time", () => {
     ...[1, 2, 3, 4, 5].map((index) => Fault.link([`n${index}`], { latency: 7 * index ** 2 }, { to: ["n0"] }))
   )
   for (const seed of [1, 2, 3]) check(`with loss (seed ${seed})`, { nodes: 8, seed }, Fault.link(["n0"], { loss: 0.2 }))
+  check("if a member is busy when the query arrives", { nodes: 2 }, Fault.pause("n1", { at: 200, for: 120 }))
   check("with a missing link to the origin", { nodes: 5 }, Fault.missingLink("n0", "n3"))
   check("with a link that carries nothing to the origin", { nodes: 5 }, Fault.oneWayPartition(["n3"], ["n0"]))
   check("with direct mail", { nodes: 6, protocol: DirectMail.layer() })
@@ -45,8 +46,22 @@ describe("with wrong clocks, the result is within 20% of the true time", () => {
   check("with push-then-pull in rounds", { nodes: 10, protocol: PushThenPull.layer({ eager: false }) })
   check("with a cluster key", { nodes: 4, gossip: { keys: Redacted.make(keyOf("canary")) } })
   check("with identities", { nodes: 4, protocol: () => Layer.provide(Identity.layer(), SimulatedSignatures.layer) })
-  check("if only some members send an ack [slow]", { nodes: 200 })
 })
+
+it.simulation(
+  "in a large cluster, only some members send an ack [slow]",
+  { nodes: 200, link: slow },
+  (sim) =>
+    Effect.gen(function*() {
+      yield* settle(sim)
+      yield* breakClocks(sim)
+      yield* sim.advance("100 millis")
+      yield* measureAndCompare(sim)
+      const acks = sim.count("n0", GossipMetrics.messages, { kind: "CanaryAck" })
+      assert.approximately(acks, 128, 25)
+      assert.strictEqual(sim.count("n0", GossipMetrics.messages, { kind: "CanaryQuery" }), acks + 2 * (199 - acks))
+    })
+)
 
 it.simulation("measures over connections if datagrams are blocked", {
   nodes: 4,

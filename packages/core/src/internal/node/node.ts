@@ -217,8 +217,11 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   // ---------------------------------------------------------------------------
 
   const status = yield* Status.make({ name: options.id, cluster: options.cluster, address: transport.address })
-  const problems: Problems = new Problems(options.id, (kind, severity) =>
-    counters.gauge(GossipMetrics.problems, { kind, severity }, () => problems.count(kind, severity, now())))
+  const problems: Problems = new Problems(
+    options.id,
+    (kind, severity) =>
+      counters.gauge(GossipMetrics.problems, { kind, severity }, () => problems.count(kind, severity, now()))
+  )
   const logWarning = yield* makeWarn({ node: options.id })
   const warn: Warn = (subject, text, diagnosis) => {
     logWarning(subject, text)

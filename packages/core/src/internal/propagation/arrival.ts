@@ -15,6 +15,9 @@ const maxBaseline = 2000
 
 const maxReadings = 8
 
+/** Maximum number of readings for a round trip that does not fit the ack. */
+const maxRepeats = 4
+
 const roundTripOf = ({ answeredAt, askedAt }: Reading): number => answeredAt - askedAt
 
 /** Returns the time at which the member has read its clock, if the path is equally slow in both directions. */
@@ -59,8 +62,17 @@ export class Arrival {
     return isKnown ? Math.min(...direct.map(roundTripOf)) : undefined
   }
 
+  /**
+   * Whether the origin should measure the round trip again at once. The canary and its ack have already made a round
+   * trip, so a much slower query has probably waited for a busy process.
+   */
+  get isDoubtful(): boolean {
+    return this.#readings.length < maxRepeats && (this.#roundTrip() ?? 0) > 1.25 * this.#confirmedAt!
+  }
+
   /** Returns the earliest time for the next useful query. Returns `Infinity` if the estimate is final. */
   get nextQueryAt(): number {
+    if (this.isDoubtful) return 0
     if (this.#roundTrip() !== undefined || this.#readings.length === maxReadings) return Infinity
     const prompt = this.#prompt()
     if (prompt.length === 0) return 0

@@ -9,7 +9,7 @@ export const timeLimit = 10_000
 /** Time between two queries to one member, in milliseconds. */
 const queryInterval = 250
 
-/** The origin sends at most `queriesPerTick` queries every `tickInterval` milliseconds, apart from one for each ack. */
+/** The origin sends at most `queriesPerTick` queries every `tickInterval` milliseconds, apart from those after an ack. */
 const tickInterval = 25
 const queriesPerTick = 64
 
@@ -73,7 +73,8 @@ export class Measurement {
     if (held === undefined) return
     const { askedAt } = query
     subject.arrival.addReading({ askedAt, answeredAt: this.#now, held: held / 1000, isDirect: from.id === member })
-    if (subject.arrival.nextQueryAt === Infinity) this.#close(subject)
+    if (subject.arrival.isDoubtful) this.#ask(subject, from)
+    else if (subject.arrival.nextQueryAt === Infinity) this.#close(subject)
   }
 
   /** Stops waiting for a member. A member that has left in order does not count as late. */
