@@ -1,0 +1,121 @@
+/**
+ * `pnpm test:ops`: breaks clusters of real processes in ten ways. Each time, `effect-gossip doctor` must name the node
+ * and the cause, and nothing else. It must report nothing about a healthy cluster, also during a deploy.
+ *
+ * The script of this name in `package.json` runs this file in a new network namespace. Arguments choose among the parts.
+ */
+import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
+import * as NodeServices from "@effect/platform-node/NodeServices"
+import { Effect } from "effect"
+import { randomBytes } from "node:crypto"
+import { type Launch, makeCluster } from "./cluster.ts"
+import { makeNetwork } from "./machines.ts"
+
+const newKey = () => randomBytes(32).toString("base64")
+
+/** Processes with local discovery and a lease store, which a deploy replaces under new names. */
+const deploy = Effect.gen(function*() {
+  const machine = yield* (yield* makeNetwork(0))(1)
+  const cluster = yield* makeCluster({})
+  for (const name of ["old1", "old2", "old3"]) yield* cluster.start(name, machine)
+  yield* cluster.expectRecovery("a healthy cluster")
+  for (const number of [1, 2, 3]) {
+    yield* cluster.start(`new${number}`, machine)
+    yield* Effect.all([cluster.stop(`old${number}`), cluster.assertNoProblem("during a deploy")], { concurrency: 2 })
+  }
+  yield* cluster.stop("new1")
+  for (let check = 0; check < 3; check++) yield* Effect.delay(cluster.assertNoProblem("after a deploy"), "3 seconds")
+  yield* cluster.expectRecovery("after a deploy and a scale-down")
+})
+
+/** Three machines with seeds, a key and voters. The faults hit `c`. */
+const threeMachines = Effect.fnUntraced(function*(network: number) {
+  const [a, b, c] = yield* Effect.forEach([1, 2, 3] as const, yield* makeNetwork(network))
+  const cluster = yield* makeCluster({
+    GOSSIP_SEEDS: [a, b!, c!].map(({ host }) => `${host}:7946`).join(),
+    GOSSIP_KEYS: newKey(),
+    GOSSIP_VOTERS: "a,b,c"
+  })
+  yield* cluster.start("a", a)
+  yield* cluster.start("b", b!)
+  yield* cluster.start("c", c!)
+  yield* cluster.expectRecovery("three machines")
+  const restart = (launch?: Launch) => Effect.andThen(cluster.stop("c"), cluster.start("c", c!, launch))
+  const expect = (title: string, kind: string, cause: RegExp) => cluster.expectProblem(title, kind, "c", cause)
+  return { cluster, machine: c!, restart, expect }
+})
+
+const settings = Effect.gen(function*() {
+  const { cluster, expect, restart } = yield* threeMachines(1)
+  yield* restart({ env: { GOSSIP_VOTERS: "b,c,d" } })
+  yield* expect("wrong voters", "WrongLeases", /c uses the voters b, c, d/)
+  yield* restart({ env: { GOSSIP_KEYS: newKey() } })
+  yield* expect("a wrong key", "WrongKey", /c uses the cluster key/)
+  yield* restart({ env: { GOSSIP_CLUSTER: "other" } })
+  yield* expect("a wrong cluster name", "WrongCluster", /c uses the cluster name "other"/)
+  yield* restart({ env: { GOSSIP_PROTOCOL: "heartbeat" } })
+  yield* expect("a wrong protocol", "WrongProtocol", /c uses the membership protocol Heartbeat/)
+  yield* restart()
+  yield* cluster.expectRecovery("with correct settings")
+})
+
+const addresses = Effect.gen(function*() {
+  const { cluster, expect, restart } = yield* threeMachines(2)
+  yield* restart({ env: { GOSSIP_ADVERTISE: "10.0.2.99" } })
+  yield* expect("a wrong advertised address", "WrongAddress", /10\.0\.2\.99/)
+  yield* restart({ env: { GOSSIP_HOST: "127.0.0.1" } })
+  yield* expect("a bind to loopback", "Loopback", /loopback/)
+  yield* restart({ flags: ["--import", "data:text/javascript,const { now } = Date; Date.now = () => now() + 90_000"] })
+  yield* expect("a wrong clock", "WrongClock", /clock of c is \d+ s ahead/)
+  yield* restart()
+  yield* cluster.expectRecovery("with a correct address and clock")
+})
+
+/** Fails if a log has a stack trace, or if the log of `c` does not match. */
+const assertLog = Effect.fnUntraced(function*(cluster: Effect.Success<ReturnType<typeof makeCluster>>, line: RegExp) {
+  for (const name of ["a", "b", "c"]) {
+    const log = yield* cluster.node(name).stdout
+    if (/^\s+at /m.test(log)) return yield* cluster.failure(`the log of ${name} has a stack trace`)
+    if (name === "c" && !line.test(log)) return yield* cluster.failure(`the log of c lacks ${line}`)
+  }
+})
+
+const network = Effect.gen(function*() {
+  const { cluster, expect, machine } = yield* threeMachines(3)
+  yield* machine.unplug
+  yield* expect("a split", "Split", /c has no contact with a and b/)
+  yield* assertLog(cluster, /this runner stops its entities/)
+  yield* machine.plug
+  yield* machine.block("meta l4proto udp")
+  yield* expect("blocked UDP", "BlockedUdp", /UDP/)
+  yield* machine.unblock
+  yield* cluster.expectRecovery("with a working network")
+})
+
+const stalls = Effect.gen(function*() {
+  const { cluster, expect } = yield* threeMachines(4)
+  yield* cluster.node("c").signal("SIGSTOP")
+  yield* expect("a frozen process", "Silent", /stalled/)
+  yield* cluster.node("c").signal("SIGCONT")
+  yield* cluster.node("c").signal("SIGUSR2")
+  yield* expect("a stalled process", "Stalled", /c stood still/)
+  yield* assertLog(cluster, /its event loop has stalled/)
+  yield* cluster.node("c").signal("SIGUSR2")
+  yield* cluster.expectRecovery("without stalls")
+})
+
+const chosen = process.argv.slice(2)
+
+const run = (parts: Record<string, typeof deploy>) =>
+  Effect.forEach(
+    Object.entries(parts).filter(([name]) => chosen.length === 0 || chosen.includes(name)),
+    ([, part]) => Effect.scoped(part),
+    { concurrency: "unbounded" }
+  )
+
+// the healthy cluster runs alone, because a lack of CPU time would be a real problem
+run({ deploy }).pipe(
+  Effect.andThen(run({ settings, addresses, network, stalls })),
+  Effect.provide(NodeServices.layer),
+  NodeRuntime.runMain
+)
