@@ -1,11 +1,10 @@
 import type { Dashboard } from "@effect-gossip/dashboard"
 import { assert, describe, layer } from "@effect/vitest"
-import axe from "axe-core"
 import { Context, Effect, Layer } from "effect"
 import type { Browser, Page } from "playwright-core"
 import { hasBrowser, launchBrowser } from "../../../examples/browser.ts"
 import { overviews } from "./overviews.ts"
-import { openTab, screens, serve, states, ticking, token } from "./served.ts"
+import { openTab, screens, serve, states, ticking, token, violationsOf } from "./served.ts"
 
 class Chromium extends Context.Service<Chromium, Browser>()("Chromium") {}
 
@@ -21,15 +20,6 @@ const visit = Effect.fnUntraced(function*(
   assert.deepStrictEqual(complaints, [])
 })
 
-const violationsOf = (page: Page) =>
-  page.evaluate(async () => {
-    const { violations } = await (globalThis as unknown as { axe: typeof axe }).axe.run({
-      resultTypes: ["violations"],
-      rules: { "target-size": { enabled: true } }
-    })
-    return violations.flatMap(({ id, nodes }) => nodes.map(({ failureSummary, html }) => [id, html, failureSummary]))
-  })
-
 const nextAnswer = (page: Page) => page.waitForResponse(/api\/overview/)
 
 describe.runIf(hasBrowser)("the page", () => {
@@ -40,7 +30,6 @@ describe.runIf(hasBrowser)("the page", () => {
           await reach(page)
           // axe compares the elements at different moments, so the page must not change
           await page.route(/api\/overview/, () => {})
-          await page.evaluate(axe.source)
           assert.deepStrictEqual(await violationsOf(page), [])
           await page.emulateMedia({ colorScheme: "dark" })
           assert.deepStrictEqual(await violationsOf(page), [])

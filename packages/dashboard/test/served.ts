@@ -2,6 +2,7 @@
 import type { Overview } from "@effect-gossip/core/Overview"
 import { Dashboard } from "@effect-gossip/dashboard"
 import * as NodeHttpServer from "@effect/platform-node/NodeHttpServer"
+import axe from "axe-core"
 import { Context, Effect, Layer } from "effect"
 import { HttpRouter, HttpServer } from "effect/http"
 import { createServer } from "node:http"
@@ -47,6 +48,18 @@ export const openTab = Effect.fnUntraced(function*(browser: Browser, options: Br
   page.on("console", (line) => /Security Policy|Trusted/.test(line.text()) && complaints.push(line.text()))
   return { page, complaints }
 })
+
+/** Returns the violations of the rules for accessibility. */
+export const violationsOf = async (page: Page) => {
+  await page.evaluate(axe.source)
+  return page.evaluate(async () => {
+    const { violations } = await (globalThis as unknown as { axe: typeof axe }).axe.run({
+      resultTypes: ["violations"],
+      rules: { "target-size": { enabled: true } }
+    })
+    return violations.flatMap(({ id, nodes }) => nodes.map(({ failureSummary, html }) => [id, html, failureSummary]))
+  })
+}
 
 interface State {
   readonly source: () => Dashboard.Source

@@ -20,18 +20,24 @@ const source = (file: string): string => fileURLToPath(new URL(`../../page/${fil
 
 const hash = (text: string): string => `'sha256-${createHash("sha256").update(text).digest("base64")}'`
 
-export const load = async (): Promise<Page> => {
+/** Bundles a module for the browser. `define` replaces global names with code. The playground uses this as well. */
+export const bundle = async (input: string, define: Record<string, string> = {}): Promise<string> => {
   const { output: [{ code }] } = await build({
-    input: source("main.tsx"),
+    input,
     platform: "browser",
-    transform: { define: { "process.env.NODE_ENV": `"production"` }, jsx: "react-jsx" },
+    transform: { define: { "process.env.NODE_ENV": `"production"`, ...define }, jsx: "react-jsx" },
     checks: { moduleLevelDirective: false },
     output: { minify: true, codeSplitting: false, comments: { legal: true, annotation: false, jsdoc: false } },
     write: false
   })
+  return code
+}
+
+/** Puts a script into a document with the style of the dashboard. `styles` lists the files of further style sheets. */
+export const assemble = (code: string, styles: ReadonlyArray<string> = []): Page => {
   // the HTML parser would end the element at these sequences, or replace them
   const script = code.replaceAll(/<(?=\/script|!--)/gi, "\\x3c").replaceAll("\0", "\\x00")
-  const style = [fileURLToPath(import.meta.resolve("uplot/dist/uPlot.min.css")), source("style.css")]
+  const style = [fileURLToPath(import.meta.resolve("uplot/dist/uPlot.min.css")), source("style.css"), ...styles]
     .map((file) => readFileSync(file, "utf8").replaceAll("\r", "")).join("\n")
   return {
     html: readFileSync(source("index.html"), "utf8")
@@ -50,3 +56,5 @@ export const load = async (): Promise<Page> => {
     ].join("; ")
   }
 }
+
+export const load = async (): Promise<Page> => assemble(await bundle(source("main.tsx")))

@@ -11,15 +11,13 @@
  * Times are in rounds. In synchronous runs, a time is the number of the round. In asynchronous runs, it is the time
  * divided by the duration of a round.
  */
-import * as BroadcastOptions from "@effect-gossip/core/BroadcastOptions"
 import * as PeerSelection from "@effect-gossip/core/PeerSelection"
 import { BroadcastMachine, combine, type SpreadReport } from "@effect-gossip/core/testing"
 import * as Latency from "@effect-gossip/testkit/Latency"
-import * as Effect from "effect/Effect"
 import * as Experiment from "../experiment/Experiment.ts"
 import * as Strategies from "./strategies.ts"
 
-const { roundMillis } = Strategies
+const { quietRounds, roundMillis } = Strategies
 
 // -----------------------------------------------------------------------------
 // model
@@ -40,11 +38,7 @@ export interface Setting {
   readonly nodes: number
   readonly strategy: Strategies.StrategySetting
   /** If set, each node also runs anti-entropy with one peer per round. */
-  readonly antiEntropy?: {
-    readonly mode: Exclude<BroadcastOptions.Settings["antiEntropy"], "off">
-    /** Minimum age that a rumor must reach before anti-entropy includes it, in rounds. */
-    readonly settling: number
-  } | undefined
+  readonly antiEntropy?: Strategies.AntiEntropySetting | undefined
   readonly selection: Selection
   /** Share of datagrams that are lost. */
   readonly loss: number
@@ -103,12 +97,6 @@ export const milestoneSteps = 50
 // a run
 // -----------------------------------------------------------------------------
 
-/**
- * A run ends after this many rounds without a payload. Strategies that pull need more rounds, because several rounds
- * can pass in which no node happens to pull from a peer that has the rumor.
- */
-const quietRounds = { polling: 15, silent: 2 }
-
 /** Number of rounds before the rumor is published. In this time, all nodes start their rounds. */
 const warmUp = 3
 
@@ -131,19 +119,9 @@ export const observe = (setting: Setting, seed: string): Run => {
     while (heard * milestoneSteps >= milestones.length * nodes) milestones.push(delay)
   }
   const protocol = BroadcastMachine.makeProtocol({
-    ...Effect.runSync(BroadcastOptions.BroadcastOptions),
+    ...Strategies.broadcastOptions(antiEntropy, isSynchronous),
     selection: selections[setting.selection],
     strategy,
-    retention: Infinity,
-    dedupWindow: Infinity,
-    antiEntropy: antiEntropy?.mode ?? "off",
-    antiEntropyInterval: roundMillis,
-    antiEntropySettling: (antiEntropy?.settling ?? 0) * roundMillis,
-    pacing: {
-      ...(isSynchronous ? { phase: 0 } : { jitter: 0.1 }),
-      // with pull, nodes must run anti-entropy even if they have no rumors
-      isAntiEntropyConstant: antiEntropy?.mode !== "push"
-    },
     onRumor
   })
   const experiment = Experiment.makeUnsafe({

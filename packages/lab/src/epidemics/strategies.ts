@@ -1,4 +1,5 @@
 /** The strategies that the lab compares, keyed by their command-line names. */
+import * as BroadcastOptions from "@effect-gossip/core/BroadcastOptions"
 import * as DirectMail from "@effect-gossip/core/DirectMail"
 import * as PushThenPull from "@effect-gossip/core/PushThenPull"
 import * as RumorMongering from "@effect-gossip/core/RumorMongering"
@@ -58,3 +59,31 @@ export const polls = (setting: StrategySetting): boolean =>
   setting.name === "median-counter" ||
   (setting.name === "rumor-mongering" && setting.options.mode !== undefined && setting.options.mode !== "push") ||
   (setting.name === "push-then-pull" && setting.options.pull === "always")
+
+/** Anti-entropy with one peer per round. */
+export interface AntiEntropySetting {
+  readonly mode: Exclude<BroadcastOptions.Settings["antiEntropy"], "off">
+  /** Minimum age that a rumor must reach before anti-entropy includes it, in rounds. */
+  readonly settling: number
+}
+
+/** Returns the broadcast options of the papers: rumors never expire, and anti-entropy runs only if it is set. */
+export const broadcastOptions = (antiEntropy: AntiEntropySetting | undefined, isSynchronous: boolean) => ({
+  ...Effect.runSync(BroadcastOptions.BroadcastOptions),
+  retention: Infinity,
+  dedupWindow: Infinity,
+  antiEntropy: antiEntropy?.mode ?? "off" as const,
+  antiEntropyInterval: roundMillis,
+  antiEntropySettling: (antiEntropy?.settling ?? 0) * roundMillis,
+  pacing: {
+    ...(isSynchronous ? { phase: 0 } : { jitter: 0.1 }),
+    // with pull, nodes must run anti-entropy even if they have no rumors
+    isAntiEntropyConstant: antiEntropy?.mode !== "push"
+  }
+})
+
+/**
+ * A run ends after this many rounds without a payload. Strategies that pull need more rounds, because several rounds
+ * can pass in which no node happens to pull from a peer that has the rumor.
+ */
+export const quietRounds = { polling: 15, silent: 2 }

@@ -29,17 +29,61 @@ export const formulas: { readonly [mode in Mode]: string } = {
 
 /**
  * Returns the share of nodes without the rumor after a round, given the share `p` before that round (Demers et al. 1987
- * §1.3).
+ * §1.3). With `loss`, a contact succeeds only if all its datagrams arrive.
  */
-export const next = (mode: Mode, p: number, n: number): number => {
-  const notPushed = (1 - 1 / n) ** (n * (1 - p))
+export const next = (mode: Mode, p: number, n: number, loss = 0): number => {
+  const arrives = (datagrams: number) => (1 - loss) ** datagrams
+  const notPushed = (datagrams: number) => (1 - arrives(datagrams) / n) ** (n * (1 - p))
+  const notPulled = p + (1 - p) * (1 - arrives(2))
   switch (mode) {
     case "push":
-      return p * notPushed
+      return p * notPushed(1)
     case "pull":
-      return p * p
+      return p * notPulled
     case "pushPull":
-      return p * p * notPushed
+      return p * notPulled * notPushed(3)
+  }
+}
+
+/** Yields the share of nodes with the rumor after each round of anti-entropy, from round 0 on. */
+export function* antiEntropyCurve(mode: Mode, n: number, loss = 0): Generator<number, never> {
+  for (let p = 1 - 1 / n;; p = next(mode, p, n, loss)) yield 1 - p
+}
+
+/** Yields the share of nodes with the rumor after each round of direct mail, from round 0 on. */
+export function* directMailCurve(n: number, loss = 0): Generator<number, never> {
+  yield 1 / n
+  while (true) yield 1 - loss * (n - 1) / n
+}
+
+/**
+ * Yields the share of nodes with the rumor after each round of rumor mongering with feedback and a counter of `k`, from
+ * round 0 on.
+ *
+ * Demers et al. have no formula for this variant. This recurrence applies their rules (§1.4) to the expected share of
+ * nodes in each state, so it is exact only for many nodes.
+ */
+export function* rumorCurve(mode: Mode, k: number, n: number, loss = 0): Generator<number, never> {
+  const q = 1 - loss
+  const pushes = mode === "pull" ? 0 : 1
+  const pulls = mode === "push" ? 0 : 1
+  let susceptible = 1 - 1 / n
+  // the shares of infective nodes, by the value of their counter
+  let counters: ReadonlyArray<number> = Array.from({ length: k }, (_, counter) => counter === 0 ? 1 / n : 0)
+  while (true) {
+    yield 1 - susceptible
+    const infective = counters.reduce((sum, share) => sum + share)
+    // a node that pushes also lists its hot rumors when it pulls, so it does not get them again
+    const pullsAgain = 1 - susceptible - pushes * infective
+    // the probabilities that an infective node hears of no new receiver, and that it gets no feedback at all
+    const noNews = (1 - pushes * susceptible * q ** 2) * Math.exp(-pulls * susceptible * q ** 3)
+    const silence = (1 - pushes * q ** 2) * Math.exp(-pulls * (susceptible + pullsAgain) * q ** 3)
+    const missed = (1 - pushes * q / n) ** (n * infective) * (1 - pulls * infective * q ** 2)
+    const reset = susceptible * (1 - missed) + infective * (1 - noNews)
+    counters = counters.map((share, counter, all) =>
+      share * silence + (counter === 0 ? reset : all[counter - 1]! * (noNews - silence))
+    )
+    susceptible *= missed
   }
 }
 

@@ -1,0 +1,37 @@
+import { memo, useState } from "react"
+import { Events } from "../../../dashboard/page/components/Events.tsx"
+import { Members } from "../../../dashboard/page/components/Members.tsx"
+import { NodeDetails } from "../../../dashboard/page/components/NodeDetails.tsx"
+import { Problems } from "../../../dashboard/page/components/Problems.tsx"
+import { Views } from "../../../dashboard/page/components/Views.tsx"
+import { nodesOf } from "../../../dashboard/page/model/nodes.ts"
+import type { ClusterStatus } from "../run/messages.ts"
+
+/** The sections of the dashboard that concern membership. */
+export const NodeStatus = memo(({ status: { events, history } }: { readonly status: ClusterStatus }) => {
+  const [selected, select] = useState<string>()
+  const { at, overview } = history
+  const nodes = nodesOf(history)
+  return (
+    <>
+      <p className="lead below">
+        <b>What the nodes report.</b>{" "}
+        The dashboard shows the same for a real cluster. Nodes need some seconds to notice a fault.
+      </p>
+      <div className="grid reports">
+        <Problems problems={overview.problems} nodes={nodes} onSelect={select} />
+        <Members nodes={nodes} at={at} onSelect={select} />
+        <Views nodes={nodes} />
+        <Events events={events} at={at} />
+        {selected !== undefined && (
+          <NodeDetails
+            name={selected}
+            node={nodes.find(({ name }) => name === selected)}
+            at={at}
+            onClose={() => select(undefined)}
+          />
+        )}
+      </div>
+    </>
+  )
+})

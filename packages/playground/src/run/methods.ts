@@ -1,0 +1,41 @@
+/** Connects each method of spreading to the lab's set-up of a node, and to the lab's theory. */
+import { BroadcastOptions } from "@effect-gossip/core/BroadcastOptions"
+import * as PeerSelection from "@effect-gossip/core/PeerSelection"
+import { Strategy } from "@effect-gossip/core/Strategy"
+import * as Layer from "effect/Layer"
+import * as Strategies from "../../../lab/src/epidemics/strategies.ts"
+import * as Theory from "../../../lab/src/epidemics/theory.ts"
+import type { Settings } from "./scenario.ts"
+
+const strategyOf = ({ k, method, mode }: Settings): Strategies.StrategySetting =>
+  method === "mail"
+    ? { name: "direct-mail", options: {} }
+    : method === "rumor"
+    ? { name: "rumor-mongering", options: { mode, k, eager: false } }
+    : { name: "none" }
+
+/** Makes a node use only the chosen method, in synchronous rounds as in the papers. */
+export const layer = (settings: Settings): Layer.Layer<never> => {
+  const antiEntropy = settings.method === "anti-entropy" ? { mode: settings.mode, settling: 0 } : undefined
+  return Layer.mergeAll(
+    Layer.succeed(Strategy, Strategies.make(strategyOf(settings))),
+    Layer.succeed(PeerSelection.PeerSelection, PeerSelection.uniform),
+    Layer.succeed(BroadcastOptions, Strategies.broadcastOptions(antiEntropy, true))
+  )
+}
+
+/** Returns the number of rounds without a copy after which a message counts as stopped. Anti-entropy never stops. */
+export const quietRounds = (settings: Settings): number =>
+  settings.method === "anti-entropy"
+    ? Infinity
+    : Strategies.quietRounds[Strategies.polls(strategyOf(settings)) ? "polling" : "silent"]
+
+/** Returns the expected number of nodes with the message after each of the first rounds, from round 0 on. */
+export const expected = ({ k, loss, method, mode }: Settings, nodes: number, rounds: number): Array<number> => {
+  const curve = method === "mail"
+    ? Theory.directMailCurve(nodes, loss / 100)
+    : method === "rumor"
+    ? Theory.rumorCurve(mode, k, nodes, loss / 100)
+    : Theory.antiEntropyCurve(mode, nodes, loss / 100)
+  return Array.from({ length: rounds + 1 }, () => curve.next().value * nodes)
+}
