@@ -17,7 +17,7 @@ const newKey = () => randomBytes(32).toString("base64")
 const deploy = Effect.gen(function*() {
   const machine = yield* (yield* makeNetwork(0))(1)
   const cluster = yield* makeCluster({})
-  for (const name of ["old1", "old2", "old3"]) yield* cluster.start(name, machine)
+  yield* Effect.forEach(["old1", "old2", "old3"], (name) => cluster.start(name, machine), { concurrency: 3 })
   yield* cluster.expectRecovery("a healthy cluster")
   for (const number of [1, 2, 3]) {
     yield* cluster.start(`new${number}`, machine)
@@ -36,9 +36,7 @@ const threeMachines = Effect.fnUntraced(function*(network: number) {
     GOSSIP_KEYS: newKey(),
     GOSSIP_VOTERS: "a,b,c"
   })
-  yield* cluster.start("a", a)
-  yield* cluster.start("b", b!)
-  yield* cluster.start("c", c!)
+  yield* Effect.all([cluster.start("a", a), cluster.start("b", b!), cluster.start("c", c!)], { concurrency: 3 })
   yield* cluster.expectRecovery("three machines")
   const restart = (launch?: Launch) => Effect.andThen(cluster.stop("c"), cluster.start("c", c!, launch))
   const expect = (title: string, kind: string, cause: RegExp) => cluster.expectProblem(title, kind, "c", cause)

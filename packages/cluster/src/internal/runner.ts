@@ -22,6 +22,7 @@ import * as PingHealth from "./database/pingHealth.ts"
 import * as ShardResets from "./database/shardResets.ts"
 import * as EntityLookup from "./entityLookup.ts"
 import * as LockGuard from "./lockGuard.ts"
+import * as LockLog from "./lockLog.ts"
 import * as PromptShutdown from "./promptShutdown.ts"
 import * as RunnerClients from "./runnerClients.ts"
 import * as UnownedShards from "./unownedShards.ts"
@@ -67,7 +68,10 @@ export const runner = <E, R>(
     ? Layer.provideMerge(LockGuard.layerSharding, RunnerServer.layerClientOnly)
     : RunnerServer.layer.pipe(
       Layer.provideMerge(
-        Layer.provide(LockGuard.layerSharding, Layer.provide(PromptShutdown.layer, AcquisitionClock.layer))
+        Layer.provide(
+          LockGuard.layerSharding,
+          PromptShutdown.layer.pipe(Layer.provide(AcquisitionClock.layer), Layer.provide(LockLog.layer))
+        )
       ),
       Layer.provide(health),
       Layer.provideMerge(Layer.provide(LockGuard.layerRunners, Runners.layerRpc)),

@@ -49,8 +49,10 @@ const merge = (group: ReadonlyArray<Reported>): Problem => {
 export const joinCauses = (documents: Documents, compared: ReadonlyArray<Problem>): Array<Problem> => {
   const reported = documents.flatMap(({ name, problems }) => problems.map((one) => ({ ...one, reporter: name })))
   const comparedKinds = new Set(compared.map(({ kind }) => kind))
-  const isApart = [...compared, ...reported].some(({ kind, severity }) =>
-    severity === "Error" && (separations.has(kind) || kind === "Split")
+  const apart = new Set(
+    [...compared, ...reported]
+      .filter(({ kind, severity }) => severity === "Error" && (separations.has(kind) || kind === "Split"))
+      .flatMap(({ nodes }) => nodes)
   )
   const silent = compared.filter(({ kind }) => kind === "Silent").flatMap(({ nodes }) => nodes)
   const running = new Set([...documents.map(({ name }) => name), ...silent])
@@ -60,9 +62,11 @@ export const joinCauses = (documents: Documents, compared: ReadonlyArray<Problem
   )
 
   const isCause = ({ kind, nodes, reporter }: Reported): boolean => {
-    if (comparedKinds.has(kind) || isApart && symptoms.has(kind)) return false
+    if (comparedKinds.has(kind) || apart.size > 0 && symptoms.has(kind)) return false
     if (kind === "WrongKey" && comparedKinds.has("WrongTransport")) return false
     if (kind === "BlockedTcp") return !nodes.some((node) => silent.includes(node))
+    // a node that is cut off does not see the owners
+    if (kind === "ShardsWithoutOwner") return !apart.has(reporter)
     if (kind === "MemberDied") return !nodes.some((node) => running.has(node))
     return kind !== "NotReady" || !explained.has(reporter)
   }

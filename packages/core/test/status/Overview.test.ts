@@ -1,0 +1,114 @@
+import { Overview, type StatusDocument } from "@effect-gossip/core"
+import { assert, describe, it } from "@effect/vitest"
+import { summarize } from "./observing.ts"
+
+type Document = StatusDocument.StatusDocument
+
+const now = 1_000_000
+
+const member = (name: string, status: Document["members"][number]["status"] = "Alive") => ({
+  name,
+  address: `${name}:1`,
+  status,
+  metadata: []
+})
+
+/** Reports of a healthy cluster, with changes for some nodes. */
+const reportsOf = (changes: Record<string, Partial<Document>>, names = ["a", "b", "c"]): Array<Overview.Report> => {
+  const members = names.map((name) => member(name))
+  return names.map((name) => ({
+    askedAt: now - 10,
+    receivedAt: now + 10,
+    document: {
+      ...{ name, cluster: "default", address: `${name}:1`, startedAt: 0, writtenAt: now, members },
+      ...{ settings: {}, notReady: [], problems: [], connections: [], topics: [], collections: [], leases: [] },
+      ...{ shards: [], stalls: [], events: [], propagation: [], sections: {} },
+      ...changes[name]
+    }
+  }))
+}
+
+const diagnose = (changes: Record<string, Partial<Document>>, silent: ReadonlyArray<Overview.Silent> = []) =>
+  summarize(Overview.make(reportsOf(changes), silent))
+
+const alone = (name: string) => ({ members: [member(name)] })
+const withoutC = { members: [member("a"), member("b")] }
+const hosting = (...hosted: Array<number>) => ({ shards: [{ group: "default", total: 3, hosted }] })
+const recently = (kind: string, node: string) => ({ events: [{ at: now - 1000, kind, node, message: "" }] })
+
+describe("Overview.make", () => {
+  it("finds no problem without reports, or in a healthy cluster", () => {
+    assert.deepStrictEqual(Overview.make([]).problems, [])
+    assert.deepStrictEqual(diagnose({}), [])
+  })
+
+  it("names a node that others do not see", () => {
+    assert.deepStrictEqual(diagnose({ a: withoutC, b: withoutC }), ["OneWaySight c"])
+  })
+
+  it("does not count a node that starts or leaves as a split", () => {
+    assert.deepStrictEqual(diagnose({ a: withoutC, b: withoutC, c: alone("c") }), ["Split c"])
+    assert.deepStrictEqual(diagnose({ a: withoutC, b: withoutC, c: { ...alone("c"), startedAt: now - 5000 } }), [])
+    assert.deepStrictEqual(diagnose({ a: withoutC, b: withoutC, c: { members: [member("c", "Left")] } }), [])
+  })
+
+  it("names a node that is bound to loopback, unless it reaches the others", () => {
+    const settings = { reach: "loopback" }
+    assert.deepStrictEqual(diagnose({ a: withoutC, b: withoutC, c: { ...alone("c"), settings } }), ["Loopback c"])
+    assert.deepStrictEqual(diagnose({ c: { settings } }), [])
+  })
+
+  it("names a node with another lease store, and ignores a node without leases", () => {
+    const store = (id: number) => ({ settings: { leases: `the lease store ${id}` } })
+    assert.deepStrictEqual(diagnose({ a: store(1), b: store(2), c: store(1) }), ["WrongLeases b"])
+    assert.deepStrictEqual(diagnose({ a: store(1), c: store(1) }), [])
+  })
+
+  it("finds two nodes with one name", () => {
+    assert.include(diagnose({ c: { name: "b" } }), "NameConflict b")
+  })
+
+  it("blames neither a slow answer nor the observer's clock on the clock of a node", () => {
+    const [a, b, c] = reportsOf({ c: { writtenAt: now + 20_000 } })
+    assert.deepStrictEqual(summarize(Overview.make([a!, b!, c!])), ["WrongClock c"])
+    assert.deepStrictEqual(summarize(Overview.make([a!, b!, { ...c!, receivedAt: now + 20_000 }])), [])
+    const late = reportsOf({}).map((report) => ({ ...report, askedAt: 0, receivedAt: 10 }))
+    assert.deepStrictEqual(summarize(Overview.make(late)), [])
+  })
+
+  it("names a silent node, unless it has left or has just joined", () => {
+    const silent = [{ name: "d", reason: "timeout" }]
+    assert.deepStrictEqual(diagnose({}, silent), ["Silent d"])
+    assert.deepStrictEqual(diagnose({ a: recently("Joined", "d") }, silent), [])
+    const members = [member("a"), member("b"), member("c"), member("d", "Left")]
+    assert.deepStrictEqual(diagnose({ a: { members } }, silent), [])
+  })
+
+  it("finds shards with two owners or none, unless they are moving", () => {
+    const moved = recently("ShardsMoved", "b")
+    assert.deepStrictEqual(diagnose({ a: hosting(1, 2), b: hosting(2, 3) }), ["ShardsWithTwoOwners a b"])
+    assert.deepStrictEqual(diagnose({ a: hosting(1, 2), b: { ...hosting(2, 3), ...moved } }), [])
+    assert.deepStrictEqual(diagnose({ a: hosting(1), b: hosting(3) }), ["ShardsWithoutOwner a b"])
+    assert.deepStrictEqual(diagnose({ a: hosting(1), b: { ...hosting(3), ...moved } }), [])
+    assert.deepStrictEqual(Overview.make(reportsOf({ a: hosting(1) }).slice(0, 1)).problems, [])
+  })
+
+  it("merges the reports of one cause, and replaces \"this node\" with its name", () => {
+    const failing = (name: string): Partial<Document> => ({
+      problems: [{ kind: "Disk", severity: "Error", nodes: [name], message: "This node fails.", remedy: "Look." }]
+    })
+    assert.deepStrictEqual(Overview.make(reportsOf({ a: failing("a"), c: failing("c") })).problems, [
+      { kind: "Disk", severity: "Error", nodes: ["a", "c"], message: "a fails. Reported by a and c.", remedy: "Look." }
+    ])
+  })
+
+  it("reports a split of 200 nodes as one short problem", () => {
+    const names = Array.from({ length: 200 }, (_, index) => `n${index}`)
+    const sides = [names.slice(0, 120), names.slice(120)].map((side) => ({ members: side.map((name) => member(name)) }))
+    const changes = Object.fromEntries(names.map((name, index) => [name, sides[index < 120 ? 0 : 1]!]))
+    const { problems: [split, ...others] } = Overview.make(reportsOf(changes, names))
+    assert.sameMembers([...split!.nodes], names.slice(120))
+    assert.isBelow(split!.message.length, 200)
+    assert.deepStrictEqual(others, [])
+  })
+})
