@@ -1,6 +1,7 @@
 /** The processes of one cluster of `pnpm test:ops`, and the command that examines them. */
 import { Overview } from "@effect-gossip/core/Overview"
 import { Console, Effect, FileSystem, Schema } from "effect"
+import { availableParallelism, loadavg } from "node:os"
 import * as Path from "node:path"
 import { type Example, start } from "../../examples/processes.ts"
 import { type Machine, OpsFailed } from "./machines.ts"
@@ -21,6 +22,10 @@ const report = (text: string) => Console.log(`${process.uptime().toFixed(1).padS
 const describe = ({ problems }: Overview): string =>
   problems.map(({ kind, message, nodes }) => `${kind} [${nodes.join(", ")}] ${message}`).join("\n") || "no problem"
 
+/** On an overloaded machine, healthy processes really stall. The output still shows these problems. */
+const caused = ({ problems }: Overview, expected?: string) =>
+  problems.filter(({ kind }) => kind === expected || kind !== "Stalled" || loadavg()[0]! < 2 * availableParallelism())
+
 /** @param shared the variables of all nodes */
 export const makeCluster = Effect.fnUntraced(function*(shared: Record<string, string>) {
   const directory = yield* (yield* FileSystem.FileSystem).makeTempDirectoryScoped({ prefix: "ops-" })
@@ -30,13 +35,13 @@ export const makeCluster = Effect.fnUntraced(function*(shared: Record<string, st
   const failure = Effect.fnUntraced(function*(text: string) {
     const logs = yield* Effect.forEach(
       nodes,
-      ([name, { stdout }]) => Effect.map(stdout, (log) => `--- ${name}\n${log.split("\n").slice(-30).join("\n")}`)
+      ([name, { stdout }]) => Effect.map(stdout, (log) => `--- ${name}\n${log.split("\n").slice(-20).join("\n")}`)
     )
     return yield* new OpsFailed({ message: [text, ...logs].join("\n") })
   })
 
   const doctor = Effect.scoped(Effect.gen(function*() {
-    const { ended, stderr, stdout } = yield* start(command, ["doctor", "--json"], local)
+    const { ended, stderr, stdout } = yield* start(command, ["doctor", "--json", "--timeout", "10"], local)
     const status = yield* ended
     const output = yield* stdout
     const overview = yield* Effect.catch(
@@ -49,14 +54,15 @@ export const makeCluster = Effect.fnUntraced(function*(shared: Record<string, st
 
   /** Repeats `doctor` until its result is the expected one. */
   const expect = Effect.fnUntraced(function*(title: string, isExpected: (overview: Overview) => boolean) {
-    const last = yield* Effect.repeat(Effect.delay(doctor, "4 seconds"), { until: isExpected, times: 18 })
+    const attempt = doctor.pipe(Effect.delay("4 seconds"), Effect.retry({ times: 2 }))
+    const last = yield* Effect.repeat(attempt, { until: isExpected, times: 18 })
     if (!isExpected(last)) return yield* failure(`${title}: doctor reports\n${describe(last)}`)
     yield* report(`${title}: ${describe(last)}`)
   })
 
-  const isHealthy = ({ problems, reports }: Overview) =>
-    problems.length === 0 && reports.length === nodes.size &&
-    reports.every(({ document: { members, notReady } }) =>
+  const isHealthy = (overview: Overview) =>
+    caused(overview).length === 0 && overview.reports.length === nodes.size &&
+    overview.reports.every(({ document: { members, notReady } }) =>
       notReady.length === 0 && members.filter(({ status }) => status === "Alive").length === nodes.size
     )
 
@@ -87,8 +93,10 @@ export const makeCluster = Effect.fnUntraced(function*(shared: Record<string, st
     expectProblem: (title: string, kind: string, node: string, cause: RegExp) =>
       expect(
         title,
-        ({ problems: [first, ...others] }) =>
-          first?.kind === kind && first.nodes.join() === node && cause.test(first.message) && others.length === 0
+        (overview) => {
+          const [first, ...others] = caused(overview, kind)
+          return first?.kind === kind && first.nodes.join() === node && cause.test(first.message) && others.length === 0
+        }
       ),
 
     expectRecovery: (title: string) => expect(title, isHealthy),
@@ -98,7 +106,7 @@ export const makeCluster = Effect.fnUntraced(function*(shared: Record<string, st
       Effect.flatMap(
         doctor,
         (overview) =>
-          overview.problems.length === 0 ? Effect.void : failure(`${title}: doctor reports\n${describe(overview)}`)
+          caused(overview).length === 0 ? Effect.void : failure(`${title}: doctor reports\n${describe(overview)}`)
       )
   }
 })

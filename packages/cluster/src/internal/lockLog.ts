@@ -10,6 +10,7 @@ import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Logger from "effect/Logger"
+import { CurrentLogAnnotations } from "effect/References"
 
 type Line = Logger.Options<unknown>
 
@@ -70,7 +71,7 @@ export const layer = Layer.effectContext(Effect.gen(function*() {
     Effect.tap(storage.acquire(address, shards), (acquired) => {
       if (!hasStopped || acquired.length === 0) return Effect.void
       hasStopped = false
-      return Effect.logInfo("this runner hosts shards again")
+      return Effect.provideService(Effect.logInfo("this runner hosts shards again"), CurrentLogAnnotations, {})
     })
 
   return Context.make(RunnerStorage, { ...storage, acquire }).pipe(
