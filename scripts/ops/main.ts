@@ -34,7 +34,9 @@ const threeMachines = Effect.fnUntraced(function*(network: number) {
   const cluster = yield* makeCluster({
     GOSSIP_SEEDS: [a, b!, c!].map(({ host }) => `${host}:7946`).join(),
     GOSSIP_KEYS: newKey(),
-    GOSSIP_VOTERS: "a,b,c"
+    GOSSIP_VOTERS: "a,b,c",
+    // a broken node cannot hand its data over
+    GOSSIP_LEAVE_TIMEOUT: "2 seconds"
   })
   yield* Effect.all([cluster.start("a", a), cluster.start("b", b!), cluster.start("c", c!)], { concurrency: 3 })
   yield* cluster.expectRecovery("three machines")

@@ -7,7 +7,7 @@
 import * as Order from "effect/Order"
 import * as Schema from "effect/Schema"
 import { errorsFirst } from "./internal/base/problems.ts"
-import { joinCauses, separations } from "./internal/comparison/causes.ts"
+import { joinCauses, reportedIn, separations } from "./internal/comparison/causes.ts"
 import { compareClocks } from "./internal/comparison/clocks.ts"
 import { compareReplicas, compareShards } from "./internal/comparison/data.ts"
 import { compareSettings } from "./internal/comparison/settings.ts"
@@ -84,7 +84,7 @@ export const make = (reports: ReadonlyArray<Report>, silent: ReadonlyArray<Silen
   const sorted = reports.toSorted(({ document: a }, { document: b }) => Order.String(a.name, b.name))
   const documents = sorted.map(({ document }) => document)
   const settings = compareSettings(documents)
-  const known = [...settings, ...documents.flatMap(({ problems }) => problems)]
+  const known = [...settings, ...reportedIn(documents, settings)]
   const namedBy = (isCause: (problem: Problem) => boolean) =>
     new Set(known.filter(isCause).flatMap(({ nodes }) => nodes))
   const apart = namedBy(({ kind, severity }) => severity === "Error" && separations.has(kind))

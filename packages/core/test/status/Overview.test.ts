@@ -58,6 +58,11 @@ describe("Overview.make", () => {
     assert.deepStrictEqual(diagnose({ c: { settings } }), [])
   })
 
+  it("does not blame the peers that a node on loopback cannot reach", () => {
+    const problems = [{ kind: "WrongAddress", severity: "Error", nodes: ["b"], message: "", remedy: "" }] as const
+    assert.deepStrictEqual(diagnose({ c: { address: "127.0.0.1:1", problems } }), ["Loopback c"])
+  })
+
   it("names a node with another lease store, and ignores a node without leases", () => {
     const store = (id: number) => ({ settings: { leases: `the lease store ${id}` } })
     assert.deepStrictEqual(diagnose({ a: store(1), b: store(2), c: store(1) }), ["WrongLeases b"])

@@ -48,7 +48,7 @@ const mistakes: Record<string, readonly [kind: string, right: Setup, wrong: Setu
   "other voters": ["WrongLeases", { voters: ["n0", "n1", "n2"] }, { voters: ["n0", "n2"] }],
   "a wrong address": ["WrongAddress", {}, { advertise: "10.9.9.9:7946" }],
   "a wrong address, with keys": ["WrongAddress", sealed, { advertise: "10.9.9.9:7946" }],
-  "a loopback address": ["WrongAddress", {}, { advertise: "127.0.0.1:7946" }]
+  "a loopback address": ["Loopback", {}, { advertise: "127.0.0.1:7946" }]
 }
 
 for (const [mistake, [kind, right, wrong]] of Object.entries(mistakes)) {

@@ -1,14 +1,11 @@
 /** Joins the problems of all nodes with those of the comparison, so that each cause appears once. */
 import type { Problem } from "../../StatusDocument.ts"
-import { blame, type Documents, groupBy, list } from "./nodes.ts"
+import { blame, type Documents, groupBy, isAboutLink, isAboutPath, list } from "./nodes.ts"
 
 /** A problem, and the node that has reported it. */
 interface Reported extends Problem {
   readonly reporter: string
 }
-
-/** Each end of a bad link names the other end. */
-const linkKinds = new Set(["BlockedUdp", "BlockedTcp", "SmallDatagrams"])
 
 /** These causes keep nodes apart. */
 export const separations: ReadonlySet<string> = new Set([
@@ -28,8 +25,7 @@ const symptoms = new Set(["NotJoined", "Alone", "NoLeases", "BlockedTcp"])
 const withName = (text: string, name: string): string => text.replaceAll(/\bthis (node|process)\b/gi, () => name)
 
 const merge = (group: ReadonlyArray<Reported>): Problem => {
-  const isLink = linkKinds.has(group[0]!.kind)
-  const nodes = isLink
+  const nodes = isAboutLink(group[0]!)
     ? blame(group.flatMap(({ nodes, reporter }) => nodes.map((node) => [reporter, node] as const)))
     : [...new Set(group.flatMap(({ nodes }) => nodes))]
   const { reporter, ...first } = group.find((one) => one.nodes.some((node) => nodes.includes(node))) ?? group[0]!
@@ -45,9 +41,16 @@ const merge = (group: ReadonlyArray<Reported>): Problem => {
   }
 }
 
+/** Returns the problems of the nodes. A node on loopback reaches no peer, and must not blame the peers for that. */
+export const reportedIn = (documents: Documents, compared: ReadonlyArray<Problem>): Array<Reported> => {
+  const hidden = new Set(compared.filter(({ kind }) => kind === "Loopback").flatMap(({ nodes }) => nodes))
+  return documents.flatMap(({ name, problems }) => problems.map((one) => ({ ...one, reporter: name })))
+    .filter((one) => !isAboutPath(one) || ![one.reporter, ...one.nodes].some((name) => hidden.has(name)))
+}
+
 /** @param compared the problems that the comparison has found. They replace the reports of the same kind */
 export const joinCauses = (documents: Documents, compared: ReadonlyArray<Problem>): Array<Problem> => {
-  const reported = documents.flatMap(({ name, problems }) => problems.map((one) => ({ ...one, reporter: name })))
+  const reported = reportedIn(documents, compared)
   const comparedKinds = new Set(compared.map(({ kind }) => kind))
   const apart = new Set(
     [...compared, ...reported]
@@ -61,7 +64,9 @@ export const joinCauses = (documents: Documents, compared: ReadonlyArray<Problem
       .flatMap(({ nodes }) => nodes)
   )
 
-  const isCause = ({ kind, nodes, reporter }: Reported): boolean => {
+  const isCause = (problem: Reported): boolean => {
+    const { kind, nodes, reporter } = problem
+    if (isAboutLink(problem) && [reporter, ...nodes].some((name) => apart.has(name))) return false
     if (comparedKinds.has(kind) || apart.size > 0 && symptoms.has(kind)) return false
     if (kind === "WrongKey" && comparedKinds.has("WrongTransport")) return false
     if (kind === "BlockedTcp") return !nodes.some((node) => silent.includes(node))

@@ -16,6 +16,13 @@ export const isSettled = (document: StatusDocument): boolean =>
   uptimeOf(document) >= settlingTime &&
   !document.members.some((member) => member.name === document.name && !isLive(member))
 
+/** Each end of a bad link names the other end. */
+export const isAboutLink = ({ kind }: Problem): boolean =>
+  kind === "BlockedUdp" || kind === "BlockedTcp" || kind === "SmallDatagrams"
+
+/** Returns whether a problem says that its reporter does not reach a peer properly. */
+export const isAboutPath = (problem: Problem): boolean => isAboutLink(problem) || problem.kind === "WrongAddress"
+
 export const namesOf = (documents: Documents): Array<string> => documents.map(({ name }) => name)
 
 /** Lists some names for a sentence. */

@@ -1,7 +1,7 @@
 /** Finds the nodes whose settings do not fit those of the majority. */
 import { type Address, isLoopback } from "../../Address.ts"
 import type { Problem, StatusDocument } from "../../StatusDocument.ts"
-import { type Documents, error, groupBy, isLive, isSettled, namesOf, subject, uptimeOf } from "./nodes.ts"
+import { type Documents, error, groupBy, isAboutPath, isLive, isSettled, namesOf, subject, uptimeOf } from "./nodes.ts"
 
 interface Rule {
   readonly kind: string
@@ -81,9 +81,13 @@ const isLocal = ({ address, settings }: StatusDocument) =>
 /** A node on loopback is fine as long as it reaches the others, for example through a proxy. */
 const checkLoopback = (documents: Documents): Array<Problem> => {
   const remote = new Set(namesOf(documents.filter((document) => !isLocal(document))))
-  const hidden = documents.filter((document) =>
-    isLocal(document) && isSettled(document) && !document.members.some((one) => isLive(one) && remote.has(one.name))
+  const onBadLinks = new Set(
+    documents.flatMap(({ name, problems }) => problems.filter(isAboutPath).flatMap(({ nodes }) => [name, ...nodes]))
   )
+  // such a node can still join over the connections that it opens itself
+  const isHidden = ({ members, name }: StatusDocument) =>
+    onBadLinks.has(name) || !members.some((one) => isLive(one) && remote.has(one.name))
+  const hidden = documents.filter((document) => isLocal(document) && isSettled(document) && isHidden(document))
   if (remote.size === 0 || hidden.length === 0) return []
   return [error(
     "Loopback",
