@@ -1,6 +1,8 @@
 import {
   Address,
   Crdt,
+  type Gossip,
+  type GossipError,
   Lease,
   Membership,
   Presence,
@@ -11,7 +13,7 @@ import {
   Topic
 } from "@effect-gossip/core"
 import { StatusDocument } from "@effect-gossip/core/StatusDocument"
-import { Fault } from "@effect-gossip/testkit"
+import { Fault, type Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Fiber, Layer, Redacted, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
@@ -66,16 +68,17 @@ describe("the status document", () => {
 
   it("contains no key and no data, even if a node cannot read the data", () => {
     const short = Schema.String.check(Schema.makeFilter((text: string) => text.length < 3 || `refused ${text}`))
-    const strict = Layer.mergeAll(
+    const strict: Layer.Layer<Notes | News | Online, GossipError.GossipError, Gossip.Services> = Layer.mergeAll(
       ReplicatedMap.Service<Notes>()("test/Notes", { key: Schema.String, value: short }).layer,
       Topic.Service<News>()("test/News", { payload: short }).layer,
       Presence.Service<Online>()("test/Online", { key: Schema.String, value: short }).layer
     )
-    return run(
+    const lenient: typeof strict = Layer.mergeAll(Notes.layer, News.layer, Online.layer)
+    return run<Notes | News | Online, GossipError.GossipError, GossipError.GossipError | Simulation.SimulationError>(
       {
         nodes: 2,
         gossip: { keys: keyOf(7), metadata: { role: new TextEncoder().encode("secret") } },
-        layer: (_, index) => index === 0 ? Layer.mergeAll(Notes.layer, News.layer, Online.layer) : strict
+        layer: (_, index) => index === 0 ? lenient : strict
       },
       Effect.fnUntraced(function*(sim, lines) {
         yield* sim.on("n1", Effect.forkScoped(News.use(({ messages }) => Stream.runDrain(messages))))
