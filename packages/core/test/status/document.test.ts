@@ -1,8 +1,6 @@
 import {
   Address,
   Crdt,
-  type Gossip,
-  type GossipError,
   Lease,
   Membership,
   Presence,
@@ -13,7 +11,7 @@ import {
   Topic
 } from "@effect-gossip/core"
 import { StatusDocument } from "@effect-gossip/core/StatusDocument"
-import { Fault, type Simulation } from "@effect-gossip/testkit"
+import { Fault } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Fiber, Layer, Redacted, Schema, Stream } from "effect"
 import { TestClock } from "effect/testing"
@@ -68,17 +66,16 @@ describe("the status document", () => {
 
   it("contains no key and no data, even if a node cannot read the data", () => {
     const short = Schema.String.check(Schema.makeFilter((text: string) => text.length < 3 || `refused ${text}`))
-    const strict: Layer.Layer<Notes | News | Online, GossipError.GossipError, Gossip.Services> = Layer.mergeAll(
+    const strict = Layer.mergeAll(
       ReplicatedMap.Service<Notes>()("test/Notes", { key: Schema.String, value: short }).layer,
       Topic.Service<News>()("test/News", { payload: short }).layer,
       Presence.Service<Online>()("test/Online", { key: Schema.String, value: short }).layer
     )
-    const lenient: typeof strict = Layer.mergeAll(Notes.layer, News.layer, Online.layer)
-    return run<Notes | News | Online, GossipError.GossipError, GossipError.GossipError | Simulation.SimulationError>(
+    return run(
       {
         nodes: 2,
         gossip: { keys: keyOf(7), metadata: { role: new TextEncoder().encode("secret") } },
-        layer: (_, index) => index === 0 ? lenient : strict
+        layer: (_, index) => index === 0 ? Layer.mergeAll(Notes.layer, News.layer, Online.layer) : strict
       },
       Effect.fnUntraced(function*(sim, lines) {
         yield* sim.on("n1", Effect.forkScoped(News.use(({ messages }) => Stream.runDrain(messages))))
@@ -96,9 +93,11 @@ describe("the status document", () => {
     )
   })
 
+  const cold = Layer.effectDiscard(Readiness.Readiness.use(({ add }) => add("cache", "it is cold. Wait")))
+
   it("shows a condition that stays missing as a problem", () =>
     run(
-      { nodes: 1, layer: Layer.effectDiscard(Readiness.Readiness.use(({ add }) => add("cache", "it is cold. Wait"))) },
+      { nodes: 1, layer: cold },
       Effect.fnUntraced(function*(sim) {
         assert.deepInclude(yield* sim.peek("n0", document), {
           notReady: [{ name: "cache", reason: "it is cold. Wait" }],
@@ -114,7 +113,7 @@ describe("the status document", () => {
 
   it("shows a dead member as a problem until an operator removes it", () =>
     run(
-      { nodes: 2 },
+      { nodes: 2, layer: Layer.empty },
       Effect.fnUntraced(function*(sim) {
         yield* sim.inject(Fault.crash("n1", { at: "10 seconds" }))
         yield* sim.advance("30 seconds")
