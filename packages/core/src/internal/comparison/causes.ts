@@ -57,6 +57,7 @@ export const joinCauses = (documents: Documents, compared: ReadonlyArray<Problem
       .filter(({ kind, severity }) => severity === "Error" && (separations.has(kind) || kind === "Split"))
       .flatMap(({ nodes }) => nodes)
   )
+  const rivals = new Set(compared.filter(({ kind }) => kind === "WrongLeases").flatMap(({ nodes }) => nodes))
   const silent = compared.filter(({ kind }) => kind === "Silent").flatMap(({ nodes }) => nodes)
   const running = new Set([...documents.map(({ name }) => name), ...silent])
   const explained = new Set(
@@ -70,8 +71,8 @@ export const joinCauses = (documents: Documents, compared: ReadonlyArray<Problem
     if (comparedKinds.has(kind) || apart.size > 0 && symptoms.has(kind)) return false
     if (kind === "WrongKey" && comparedKinds.has("WrongTransport")) return false
     if (kind === "BlockedTcp") return !nodes.some((node) => silent.includes(node))
-    // a node that is cut off does not see the owners
-    if (kind === "ShardsWithoutOwner") return !apart.has(reporter)
+    // a node that is cut off, or has other voters, sees neither leases nor owners
+    if (kind === "ShardsWithoutOwner" || kind === "NoLeases") return !apart.has(reporter) && !rivals.has(reporter)
     if (kind === "MemberDied") return !nodes.some((node) => running.has(node))
     return kind !== "NotReady" || !explained.has(reporter)
   }

@@ -33,7 +33,7 @@ import type { AnyMessage } from "../base/codec.ts"
 import { Counters } from "../base/counters.ts"
 import { clusterHash } from "../base/frame.ts"
 import { monotonicMillis } from "../base/monotonicTime.ts"
-import { Problems, type Warn } from "../base/problems.ts"
+import { type Diagnosis, Problems, type Warn } from "../base/problems.ts"
 import type { LiveMembers, Machine, MemberChange, Protocol } from "../base/protocol.ts"
 import { makeWarn } from "../base/warnings.ts"
 import type { Connections } from "../link/connections.ts"
@@ -135,6 +135,9 @@ export class Node extends Context.Service<Node, {
   readonly connections: Connections
 
   readonly warn: Warn
+
+  /** Like `warn`, but without a log line. It is for a layer that logs with its own logger. */
+  readonly raise: (text: string, diagnosis: Diagnosis) => void
 
   /** Each part of the node adds what it knows to this status. */
   readonly status: Status.Status["Service"]
@@ -427,6 +430,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     members: link.members,
     connections,
     warn,
+    raise: (text, diagnosis) => problems.raise(text, diagnosis, now()),
     status,
     protocol: () => actor.membershipProtocol,
     updateMember: (change) => {

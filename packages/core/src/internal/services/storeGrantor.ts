@@ -50,6 +50,7 @@ export const make = Effect.fnUntraced(function*(
 ) {
   const node = yield* Node
   const clock = yield* Clock.Clock
+  const warnAbout = yield* makeWarn({ node: node.id })
   const inform = yield* makeWarn({ node: node.id }, Effect.logInfo)
   const times = timesOf(duration)
   const store = withDeadline(yield* LeaseStore, times.timeout)
@@ -62,13 +63,16 @@ export const make = Effect.fnUntraced(function*(
     onChange: (change, cause) => {
       const described = describeLeases(change.names)
       if (change._tag === "Granted") inform(described, `this node got the ${described}`)
-      if (cause !== undefined) node.warn(cause, `this node lost the ${described}: ${cause}`)
+      if (cause !== undefined) warnAbout(cause, `this node lost the ${described}: ${cause}`)
       onChange(change)
     }
   })
   const session = yield* StoreSession.make(store, leases, timing)
   const table = yield* StoreTable.make(store, leases, now)
-  const warn = (error: GossipError) => Effect.sync(() => node.warn("lease store", error.message, storeFailure))
+  const warn = (error: GossipError) => Effect.sync(() => {
+    warnAbout("lease store", error.message)
+    node.raise(error.message, storeFailure)
+  })
 
   // ---------------------------------------------------------------------------
   // rounds
