@@ -20,12 +20,16 @@ export const checkDoctor = Effect.fnUntraced(function*(folder: string, names: Re
   Assert.deepEqual(reports.map(({ document }) => document.name), names.toSorted(), output)
 }, Effect.scoped)
 
+const summary = /Dashboard {2}(\S+)\n/
+
 /** Runs the quickstart with `dev`, and loads the prebuilt dashboard. */
 export const checkDev = Effect.fnUntraced(function*(folder: string) {
   const dev = yield* npx(folder, "dev", "-n", "2", "main.ts")
   // Ctrl-C goes to the whole process group, and `dev` is a grandchild of `npx`
   yield* Effect.addFinalizer(() => Effect.andThen(dev.interrupt, dev.ended))
-  const [, url] = yield* Effect.timeout(dev.wrote(/Dashboard {2}(\S+)\n/), "1 minute")
+  yield* Effect.timeoutOption(Effect.race(dev.wrote(summary), dev.ended), "1 minute")
+  const url = summary.exec(yield* dev.stdout)?.[1]
+  Assert.ok(url, (yield* dev.stdout) + (yield* dev.stderr))
   const get = (path: string) => Effect.promise(() => fetch(url + path).then((response) => response.text()))
   Assert.match(yield* get("/"), /<!doctype html>/i)
   Assert.match(yield* get("/api/overview"), /node-2/)
