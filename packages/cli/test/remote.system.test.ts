@@ -76,6 +76,14 @@ describe("with other servers", () => {
       assert.deepStrictEqual(JSON.parse(out).silent.map(({ name }: any) => name), ["b"])
     }))
 
+  it.live("`members` shows where the nodes disagree", () =>
+    Effect.gen(function*() {
+      const documents = [documentOf("a", { a: "Alive", b: "Dead" }), documentOf("b")]
+      const urls = yield* Effect.forEach(documents, (document) => serveJson(document))
+      const { out } = yield* run("members", ...urls.flatMap((url) => ["--url", url]))
+      assert.match(out, /^a .* ● alive for 1, · unknown for 1 .*\nb .* ● alive for 1, ✗ dead for 1 /m)
+    }))
+
   const unusable: Record<string, [Http.RequestListener, reason: string]> = {
     "never ends its answer": [(_, response) => response.write("{"), "has not answered within 2 s"],
     "sends too much": [(_, response) => response.end("x".repeat(5 * 1024 * 1024)), "larger than 4 MiB"],

@@ -32,11 +32,11 @@ it("shows 200 nodes as groups with the same view", () => {
   )
   assert.deepStrictEqual(whoSeesWhom(overview, screen(80, false)), [
     "  The view of 198 nodes: n1, n2, n3 and 195 more",
-    "    198 ● alive    n1, n2, n3 and 195 more",
     "      2 ✗ dead     n7, n8",
+    "    198 ● alive    all others",
     "",
     "  The view of 2 nodes: n7, n8",
     "      2 ● alive    n7, n8",
-    "    198 ✗ dead     n1, n2, n3 and 195 more"
+    "    198 ✗ dead     all others"
   ])
 })

@@ -6,6 +6,8 @@ import * as Layer from "effect/Layer"
 import * as TestClock from "effect/testing/TestClock"
 import * as Address from "../src/Address.ts"
 import * as Gossip from "../src/Gossip.ts"
+import { toUtf8 } from "../src/internal/base/bytes.ts"
+import * as StatusExchange from "../src/internal/services/statusExchange.ts"
 import * as MemoryTransport from "../src/MemoryTransport.ts"
 import { Observer } from "../src/Observer.ts"
 import { type Part, Status } from "../src/Status.ts"
@@ -49,6 +51,13 @@ describe("Observer", () => {
         assert.match(silent[0]!.reason, reason)
       }))
   }
+
+  it.effect("a member cannot send the document of another node", () =>
+    Effect.gen(function*() {
+      const { reports } = yield* (yield* observe(Effect.succeed({}))).overview
+      const bytes = toUtf8(JSON.stringify(reports[0]!.document))
+      assert.include(yield* Effect.flip(StatusExchange.read("n2", bytes)), "another node")
+    }))
 
   it.effect("only calls that overlap share one request", () =>
     Effect.gen(function*() {

@@ -37,10 +37,13 @@ const groups = (screen: Screen, names: ReadonlyArray<string>, rows: ReadonlyArra
   const show = (group: Arr.NonEmptyArray<Row>) => {
     const { sees } = group[0]
     const title = `${sees === undefined ? "No answer from" : "The view of"} ${count(group.length, "node")}:`
-    const lines = statuses.flatMap((status) => {
+    const sizeOf = (status: Seen) => sees?.filter((other) => other === status).length ?? 0
+    const lines = statuses.toSorted((a, b) => sizeOf(a) - sizeOf(b)).flatMap((status) => {
       const seen = names.filter((_, column) => sees?.[column] === status)
       const lead = `    ${String(seen.length).padStart(digits)} ${padEnd(label(screen, status), 11)}`
-      return seen.length === 0 ? [] : wrap(screen, lead, seen.length === names.length ? "all nodes" : some(seen))
+      if (seen.length === names.length) return [`${lead}all nodes`]
+      // the minority is the interesting part
+      return seen.length === 0 ? [] : wrap(screen, lead, 2 * seen.length > names.length ? "all others" : some(seen))
     })
     return ["", ...wrap(screen, `  ${screen.paint("bold", title)} `, some(group.map(({ name }) => name))), ...lines]
   }

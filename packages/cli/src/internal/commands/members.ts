@@ -4,7 +4,7 @@ import * as Flag from "effect/cli/Flag"
 import * as Effect from "effect/Effect"
 import { overviewOf } from "../gather.ts"
 import { compareNames, duration, shorten, table } from "../layout.ts"
-import { label, type MemberStatus, statuses } from "../memberStatus.ts"
+import { isLive, label, type MemberStatus, type Seen, statuses } from "../memberStatus.ts"
 import * as Output from "../output.ts"
 import { noteSilent } from "../problems.ts"
 import * as Targets from "../targets.ts"
@@ -14,8 +14,8 @@ interface Member {
   readonly address: string
   /** The status that most nodes see. */
   readonly status: MemberStatus
-  /** The number of nodes that see each status. */
-  readonly seenAs: { readonly [S in MemberStatus]?: number }
+  /** The number of nodes that see each status. `Unknown` counts those that do not list a live member. */
+  readonly seenAs: { readonly [S in Seen]?: number }
   /** Only a member that has answered has the following fields. `uptime` is in milliseconds. */
   readonly isReady?: boolean
   readonly uptime?: number
@@ -33,11 +33,12 @@ const membersOf = ({ reports }: Overview): Array<Member> => {
   return Array.from(views, ([name, { address, seenAs }]): Member => {
     const own = documents.get(name)
     const status = Object.entries(seenAs).reduce((a, b) => b[1] > a[1] ? b : a)[0] as MemberStatus
+    const unknown = Object.values(seenAs).reduce((rest, views) => rest - views, reports.length)
     return {
       name,
       address: own?.address ?? address,
       status,
-      seenAs,
+      seenAs: { ...seenAs, ...unknown > 0 && isLive(status) && { Unknown: unknown } },
       ...own && {
         isReady: own.notReady.length === 0,
         uptime: own.writtenAt - own.startedAt,
@@ -51,7 +52,7 @@ const membersOf = ({ reports }: Overview): Array<Member> => {
 const showMembers: Output.View<ReadonlyArray<Member>> = (members, screen) => {
   const none = screen.paint("dim", "–")
   const showStatus = ({ seenAs }: Member) => {
-    const seen = statuses.filter((status): status is MemberStatus => status in seenAs)
+    const seen = statuses.filter((status) => status in seenAs)
     return seen.map((status) => label(screen, status) + (seen.length > 1 ? ` for ${seenAs[status]}` : "")).join(", ")
   }
   return table(
