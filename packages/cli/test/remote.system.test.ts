@@ -84,17 +84,17 @@ describe("with other servers", () => {
       assert.match(out, /^a .* ● alive for 1, · unknown for 1 .*\nb .* ● alive for 1, ✗ dead for 1 /m)
     }))
 
-  const unusable: Record<string, [Http.RequestListener, reason: string]> = {
-    "never ends its answer": [(_, response) => response.write("{"), "has not answered within 2 s"],
+  const unusable: Record<string, [Http.RequestListener, reason: string, timeout?: string]> = {
+    "never ends its answer": [(_, response) => response.write("{"), "has not answered within 5 s", "5"],
     "sends too much": [(_, response) => response.end("x".repeat(5 * 1024 * 1024)), "larger than 4 MiB"],
     "sends something else": [(_, response) => response.end("<html>"), "invalid"],
     redirects: [(_, response) => response.writeHead(302, { location: "/other" }).end(), "status 302"]
   }
-  for (const [title, [listener, reason]] of Object.entries(unusable)) {
+  for (const [title, [listener, reason, timeout = "60"]] of Object.entries(unusable)) {
     it.live(`a server that ${title} counts as silent`, () =>
       Effect.gen(function*() {
         const urls = ["--url", yield* serve(listener), "--url", yield* serveJson(documentOf("a"))]
-        const { code, out } = yield* run("doctor", "--json", "--timeout", "2", ...urls)
+        const { code, out } = yield* run("doctor", "--json", "--timeout", timeout, ...urls)
         assert.deepStrictEqual(namesIn(out), ["a"])
         assert.include(JSON.parse(out).silent[0].reason, reason)
         assert.strictEqual(code, 1)

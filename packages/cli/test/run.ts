@@ -1,6 +1,6 @@
 import { Cli } from "@effect-gossip/cli"
 import * as NodeServices from "@effect/platform-node/NodeServices"
-import { Console, Effect } from "effect"
+import { ConfigProvider, Console, Effect } from "effect"
 import { TerminalCapabilities } from "effect/cli"
 
 /** Runs the command in this process, without colours. */
@@ -18,6 +18,8 @@ export const run = Effect.fnUntraced(function*(...args: ReadonlyArray<string>) {
       canAnimate: false,
       canPrompt: false
     }),
+    // the default provider keeps the variables of the first test file of this worker
+    Effect.provideService(ConfigProvider.ConfigProvider, ConfigProvider.fromEnv()),
     Effect.provide(NodeServices.layer)
   )
   return { code, out: out.join("\n"), err: err.join("\n") }

@@ -7,14 +7,15 @@ import * as TestClock from "effect/testing/TestClock"
 import * as Address from "../src/Address.ts"
 import * as Gossip from "../src/Gossip.ts"
 import { toUtf8 } from "../src/internal/base/bytes.ts"
+import { Node } from "../src/internal/node/node.ts"
 import * as StatusExchange from "../src/internal/services/statusExchange.ts"
 import * as MemoryTransport from "../src/MemoryTransport.ts"
 import { Observer } from "../src/Observer.ts"
 import { type Part, Status } from "../src/Status.ts"
 import * as Swim from "../src/Swim.ts"
 
-/** Starts three nodes, of which `n3` has a further part in its document. Returns the observer of `n1`. */
-const observe = Effect.fnUntraced(function*(part: Effect.Effect<Part>) {
+/** Starts three nodes, of which `n3` has a further part in its document, or hangs. Returns the observer of `n1`. */
+const observe = Effect.fnUntraced(function*(part: Effect.Effect<Part> | "hangs") {
   const network = yield* Layer.build(MemoryTransport.layerNetwork)
   const [first, , third] = yield* Effect.forEach(
     [1, 2, 3],
@@ -28,13 +29,15 @@ const observe = Effect.fnUntraced(function*(part: Effect.Effect<Part>) {
         Layer.build
       )
   )
-  yield* Context.get(third!, Status).add(part)
+  yield* part === "hangs"
+    ? StatusExchange.serve(Context.get(third!, Node), Effect.never)
+    : Context.get(third!, Status).add(part)
   yield* TestClock.adjust("1 second")
   return Context.get(first!, Observer)
 })
 
-const unusable: Record<string, [part: Effect.Effect<Part>, reason: RegExp]> = {
-  "does not answer": [Effect.never, /within 2 s/],
+const unusable: Record<string, [part: Effect.Effect<Part> | "hangs", reason: RegExp]> = {
+  "does not answer": ["hangs", /within 2 s/],
   "sends too much": [Effect.succeed({ sections: { large: "x".repeat(1024 * 1024) } }), /larger than 1 MiB/],
   "sends an invalid document": [Effect.succeed({ leases: [{ name: "job", token: 0.5 }] }), /invalid/]
 }
