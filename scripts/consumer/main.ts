@@ -77,6 +77,10 @@ const program = Effect.gen(function*() {
   const vitest = Path.join(project, "node_modules/vitest/vitest.mjs")
   yield* step("ran the tests of the READMEs", run(node("node24"), [vitest, "run"], { cwd: project }))
 
+  const page = Path.join(project, "page.mjs")
+  yield* fs.copyFile(Path.join(import.meta.dirname, "page.mjs"), page)
+  yield* step("served the dashboard without React", run(node("node22"), [page], { cwd: project }))
+
   const runtimes = [
     { name: "node22", command: node("node22"), args: [] },
     { name: "node24", command: node("node24"), args: [] },

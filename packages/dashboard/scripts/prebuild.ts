@@ -1,8 +1,15 @@
 /** The last step of `pnpm build`: replaces the module that builds the page with the built page. */
-import { rmSync, writeFileSync } from "node:fs"
+import { readFileSync, rmSync, writeFileSync } from "node:fs"
 import { load } from "../src/internal/page.ts"
 
-const compiled = (file: string) => new URL(`../dist/internal/${file}`, import.meta.url)
+const inPackage = (path: string) => new URL(`../${path}`, import.meta.url)
 
-writeFileSync(compiled("page.js"), `export const load = async () => (${JSON.stringify(await load())})\n`)
-rmSync(compiled("page.js.map"), { force: true })
+const licenses = ["@effect/atom-react", "effect", "react", "react-dom", "scheduler", "uplot"]
+  .map((name) => `${name}:\n\n${readFileSync(inPackage(`node_modules/${name}/LICENSE`), "utf8")}`)
+
+writeFileSync(
+  inPackage("dist/internal/page.js"),
+  `/*! The page contains these packages.\n\n${licenses.join("\n")}*/\n` +
+    `export const load = async () => (${JSON.stringify(await load())})\n`
+)
+rmSync(inPackage("dist/internal/page.js.map"), { force: true })

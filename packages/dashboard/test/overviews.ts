@@ -89,7 +89,7 @@ const cluster = (scene: Scene) => (tick: number): Overview => {
           lag: 980
         }
       ],
-      leases: index < 2 ? [{ name: ["daily-report", "mailer"][index]!, token: 41 + index }] : [],
+      leases: index < 2 ? [{ name: ["daily-report", "mailer"][index]!, token: 1_806_864_191_521 + index }] : [],
       shards: [{
         group: "default",
         total: 300,
@@ -144,6 +144,8 @@ const stall = (node: string): Problem => ({
   remedy: "Move long synchronous work to a worker thread, or give the process more CPU."
 })
 
+export const podName = (index: number) => `shop-backend-7d9f8b6c5d-${(36 ** 4 + index * 28_829_371 % (35 * 36 ** 4)).toString(36)}`
+
 /** Markup, a reversal of the direction of text, and a length that fits no column. */
 export const hostileText = `<img src=x onerror=alert(1)></script>\u202egnp.exe${"W".repeat(300)}`
 
@@ -158,7 +160,7 @@ export const overviews = {
       severity: "Error",
       nodes: ["shop-5"],
       message: "shop-5 seals its messages with a key that the other nodes do not have.",
-      remedy: "Give all nodes the same GOSSIP_KEYS, and restart shop-5."
+      remedy: "Give all nodes the same `GOSSIP_KEYS`, and restart shop-5."
     }, stall("shop-3")],
     fields: (index) =>
       index !== 2 ? {} : {
@@ -179,12 +181,13 @@ export const overviews = {
   }),
   large: cluster({
     size: 200,
+nameOf: podName,
     silent: [16, 90],
     sees: (observer, member) =>
       member === 90 ? "Suspect" : (observer % 5 === 3) === (member % 5 === 3) && member !== 16 ? "Alive" : "Dead",
     problems: [
-      split(range(40).map((index) => `shop-${index * 5 + 4}`)),
-      ...range(5).map((index) => stall(`shop-${index + 50}`))
+      split(range(40).map((index) => podName(index * 5 + 3))),
+      ...range(5).map((index) => stall(podName(index + 50)))
     ]
   }),
   hostile: cluster({

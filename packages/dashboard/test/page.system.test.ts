@@ -3,7 +3,7 @@ import { assert, describe, layer } from "@effect/vitest"
 import { Context, Effect, Layer } from "effect"
 import type { Browser, Page } from "playwright-core"
 import { hasBrowser, launchBrowser } from "../../../examples/browser.ts"
-import { overviews } from "./overviews.ts"
+import { overviews, podName } from "./overviews.ts"
 import { openTab, screens, serve, states, ticking, token, violationsOf } from "./served.ts"
 
 class Chromium extends Context.Service<Chromium, Browser>()("Chromium") {}
@@ -141,9 +141,9 @@ describe.runIf(hasBrowser)("the page", () => {
 
     it.effect("finds one of 200 members", () =>
       visit(ticking(overviews.large), {}, async (page) => {
-        await page.getByLabel("Filter the members").fill("shop-137")
+        await page.getByLabel("Filter the members").fill(podName(137))
         assert.deepStrictEqual(await page.locator("[aria-label='List of the members'] tbody th").allInnerTexts(), [
-          "shop-137"
+          podName(137)
         ])
       }))
   })

@@ -6,9 +6,12 @@ import { Chart } from "./Chart.tsx"
 
 type Rate = Exclude<keyof Rates, "at">
 
+const isBuiltIn = (name: string) => Number(name.startsWith("@effect-gossip/"))
+
+/** The names of the application come first. */
 const byName = <A extends { readonly name: string }>(all: ReadonlyArray<A>) =>
   Array.from(Map.groupBy(all, ({ name }) => name), ([name, parts]) => ({ name, parts }))
-    .sort((a, b) => Format.compareNames(a.name, b.name))
+    .sort((a, b) => isBuiltIn(a.name) - isBuiltIn(b.name) || Format.compareNames(a.name, b.name))
 
 const highest = (values: ReadonlyArray<number>): number => values.reduce((a, b) => Math.max(a, b), 0)
 

@@ -99,9 +99,7 @@ export const Events = ({ at, events }: { readonly events: ReadonlyArray<ClusterE
                   <Icon tone={toneOf(event)} />
                   <span className="message">{event.message}</span>
                   <span className="muted minor">
-                    <Name>
-                      {`from ${event.observers.size === 1 ? [...event.observers][0] : `${event.observers.size} nodes`}`}
-                    </Name>
+                    from {event.observers.size === 1 ? <Name>{[...event.observers][0]!}</Name> : `${event.observers.size} nodes`}
                   </span>
                 </li>
               ))}

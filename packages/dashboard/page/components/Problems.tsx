@@ -7,6 +7,10 @@ const maxOpen = 4
 const maxProblems = 200
 const maxNames = 6
 
+/** Shows the parts between backticks as code. */
+const withCode = (text: string) =>
+  text.split(/`([^`]+)`/).map((part, index) => index % 2 === 0 ? part : <code key={index}>{part}</code>)
+
 export const ProblemList = ({ onSelect, problems }: {
   readonly problems: ReadonlyArray<Problem>
   readonly onSelect?: (name: string) => void
@@ -16,8 +20,8 @@ export const ProblemList = ({ onSelect, problems }: {
       <li key={index}>
         <State tone={severity === "Error" ? "bad" : "warning"}>{severity}</State>
         <div>
-          <p className="cause">{message}</p>
-          <p className="remedy">{remedy}</p>
+          <p className="cause">{withCode(message)}</p>
+<p className="remedy">{withCode(remedy)}</p>
         </div>
         {onSelect && (
           <p className="chips">

@@ -5,8 +5,8 @@ import { runsOf } from "../model/shards.ts"
 import { Card, Empty, Icon, Name, State } from "./basics.tsx"
 import { toneOf } from "./Members.tsx"
 
-/** With more nodes, the matrix is a picture without names. */
-const maxLabelled = 8
+/** The labels of the columns. With more nodes, the matrix is a picture without names. */
+const letters = "ABCDEFGH"
 const maxColumns = 1000
 const maxSides = 3
 
@@ -26,7 +26,7 @@ const Labelled = ({ columns }: MatrixProps) => (
         <td />
         {columns.map(({ name }, index) => (
           <th key={name} scope="col" title={name}>
-            <span aria-hidden>{index + 1}</span>
+            <span aria-hidden>{letters[index]}</span>
             <span className="hidden">{name}</span>
           </th>
         ))}
@@ -37,7 +37,7 @@ const Labelled = ({ columns }: MatrixProps) => (
         <tr key={row.name}>
           <th scope="row">
             <span className="state">
-              <span className="muted" aria-hidden>{index + 1}</span>
+              <span className="muted" aria-hidden>{letters[index]}</span>
               <Name>{row.name}</Name>
             </span>
           </th>
@@ -85,7 +85,7 @@ export const Views = ({ nodes }: { readonly nodes: ReadonlyArray<Node> }) => {
   // a node that has left is part of each deploy, and would only widen the matrix
   const silent = nodes.filter(({ isGone, seenAs, view }) => view === undefined && !(isGone && seenAs.Dead === 0))
   const columns = [...rows, ...silent].slice(0, maxColumns)
-  const isLabelled = columns.length <= maxLabelled
+  const isLabelled = columns.length <= letters.length
   const shown = statuses.filter((status) => rows.some((row) => columns.some((column) => seen(row, column) === status)))
   return (
     <Card title="Who sees whom" span={2} note="Each row is one node's view">
@@ -113,7 +113,7 @@ export const Views = ({ nodes }: { readonly nodes: ReadonlyArray<Node> }) => {
                     <b>{Format.plural(side.length, "node")}</b> {side.length === 1 ? "sees" : "see"} {live} of{" "}
                     {columns.length} as live
                     <span className="muted">
-                      <Name>{Format.names(side.map(({ name }) => name), 2)}</Name>
+                      {Format.names(side.map(({ name }) => name), 2)}
                     </span>
                   </li>
                 )

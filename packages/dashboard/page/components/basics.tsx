@@ -32,9 +32,12 @@ export const State = ({ children, tone }: { readonly tone: Tone; readonly childr
   </span>
 )
 
-/** A name from a node. It cannot widen its column or change the direction of the text around it. */
+/**
+ * A name from a node. It cannot widen its column or change the direction of the text around it. A long name loses its
+ * start, because the names of pods and of collections differ at their end.
+ */
 export const Name = ({ children }: { readonly children: string }) => (
-  <bdi className="name" title={children}>{children}</bdi>
+  <span className="name" title={children}><bdi>{children}</bdi></span>
 )
 
 export const Logo = () => (
