@@ -6,7 +6,9 @@ import assert from "node:assert/strict"
 
 const token = "a-token-for-the-tests"
 const { dispose, handler } = HttpRouter.toWebHandler(Dashboard.layerFrom({ overview: Effect.never }, { token }))
-const response = await handler(new Request("http://localhost/dashboard", { headers: { authorization: `Bearer ${token}` } }))
+const response = await handler(
+  new Request("http://localhost/dashboard", { headers: { authorization: `Bearer ${token}` } })
+)
 
 assert.equal(response.status, 200)
 assert.match(await response.text(), /Who sees whom/)

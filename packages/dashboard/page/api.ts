@@ -36,7 +36,7 @@ const decode = Schema.decodeEffect(Schema.fromJsonString(Answer))
 
 export const fetchOverview = (token: string): Effect.Effect<Answer, RequestError> =>
   Effect.flatMap(request("GET", "overview", token), (text) =>
-    Effect.mapError(
+    Effect.catchCause(
       decode(revealInvisible(text)),
       () => new RequestError({ reason: "Unreadable", message: "This page cannot read the answer. Reload the page." })
     ))

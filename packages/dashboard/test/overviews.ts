@@ -144,7 +144,8 @@ const stall = (node: string): Problem => ({
   remedy: "Move long synchronous work to a worker thread, or give the process more CPU."
 })
 
-export const podName = (index: number) => `shop-backend-7d9f8b6c5d-${(36 ** 4 + index * 28_829_371 % (35 * 36 ** 4)).toString(36)}`
+export const podName = (index: number) =>
+  `shop-backend-7d9f8b6c5d-${(36 ** 4 + index * 28_829_371 % (35 * 36 ** 4)).toString(36)}`
 
 /** Markup, a reversal of the direction of text, and a length that fits no column. */
 export const hostileText = `<img src=x onerror=alert(1)></script>\u202egnp.exe${"W".repeat(300)}`
@@ -181,7 +182,7 @@ export const overviews = {
   }),
   large: cluster({
     size: 200,
-nameOf: podName,
+    nameOf: podName,
     silent: [16, 90],
     sees: (observer, member) =>
       member === 90 ? "Suspect" : (observer % 5 === 3) === (member % 5 === 3) && member !== 16 ? "Alive" : "Dead",

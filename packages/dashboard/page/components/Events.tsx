@@ -99,7 +99,9 @@ export const Events = ({ at, events }: { readonly events: ReadonlyArray<ClusterE
                   <Icon tone={toneOf(event)} />
                   <span className="message">{event.message}</span>
                   <span className="muted minor">
-                    from {event.observers.size === 1 ? <Name>{[...event.observers][0]!}</Name> : `${event.observers.size} nodes`}
+                    from {event.observers.size === 1
+                      ? <Name>{[...event.observers][0]!}</Name>
+                      : `${event.observers.size} nodes`}
                   </span>
                 </li>
               ))}

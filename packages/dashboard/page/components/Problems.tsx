@@ -5,7 +5,7 @@ import { Icon, Name, State } from "./basics.tsx"
 
 const maxOpen = 4
 const maxProblems = 200
-const maxNames = 6
+const maxNames = 3
 
 /** Shows the parts between backticks as code. */
 const withCode = (text: string) =>
@@ -21,7 +21,7 @@ export const ProblemList = ({ onSelect, problems }: {
         <State tone={severity === "Error" ? "bad" : "warning"}>{severity}</State>
         <div>
           <p className="cause">{withCode(message)}</p>
-<p className="remedy">{withCode(remedy)}</p>
+          <p className="remedy">{withCode(remedy)}</p>
         </div>
         {onSelect && (
           <p className="chips">

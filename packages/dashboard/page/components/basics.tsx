@@ -37,7 +37,9 @@ export const State = ({ children, tone }: { readonly tone: Tone; readonly childr
  * start, because the names of pods and of collections differ at their end.
  */
 export const Name = ({ children }: { readonly children: string }) => (
-  <span className="name" title={children}><bdi>{children}</bdi></span>
+  <span className="name" title={children}>
+    <bdi>{children}</bdi>
+  </span>
 )
 
 export const Logo = () => (
