@@ -1,6 +1,6 @@
 import type { Dashboard } from "@effect-gossip/dashboard"
 import { assert, describe, layer } from "@effect/vitest"
-import { Context, Effect, Layer } from "effect"
+import { Context, Effect, Latch, Layer } from "effect"
 import type { Browser, Page } from "playwright-core"
 import { hasBrowser, launchBrowser } from "../../../examples/browser.ts"
 import { overviews, podName } from "./overviews.ts"
@@ -30,6 +30,7 @@ describe.runIf(hasBrowser)("the page", () => {
           await reach(page)
           // axe compares the elements at different moments, so the page must not change
           await page.route(/api\/overview/, () => {})
+          await page.clock.setFixedTime(Date.now())
           assert.deepStrictEqual(await violationsOf(page), [])
           await page.emulateMedia({ colorScheme: "dark" })
           assert.deepStrictEqual(await violationsOf(page), [])
@@ -89,11 +90,13 @@ describe.runIf(hasBrowser)("the page", () => {
       return visit({ overview: Effect.suspend(() => answer) }, {}, async (page) => {
         const status = (text: string) => page.getByRole("status").getByText(text).waitFor()
         await status("Live")
-        answer = Effect.delay(Effect.fail({ message: "The nodes are gone." }), "8 seconds")
+        const gate = Latch.makeUnsafe()
+        answer = gate.whenOpen(Effect.fail({ message: "The nodes are gone." }))
         await page.getByText("The next answer is late.").waitFor()
+        gate.openUnsafe()
         await page.getByText("The nodes are gone.").waitFor()
-        answer = source.overview
         await status("Stale")
+        answer = source.overview
         await status("Live")
       })
     })

@@ -29,7 +29,8 @@ export const make = Effect.fnUntraced(function*(hosted: ReadonlySet<string>) {
     if (taken + released === 0) return
     before = new Set(hosted)
     const moves = [taken > 0 && `taken ${taken}`, released > 0 && `released ${released}`].filter(Boolean).join(" and ")
-    status.recordUnsafe({ kind: "ShardsMoved", node, message: `${node} has ${moves} shards, and hosts ${hosted.size}` })
+    const message = `${node} has ${moves} ${(released || taken) === 1 ? "shard" : "shards"}, and hosts ${hosted.size}`
+    status.recordUnsafe({ kind: "ShardsMoved", node, message })
   })
   return { recordMoves }
 })

@@ -27,7 +27,7 @@ const ranges = [["1 min", 60_000], ["10 min", 600_000], ["1 h", 3_600_000], ["24
 
 const maxLanes = 6
 const maxListed = 100
-const marksPerLane = 48
+const marksPerLane = 40
 
 /** Gives a lane to the nodes with the most severe events. The other nodes share the last lane. */
 const lanesOf = (
@@ -37,6 +37,17 @@ const lanesOf = (
   const others = all.length > maxLanes ? all.splice(maxLanes - 1) : []
   all.sort(([a], [b]) => Format.compareNames(a, b))
   return others.length === 0 ? all : [...all, [`${others.length} others`, others.flatMap(([, events]) => events)]]
+}
+
+/** Groups events whose marks would overlap. The first event of a group is its most severe one. */
+const marksOf = (events: ReadonlyArray<ClusterEvent>, range: number): ReadonlyArray<ReadonlyArray<ClusterEvent>> => {
+  const marks: Array<Array<ClusterEvent>> = []
+  for (const event of events.toSorted((a, b) => rankOf(a) - rankOf(b))) {
+    const close = marks.find(([first]) => Math.abs(first!.at - event.at) < range / marksPerLane)
+    if (close === undefined) marks.push([event])
+    else close.push(event)
+  }
+  return marks.reverse()
 }
 
 const Timeline = ({ at, events, range }: {
@@ -49,12 +60,12 @@ const Timeline = ({ at, events, range }: {
       <div key={lane} className="lane">
         <Name>{name}</Name>
         <div className="track">
-          {Array.from(Map.groupBy(events, (event) => Math.floor(event.at / range * marksPerLane)), ([slot, close]) => {
-            const event = close.reduce((a, b) => rankOf(b) < rankOf(a) ? b : a)
+          {marksOf(events, range).map((close, index) => {
+            const event = close[0]!
             const lines = close.slice(0, 5).map(({ at, message }) => `${Format.timeOfDay(at)} ${message}`)
             const left = `${Math.min(100, 100 - 100 * (at - event.at) / range)}%`
             return (
-              <span key={slot} style={{ left }} title={lines.join("\n")}>
+              <span key={index} style={{ left }} title={lines.join("\n")}>
                 <Icon tone={toneOf(event)} />
               </span>
             )
