@@ -96,11 +96,14 @@ export const Members = ({ at, nodes, onSelect }: {
     },
     { title: "Connections", className: "number minor", cell: (node) => current(node)?.connections.length },
     {
-      title: "Last stall",
+      title: "Recent stall",
       className: "number minor",
       cell: (node) => {
-        const stall = current(node)?.stalls.at(-1)
-        return stall && Format.millis(stall.millis)
+        const document = current(node)
+        const stalls = document?.stalls.filter(({ at }) => at > document.writtenAt - 60_000) ?? []
+        return stalls.length === 0
+          ? undefined
+          : Format.millis(stalls.reduce((max, { millis }) => Math.max(max, millis), 0))
       }
     }
   ]
