@@ -1,4 +1,4 @@
-import { useEffect, useRef } from "react"
+import { useLayoutEffect, useRef } from "react"
 import { roundMillis } from "../../../lab/src/epidemics/strategies.ts"
 import type { Frame } from "../run/session.ts"
 import type { Flight } from "../run/spread.ts"
@@ -55,8 +55,8 @@ const draw = (canvas: HTMLCanvasElement, { cut, flights, now }: Frame, points: R
 /** The arrows of the last round. They fade as they get older. */
 export const Flights = ({ frame, points }: { readonly frame: Frame; readonly points: ReadonlyArray<Point> }) => {
   const canvas = useRef<HTMLCanvasElement>(null)
-  useEffect(() => {
-    // React clears the reference before it ends this effect
+  // a layout effect ends before React removes the canvas, so the observer never sees a removed canvas
+  useLayoutEffect(() => {
     const element = canvas.current!
     const redraw = () => draw(element, frame, points)
     // the observer also calls the function once at the start
