@@ -63,6 +63,17 @@ describe("Overview.make", () => {
     assert.deepStrictEqual(diagnose({ c: { address: "127.0.0.1:1", problems } }), ["Loopback c"])
   })
 
+  it("tells a wrong address from blocked UDP behind NAT", () => {
+    const a = {
+      problems: [{ kind: "BlockedUdp", severity: "Warning", nodes: ["c"], message: "", remedy: "" }]
+    } as const
+    const settings = { ownsAddress: "no" }
+    const connections = [{ peer: "a", purpose: "control", direction: "Accepted" }] as const
+    assert.deepStrictEqual(diagnose({ a, b: a, c: { settings } }), ["WrongAddress c"])
+    assert.deepStrictEqual(diagnose({ a, b: a, c: { settings, connections } }), ["BlockedUdp c"])
+    assert.deepStrictEqual(diagnose({ c: { settings } }), [])
+  })
+
   it("names a node with another lease store, and ignores a node without leases", () => {
     const store = (id: number) => ({ settings: { leases: `the lease store ${id}` } })
     assert.deepStrictEqual(diagnose({ a: store(1), b: store(2), c: store(1) }), ["WrongLeases b"])

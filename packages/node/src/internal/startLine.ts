@@ -1,10 +1,21 @@
 /** Describes a node in a log line at its start, and in its status. */
+import * as Address from "@effect-gossip/core/Address"
 import { ReplicaStore } from "@effect-gossip/core/ReplicaStore"
 import type { Status } from "@effect-gossip/core/Status"
 import { Transport } from "@effect-gossip/core/Transport"
 import * as Effect from "effect/Effect"
+import { networkInterfaces } from "node:os"
 import type { LocalFolder } from "./localFolder.ts"
 import type { Settings } from "./settings.ts"
+
+/** Returns false if the advertised address has another port than the node, or belongs to no interface of this machine. */
+const ownsAddress = (settings: Settings, address: Address.Address): boolean => {
+  if (settings.advertise === undefined) return true
+  const { host, port } = Address.parts(address)
+  if (settings.port !== 0 && settings.port !== port) return false
+  return !Address.isNumeric(address) || Address.isLoopback(address) ||
+    Object.values(networkInterfaces()).flat().some((one) => one?.address === host)
+}
 
 const describeKey = ({ discovery, keys, sealing }: Settings): string | undefined => {
   if (keys === undefined && discovery !== "local") return undefined
@@ -23,7 +34,11 @@ export const describeNode = Effect.fnUntraced(
       store: settings.directory ?? ((yield* ReplicaStore)?.isDurable ? "custom" : "memory")
     }
     const { discovery, store } = facts
-    yield* status.add(Effect.succeed({ settings: { discovery, store } }))
+    yield* status.add(
+      Effect.sync(() => ({
+        settings: { discovery, store, ownsAddress: ownsAddress(settings, transport.address) ? "yes" : "no" }
+      }))
+    )
     const described = Object.entries(facts).map(([name, value]) => `${name}: ${value}`).join(", ")
     yield* Effect.logInfo(`${settings.name} listens at ${transport.address} (${described})`)
   }

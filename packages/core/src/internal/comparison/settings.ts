@@ -1,7 +1,18 @@
 /** Finds the nodes whose settings do not fit those of the majority. */
 import { type Address, isLoopback } from "../../Address.ts"
 import type { Problem, StatusDocument } from "../../StatusDocument.ts"
-import { type Documents, error, groupBy, isAboutPath, isLive, isSettled, namesOf, subject, uptimeOf } from "./nodes.ts"
+import {
+  type Documents,
+  error,
+  groupBy,
+  isAboutLink,
+  isAboutPath,
+  isLive,
+  isSettled,
+  namesOf,
+  subject,
+  uptimeOf
+} from "./nodes.ts"
 
 interface Rule {
   readonly kind: string
@@ -97,6 +108,30 @@ const checkLoopback = (documents: Documents): Array<Problem> => {
   )]
 }
 
+/**
+ * A node with a wrong address can still work over the connections that it opens itself. To its peers, that looks like
+ * blocked UDP. NAT also makes a node advertise a foreign address, but then the connections of its peers arrive.
+ */
+const checkAddresses = (documents: Documents): Array<Problem> => {
+  const problems = documents.flatMap(({ problems }) => problems)
+  const onBadLinks = new Set(problems.filter(isAboutLink).flatMap(({ nodes }) => nodes))
+  const blamed = new Set(problems.filter(({ kind }) => kind === "WrongAddress").flatMap(({ nodes }) => nodes))
+  const isUnreached = ({ connections, name }: StatusDocument) =>
+    blamed.has(name) || !connections.some(({ direction, peer }) => direction === "Accepted" && peer !== name)
+  const wrong = documents.filter((one) =>
+    one.settings["ownsAddress"] === "no" && onBadLinks.has(one.name) && isUnreached(one)
+  )
+  if (wrong.length === 0) return []
+  return [error(
+    "WrongAddress",
+    namesOf(wrong),
+    `${wrong[0]!.name} advertises ${
+      wrong[0]!.address
+    }, but does not listen there, and its peers do not reach it there.`,
+    "Correct `advertise` (GOSSIP_ADVERTISE), or forward this address to the node for UDP and TCP."
+  )]
+}
+
 const checkNames = (documents: Documents): Array<Problem> =>
   groupBy(documents.filter(isSettled), ({ name }) => name).flatMap(([first, ...others]) => {
     const second = others.find(({ address }) => address !== first!.address)
@@ -113,6 +148,7 @@ export const compareSettings = (documents: Documents): Array<Problem> => {
     ...check(clusters!, documents),
     ...others.flatMap((rule) => check(rule, largest)),
     ...checkLoopback(largest),
+    ...checkAddresses(largest),
     ...checkNames(largest)
   ]
 }
