@@ -89,7 +89,9 @@ export class Problems {
     if (entries === undefined) this.#kinds.set(kind, entries = new RecentMap(maxPerKind))
     const key = `${about} ${nodes.join(" ")}`
     const before = entries.get(key)
-    const times = before === undefined || now - before.lastAt >= maxSilence
+    // two unrelated failures must not use up the patience
+    const maxPause = diagnosis.patience === undefined ? maxSilence : minSilence
+    const times = before === undefined || now - before.lastAt >= maxPause
       ? { firstAt: now, longestPause: 0 }
       : { firstAt: before.firstAt, longestPause: Math.max(before.longestPause, now - before.lastAt) }
     entries.set(key, { text, diagnosis, lastAt: now, ...times })
