@@ -41,7 +41,7 @@ import type { Strategy } from "../../Strategy.ts"
 import { ClusterName } from "../base/fields.ts"
 import { monotonicMillis } from "../base/monotonicTime.ts"
 import { decode } from "../base/optionSchema.ts"
-import type { Warn } from "../base/problems.ts"
+import type { Diagnosis, Warn } from "../base/problems.ts"
 import { replicaTopicPrefix } from "../broadcast/rumorStore.ts"
 import { Node } from "../node/node.ts"
 import { CollectionHandle } from "../replication/collectionHandle.ts"
@@ -253,11 +253,7 @@ export const make: Effect.Effect<
   const onEvent = (event: ReplicaEvent): void => {
     switch (event._tag) {
       case "Refused": {
-        warn(`${event.reason} ${event.node} ${event.collection}`, describeRefusal(event), {
-          kind: "WritesRefused",
-          severity: "Error",
-          about: event.collection
-        })
+        warn(`${event.reason} ${event.node} ${event.collection}`, describeRefusal(event), diagnosisOf(event))
         break
       }
       case "Dropped": {
@@ -567,6 +563,11 @@ const describeRefusal = (
       ? `, by ${ahead} ms. Correct the clock of ${node}, for example by NTP`
       : advice[reason] ?? ""
   }`
+
+const diagnosisOf = ({ collection, node, reason }: Extract<ReplicaEvent, { readonly _tag: "Refused" }>): Diagnosis =>
+  reason === "ClockAhead"
+    ? { kind: "WrongClock", severity: "Error", nodes: [node] }
+    : { kind: "WritesRefused", severity: "Error", about: collection }
 
 const describeSkew = (ahead: number): string =>
   `the clock of this node is ${Math.round(Math.abs(ahead) / 1000)} s ${
