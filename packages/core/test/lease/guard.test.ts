@@ -4,6 +4,7 @@ import { Fault, Invariant, Operation, Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import * as Logger from "effect/Logger"
 import * as Random from "effect/Random"
 import { scaled } from "../support/scale.ts"
 
@@ -56,6 +57,19 @@ describe.each<[string, () => Leases, () => Leases]>([
         assert.lengthOf(yield* Effect.filter(green, (name) => sim.peek(name, holds)), 1)
       })))
 
+  it("step back if their first lookups have hidden the old nodes [slow]", () => {
+    const service = ({ now, running }: Simulation.Lookup) =>
+      running.filter((name) => now < 2000 || now > 2500 || green.includes(name))
+    Simulation.runUnsafe({ ...optionsOf(1), hosts: { service }, invariants: [] }, (sim) =>
+      Effect.gen(function*() {
+        yield* sim.advance("2 seconds")
+        for (const name of green) yield* sim.join(name)
+        yield* sim.advance("10 seconds")
+        assert.deepStrictEqual(yield* Effect.filter(sim.running(), (name) => sim.peek(name, isReady)), blue)
+        assert.isEmpty(yield* Effect.filter(green, (name) => sim.peek(name, holds)))
+      }))
+  })
+
   it("cause no second holder if all nodes start at once", () =>
     Simulation.runUnsafe(optionsOf(1, [...blue, ...green]), (sim) =>
       Effect.gen(function*() {
@@ -81,6 +95,32 @@ describe.each<[string, () => Leases, () => Leases]>([
       )
     }
   })
+})
+
+it("finds a voter with its name through a seed that has found a rival", () =>
+  Simulation.runUnsafe({
+    nodes: blue,
+    hosts: { first: ({ running }) => running.filter((name) => name === green[0]) },
+    gossip: ({ name }) => ({ seeds: [green.indexOf(name) > 0 ? "first" : "n0"], name: name.slice(0, 2) }),
+    layer: Layer.provideMerge(Job, votersOf(blue)()),
+    invariants: [Invariant.leases]
+  }, (sim) => Effect.all([sim.advance(2000), Effect.forEach(green, sim.join), sim.advance(4000)])))
+
+it("only warns of a rival after its first minute", () => {
+  const lines: Array<string> = []
+  const logger = Logger.layer([Logger.make(({ message }) => lines.push(String(message)))])
+  Simulation.runUnsafe({
+    nodes: 2,
+    minimumLogLevel: "Warn",
+    faults: [Fault.partition(["n1"], { for: "70 seconds" })],
+    protocol: logger,
+    layer: ({ name }) => votersOf([name])()
+  }, (sim) =>
+    Effect.gen(function*() {
+      yield* sim.advance("130 seconds")
+      assert.lengthOf(yield* Effect.filter(sim.running(), (name) => sim.peek(name, isReady)), 2)
+      assert.include(lines.join(), "leases can have two holders while both nodes run")
+    }))
 })
 
 it("tells two stores apart if the application gives `Random` a seed", () => {

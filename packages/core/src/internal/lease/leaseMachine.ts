@@ -218,7 +218,7 @@ export class LeaseMachine implements Machine<Message> {
     if (names.length === 0) return
     const leases = describeLeases(names)
     if (_tag === "Granted") this.#log(`this node got the ${leases}`)
-    if (_tag === "Lost") this.#log(`this node lost the ${leases}: ${cause}`)
+    if (_tag === "Lost") this.#context.warn(`lost ${cause}`, `this node lost the ${leases}: ${cause}`)
     this.#context.defer(() => this.#options.onChange({ _tag, names }))
   }
 

@@ -64,8 +64,8 @@ export interface Connections {
   readonly servers: Map<string, Server>
   /** Tells peers whether this node is ready. The owner of `Readiness` sets this function. */
   isReady: () => boolean
-  /** Tells peers where the leases of this node come from. The lease service sets this value. */
-  grantor?: GrantorClaim | undefined
+  /** Tells peers where the leases of this node come from. The lease service sets this function. */
+  grantor?: (() => GrantorClaim) | undefined
   /** Returns whether the transport has closed before the node. */
   readonly isCutOff: () => boolean
   /** Starts to open a connection. If that fails, `handlers.onEnd` gets the reason. */
@@ -132,7 +132,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   const bytes = { in: 0, out: 0 }
   let isClosed = false
   let isCutOff = false
-  const local: Local = { ...options, isReady: () => connections.isReady(), grantor: () => connections.grantor }
+  const local: Local = { ...options, isReady: () => connections.isReady(), grantor: () => connections.grantor?.() }
 
   for (const [direction, side] of [["in", "accepted"], ["out", "opened"]] as const) {
     counters.counter(GossipMetrics.connectionBytes, { direction }, () => bytes[direction])

@@ -2,7 +2,7 @@
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
 import { Address } from "../../Address.ts"
-import { bytesOfSize, ClusterName, NodeId, PublicKey, Signature } from "../base/fields.ts"
+import { bytesOfSize, ClusterName, Incarnation, NodeId, PublicKey, Signature } from "../base/fields.ts"
 
 export const nonceSize = 16
 
@@ -49,7 +49,11 @@ const GrantorClaim = Schema.Struct({
   /** The advertised address, which tells two nodes with one name apart. */
   address: Address.pipe(fieldId(2)),
   /** Only an `Active` node takes leases or votes. A `Waiting` node checks again before it becomes active. */
-  state: Schema.Literals(["Checking", "Waiting", "Active"]).pipe(fieldId(3))
+  state: Schema.Literals(["Checking", "Waiting", "Active"]).pipe(fieldId(3)),
+  /** The milliseconds for which the node has been `Active`. Of two active rivals, the younger one steps back. */
+  age: Schema.optionalKey(Incarnation).pipe(fieldId(4)),
+  /** The address of the active rival that a `Waiting` node has found. */
+  rival: Schema.optionalKey(Address).pipe(fieldId(5))
 })
 
 export type GrantorClaim = typeof GrantorClaim.Type

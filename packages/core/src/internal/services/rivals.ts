@@ -15,18 +15,18 @@ export interface Obstacle {
   /** The state that this node publishes until its next check. */
   readonly state: "Checking" | "Waiting"
   readonly reason: string
-  /** Whether an operator must act. */
-  readonly isLasting?: boolean
+  /** The milliseconds for which the oldest active rival has been active. Only an operator can remove such a rival. */
+  readonly rivalAge?: number
 }
 
-interface Self extends Omit<GrantorClaim, "state"> {
+interface Self extends Pick<GrantorClaim, "address" | "source"> {
   readonly id: string
   readonly isVoter: boolean
 }
 
 export const isActive = (answer: Answer): boolean => answer._tag === "Accepted" && answer.grantor?.state === "Active"
 
-const rankOf = ({ address, source }: Omit<GrantorClaim, "state">): string => `${source} ${address}`
+const rankOf = ({ address, source }: Pick<GrantorClaim, "address" | "source">): string => `${source} ${address}`
 
 export class Rivals {
   readonly #self: Self
@@ -48,7 +48,8 @@ export class Rivals {
     if (active.length > 0) {
       this.known = active.map(({ at }) => at)
       this.#silentChecks = 0
-      return { state: "Waiting", reason: active[0]!.reason, isLasting: true }
+      const rivalAge = Math.max(...active.map(({ age = Infinity }) => age))
+      return { state: "Waiting", reason: active[0]!.reason, rivalAge }
     }
     if (rivals.length > 0) {
       const isFirst = rivals.every((rival) => rankOf(this.#self) < rankOf(rival))

@@ -79,17 +79,16 @@ export const make = Effect.fnUntraced(function*(
 
   const isVoter = voters.includes(node.id)
   const source = Effect.succeed(`the voters ${voters.toSorted().join(", ")} with leases of ${duration} ms`)
-  const guarded = yield* guard(grantor, { source, isVoter, duration })
-  if (isVoter) {
-    // the silent time counts from the check, because a voter with this name may have run until then
-    const silence = Math.ceil(clockFactor * duration)
-    const condition = yield* (yield* Readiness).add("voter", `a voter is silent for its first ${silence} ms`)
-    yield* guarded.passed.pipe(
-      Effect.map(() => checkedAt = monotonicMillis(clock)),
-      Effect.andThen(Effect.sleep(silence)),
-      Effect.andThen(condition.met),
-      Effect.forkScoped
-    )
-  }
-  return guarded
+  if (!isVoter) return yield* guard(grantor, { source, isVoter, duration })
+
+  // the silent time counts from the check, because a voter with this name may have run until then
+  const silence = Math.ceil(clockFactor * duration)
+  const silent = `a voter is silent for its first ${silence} ms`
+  const condition = yield* (yield* Readiness).add("voter", silent)
+  const whileActive = Effect.sync(() => checkedAt = monotonicMillis(clock)).pipe(
+    Effect.andThen(Effect.delay(condition.met, silence)),
+    Effect.andThen(Effect.never),
+    Effect.ensuring(Effect.andThen(Effect.sync(() => checkedAt = Infinity), condition.missing(silent)))
+  )
+  return yield* guard(grantor, { source, isVoter, duration, whileActive })
 })

@@ -290,13 +290,14 @@ describe("a holder", () => {
     assert.deepStrictEqual(a.changes.at(-1), { _tag: "Lost", names: ["x"] })
   })
 
-  it("logs at most 20 lines in a minute", () => {
+  it("logs at most 20 grants in a minute, and still warns of a loss", () => {
     const { a, cluster } = start()
     for (let name = 0; name < 25; name++) cluster.acquire(a, `x${name}`)
     assert.lengthOf(a.harness.logs, 20)
     cluster.advance(60_000)
     cluster.acquire(a, "y")
-    assert.deepStrictEqual(a.harness.logs.slice(20), ["Info: this node got the lease y"])
+    assert.match(a.harness.logs[20]!, /^Warn: this node lost the lease x0/)
+    assert.strictEqual(a.harness.logs.at(-1), "Info: this node got the lease y")
   })
 })
 
