@@ -1,3 +1,5 @@
+// The types of this module name `node:net`. Since TypeScript 6, a project loads the types of Node only on request.
+/// <reference types="node" preserve="true" />
 /**
  * The TCP half of `UdpTransport`: a server, and connections that follow the rules of `Transport.Connection`.
  *
