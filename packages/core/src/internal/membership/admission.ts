@@ -112,6 +112,9 @@ export class Admission {
     this.#state.verifier.probe(peer, () => {
       timer.cancel()
       end(true)
+      // the peer has answered at its address, even if its clock is behind that of a crashed predecessor
+      const entry = this.#state.table.get(keyOf(peer))
+      if (entry !== undefined) this.#state.table.takeAddress(entry)
     })
   }
 }

@@ -215,6 +215,11 @@ export class MemberTable {
     return entry === undefined || entry.isGone ? undefined : entry
   }
 
+  /** Lets a member take its address from another live member. By default, the process that started last has it. */
+  takeAddress(entry: Entry): void {
+    if (!entry.isGone) this.#byAddress.set(entry.state.address, entry)
+  }
+
   /** Returns the last member at an address that has no live member now. */
   goneAt(address: Address): Entry | undefined {
     return this.#goneAt.get(address)
@@ -362,9 +367,10 @@ export class MemberTable {
     this.#setContribution(entry, state.profile === undefined ? standing : mixProfile(standing, state.profile))
     this.#gone.delete(entry)
     if (entry.position === -1) {
-      // another member is still live at this address, and the new member takes it over
-      if (this.#byAddress.has(state.address)) this.#shared.add(state.address)
-      this.#byAddress.set(state.address, entry)
+      // A crashed member can still be live at the address of its successor. Their updates arrive in any order.
+      const holder = this.#byAddress.get(state.address)
+      if (holder !== undefined) this.#shared.add(state.address)
+      if (holder === undefined || holder.state.incarnation <= state.incarnation) this.takeAddress(entry)
       entry.position = this.#live.length
       this.#live.push(entry)
     }

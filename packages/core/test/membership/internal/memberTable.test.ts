@@ -325,4 +325,11 @@ describe("liveAt", () => {
     table.remove(table.get(keyOf({ id: "c", address: address(2) }))!)
     assert.isUndefined(table.liveAt(address(2)))
   })
+
+  it("prefers the process that started last, in any order of the updates", () => {
+    const updates = [alive("crashed", 1, 1000), alive("successor", 1, 2000)]
+    for (const order of [updates, updates.toReversed()]) {
+      assert.strictEqual(tableOf(order).liveAt(address(1))?.state.id, "successor")
+    }
+  })
 })
