@@ -1,5 +1,5 @@
 import { Crdt, Identity, ReplicaStore, ReplicatedCrdt, ReplicatedMap } from "@effect-gossip/core"
-import { SimulatedSignatures } from "@effect-gossip/testkit"
+import { Fault, SimulatedSignatures } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Option, Stream } from "effect"
 import { Carts, fill, isReady, keyOf, missing, protocols, run, schemas, size } from "../cluster/deploys.ts"
@@ -29,6 +29,37 @@ describe("the first sync", () => {
         })
       )
     })
+  }
+
+  it("waits for entries that a node with a wrong clock refuses at first", () =>
+    run(
+      { nodes: 6, layer, link: { loss: 0.2 } },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.advance("3 seconds")
+        yield* sim.stop("n5")
+        yield* sim.inject(Fault.clockJump("n5", "-5 minutes"))
+        yield* sim.on("n0", fill(1))
+        yield* sim.advance("3 seconds")
+        yield* sim.start("n5")
+        assert.strictEqual(yield* sim.on("n5", size), 1)
+      })
+    ))
+
+  for (const [name, protocol] of Object.entries(protocols)) {
+    it(`is quick if crashed processes return with new names at their old addresses, with ${name}`, () =>
+      run(
+        { nodes: 2, protocol, layer, gossip: { seeds: ["n0", "n1"] } },
+        Effect.fnUntraced(function*(sim) {
+          yield* sim.on("n0", fill(3))
+          yield* sim.advance("3 seconds")
+          for (const node of ["n1", "n0"]) {
+            yield* sim.crash(node)
+            yield* sim.start(node, { id: `${node}-new` })
+            yield* sim.until(sim.on(node, isReady), { atMost: "1 second" })
+            assert.strictEqual(yield* sim.on(node, size), 3)
+          }
+        })
+      ))
   }
 
   /** Starts a node whose transfer from n0 takes 2 s, and runs a test in the middle of that transfer. */

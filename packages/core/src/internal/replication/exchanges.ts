@@ -84,7 +84,7 @@ export class Exchanges {
       if (next._tag !== "Ended" && next._tag !== "Broken") return this.#request(exchange, number, session, next)
       this.#running.delete(exchange)
       const { gap } = session
-      if (next._tag === "Broken" || gap === "Restarted") exchange.complete(false)
+      if (next._tag === "Broken" || gap === "Restarted" || gap === "Premature") exchange.complete(false)
       else if (gap === "Refused" && exchange.purpose === "Give") exchange.complete(false)
       else if (gap !== undefined && number < maxSessions) this.#open(exchange, number + 1)
       else exchange.complete(true)

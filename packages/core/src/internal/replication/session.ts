@@ -78,9 +78,10 @@ export class Session {
   readonly isFirst: boolean
   /**
    * The reason why the copies may still differ at the end. The peer has `Restarted`, or has `Refused` entries, or one
-   * node has `Missed` entries that vanished before their transfer.
+   * node has `Missed` entries that vanished before their transfer. `Premature`: this node has refused entries before
+   * it could check its own clock.
    */
-  gap: "Restarted" | "Refused" | "Missed" | undefined
+  gap: "Restarted" | "Premature" | "Refused" | "Missed" | undefined
   readonly #context: ReplicaContext
   readonly #reconciliation: Reconciliation<StoredEntry>
   readonly #versions: VersionVector
@@ -96,6 +97,7 @@ export class Session {
   /** Reports that tell the peer which of its entries this node has already deleted. */
   readonly #deleted: Array<Uint8Array> = []
   #hasRefused = false
+  #isPremature = false
   #hasPostponed = false
 
   /** @param mode a fixed direction. Default: that of anti-entropy, which the session widens if necessary */
@@ -221,8 +223,10 @@ export class Session {
 
   #receiveEntry(entry: Uint8Array): boolean {
     const received = this.collection.receiveEntry(entry, this.peer)
-    if (received === "Refused") this.#hasRefused = true
-    else if (received === "Postponed") this.#hasPostponed = true
+    if (received === "Refused") {
+      this.#hasRefused = true
+      this.#isPremature ||= !this.#context.clock.members.isKnown
+    } else if (received === "Postponed") this.#hasPostponed = true
     else if (received === "New") this.#received.add(this.collection.lastChanged!)
     else if (received === "Deleted" && this.#deleted.length < maxDeleted) {
       this.#deleted.push(this.collection.tombstones.reportOf(entry))
@@ -272,6 +276,7 @@ export class Session {
   #closed({ collected, instance, missed, refused }: Of<"SessionClosed">): Outcome {
     const theirs = this.#theirs!
     if (instance !== theirs.instance) this.gap = "Restarted"
+    else if (this.#isPremature) this.gap = "Premature"
     else if (refused !== theirs.refused) this.gap = "Refused"
     else if (missed !== theirs.missed || this.collection.entries.index.missed !== this.#missed) this.gap = "Missed"
     const isSame = instance === theirs.instance && collected === theirs.collected && missed === theirs.missed
