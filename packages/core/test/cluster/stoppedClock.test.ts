@@ -1,6 +1,7 @@
-import { Address, Gossip, MemoryTransport, Presence, Readiness } from "@effect-gossip/core"
+import { Address, Gossip, MemoryTransport, Presence, Readiness, ReplicaStore } from "@effect-gossip/core"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer, Logger } from "effect"
+import { KeyValueStore } from "effect/persistence"
 import { Carts, fill, keyOf, protocols, schemas, size } from "./deploys.ts"
 
 class Online extends Presence.Service<Online>()("test/Online", schemas) {}
@@ -33,4 +34,16 @@ describe.each(Object.entries(protocols))("without an advance of TestClock, nodes
       yield* start(1)
       yield* onFirst(ready)
     }).pipe(Effect.scoped, Effect.provide(environment)))
+})
+
+it.effect("a node restores a large store without an advance of TestClock", () => {
+  const node = Carts.layer.pipe(
+    Layer.provide(Gossip.layer({ name: "a" })),
+    Layer.provide([protocols.Swim, ReplicaStore.layerKeyValueStore()]),
+    Layer.provide(MemoryTransport.layer({ address: Address.fromStringUnsafe("10.0.0.1:1") }))
+  )
+  return Effect.gen(function*() {
+    yield* Effect.provide(fill(1100), node)
+    assert.strictEqual(yield* Effect.provide(size, node), 1100)
+  }).pipe(Effect.provide([environment, KeyValueStore.layerMemory]))
 })

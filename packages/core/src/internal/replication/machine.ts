@@ -52,7 +52,6 @@ export interface Kept {
 interface Opening {
   readonly handle: CollectionHandle
   readonly open: OpenCollection
-  readonly complete: (result: OpenResult) => void
 }
 
 export class ReplicaMachine implements Machine<Message> {
@@ -102,18 +101,19 @@ export class ReplicaMachine implements Machine<Message> {
   // ---------------------------------------------------------------------------
 
   /**
-   * Opens the collection of a handle, for the first time or after a restart. Opening takes several steps if the
-   * collection has many entries.
+   * Opens the collection of a handle, for the first time or after a restart. Many entries take several steps: call this
+   * function again while it returns `Restoring`.
    */
-  open(handle: CollectionHandle, options: OpenOptions, complete: (result: OpenResult) => void): void {
+  open(handle: CollectionHandle, options: OpenOptions): OpenResult {
     const { inherited, isClosed, name } = handle
-    if (isClosed) return complete({ _tag: "NotOpen" })
+    if (isClosed) return { _tag: "NotOpen" }
+    const opening = this.#opening.get(name)
+    if (opening?.handle === handle) return this.#restore(opening)
     const minIncarnation = (this.#handles.get(name)?.incarnation ?? -1) + 1
     const open = this.#conflict(name) ?? OpenCollection.open(this.#context, name, options, minIncarnation, inherited)
-    if (typeof open === "string") return complete({ _tag: "Refused", problem: open })
-    const opening = { handle, open, complete }
-    this.#opening.set(name, opening)
-    this.#restore(opening)
+    if (typeof open === "string") return { _tag: "Refused", problem: open }
+    this.#opening.set(name, { handle, open })
+    return this.#restore({ handle, open })
   }
 
   #conflict(name: string): string | undefined {
@@ -126,15 +126,9 @@ export class ReplicaMachine implements Machine<Message> {
     return undefined
   }
 
-  /** Restores some entries, and sets a timer to restore the others in later steps. */
-  #restore(opening: Opening): void {
-    const { complete, handle, handle: { name }, open } = opening
-    if (handle.isClosed) return
+  #restore({ handle, handle: { name }, open }: Opening): OpenResult {
     const result = open.restore()
-    if (result === undefined) {
-      this.#context.node.setTimer(1, () => this.#restore(opening))
-      return
-    }
+    if (result._tag === "Restoring") return result
     this.#opening.delete(name)
     if (result._tag === "Opened") {
       this.#open.set(name, open)
@@ -144,16 +138,14 @@ export class ReplicaMachine implements Machine<Message> {
       // other nodes may already have entries of the collection
       this.#antiEntropy.greet(1)
     }
-    complete(result)
+    return result
   }
 
   /** Closes a handle for good. */
   close(handle: CollectionHandle): void {
     const { isOpen, name } = handle
-    const opening = this.#opening.get(name)
-    if (opening?.handle === handle) {
+    if (this.#opening.get(name)?.handle === handle) {
       this.#opening.delete(name)
-      opening.complete({ _tag: "NotOpen" })
     } else if (isOpen) {
       this.#open.delete(name)
       this.#collections.delete(name)

@@ -145,6 +145,8 @@ export type OpenResult =
     readonly damaged: number
   }
   | { readonly _tag: "Refused"; readonly problem: string }
+  /** More stored entries wait for the next step. */
+  | { readonly _tag: "Restoring" }
   /** The collection was closed in the meantime. */
   | { readonly _tag: "NotOpen" }
 

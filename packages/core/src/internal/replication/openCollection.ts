@@ -136,10 +136,8 @@ export class OpenCollection {
     })
   }
 
-  /**
-   * Restores the next batch of entries. Returns the result once all entries are restored, and `undefined` until then.
-   */
-  restore(): OpenResult | undefined {
+  /** Restores the next batch of entries. */
+  restore(): OpenResult {
     const { collection } = this
     const { records, versions } = this.#former
     for (let left = maxRestored; left > 0; left--) {
@@ -156,7 +154,7 @@ export class OpenCollection {
       if (record !== undefined && collection.restore(key, record)) this.#recovered++
       else this.#damaged++
     }
-    return undefined
+    return { _tag: "Restoring" }
   }
 
   #result(): OpenResult {

@@ -402,16 +402,19 @@ export const make: Effect.Effect<
           committing
         )
         : undefined
-      const result = yield* run((machine, complete: (result: OpenResult) => void) =>
-        machine.open(handle, {
+      const step = run<OpenResult>((machine, complete) =>
+        complete(machine.open(handle, {
           kind: options.kind,
           limits: options.limits,
           recovered: store.isDurable ? { entries, metadata, isWhole: isConsistent } : undefined,
           onChanges: options.onChanges,
           publish: (batch) => broadcast.publishInStep(topic, batch),
           commit
-        }, complete)
+        }))
       )
+      let result = yield* step
+      // a timer between the steps would never fire under `TestClock`
+      while (result._tag === "Restoring") result = yield* Effect.andThen(Effect.yieldNow, step)
       if (result._tag === "NotOpen") return yield* Deferred.await(closed)
       if (result._tag === "Refused") {
         return yield* fail(new CollectionRefused({ collection: name, problem: result.problem }))

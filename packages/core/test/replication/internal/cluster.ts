@@ -16,6 +16,7 @@ import {
   type Commit,
   defaultLimits,
   defaults,
+  type OpenOptions,
   type OpenResult,
   type Progress,
   type ReplicaEvent,
@@ -230,7 +231,7 @@ export class Node {
     const entries = isDurable ? [...this.stored.records.values()] : []
     if (this.handle.isClosed) this.handle = new CollectionHandle(collection)
     return this.#run<OpenResult>((complete) =>
-      this.machine.open(this.handle, {
+      this.#openInSteps(this.handle, {
         kind,
         limits: { ...defaultLimits, ...limits, ...given },
         recovered: isDurable || metadata !== undefined
@@ -249,6 +250,12 @@ export class Node {
           : undefined
       }, complete)
     )
+  }
+
+  #openInSteps(handle: CollectionHandle, options: OpenOptions, complete: (result: OpenResult) => void): void {
+    const result = this.machine.open(handle, options)
+    if (result._tag !== "Restoring") complete(result)
+    else this.#context.setTimer(1, () => this.#openInSteps(handle, options, complete))
   }
 
   close(): void {
