@@ -50,6 +50,49 @@ describe("a leaving node", () => {
       })
     ))
 
+  it("finds the members that a partition has hidden until just now", () =>
+    run(
+      { nodes: 2, layer },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.advance("3 seconds")
+        const cut = yield* sim.partition(["n0"])
+        yield* sim.on("n0", fill(3))
+        yield* sim.advance("90 seconds")
+        yield* cut.heal
+        yield* sim.stop("n0")
+        assert.strictEqual(yield* sim.on("n1", size), 3)
+      })
+    ))
+
+  for (const [fault, errors] of [["partition", 1], ["crash", 0]] as const) {
+    it(`logs ${errors} errors, and does not wait, if its only peer is dead after a ${fault}`, () =>
+      run(
+        { nodes: 2, layer },
+        Effect.fnUntraced(function*(sim, lines) {
+          yield* sim.on("n0", fill(3))
+          yield* sim.advance("3 seconds")
+          yield* fault === "crash" ? sim.crash("n1") : Effect.asVoid(sim.partition(["n1"]))
+          yield* sim.advance("27 seconds")
+          yield* sim.stop("n0")
+          assert.isBelow(sim.now(), 31_000)
+          assert.lengthOf(errorsOf(lines), errors)
+        })
+      ))
+  }
+
+  it("waits for a new member that has yet to open the collection", () => {
+    const late = Layer.provide(layer, Layer.effectDiscard(Effect.sleep("2 seconds")))
+    return run(
+      { nodes: 1, layer: (_, index) => index === 0 ? layer : late },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.on("n0", fill(3))
+        yield* sim.advance("3 seconds")
+        yield* Effect.all([sim.join("new"), Effect.delay(sim.stop("n0"), 500)], { concurrency: 2 })
+        assert.strictEqual(yield* sim.on("new", size), 3)
+      })
+    )
+  })
+
   it("does not rely on members that leave too", () =>
     run(
       { nodes: 4, layer, link },

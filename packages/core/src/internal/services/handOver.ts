@@ -2,6 +2,7 @@
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
 import * as Layer from "effect/Layer"
 import type * as Scope from "effect/Scope"
 import type { Address } from "../../Address.ts"
@@ -10,8 +11,9 @@ import { Readiness } from "../../Readiness.ts"
 import { Transport } from "../../Transport.ts"
 import { Node } from "../node/node.ts"
 import { type Cargo, deliver } from "./delivery.ts"
+import { hasStartingMember, meetDead } from "./lastResort.ts"
 import { statusOf } from "./memberStatus.ts"
-import { isTestClock, within } from "./pause.ts"
+import { isTestClock, pause, within } from "./pause.ts"
 import { Startup } from "./startup.ts"
 import { makeBudget } from "./timeBudget.ts"
 
@@ -31,6 +33,9 @@ const maxMembershipWait = 5000
 
 /** Time that the seeds have to answer a leaving node, in milliseconds. */
 const seedTimeout = 500
+
+/** Time between two questions to members that have yet to open a collection, in milliseconds. */
+const startPollInterval = 200
 
 export interface Options {
   readonly seeds: ReadonlyArray<Address>
@@ -68,6 +73,12 @@ const makeAttempt = Effect.fnUntraced(function*(seeds: Options["seeds"]) {
     }),
     maxMembershipWait
   )
+  const meetOthers = yield* Effect.cachedWithTTL(
+    Effect.suspend(() =>
+      hasLeft(membership, node.id) ? Effect.succeed(false) : meetDead(node, membership, seedTimeout)
+    ),
+    maxMembershipWait
+  )
 
   return Effect.fnUntraced(function*(cargo: Cargo) {
     if (startup.refusal() === undefined && isIsolated()) yield* Effect.exit(joined)
@@ -76,8 +87,14 @@ const makeAttempt = Effect.fnUntraced(function*(seeds: Options["seeds"]) {
     const atSeeds = yield* Effect.catchCause(findSeeds, () => Effect.succeed([]))
     if (!atSeeds.some((address) => node.members.hasAddress(address))) yield* Effect.exit(meetSeeds)
     const delivery = deliver(cargo, node, (id) => hasLeft(membership, id))
-    const result = yield* delivery
-    return result === "Last" ? yield* Effect.andThen(Effect.exit(meetSeeds), delivery) : result
+    let result = yield* delivery
+    while (result === "Unwanted" && (yield* hasStartingMember(membership))) {
+      result = yield* Effect.andThen(pause(startPollInterval), delivery)
+    }
+    if (result !== "Last") return result
+    const [isCutOff] = yield* Effect.all([Effect.exit(meetOthers), Effect.exit(meetSeeds)], { concurrency: 2 })
+    result = yield* delivery
+    return result === "Last" && Exit.isSuccess(isCutOff) && isCutOff.value ? "Unreachable" : result
   }, Effect.raceFirst(Effect.orElseSucceed(node.failure, () => "Ended" as const)))
 })
 
