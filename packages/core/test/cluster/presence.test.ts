@@ -175,13 +175,36 @@ describe("presence", () => {
           yield* until(sim, left, entries(...left), "1 millis")
           yield* until(sim, right, entries(...right), "1 millis")
           yield* partition.heal
-          yield* until(sim, sim.running(), entries(...left, ...right), "2 minutes")
+          yield* until(sim, sim.running(), entries(...left, ...right), "1 minute")
           yield* sim.advance("10 seconds")
           yield* until(sim, sim.running(), entries(...left, ...right), "1 millis")
           assert.deepStrictEqual(changes.filter((change) => /n[012]\//.test(change)), [])
         }))
     })
   }
+
+  it("the traffic returns to normal after a long partition and a restart [slow]", () => {
+    cluster(5, (sim) =>
+      Effect.gen(function*() {
+        const bytes = () => sim.network.totals().datagramBytesSent + sim.network.totals().streamBytesSent
+        const traffic = Effect.gen(function*() {
+          yield* sim.advance("1 minute")
+          const start = bytes()
+          yield* sim.advance("1 minute")
+          return bytes() - start
+        })
+        const many = Array.from({ length: 200 }, (_, index) => [`player${index}`, index] as const)
+        for (const name of sim.running()) yield* players(sim, name, (players) => players.setAll(many))
+        const before = yield* traffic
+        const partition = yield* sim.partition(["n3", "n4"])
+        yield* sim.advance("12 minutes")
+        yield* partition.heal
+        yield* sim.advance("1 minute")
+        yield* sim.crash("n2")
+        yield* sim.start("n2")
+        assert.isBelow(yield* traffic, 2 * before)
+      }))
+  })
 
   // `presence.scale.ts` runs the same search with more seeds
   it("nodes see exactly the entries of running processes, after faults of all kinds", () => {

@@ -2,6 +2,7 @@
  * A search with random faults. After the faults, each node must see exactly the entries that the running processes
  * publish.
  */
+import type { GossipError } from "@effect-gossip/core/GossipError"
 import { Membership } from "@effect-gossip/core/Membership"
 import * as Presence from "@effect-gossip/core/Presence"
 import * as Swim from "@effect-gossip/core/Swim"
@@ -9,12 +10,30 @@ import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Invariant from "@effect-gossip/testkit/Invariant"
 import type * as Simulation from "@effect-gossip/testkit/Simulation"
 import * as Arbitrary from "effect/Arbitrary"
+import * as Arr from "effect/Array"
+import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
+import * as Stream from "effect/Stream"
 
 class Jobs extends Presence.Service<Jobs>()("test/Jobs", { key: Schema.Int, value: Schema.Int }) {}
 
-type Sim = Simulation.Simulation<Jobs>
+/** The entries that a subscriber of `changes` sees. */
+class View extends Context.Service<View>()("@effect-gossip/core/test/cluster/presenceSearch/View", {
+  make: Effect.gen(function*() {
+    const view = new Map<string, Presence.Entry<number, number>>()
+    const apply = (change: Presence.Change<number, number>) => {
+      const id = `${change.owner}/${change.key}`
+      return Effect.sync(() => change._tag === "Left" ? view.delete(id) : view.set(id, change))
+    }
+    yield* Effect.forkScoped(Stream.runForEach((yield* Jobs).changes, apply))
+    return view
+  })
+}) {}
+
+type Services = Jobs | View
+type Sim = Simulation.Simulation<Services>
 
 /** The entries that each process has published, keyed by node name and process number. */
 type Published = Map<string, Map<number, number | "unknown">>
@@ -48,7 +67,12 @@ const program = (sim: Sim) =>
     }
   })
 
-const presence = Invariant.eventually<Jobs>(
+const reads: ReadonlyArray<Effect.Effect<Iterable<Presence.Entry<number, number>>, GossipError, Services>> = [
+  Jobs.use((jobs) => jobs.entries),
+  View.useSync((view) => view.values())
+]
+
+const presence = Invariant.eventually<Services>(
   "each node sees the entries of all processes",
   { within: "2 minutes" },
   (sim) =>
@@ -60,9 +84,9 @@ const presence = Invariant.eventually<Jobs>(
         const { id } = yield* sim.peek(name, Membership.use((membership) => membership.self))
         for (const [key, value] of all.get(processOf(sim, name)) ?? []) expected.set(`${id}/${key}`, value)
       }
-      for (const name of sim.running()) {
+      for (const [name, read] of Arr.cartesian(sim.running(), reads)) {
         const missing = new Map(expected)
-        for (const { key, owner, value } of yield* sim.peek(name, Jobs.use((jobs) => jobs.entries))) {
+        for (const { key, owner, value } of yield* sim.peek(name, read)) {
           const wanted = missing.get(`${owner}/${key}`)
           missing.delete(`${owner}/${key}`)
           if (wanted !== value && wanted !== "unknown") {
@@ -84,7 +108,7 @@ const withoutCorruption = (fault: Fault.Fault): Fault.Fault =>
 
 const nodes = ["n0", "n1", "n2", "n3", "n4"]
 
-export const presenceSearch = (bounds: Fault.Bounds): Omit<Simulation.ExploreOptions<Jobs, unknown>, "seeds"> & {
+export const presenceSearch = (bounds: Fault.Bounds): Omit<Simulation.ExploreOptions<Services, unknown>, "seeds"> & {
   readonly program: typeof program
 } => ({
   nodes,
@@ -92,7 +116,7 @@ export const presenceSearch = (bounds: Fault.Bounds): Omit<Simulation.ExploreOpt
   hosts: { "gossip.local": ({ node, running }) => running.length === 0 ? [node] : running },
   gossip: { seeds: ["gossip.local"] },
   protocol: Swim.layer({ reconnectInterval: "5 seconds" }),
-  layer: Jobs.layer,
+  layer: Layer.provideMerge(Layer.effect(View, View.make), Jobs.layer),
   title: "presence",
   faults: Arbitrary.map(
     // keep the clock skew below the limit that nodes accept
