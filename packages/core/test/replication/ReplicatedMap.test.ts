@@ -17,8 +17,10 @@ import * as Schedule from "effect/Schedule"
 import * as Schema from "effect/Schema"
 import * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
+import { onTestFinished, vi } from "vitest"
 import type { GossipError } from "../../src/GossipError.ts"
 import * as GossipMetrics from "../../src/GossipMetrics.ts"
+import { ReplicaMachine } from "../../src/internal/replication/machine.ts"
 import type { Entry, Write } from "../../src/internal/replication/model.ts"
 import { Replica } from "../../src/internal/services/replica.ts"
 import * as ReplicaStore from "../../src/ReplicaStore.ts"
@@ -807,15 +809,20 @@ describe("ReplicatedMap", () => {
     class Much extends ReplicatedMap.Service<Much>()("test/Much", { key: Schema.Int, value: Schema.Int }) {}
     const layer = Much.layer.pipe(Layer.provide(ReplicaStore.layerKeyValueStore()))
     const keys = Array.from({ length: 5000 }, (_, key) => key)
+    const steps = vi.spyOn(ReplicaMachine.prototype, "open")
+    onTestFinished(() => steps.mockRestore())
     Simulation.runUnsafe({ nodes: 1, layer: durable }, (sim) =>
       Effect.gen(function*() {
         const use = <A, E>(use: (much: Much["Service"]) => Effect.Effect<A, E>) =>
           sim.on("n0", Effect.scoped(Effect.flatMap(Layer.build(layer), (context) => use(Context.get(context, Much)))))
         yield* use((much) => Effect.forEach(keys, (key) => much.set(key, key), { concurrency: "unbounded" }))
-        const opening = yield* Effect.forkScoped(use(() => Effect.succeed("open")))
-        yield* sim.advance("1 millis")
-        assert.isUndefined(opening.pollUnsafe())
-        yield* Fiber.interrupt(opening)
+        const interrupt = Effect.gen(function*() {
+          const opening = yield* Effect.forkScoped(Effect.scoped(Layer.build(layer)))
+          while (steps.mock.results.at(-1)?.value._tag !== "Restoring") yield* Effect.yieldNow
+          assert.isUndefined(opening.pollUnsafe())
+          yield* Fiber.interrupt(opening)
+        })
+        yield* sim.on("n0", interrupt)
         assert.strictEqual((yield* use((much) => much.entries)).length, keys.length)
       }))
   })
