@@ -168,6 +168,22 @@ for (const nodes of [2, 3]) {
   )
 }
 
+for (const leases of ["store", "voters"] as const) {
+  it.simulation(
+    `a runner gives up its shards while only datagrams reach it, with ${leases} [slow]`,
+    cluster(leases, 3),
+    (sim) =>
+      Effect.gen(function*() {
+        yield* sim.until(ClusterTest.isServed(sim), { atMost: "10 seconds" })
+        const firewall = yield* sim.inject(Fault.blockTcp(["n0"]))
+        yield* sim.advance("25 seconds")
+        yield* sim.on("n1", visitAll)
+        yield* firewall.end
+        yield* sim.until(ClusterTest.isServed(sim), { atMost: "30 seconds", every: "500 millis" })
+      })
+  )
+}
+
 it.simulation(
   "a runner uses the machine id of its lease, even if its first choice is taken",
   options,

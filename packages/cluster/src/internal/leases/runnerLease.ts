@@ -8,6 +8,7 @@ import * as Latch from "effect/Latch"
 import * as Random from "effect/Random"
 import { noRunner, RunnerInfo, toInfo } from "../runnerInfo.ts"
 import { Admission } from "./admission.ts"
+import * as CallChecks from "./callChecks.ts"
 
 /** The name prefix for leases on machine ids. */
 export const machinePrefix = "machine-id:"
@@ -28,6 +29,7 @@ export const make = Effect.gen(function*() {
   let machineId = yield* randomId
   const name = () => `${machinePrefix}${machineId}`
   const admission = new Admission(self, Math.ceil(lease.duration / interval))
+  const callable = yield* CallChecks.make(self)
 
   const warn = (missing: string) =>
     Effect.logWarning(
@@ -42,7 +44,8 @@ export const make = Effect.gen(function*() {
     const alive = (yield* membership.members).filter(({ status }) => status === "Alive")
     const names = new Set(alive.map(({ id }) => id))
     const others = [...new Set(holders.values())].filter((holder) => holder !== self)
-    const runners = { reached: others.filter((id) => names.has(id)), missing: others.filter((id) => !names.has(id)) }
+    const reached = callable(others.filter((id) => names.has(id)))
+    const runners = { reached, missing: others.filter((id) => !reached.includes(id)) }
     const wasCutOff = admission.isCutOff
     if (lease.holds(name())) {
       if (!admission.mayStay(runners)) yield* lease.release([name()])

@@ -1,0 +1,47 @@
+/** Finds the runners that gossip reaches, but calls do not. A firewall can block connections, and let datagrams pass. */
+import * as MemberRpc from "@effect-gossip/core/MemberRpc"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Rpc from "effect/rpc/Rpc"
+import * as RpcGroup from "effect/rpc/RpcGroup"
+import * as Schema from "effect/Schema"
+
+const endpoint = "@effect-gossip/cluster/CallChecks"
+
+const interval = "2 seconds"
+const timeout = "5 seconds"
+
+/** The receiver of `CallBack` pings the caller, because a firewall can block one direction. */
+class Requests extends RpcGroup.make(Rpc.make("Ping"), Rpc.make("CallBack", { success: Schema.Boolean })) {}
+
+/** Returns a function that takes the other live runners, and leaves out those whose last check has failed. */
+export const make = Effect.fnUntraced(function*(self: string) {
+  const { to } = yield* MemberRpc.client(Requests, { endpoint })
+  const handlers = Requests.toLayer({
+    Ping: () => Effect.void,
+    CallBack: (_, { headers }) => Effect.isSuccess(Effect.timeout(to(MemberRpc.caller(headers)).Ping(), timeout))
+  })
+  yield* Layer.build(Layer.provide(MemberRpc.layerServer(Requests, { endpoint }), handlers))
+  const failed = new Set<string>()
+  let runners: ReadonlyArray<string> = []
+
+  const check = Effect.fnUntraced(function*(name: string) {
+    const exit = yield* Effect.exit(Effect.timeout(to(name).CallBack(), timeout))
+    if (exit._tag === "Success" && exit.value) failed.delete(name)
+    else failed.add(name)
+  })
+
+  // one check is enough until it fails, so an idle runner keeps only the connections to its neighbours
+  const round = Effect.suspend(() => {
+    const sorted = runners.toSorted()
+    const neighbour = [...sorted.filter((name) => name > self), ...sorted].slice(0, 1)
+    return Effect.forEach(failed.size === 0 ? neighbour : sorted, check, { concurrency: 64 })
+  })
+  yield* Effect.forkScoped(Effect.forever(Effect.delay(round, interval)))
+
+  return (live: ReadonlyArray<string>): ReadonlyArray<string> => {
+    runners = live
+    for (const name of failed) if (!live.includes(name)) failed.delete(name)
+    return live.filter((name) => !failed.has(name))
+  }
+}, Effect.withTracerEnabled(false))
