@@ -16,16 +16,21 @@ export const start = Effect.gen(function*() {
   /** When an entity last started, or ended a slow call. */
   let disturbedAt = 0
 
+  /** When each entity got its first call since its last answer. A failed call does not end a stall. */
+  const waitingSince = new Map<number, number>()
+
   const countFailure = (cause: Cause.Cause<unknown>) =>
     counts.failedCalls++ === 0 ? Effect.logError("a call has failed", cause) : Effect.void
 
   const call = Effect.fnUntraced(function*(index: number) {
     const sentAt = performance.now()
+    if (!waitingSince.has(index)) waitingSince.set(index, sentAt)
     const exit = yield* Effect.exit(account(`e${index}`).Read())
-    const duration = performance.now() - sentAt
+    const duration = performance.now() - waitingSince.get(index)!
     counts.calls++
     counts.longestCall = Math.max(counts.longestCall, duration)
     if (Exit.isFailure(exit)) return yield* countFailure(exit.cause)
+    waitingSince.delete(index)
     const hasRestarted = latest.get(index)?.instance !== exit.value.instance
     if (hasRestarted) counts.restarts++
     if (hasRestarted || duration > 1000) disturbedAt = performance.now()

@@ -5,7 +5,7 @@ import { persistsMessages, type Setup } from "./setups.ts"
 
 /** The results of one event. A bound is the highest value that holds. */
 export interface Figures {
-  /** The longest time that a call has waited for its entity. */
+  /** The longest time from a call to the next answer of its entity. */
   readonly stallSeconds?: number
   /** The time from the end of a stall of the database until the last entity answers again. */
   readonly recoverySeconds?: number
