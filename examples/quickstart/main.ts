@@ -9,9 +9,9 @@ class Lines extends Topic.Service<Lines>()("Lines", { payload: Schema.String }) 
 const program = Effect.gen(function*() {
   const lines = yield* Lines
   const { stdin } = yield* Stdio.Stdio
-  const typed = Stream.splitLines(Stream.decodeText(stdin))
-  yield* Effect.forkChild(Stream.runForEach(typed, lines.publish))
-  yield* Stream.runForEach(lines.messages, ({ origin, payload }) => Console.log(`${origin}: ${payload}`))
+  const print = Stream.runForEach(lines.messages, ({ origin, payload }) => Console.log(`${origin}: ${payload}`))
+  const send = Stream.runForEach(Stream.splitLines(Stream.decodeText(stdin)), lines.publish)
+  yield* Effect.all([print, send], { concurrency: 2 })
 })
 
 const Main = Lines.layer.pipe(Layer.provideMerge(NodeGossip.layer({ cluster: "hello" })))

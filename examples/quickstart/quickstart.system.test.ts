@@ -22,3 +22,11 @@ it.live("a line that is typed in one terminal appears in all three, and Ctrl-C e
       assert.notMatch(yield* terminal.stdout, /ERROR| died: /)
     }
   }).pipe(Effect.provide(NodeServices.layer)))
+
+it.live("a line that is too long ends the program with an error", () =>
+  Effect.gen(function*() {
+    const terminal = yield* start(main)
+    yield* terminal.type("x".repeat(3_000_000))
+    yield* terminal.wrote(/ERROR/)
+    assert.strictEqual(yield* terminal.ended, 1)
+  }).pipe(Effect.provide(NodeServices.layer)))

@@ -34,7 +34,7 @@ import type * as TlsTransport from "./TlsTransport.ts"
 
 /**
  * The options of `Gossip.layer`, and those below. A missing option comes from its variable through `Config`, for example
- * `leaseStore` from `GOSSIP_LEASE_STORE`. Lists are separated by commas.
+ * `leaseStore` from `GOSSIP_LEASE_STORE`. Lists are separated by commas. If an option hides its variable, the node warns.
  *
  * @category options
  * @since 0.1.0
@@ -47,7 +47,7 @@ export interface Options extends Omit<Gossip.Options, "name"> {
    *
    * - `local`: the processes of this user on this machine, on loopback. They share a generated key and a SQLite file.
    * - `seeds`: the addresses and DNS names in `seeds`.
-   * - `sql`: the table `gossip_leases_<cluster>`. Provide a `SqlClient` to this layer.
+   * - `sql`: the table `gossip_leases_<cluster>`. Provide a `SqlClient` to this layer. SQLite works only on loopback.
    * - `kubernetes`: `Lease` objects in the namespace of the pod.
    *
    * Default: `seeds` if there are any, otherwise `local`. With `NODE_ENV=production` or in Kubernetes, `local` is never
@@ -95,8 +95,8 @@ export interface Options extends Omit<Gossip.Options, "name"> {
 export type Services = Gossip.Services | Lease
 
 /**
- * Starts a node, and logs one line that describes it. Warns about unknown `GOSSIP_*` variables. Fails with
- * `InvalidOption` if the options are unsafe or contradict each other, and with the errors of the layers that it composes.
+ * Starts a node, and logs one line that describes it. Warns about unknown options and `GOSSIP_*` variables. Fails
+ * with `InvalidOption` if the options are unsafe or contradict each other, and with the errors of its parts.
  *
  * **Details**
  *
@@ -104,7 +104,8 @@ export type Services = Gossip.Services | Lease
  * or any optional layer of `Gossip.layer`.
  *
  * Without a lease store or voters, the first use of a lease fails. The node then logs the cause, stops being ready, and
- * interrupts the fiber that has built this layer.
+ * interrupts the fiber that has built this layer. `Layer.merge` and `ManagedRuntime` build layers in fibers that have
+ * ended by then. Such a program keeps running, but it stays unready, and runs no job.
  *
  * **Gotchas**
  *

@@ -1,9 +1,9 @@
-import { Discovery, Heartbeat, Lease, LeaseStore } from "@effect-gossip/core"
+import { Discovery, Heartbeat, Lease, LeaseStore, Transport } from "@effect-gossip/core"
 import { NodeGossip } from "@effect-gossip/node"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import { SqliteClient } from "@effect/sql-sqlite-node"
 import { assert, describe, it } from "@effect/vitest"
-import { Context, Effect, Exit, Fiber, Layer, Logger } from "effect"
+import { Context, Effect, Exit, Fiber, Layer, Logger, Redacted } from "effect"
 import { refusal, start, temporaryDirectory } from "./nodes.ts"
 
 /** The tests do not refresh their leases, so the leases must outlast a test. */
@@ -11,6 +11,12 @@ const Node = (options?: NodeGossip.Options) =>
   NodeGossip.layer({ leaveTimeout: 0, leaseDuration: "5 minutes", ...options })
 const loopback = { host: "127.0.0.1", port: 0 }
 const key = btoa("k".repeat(32))
+
+/** A transport on loopback that claims to be open to the network. */
+const OnNetwork = Layer.effect(
+  Transport.Transport,
+  Effect.map(UdpTransport.make(loopback), (inner) => ({ ...inner, reach: "network" as const }))
+)
 
 const acquire = ({ context, readiness }: Effect.Success<ReturnType<typeof start<Lease.Lease, never>>>) =>
   Effect.andThen(readiness.await, Context.get(context, Lease.Lease).acquire(["job"]))
@@ -60,6 +66,7 @@ describe("variables", () => {
       }
       const { lines, membership } = yield* start(Node({ ...loopback, cluster: "shop" }), env)
       assert.deepStrictEqual(lines, [
+        "the variable GOSSIP_CLUSTER has no effect, because the program sets the option cluster",
         `a listens at ${(yield* membership.self).address} `
         + "(cluster: shop, protocol: swim, protection: key, discovery: seeds, leases: voters, store: memory)"
       ])
@@ -72,12 +79,29 @@ describe("variables", () => {
       assert.notInclude(lines.join(), key)
     }))
 
+  it.live("does not warn about an option that repeats its variable", () =>
+    Effect.gen(function*() {
+      const { lines } = yield* start(Node({ keys: Redacted.make(key), port: 0 }), {
+        GOSSIP_KEYS: key,
+        GOSSIP_PORT: "0"
+      })
+      assert.lengthOf(lines, 1)
+    }))
+
+  it.live("warns about an unknown option, without its value", () =>
+    Effect.gen(function*() {
+      const { lines } = yield* start(Node({ key } as NodeGossip.Options))
+      assert.include(lines[0], "the option key is unknown")
+      assert.notInclude(lines.join(), key)
+    }))
+
   it.live("production accepts an explicit choice of local discovery", () =>
     start(Node(), { NODE_ENV: "production", KUBERNETES_SERVICE_HOST: "10.0.0.1", GOSSIP_DISCOVERY: "local" }))
 
   const mistakes: ReadonlyArray<readonly [Record<string, string>, string]> = [
     [{ NODE_ENV: "production" }, "no default with NODE_ENV=production"],
     [{ NODE_ENV: "production", GOSSIP_SEEDS: "", GOSSIP_DISCOVERY: "" }, "no default with NODE_ENV=production"],
+    [{ NODE_ENV: "Production " }, "no default with NODE_ENV=production"],
     [{ KUBERNETES_SERVICE_HOST: "10.0.0.1" }, "no default in Kubernetes"],
     [{ GOSSIP_HOST: "0.0.0.0" }, "host: local discovery"],
     [{ GOSSIP_ADVERTISE: "10.0.0.1" }, "advertise: local discovery"],
@@ -98,6 +122,27 @@ describe("variables", () => {
   }
 })
 
+describe("a node on a network", () => {
+  const Database = SqliteClient.layer({ filename: ":memory:" })
+  const Exposed = Layer.provide(Node({ keys: Redacted.make(key) }), [OnNetwork, Database])
+
+  it.live("refuses local discovery, even if it advertises a loopback address", () =>
+    Effect.map(refusal(Exposed), (message) => assert.include(message, "host: local discovery")))
+
+  it.live("refuses SQLite as the store", () =>
+    Effect.gen(function*() {
+      assert.include(yield* refusal(Exposed, { GOSSIP_DISCOVERY: "sql" }), "discovery: the SqlClient uses SQLite")
+      const withSeeds = { GOSSIP_SEEDS: "127.0.0.1:1", GOSSIP_LEASE_STORE: "sql" }
+      assert.include(yield* refusal(Exposed, withSeeds), "leaseStore: the SqlClient uses SQLite")
+    }))
+
+  it.live("warns if its seeds are empty", () =>
+    Effect.gen(function*() {
+      const { lines } = yield* start(Exposed, { GOSSIP_DISCOVERY: "seeds", GOSSIP_SEEDS: "" })
+      assert.include(lines[0], "this node has no seeds")
+    }))
+})
+
 describe("with other discovery", () => {
   it.live("two clusters in one database have their own leases", () =>
     Effect.gen(function*() {
@@ -113,6 +158,13 @@ describe("with other discovery", () => {
       const node = yield* start(Layer.provide(Node(loopback), Parts), { NODE_ENV: "production" })
       assert.include(node.lines.join(), "protocol: custom, protection: none, discovery: custom, leases: custom")
       assert.deepStrictEqual(yield* acquire(node), ["job"])
+    }))
+
+  it.live("the log calls the discovery by its name", () =>
+    Effect.gen(function*() {
+      const { lines } = yield* start(Layer.provide(Node(loopback), Discovery.layerAddresses(["127.0.0.1:1"])))
+      yield* Effect.repeat(Effect.sleep(10), { until: () => lines.join().includes("no seed answered") })
+      assert.include(lines.join(), "discovery (127.0.0.1:1 cannot be reached)")
     }))
 
   it.live("refuses a variable that a provided layer would override", () =>

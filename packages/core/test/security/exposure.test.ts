@@ -62,3 +62,7 @@ it("a node on loopback names that as the cause if a seed is remote", () => {
   assert.match(withSeed("10.0.0.2:7946"), /loopback address.*10\.0\.0\.2/)
   assert.notInclude(withSeed("127.0.0.2:7946"), "loopback")
 })
+
+it("a node on loopback also names that cause if it advertises another address", () => {
+  assert.match(problems(Gossip.layer({ name: "a", seeds: ["10.0.0.2:7946"] }), "loopback"), /bound to a loopback/)
+})

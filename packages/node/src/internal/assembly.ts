@@ -17,6 +17,7 @@ import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import * as TlsTransport from "../TlsTransport.ts"
 import { invalid } from "./invalidOption.ts"
+import { checkIsolation } from "./isolation.ts"
 import * as LeaseStores from "./leaseStores.ts"
 import * as LocalDiscovery from "./localDiscovery.ts"
 import * as LocalFolder from "./localFolder.ts"
@@ -87,6 +88,7 @@ export const assemble = Effect.fnUntraced(function*(settings: Settings) {
   const Voters = voters && Lease.layer({ voters, duration })
   const Node = layerGossip({ ...settings, keys: settings.keys ?? local?.key }).pipe(
     Layer.tap(() => logStart(settings, local)),
+    Layer.provide(Layer.effectDiscard(checkIsolation(settings))),
     Layer.provide([layerProtocol(settings), layerTransport(settings)])
   )
   if (Store === undefined) return Layer.provideMerge(Voters ?? MissingLeases.layer(yield* Effect.fiber), Node)

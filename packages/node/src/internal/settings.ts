@@ -47,6 +47,13 @@ const knownVariables = [...Object.keys(fields), "keys"].map((option) => Variable
   tlsVariables
 )
 
+const otherOptions: Record<Exclude<keyof Options, keyof Given>, true> = {
+  defectRetryPolicy: true,
+  keys: true,
+  metadata: true,
+  tls: true
+}
+
 /** Seeds name a port, so all nodes need the same one. */
 const portWithSeeds = 7946
 
@@ -69,7 +76,8 @@ const provided = Effect.fnUntraced(
 const defaultDiscovery = Effect.fnUntraced(function*({ seeds }: Given) {
   if (seeds.length > 0) return "seeds" as const
   const isInKubernetes = (yield* Variables.text("KUBERNETES_SERVICE_HOST")) !== undefined
-  if (!isInKubernetes && (yield* Variables.text("NODE_ENV")) !== "production") return "local" as const
+  const isProduction = (yield* Variables.text("NODE_ENV"))?.trim().toLowerCase() === "production"
+  if (!isInKubernetes && !isProduction) return "local" as const
   return yield* invalid(
     "discovery",
     `it has no default ${isInKubernetes ? "in Kubernetes" : "with NODE_ENV=production"}, because each machine would `
@@ -84,7 +92,7 @@ const isLoopback = (address: string): boolean => /^(::1|(localhost|127(\.\d+){3}
 const checkLocal = Effect.fnUntraced(function*(given: Given, hasOtherStore: boolean) {
   const transport = Option.getOrUndefined(yield* Effect.serviceOption(Transport))
   const conflicts = {
-    host: !isLoopback(transport?.address ?? given.host ?? "localhost"),
+    host: transport?.reach === "network" || !isLoopback(transport?.address ?? given.host ?? "localhost"),
     advertise: !isLoopback(given.advertise ?? "localhost"),
     seeds: given.seeds.length > 0,
     voters: given.voters !== undefined,
@@ -142,6 +150,8 @@ export const read = Effect.fnUntraced(function*(options: Options) {
   for (const name of variables.filter((name) => !knownVariables.includes(name))) {
     yield* Effect.logWarning(`the variable ${name} is unknown, and has no effect. Known: ${knownVariables.join(", ")}`)
   }
+  yield* Variables.checkOptions({ ...fields, ...otherOptions }, options)
+  yield* Variables.checkOptions(tlsFields, options.tls ?? {}, "tls")
   const given = yield* decode(Given, yield* Variables.complete(fields, options))
   const sources = yield* chooseSources(given)
   const publishesPort = sources.discovery !== "seeds" && sources.discovery !== custom

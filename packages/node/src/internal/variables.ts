@@ -5,6 +5,7 @@ import * as ConfigProvider from "effect/ConfigProvider"
 import * as Effect from "effect/Effect"
 import * as Predicate from "effect/Predicate"
 import * as Record from "effect/Record"
+import * as Redacted from "effect/Redacted"
 import type * as Schema from "effect/Schema"
 import * as String from "effect/String"
 
@@ -29,6 +30,26 @@ export const complete = Effect.fnUntraced(function*<O extends object>(fields: Fi
   const missing = Record.filter(fields, (_, option) => !(option in given))
   const read = yield* toConfig(missing, (option) => variableOf(option, group)).parse(yield* provider)
   return { ...read, ...given } as O
+})
+
+/** Writes an option as its variable would contain it. */
+const asText = (value: unknown): string =>
+  [value].flat().map((item) => Redacted.isRedacted(item) ? Redacted.value(item) : item).join()
+
+/** Warns about each option that hides its variable, or that is unknown. `node main.ts` does not check types. */
+export const checkOptions = Effect.fnUntraced(function*(known: object, options: object, group?: string) {
+  for (const [option, value] of Object.entries(options)) {
+    const [name, variable] = [group === undefined ? option : `${group}.${option}`, variableOf(option, group)]
+    if (!Object.hasOwn(known, option)) {
+      yield* Effect.logWarning(
+        `the option ${name} is unknown, and has no effect. Known: ${Object.keys(known).join(", ")}`
+      )
+      continue
+    }
+    const hidden = value === undefined ? undefined : yield* text(variable)
+    if (hidden === undefined || hidden === asText(value)) continue
+    yield* Effect.logWarning(`the variable ${variable} has no effect, because the program sets the option ${name}`)
+  }
 })
 
 /** Lists the variables below a path, also empty ones. The environment appears as a tree with a level for each word. */

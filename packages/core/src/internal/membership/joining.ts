@@ -11,7 +11,7 @@ import type { Forgetting } from "./forgetting.ts"
 import type { Member } from "./member.ts"
 import type { MembershipState } from "./membershipState.ts"
 import type { Entry } from "./memberTable.ts"
-import { firstDelay, retryDelay, Seeds } from "./seeds.ts"
+import { describeSeed, firstDelay, retryDelay, Seeds } from "./seeds.ts"
 
 /** A seed that did not answer, and the reason. */
 export interface SeedFailure {
@@ -326,7 +326,8 @@ export class Joining {
     const hasCandidates = this.#missing.size > 0 || !this.#seeds.isEmpty
     if (this.#hasWarned || !hasCandidates || now - this.#aloneSince < aloneTolerance) return
     this.#hasWarned = true
-    const seeds = this.#seeds.all.length === 0 ? "" : ` (seeds: ${this.#seeds.all.slice(0, maxContacts).join(", ")})`
+    const names = this.#seeds.all.slice(0, maxContacts).map(describeSeed)
+    const seeds = names.length === 0 ? "" : ` (seeds: ${names.join(", ")})`
     context.log("Warn", `this node runs alone: no other node answers. It keeps trying${seeds}`)
   }
 
@@ -364,8 +365,9 @@ export class Joining {
     if (seed === undefined || failedAt === undefined) return
     this.#failedSeeds.delete(seed)
     const { context, now } = this.#state
-    context.log("Info", `the seed ${seed} answers, ${((now - failedAt) / 1000).toFixed(1)} s after its first failure`, {
-      seed
+    const name = describeSeed(seed)
+    context.log("Info", `the seed ${name} answers, ${((now - failedAt) / 1000).toFixed(1)} s after its first failure`, {
+      seed: name
     })
   }
 
@@ -393,7 +395,7 @@ export class Joining {
     attempt.hasJoined = true
     this.#retryDelay = firstRetry
     this.#state.context.log("Info", `joined the cluster through ${to}: ${this.#state.clusterSize} live members`, {
-      seed: query.seed
+      seed: describeSeed(query.seed)
     })
     attempt.onJoined?.([])
   }
@@ -415,7 +417,9 @@ export class Joining {
     const { context } = this.#state
     const delay = this.#retryDelay * (0.5 + context.random.nextDoubleUnsafe())
     this.#retryDelay = Math.min(lastRetry, this.#retryDelay * 2)
-    const problems = failures.map(({ problem, seed }) => problem.startsWith(seed) ? problem : `${seed} (${problem})`)
+    const problems = failures.map(({ problem, seed }) =>
+      problem.startsWith(seed) ? problem.replace(seed, describeSeed(seed)) : `${describeSeed(seed)} (${problem})`
+    )
     context.log("Warn", `no seed answered, trying again in ${(delay / 1000).toFixed(1)} s: ${problems.join(", ")}`)
     this.#isRetrying = true
     const retry = ++this.#retries

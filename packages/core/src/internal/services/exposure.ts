@@ -39,11 +39,14 @@ export const checkProtection = Effect.fnUntraced(function*(options: {
 /** Warns if the node is on loopback, and one of these numeric addresses of seeds is not. */
 export const warnOfRemoteSeeds = Effect.fnUntraced(function*(seeds: ReadonlyArray<Address>) {
   const node = yield* Node
-  const remote = isLoopback(node.address) ? seeds.find((seed) => !isLoopback(seed)) : undefined
+  const isBound = (yield* Transport).reach === "loopback"
+  const isHidden = isBound || isLoopback(node.address)
+  const remote = isHidden ? seeds.find((seed) => !isLoopback(seed) && seed !== node.address) : undefined
   if (remote === undefined) return
+  const cause = isLoopback(node.address) ? `has the loopback address ${node.address}` : "is bound to a loopback address"
   node.warn(
     "loopback",
-    `this node has the loopback address ${node.address}, so it cannot work with the seed ${remote} on another machine. `
+    `this node ${cause}, so it cannot work with the seed ${remote} on another machine. `
       + "Set `host` to 0.0.0.0, or to an address that the seed can reach"
   )
 })

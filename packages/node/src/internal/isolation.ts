@@ -1,0 +1,25 @@
+/** Notices settings with which each machine would become a cluster of its own. */
+import { isLoopback } from "@effect-gossip/core/Address"
+import { Transport } from "@effect-gossip/core/Transport"
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import { SqlClient } from "effect/sql/SqlClient"
+import { invalid } from "./invalidOption.ts"
+import type { Settings } from "./settings.ts"
+
+export const checkIsolation = Effect.fnUntraced(function*({ discovery, leaseStore, seeds }: Settings) {
+  const { address, reach = isLoopback(address) ? "loopback" : "network" } = yield* Transport
+  if (reach !== "network") return
+  if (discovery === "seeds" && seeds.length === 0) {
+    yield* Effect.logWarning(
+      "this node has no seeds, so it is a cluster of its own until others join. Set GOSSIP_SEEDS"
+    )
+  }
+  const client = yield* Effect.serviceOption(SqlClient)
+  if (leaseStore !== "sql" || !Option.exists(client, ({ driver }) => driver.startsWith("sqlite"))) return
+  return yield* invalid(
+    discovery === "sql" ? "discovery" : "leaseStore",
+    "the SqlClient uses SQLite, so each machine would have its own leases, and would run every job. "
+      + "Use PostgreSQL. If all processes run on this machine, set GOSSIP_HOST=127.0.0.1"
+  )
+})
