@@ -43,6 +43,8 @@ export class ObservedWrites {
   #waitingSize = 0
   /** The version vectors that peers have reported most recently. */
   readonly #reported = new RecentMap<string, VersionVector>(maxReported)
+  /** The time of the first of these reports. */
+  #reportsSince: Time | undefined
 
   constructor(isDurable: boolean) {
     if (isDurable) this.committed = new VersionVector()
@@ -86,21 +88,40 @@ export class ObservedWrites {
    * has reported the same time or a later one. As an exception, a member is trusted about its own writes, because a
    * false report would harm only that member. The exception does not cover times in the future.
    *
-   * If the cluster has no third member, the node trusts its peer, except times in the future.
+   * If the cluster has no third member, the node trusts its peer, except times in the future. It does the same for a
+   * former writer that no other member knows. Otherwise new nodes that join one old node together would each wait for
+   * the other's confirmation forever, and would never recognize a deleted entry of that writer.
    */
   confirm(peer: string, reported: VersionVector, now: Time, members: Members): VersionVector {
     const isOnlyPeer = members.isOnlyPeer(peer)
     const others = [...this.#reported].flatMap(([id, versions]) => members.areIndependent(id, peer) ? [versions] : [])
     this.#reported.set(peer, reported)
+    const since = this.#reportsSince ??= now
+    const hasAllReports = members.get(peer) !== undefined && others.length === members.size - 1
+    // a report shows that its member lacks a writer only if the report is later than the writes
+    const isOnlySource = (row: Dot) =>
+      hasAllReports && isAfter(since, row) && members.get(row.replica.node) === undefined &&
+      others.every((other) => other.replica(row.replica.key) === undefined)
     const confirmed = new VersionVector()
     confirmed.raiseFloor(earlier(reported.floor, others.reduce((most, { floor }) => later(most, floor), zero)))
     if (isOnlyPeer && !isAfter(reported.floor, now)) confirmed.raiseFloor(reported.floor)
     for (const row of reported.rows()) {
-      const isBelieved = (isOnlyPeer || row.replica.node === peer) && !isAfter(row, now)
+      const isBelieved = (isOnlyPeer || row.replica.node === peer || isOnlySource(row)) && !isAfter(row, now)
       const second = isBelieved ? row : others.reduce((most, other) => later(most, other.get(row.replica.key)), zero)
       confirmed.raise(row.replica, earlier(row, second))
     }
     return confirmed
+  }
+
+  /**
+   * Records that a peer has the same entries and the same vector as this node. Such a peer reports no vector, because it
+   * needs no session. Returns whether {@link confirm} lacked this report.
+   */
+  noteEqual(peer: string, now: Time, members: Members): boolean {
+    if (members.size > maxReported || this.#reported.has(peer)) return false
+    this.#reportsSince ??= now
+    this.#reported.set(peer, this.committed.clone())
+    return true
   }
 
   /** Returns whether any member other than `peer` has reported that it has observed a write. */

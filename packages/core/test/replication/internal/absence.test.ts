@@ -38,6 +38,32 @@ describe("nodes that were cut off", () => {
     assert.strictEqual(away.happened("Dropped")[0]!.count, 1)
   })
 
+  it("a deleted entry does not return if two new nodes have got it from the only node that knew its writer", () => {
+    const cluster = new Cluster(4, { retention }).open()
+    const writer = cluster.nodes[0]!
+    for (const key of ["a", "b"]) writer.set(key, "1")
+    cluster.advance(5000)
+    cluster.crash(0)
+    for (const index of [1, 2]) cluster.restart(index, false)
+    const running = cluster.nodes.slice(1)
+    for (const node of running) {
+      for (const other of running) if (other !== node) cluster.present(node, other)
+      node.updateMember({ id: writer.id, address: writer.address, incarnation: writer.incarnation, status: "Left" })
+    }
+    for (const node of running.slice(0, 2)) {
+      node.start()
+      node.open()
+    }
+    cluster.advance(10_000)
+    const [deleter, , holder] = running
+    cluster.separates = (from, to) => (from === holder!.index) !== (to === holder!.index)
+    deleter!.set("b", undefined)
+    cluster.advance(3 * retention)
+    cluster.separates = () => false
+    assert.isTrue(cluster.until(() => cluster.isConverged, 20_000))
+    assert.strictEqual(holder!.content, "a=1")
+  })
+
   it("a node that returns after the retention period keeps its own writes, even those older than the cluster's last delete", () => {
     const cluster = new Cluster(4, { retention }).open()
     cluster.nodes[0]!.set("a", "1")

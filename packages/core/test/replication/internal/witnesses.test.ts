@@ -1,6 +1,6 @@
 import { assert, describe, it } from "@effect/vitest"
 import { MemberClocks } from "../../../src/internal/replication/memberClocks.ts"
-import { zero } from "../../../src/internal/replication/timestamp.ts"
+import { type Time, zero } from "../../../src/internal/replication/timestamp.ts"
 import { replicaId, VersionVector } from "../../../src/internal/replication/versionVector.ts"
 import { addressOf, Cluster, type Node, wallClock } from "./cluster.ts"
 
@@ -52,3 +52,32 @@ for (const status of ["Left", "Dead", "Alive"] as const) {
     })
   })
 }
+
+describe("a former writer that only one member knows", () => {
+  const [writer, past] = [replicaId("writer", 1), { millis: wallClock - 1000, counter: 0 }]
+
+  /** Returns whether a node believes the last report. Each report is the time of the writer, if the member knows it. */
+  const believes = (reports: Record<string, Time | undefined>, replica = writer) => {
+    const node = new Cluster(4).open().nodes[0]!
+    for (const id of Object.keys(reports)) node.members.hear(id)
+    for (const [id, time] of Object.entries(reports)) {
+      const versions = new VersionVector()
+      if (time !== undefined) versions.raise(replica, time)
+      node.step(() => node.collection.adopt(id, versions, zero))
+    }
+    return node.collection.writes.observed.covers(replica.key, Object.values(reports).at(-1)!)
+  }
+
+  it("counts after all other members have reported", () => {
+    assert.isFalse(believes({ n001: undefined, n003: past }))
+    assert.isTrue(believes({ n001: undefined, n002: undefined, n003: past }))
+  })
+
+  it("does not count if another member knows an earlier time", () =>
+    assert.isFalse(believes({ n001: undefined, n002: { ...past, millis: past.millis - 1 }, n003: past })))
+
+  it("does not count if it is a member, or its writes are not older than the reports", () => {
+    assert.isFalse(believes({ n001: undefined, n002: undefined, n003: past }, replicaId("n001", 1)))
+    assert.isFalse(believes({ n001: undefined, n002: undefined, n003: { ...past, millis: wallClock + 1000 } }))
+  })
+})
