@@ -18,6 +18,7 @@ import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import * as TlsTransport from "../TlsTransport.ts"
 import { invalid } from "./invalidOption.ts"
+import { checkIsolation } from "./isolation.ts"
 import * as LeaseStores from "./leaseStores.ts"
 import * as LocalDiscovery from "./localDiscovery.ts"
 import * as LocalFolder from "./localFolder.ts"
@@ -91,6 +92,7 @@ export const assemble = Effect.fnUntraced(function*(settings: Settings) {
     Layer.tap((node) => describeNode(settings, local, Context.get(node, Status))),
     // before the leases, so that an operator can see a node that waits for its store
     (node) => Layer.provideMerge(Serving.layerSocket(settings), node),
+    Layer.provide(Layer.effectDiscard(checkIsolation(settings))),
     Layer.provide([layerProtocol(settings), layerTransport(settings)])
   )
   const Http = Serving.layerHttp(settings)

@@ -65,8 +65,8 @@ export interface Connections {
   readonly servers: Map<string, Server>
   /** Tells peers whether this node is ready. The owner of `Readiness` sets this function. */
   isReady: () => boolean
-  /** Tells peers where the leases of this node come from. The lease service sets this value. */
-  grantor?: GrantorClaim | undefined
+  /** Tells peers where the leases of this node come from. The lease service sets this function. */
+  grantor?: (() => GrantorClaim) | undefined
   /** Describes the open connections. */
   readonly list: () => StatusDocument["connections"]
   /** Returns whether the transport has closed before the node. */
@@ -135,7 +135,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   const bytes = { in: 0, out: 0 }
   let isClosed = false
   let isCutOff = false
-  const local: Local = { ...options, isReady: () => connections.isReady(), grantor: () => connections.grantor }
+  const local: Local = { ...options, isReady: () => connections.isReady(), grantor: () => connections.grantor?.() }
 
   for (const [direction, side] of [["in", "accepted"], ["out", "opened"]] as const) {
     counters.counter(GossipMetrics.connectionBytes, { direction }, () => bytes[direction])
