@@ -20,7 +20,7 @@ const make = Effect.fnUntraced(function*(seeds: ReadonlyArray<Address>) {
       reach: reachOf(transport),
       ...transport.settings?.(),
       seeds: seeds.filter((seed) => seed !== discoverySeed).join(", ") || "none",
-      ...connections.grantor && { leases: connections.grantor.source }
+      ...connections.grantor && { leases: connections.grantor().source }
     },
     connections: connections.list()
   })))
