@@ -64,6 +64,8 @@ export type Check = <E, R>(
 ) => Effect.Effect<HttpServerResponse.HttpServerResponse, E, R | HttpServerRequest>
 
 /**
+ * Protects the handlers of routes, by what they can do.
+ *
  * @category models
  * @since 0.1.0
  */

@@ -52,6 +52,8 @@ export const Silent = Schema.Struct({
 export type Silent = typeof Silent.Type
 
 /**
+ * The answers of all asked nodes, and their problems.
+ *
  * @category models
  * @since 0.1.0
  */
