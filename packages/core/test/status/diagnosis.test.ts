@@ -234,3 +234,21 @@ describe("a healthy cluster under load", () => {
     }
   })
 })
+
+it("names blocked UDP instead of small datagrams, if a firewall closes a narrow path", () =>
+  run(
+    { nodes: 3, layer: Carts.layer, link: { mtu: 300 } },
+    Effect.fnUntraced(function*(sim) {
+      const write = sim.on("n0", Carts.use((carts) => carts.set(1, "x".repeat(600))))
+      yield* Effect.forkScoped(Effect.forever(Effect.delay(write, "200 millis")))
+      yield* sim.advance("20 seconds")
+      const aboutN2 = Effect.map(
+        sim.peek("n0", document),
+        ({ problems }) => problems.filter(({ nodes }) => nodes.includes("n2")).map(({ kind }) => kind)
+      )
+      assert.deepStrictEqual(yield* aboutN2, ["SmallDatagrams"])
+      yield* sim.inject(Fault.blockUdp(["n2"]))
+      yield* sim.advance("20 seconds")
+      assert.deepStrictEqual(yield* aboutN2, ["BlockedUdp"])
+    })
+  ))

@@ -218,7 +218,9 @@ export class Paths {
   #doubt(path: Path, size: number): void {
     if (path.limit === 0 || path.refusal !== undefined) return
     path.next = Math.max(path.next, size)
-    this.#begin(path, 0)
+    // the delay of a limited path applies to large probes, but its small datagrams can be lost at any time
+    if (path.limit < Infinity && !path.isChecking) this.#start(path, 0)
+    else this.#begin(path, 0)
   }
 
   /** Called when the transport refuses to send to a peer, for example because this computer has no IPv6 address. */
@@ -469,11 +471,15 @@ export class Paths {
     if (size === 0 && this.senders.endDetour(path.to)) return this.#start(path, 0)
     const isKnown = path.limit <= size && path.lost === undefined
     if (isKnown) {
-      if (path.isStreamed) this.#reportBlocked(path)
-      return this.#retryLater(path)
+      this.#retryLater(path)
+      if (path.limit > 0) this.#start(path, 0)
+      else if (path.isStreamed) this.#reportBlocked(path)
+      return
     }
     if (size === 0) {
+      if (path.limit < Infinity) path.retries = 0
       path.limit = 0
+      path.isReported = false
       path.isStreamed = false
       path.lost = undefined
       path.arrived = 0
@@ -486,8 +492,8 @@ export class Paths {
     path.lost = size
     if (path.arrived >= size) path.arrived = 0
     path.limit = safeSize
-    if (this.#context.now - path.arrivedAt > checkTime) this.#start(path, 0)
-    else this.#search(path)
+    // the search goes on only if the smallest datagram still arrives
+    this.#start(path, 0)
   }
 
   /**
