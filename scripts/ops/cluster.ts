@@ -60,8 +60,8 @@ export const makeCluster = Effect.fnUntraced(function*(shared: Record<string, st
     yield* report(`${title}: ${describe(last)}`)
   })
 
-  const isHealthy = (overview: Overview) =>
-    caused(overview).length === 0 && overview.reports.length === nodes.size &&
+  const isHealthy = (overview: Overview, kind?: string) =>
+    caused(overview, kind).length === 0 && overview.reports.length === nodes.size &&
     overview.reports.every(({ document: { members, notReady } }) =>
       notReady.length === 0 && members.filter(({ status }) => status === "Alive").length === nodes.size
     )
@@ -99,7 +99,8 @@ export const makeCluster = Effect.fnUntraced(function*(shared: Record<string, st
         }
       ),
 
-    expectRecovery: (title: string) => expect(title, isHealthy),
+    /** Waits until the cluster is healthy. A problem of the given kind counts even on an overloaded machine. */
+    expectRecovery: (title: string, kind?: string) => expect(title, (overview) => isHealthy(overview, kind)),
 
     /** Fails unless `doctor` reports nothing at its first attempt. */
     assertNoProblem: (title: string) =>

@@ -101,7 +101,7 @@ const stalls = Effect.gen(function*() {
   yield* expect("a stalled process", "Stalled", /c stood still/)
   yield* assertLog(cluster, /its event loop has stalled/)
   yield* cluster.node("c").signal("SIGUSR2")
-  yield* cluster.expectRecovery("without stalls")
+  yield* cluster.expectRecovery("without stalls", "Stalled")
 })
 
 const chosen = process.argv.slice(2)
