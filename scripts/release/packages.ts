@@ -8,6 +8,7 @@ interface Manifest {
   readonly name: string
   readonly version: string
   readonly private?: boolean
+  readonly peerDependencies?: Record<string, string>
   readonly devDependencies?: Record<string, string>
   readonly publishConfig: { readonly access: string; readonly bin?: object; readonly exports: object }
 }
@@ -59,6 +60,13 @@ const checkVersions = Effect.gen(function*() {
     })
   }
 })
+
+/** Returns other projects' packages with the version ranges that these packages need, as arguments of `npm install`. */
+export const withRanges = (names: ReadonlyArray<string>) =>
+  Effect.map(findPackages, (packages) => {
+    const ranges = Object.assign({}, ...packages.map(({ manifest }) => manifest.peerDependencies))
+    return names.map((name) => `${name}@${ranges[name]}`)
+  })
 
 /** Compiles all packages. */
 export const build = run("npm", ["run", "build"])

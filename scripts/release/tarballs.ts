@@ -3,18 +3,19 @@ import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Console, Effect } from "effect"
 import * as Path from "node:path"
-import { build, packPackages } from "./packages.ts"
+import { build, packPackages, withRanges } from "./packages.ts"
 import { root } from "./run.ts"
 
-/** Quotes a path for the shell if it contains special characters. */
-const quote = (file: string): string => /^[\w/.@-]+$/.test(file) ? file : `'${file.replaceAll("'", `'\\''`)}'`
+/** Quotes an argument for the shell if it contains special characters. */
+const quote = (text: string): string => /^[\w/.@-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`
 
 const program = Effect.gen(function*() {
   yield* Console.log("Building and packing the packages")
   yield* build
   const tarballs = yield* packPackages({ to: Path.join(root, "build/tarballs") })
+  const peers = yield* withRanges(["@effect/platform-node", "effect"])
   yield* Console.log("Run this command in the folder of your project:\n")
-  yield* Console.log(`npm install ${tarballs.map(({ file }) => quote(file)).join(" ")} @effect/platform-node effect`)
+  yield* Console.log(`npm install ${[...tarballs.map(({ file }) => file), ...peers].map(quote).join(" ")}`)
 })
 
 program.pipe(Effect.provide(NodeServices.layer), NodeRuntime.runMain)
