@@ -145,7 +145,7 @@ describe("a hostile member", () => {
       Effect.gen(function*() {
         yield* settle(sim)
         assert.containSubset(yield* sim.on("n0", measure), { reached: 3, p50: 10, p99: 10 })
-        assert.containSubset(sim.metrics(), [{ id: GossipMetrics.propagationTime.id, state: { min: 0 } }])
+        assert.containSubset(sim.metrics(), [{ id: GossipMetrics.propagationTime.id, state: { min: 10 } }])
       })
   )
 

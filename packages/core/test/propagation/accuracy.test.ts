@@ -39,6 +39,7 @@ describe("with wrong clocks, the result is within 20% of the true time", () => {
   )
   for (const seed of [1, 2, 3]) check(`with loss (seed ${seed})`, { nodes: 8, seed }, Fault.link(["n0"], { loss: 0.2 }))
   check("if a member is busy when the query arrives", { nodes: 2 }, Fault.pause("n1", { at: 200, for: 120 }))
+  check("if each query waits longer than the canary", { nodes: 2 }, Fault.link(["n1"], { latency: 200 }, { at: 170 }))
   check("with a missing link to the origin", { nodes: 5 }, Fault.missingLink("n0", "n3"))
   check("with a link that carries nothing to the origin", { nodes: 5 }, Fault.oneWayPartition(["n3"], ["n0"]))
   check("with direct mail", { nodes: 6, protocol: DirectMail.layer() })

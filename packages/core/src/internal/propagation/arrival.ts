@@ -87,7 +87,10 @@ export class Arrival {
   /** Returns `undefined` if the member has not confirmed the canary. A lie cannot move the result beyond its bounds. */
   get estimate(): number | undefined {
     if (this.#confirmedAt === undefined) return undefined
-    return Math.min(this.#confirmedAt, Math.max(0, this.#unbounded(this.#confirmedAt)))
+    const estimate = this.#unbounded(this.#confirmedAt)
+    if (estimate > 0) return Math.min(this.#confirmedAt, estimate)
+    // The queries have waited for a busy process. The canary has needed at least half of the fastest round trip.
+    return Math.min(this.#confirmedAt, ...this.#readings.map(roundTripOf)) / 2
   }
 
   #unbounded(confirmedAt: number): number {
