@@ -1,4 +1,4 @@
-import { Lease, LeaseStore } from "@effect-gossip/core"
+import { Lease, LeaseStore, Status } from "@effect-gossip/core"
 import { Readiness } from "@effect-gossip/core/Readiness"
 import { Fault, Invariant, Operation, Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
@@ -120,6 +120,13 @@ it("only warns of a rival after its first minute", () => {
       yield* sim.advance("130 seconds")
       assert.lengthOf(yield* Effect.filter(sim.running(), (name) => sim.peek(name, isReady)), 2)
       assert.include(lines.join(), "leases can have two holders while both nodes run")
+      const isReported = Effect.map(
+        sim.peek("n0", Status.Status.use(({ get }) => get)),
+        ({ problems }) => problems.some(({ kind }) => kind === "WrongLeases")
+      )
+      assert.isTrue(yield* isReported)
+      yield* sim.stop("n1")
+      yield* sim.until(Effect.map(isReported, (is) => !is), { atMost: "65 seconds", every: "5 seconds" })
     }))
 })
 

@@ -32,6 +32,8 @@ const probation = 60_000
 /** Maximum number of members that one check asks, and of seed addresses. */
 const maxAddresses = 256
 
+const wrongLeases = { kind: "WrongLeases", severity: "Error" } as const
+
 export interface Options {
   /** Describes the grantor. Nodes compare this text, so its wording is part of the protocol. */
   readonly source: Effect.Effect<string>
@@ -92,6 +94,9 @@ const findObstacle = Effect.fnUntraced(function*(rivals: Rivals, isVoter: boolea
 /** Repeats the check at growing intervals. Returns a rival for which this node must step back. */
 const awaitRival = Effect.fnUntraced(function*(rivals: Rivals, age: () => number, { duration, isVoter }: Options) {
   const node = yield* Node
+  let hasRival = false
+  const diagnosis = { ...wrongLeases, remedy: "Stop one of the two groups of nodes", lasts: () => hasRival }
+  yield* Effect.addFinalizer(() => Effect.sync(() => hasRival = false))
   while (true) {
     yield* Effect.sleep(Math.min(probation, Math.max(duration / 6, age() / 3)))
     // this reading precedes those of the rivals, so both nodes step back in a tie
@@ -99,11 +104,12 @@ const awaitRival = Effect.fnUntraced(function*(rivals: Rivals, age: () => number
     const isYoung = ownAge < Math.max(probation, 2 * duration)
     const { answers } = yield* askAround(rivals.known, isVoter && isYoung)
     const obstacle = rivals.judge(answers, () => false)
+    hasRival = obstacle?.rivalAge !== undefined
     if (obstacle?.rivalAge === undefined) continue
     if (isYoung && ownAge <= obstacle.rivalAge) return obstacle
-    node.warn("second grantor", `leases can have two holders while both nodes run: ${obstacle.reason}`)
+    node.warn("second grantor", `leases can have two holders while both nodes run: ${obstacle.reason}`, diagnosis)
   }
-})
+}, Effect.scoped)
 
 const notJoined: Obstacle = { state: "Waiting", reason: "this node has not joined the cluster yet" }
 const refused: Acquired = { granted: [], holder: undefined }
@@ -150,8 +156,7 @@ export const guard = Effect.fnUntraced(function*<G extends Grantor>(grantor: G, 
           "grantor",
           `this node takes no lease and is not ready until the other one stops: ${obstacle.reason}`,
           {
-            kind: "WrongLeases",
-            severity: "Error",
+            ...wrongLeases,
             remedy: "Give all nodes the same voters or the same lease store, and each voter its own name",
             lasts: () => !passed.isOpen()
           }
