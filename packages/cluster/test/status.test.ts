@@ -74,3 +74,12 @@ it("a runner that is cut off logs a few lines without stack traces, and no early
       })
     })
   ))
+
+it("the last runner stops without a warning", () =>
+  run(
+    "store",
+    Effect.fnUntraced(function*(sim, lines) {
+      yield* Effect.forEach(sim.running(), sim.stop, { concurrency: "unbounded" })
+      assert.notInclude(lines.join("\n"), "No healthy runners")
+    })
+  ))

@@ -17,6 +17,9 @@ type Line = Logger.Options<unknown>
 const lost = "Shard lock storage is unhealthy"
 const recovered = "Shard lock storage has recovered"
 
+/** Effect logs this when the last runner stops. If a runner still runs, the warning about unowned shards says more. */
+const noRunners = "No healthy runners available"
+
 /** Effect repeats these lines as long as the storage fails. */
 const retries = [
   "Shard lock storage is still unhealthy",
@@ -52,7 +55,7 @@ export const layer = Layer.effectContext(Effect.gen(function*() {
 
   const rewrite = (line: Line): Line | undefined => {
     const text: unknown = Array.isArray(line.message) ? line.message[0] : undefined
-    if (text === recovered) return undefined
+    if (text === recovered || text === noRunners) return undefined
     // a defect needs its stack trace
     if (text !== lost && !retries.includes(text as string) || Cause.hasDies(line.cause)) return line
     const isNew = text === lost && !hasStopped
