@@ -1,7 +1,9 @@
 import {
   Address,
   Crdt,
+  GossipError,
   Lease,
+  LeaseStore,
   Membership,
   Presence,
   Readiness,
@@ -89,6 +91,25 @@ describe("the status document", () => {
         assert.sameMembers(documents[1]!.problems.map(({ about }) => about), ["test/Notes", "test/News", "test/Online"])
         assert.notInclude(JSON.stringify(documents), "secret")
         assert.notInclude(JSON.stringify(documents), Redacted.value(keyOf(7)).slice(0, 8))
+      })
+    )
+  })
+
+  it("shows the error of a lease store without its password", () => {
+    const cause = new Error("no answer from redis://app:secret@db:6379/?password=secret")
+    const reason = new GossipError.LeaseStoreFailed({ operation: "list", cause })
+    const store = {
+      ...Effect.runSync(LeaseStore.makeMemory),
+      list: Effect.fail(new GossipError.GossipError({ reason }))
+    }
+    return run(
+      { nodes: 1, layer: Layer.provide(Lease.layerStore(), Layer.succeed(LeaseStore.LeaseStore, store)) },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.on("n0", Effect.forkScoped(Lease.withLease("job", Effect.never)))
+        yield* sim.advance("10 seconds")
+        const text = JSON.stringify(yield* sim.peek("n0", document))
+        assert.include(text, "redis://<redacted>@db:6379")
+        assert.notInclude(text, "secret")
       })
     )
   })

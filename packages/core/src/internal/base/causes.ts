@@ -2,6 +2,7 @@
  * Finds the original cause of an error. Errors from file systems, key-value stores and databases often wrap an
  * operating system error.
  */
+import { hidePasswords } from "./secrets.ts"
 
 /** Maximum number of nested errors to look at. */
 const maxDepth = 8
@@ -22,5 +23,5 @@ export const describe = (error: unknown): string => {
   for (const { message } of causesOf(error)) if (typeof message === "string" && message !== "") messages.add(message)
   const [first = String(error)] = messages
   const last = [...messages].at(-1) ?? first
-  return first.includes(last) ? first : `${first}: ${last}`
+  return hidePasswords(first.includes(last) ? first : `${first}: ${last}`)
 }

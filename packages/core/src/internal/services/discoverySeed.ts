@@ -9,6 +9,7 @@ import { type Address, fromStringOption, isNumeric } from "../../Address.ts"
 import type { Discovery } from "../../Discovery.ts"
 import { InvalidSeed } from "../../GossipError.ts"
 import { Transport, TransportError, Unreachable } from "../../Transport.ts"
+import { describe } from "../base/causes.ts"
 import { makeWarn } from "../base/warnings.ts"
 import { discoverySeed, maxAddresses } from "../membership/seeds.ts"
 
@@ -34,10 +35,7 @@ const make = Effect.fnUntraced(function*(discovery: Discovery["Service"]) {
     Effect.map((found) => Array.prepend(found.flat(), transport.address)),
     Effect.catchCause((failure) => {
       const cause = Cause.squash(failure)
-      warn(
-        "lookup",
-        `the discovery of other nodes has failed: ${cause instanceof Error ? cause.message : String(cause)}`
-      )
+      warn("lookup", `the discovery of other nodes has failed: ${describe(cause)}`)
       return Effect.fail(new TransportError({ reason: new Unreachable({ address: discoverySeed, cause }) }))
     })
   )
