@@ -7,6 +7,7 @@
 import * as Order from "effect/Order"
 import * as Schema from "effect/Schema"
 import { errorsFirst } from "./internal/base/problems.ts"
+import { limitForeign } from "./internal/base/statusLimits.ts"
 import { joinCauses, reportedIn, separations } from "./internal/comparison/causes.ts"
 import { compareClocks } from "./internal/comparison/clocks.ts"
 import { compareReplicas, compareShards } from "./internal/comparison/data.ts"
@@ -77,13 +78,15 @@ export type Overview = typeof Overview.Type
  * **Details**
  *
  * If nodes disagree, a problem names those that differ from the majority. Without a majority it names both sides. A
- * node counts for a split only after it has run for 10 s, so a deploy causes no problem.
+ * node counts for a split only after it has run for 10 s, so a deploy causes no problem. The limits of a status
+ * document also apply here, because a hostile node can ignore them.
  *
  * @category constructors
  * @since 0.1.0
  */
 export const make = (reports: ReadonlyArray<Report>, silent: ReadonlyArray<Silent> = []): Overview => {
-  const sorted = reports.toSorted(({ document: a }, { document: b }) => Order.String(a.name, b.name))
+  const sorted = reports.map((report) => ({ ...report, document: limitForeign(report.document) }))
+    .sort(({ document: a }, { document: b }) => Order.String(a.name, b.name))
   const documents = sorted.map(({ document }) => document)
   const settings = compareSettings(documents)
   const known = [...settings, ...reportedIn(documents, settings)]

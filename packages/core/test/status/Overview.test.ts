@@ -128,3 +128,23 @@ describe("Overview.make", () => {
     assert.deepStrictEqual(others, [])
   })
 })
+
+describe("the document of a hostile node", () => {
+  it("loses a section that is too deep for `JSON.stringify`", () => {
+    const sections = { deep: JSON.parse("[".repeat(50_000) + "]".repeat(50_000)), flat: [1] }
+    const { reports } = JSON.parse(JSON.stringify(Overview.make(reportsOf({ a: { sections } }))))
+    assert.deepStrictEqual(reports[0].document.sections, { flat: [1] })
+  })
+
+  it("has the limits of an honest one", () => {
+    const problem = { severity: "Error", nodes: ["a"], remedy: "" } as const
+    const problems = Array.from({ length: 100 }, (_, index) => ({
+      ...problem,
+      kind: `Kind${index}`,
+      message: " ".repeat(index === 0 ? 500_000 : 1)
+    }))
+    const overview = Overview.make(reportsOf({ a: { problems } }))
+    assert.lengthOf(overview.problems, 64)
+    assert.isBelow(JSON.stringify(overview).length, 30_000)
+  })
+})

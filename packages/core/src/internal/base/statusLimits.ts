@@ -12,6 +12,7 @@ const maxRows = {
   leases: 256,
   shards: 64,
   stalls: 64,
+  events: 256,
   propagation: 256
 }
 
@@ -25,15 +26,33 @@ const clip = (value: unknown): unknown => {
   return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, clip(field)]))
 }
 
-/** Shortens long lists and texts. `sections` has its own limit. */
-export const limit = ({ sections, ...document }: StatusDocument): StatusDocument => {
-  const kept: Record<string, unknown> = document
-  const omitted: Record<string, number> = {}
+/** Returns whether a JSON value has at most `levels` levels. A deep value overflows the stack of `JSON.stringify`. */
+export const isShallow = (value: unknown, levels = 32): boolean =>
+  typeof value !== "object" || value === null ||
+  levels > 0 && Object.values(value).every((field) => isShallow(field, levels - 1))
+
+const limitRows = (document: StatusDocument): StatusDocument => {
+  const kept = { ...document }
   for (const [name, max] of Object.entries(maxRows)) {
-    const rows = kept[name] as ReadonlyArray<unknown>
+    const rows = document[name as keyof typeof maxRows]
     if (rows.length <= max) continue
-    kept[name] = rows.slice(0, max)
-    omitted[name] = rows.length - max
+    Object.assign(kept, { [name]: rows.slice(0, max), omitted: { ...kept.omitted, [name]: rows.length - max } })
   }
-  return { ...clip(kept) as typeof document, sections, ...Object.keys(omitted).length > 0 && { omitted } }
+  return kept
+}
+
+/** Shortens long lists and texts. `sections` has its own limit. */
+export const limit = (document: StatusDocument): StatusDocument => {
+  const { sections, ...rest } = limitRows(document)
+  return { ...clip(rest) as typeof rest, sections }
+}
+
+/** Bounds the work that the document of a hostile node can cause. An honest document stays as it is. */
+export const limitForeign = (document: StatusDocument): StatusDocument => {
+  const kept = limitRows(document)
+  return {
+    ...kept,
+    problems: clip(kept.problems) as typeof kept.problems,
+    sections: Object.fromEntries(Object.entries(kept.sections).filter(([, section]) => isShallow(section)))
+  }
 }
