@@ -18,7 +18,8 @@ groups:
           remedy: "Run `effect-gossip doctor`, which shows who sees whom. Check the firewall, the seeds and the keys."
 
       - alert: GossipNodeError
-        expr: gossip_problems{severity="Error"} > 0
+        # the excluded kind has a rule of its own
+        expr: gossip_problems{severity="Error", kind!="ShardsWithoutOwner"} > 0
         for: 2m
         labels:
           severity: critical
@@ -36,8 +37,8 @@ groups:
           remedy: "Check that the runners reach each other, and their voters, lease store or database."
 
       - alert: GossipNodeWarning
-        # the excluded kinds have rules of their own
-        expr: gossip_problems{severity="Warning", kind!~"Defect|SlowSubscriber|Stalled"} > 0
+        # the excluded kinds have rules of their own. Each member would report a death, which your rule for `up` shows once
+        expr: gossip_problems{severity="Warning", kind!~"Defect|MemberDied|SlowSubscriber|Stalled"} > 0
         for: 10m
         labels:
           severity: warning

@@ -146,8 +146,8 @@ export const syncs = Metric.counter("gossip_syncs", { description: "Exchanges of
 export const restarts = Metric.counter("gossip_restarts", { description: "Restarts of the node after a defect" })
 
 /**
- * Number of current problems, by `kind` and `severity`. The status document describes them. It also has problems that
- * this metric does not count: `NotReady`, `MemberDied`, and those that other layers add, such as `ShardsWithoutOwner`.
+ * Number of current problems, by `kind` and `severity`. The status document describes them. This metric lacks only
+ * `StatusIncomplete`, which arises while the node writes that document.
  *
  * @category metrics
  * @since 0.1.0

@@ -22,6 +22,7 @@ import {
   UnknownMember
 } from "./GossipError.ts"
 import * as GossipMetrics from "./GossipMetrics.ts"
+import { typeOf } from "./internal/base/absence.ts"
 import { codecOf } from "./internal/base/codec.ts"
 import { maxMetadataSize } from "./internal/base/fields.ts"
 import { wireVersion } from "./internal/base/formatVersion.ts"
@@ -279,6 +280,8 @@ export const make: (
   if (machine().localHealth !== undefined) node.gauge(GossipMetrics.localHealth, {}, () => machine().localHealth ?? 0)
 
   yield* node.status.add(Effect.sync(() => membersStatus.describe(machine().members())))
+  yield* node.status.addProblems(typeOf("MemberDied"), () => membersStatus.deaths())
+  yield* node.status.addProblems(typeOf("LongSuspicion"), () => membersStatus.longSuspicions(machine().members()))
   yield* changes.endWith(failure)
 
   const allChanges = changes.stream(

@@ -86,6 +86,8 @@ export class Readiness extends Context.Service<Readiness, {
 /** A condition that is missing for this many milliseconds is a problem. */
 const patience = 30_000
 
+const notReady = { kind: "NotReady", severity: "Error" } as const
+
 /**
  * Creates the service for a node. After `failure` has failed, the condition `running` is missing. The `status` of the
  * `node` shows the missing conditions.
@@ -136,10 +138,11 @@ export const make: (
     const overdue = [...missing.values()].find(({ since }) => monotonicMillis(clock) - since >= patience)
     if (overdue === undefined) return []
     const text = `this node has not been ready for over ${patience / 1000} s (${overdue.name}): ${overdue.reason}`
-    return [toProblem(self, text, { kind: "NotReady", severity: "Error", about: overdue.name })]
+    return [toProblem(self, text, { ...notReady, about: overdue.name })]
   }
   if (node !== undefined) {
-    yield* node.status.add(Effect.sync(() => ({ notReady: list(), problems: problemsOf(node.id) })))
+    yield* node.status.add(Effect.sync(() => ({ notReady: list() })))
+    yield* node.status.addProblems(notReady, () => problemsOf(node.id))
   }
 
   // The latch can open within a step of the node. Yielding keeps application code out of that step.

@@ -28,9 +28,9 @@ import type * as Scope from "effect/Scope"
 import { EventLog } from "./internal/base/eventLog.ts"
 import { monotonicMillis } from "./internal/base/monotonicTime.ts"
 import { errorsFirst, toProblem } from "./internal/base/problems.ts"
-import { limit } from "./internal/base/statusLimits.ts"
+import { isShallow, limit } from "./internal/base/statusLimits.ts"
 import { makeWarn } from "./internal/base/warnings.ts"
-import type { Event, StatusDocument } from "./StatusDocument.ts"
+import type { Event, Problem, StatusDocument } from "./StatusDocument.ts"
 
 /**
  * The part of the document that one layer knows. The document joins the lists and the records of all parts.
@@ -39,8 +39,18 @@ import type { Event, StatusDocument } from "./StatusDocument.ts"
  * @since 0.1.0
  */
 export type Part = Partial<
-  Omit<StatusDocument, "name" | "cluster" | "address" | "startedAt" | "writtenAt" | "events" | "omitted">
+  Omit<StatusDocument, "name" | "cluster" | "address" | "startedAt" | "writtenAt" | "problems" | "events" | "omitted">
 >
+
+/**
+ * The labels of a problem in the metric `gossip_problems`.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export type ProblemType = Pick<Problem, "kind" | "severity">
+
+type ReadProblems = () => ReadonlyArray<Omit<Problem, keyof ProblemType>>
 
 /**
  * Collects the status document of a node. `Gossip.layer` provides this service.
@@ -57,6 +67,12 @@ export class Status extends Context.Service<Status, {
    * the document lacks this part, and has the problem `StatusIncomplete`, which shows `name`.
    */
   readonly add: (read: Effect.Effect<Part>, name?: string) => Effect.Effect<void, never, Scope.Scope>
+
+  /**
+   * Adds problems of one type to the document and to the metric `gossip_problems`, until the scope closes. `read`
+   * returns those that last now. It runs for each document and each export of the metrics, and must not throw.
+   */
+  readonly addProblems: (type: ProblemType, read: ReadProblems) => Effect.Effect<void, never, Scope.Scope>
 
   /** Adds an event at the current time. The document keeps the latest 256, and at most 64 of one kind. */
   readonly record: (event: Omit<Event, "at">) => Effect.Effect<void>
@@ -82,6 +98,8 @@ const addUntilClosed = <A>(set: Set<A>, element: A): Effect.Effect<void, never, 
     Effect.acquireRelease(Effect.sync(() => set.add(element)), () => Effect.sync(() => set.delete(element)))
   )
 
+const readProblems = (sources: Iterable<() => ReadonlyArray<Problem>>) => [...sources].flatMap((read) => read())
+
 /** Does not wait for the interruption of a slow effect, because it may be uninterruptible. */
 const runInTime = <A, E>(effect: Effect.Effect<A, E>) =>
   Effect.acquireUseRelease(
@@ -91,19 +109,21 @@ const runInTime = <A, E>(effect: Effect.Effect<A, E>) =>
   )
 
 /**
- * Creates the service for a node.
+ * Creates the service for a node. It calls `addGauge` once for each type of problem.
  *
  * @category constructors
  * @since 0.1.0
  */
 export const make: (
-  node: Pick<StatusDocument, "name" | "cluster" | "address">
-) => Effect.Effect<Status["Service"]> = Effect.fnUntraced(function*(node) {
+  node: Pick<StatusDocument, "name" | "cluster" | "address">,
+  addGauge?: (type: ProblemType, count: () => number) => void
+) => Effect.Effect<Status["Service"]> = Effect.fnUntraced(function*(node, addGauge) {
   const clock = yield* Clock.Clock
   const warn = yield* makeWarn({ node: node.name })
   const start = { unix: clock.currentTimeMillisUnsafe(), monotonic: monotonicMillis(clock) }
   const parts = new Set<{ readonly name: string; readonly read: Effect.Effect<Part> }>()
   const hidden = new Set<{ readonly prefix: string }>()
+  const sources = new Map<string, Set<() => ReadonlyArray<Problem>>>()
   const events = new EventLog()
 
   const readPart = Effect.fnUntraced(function*(name: string, read: Effect.Effect<Part>) {
@@ -112,10 +132,19 @@ export const make: (
     const text = `the status of this node lacks ${name}, which has failed or has taken over ${partTimeout} ms`
     // only the log gets the cause, because it can contain data of the application
     warn(name, `${text}: ${String(exit.cause)}`)
-    return { problems: [toProblem(node.name, text, { kind: "StatusIncomplete", about: name })] } satisfies Part
+    return { problems: [toProblem(node.name, text, { kind: "StatusIncomplete", about: name })] }
   })
 
-  const join = (all: ReadonlyArray<Part>): StatusDocument => {
+  const sourcesOf = (type: ProblemType) => {
+    const key = `${type.kind} ${type.severity}`
+    if (!sources.has(key)) {
+      sources.set(key, new Set())
+      addGauge?.(type, () => readProblems(sources.get(key)!).length)
+    }
+    return sources.get(key)!
+  }
+
+  const join = (all: ReadonlyArray<Part & { readonly problems?: ReadonlyArray<Problem> }>): StatusDocument => {
     const writtenAt = clock.currentTimeMillisUnsafe()
     const clockStep = writtenAt - start.unix - (monotonicMillis(clock) - start.monotonic)
     return limit({
@@ -124,7 +153,8 @@ export const make: (
       writtenAt,
       settings: Object.assign({}, ...all.map((part) => part.settings)),
       notReady: all.flatMap((part) => part.notReady ?? []),
-      problems: all.flatMap((part) => part.problems ?? []).sort(errorsFirst),
+      problems: [...sources.values()].flatMap(readProblems).concat(all.flatMap((part) => part.problems ?? []))
+        .sort(errorsFirst),
       members: all.flatMap((part) => part.members ?? []),
       connections: all.flatMap((part) => part.connections ?? []),
       topics: all.flatMap((part) => part.topics ?? []),
@@ -147,6 +177,8 @@ export const make: (
   return Status.of({
     get: Effect.map(readAll, join),
     add: (read, name = "a part") => Effect.suspend(() => addUntilClosed(parts, { name, read })),
+    addProblems: (type, read) =>
+      Effect.suspend(() => addUntilClosed(sourcesOf(type), () => read().map((problem) => ({ ...problem, ...type })))),
     record: (event) => Effect.sync(() => recordUnsafe(event)),
     recordUnsafe,
     hideLeases: (prefix) => Effect.suspend(() => addUntilClosed(hidden, { prefix })),
@@ -160,7 +192,7 @@ export const make: (
  *
  * **Details**
  *
- * `read` runs for each document. If it fails, takes over 1 s or returns over 64 KiB, the document lacks the section, and
+ * `read` runs for each document. If it fails, takes over 1 s or returns over 64 KiB or 32 levels, the document lacks the section, and
  * has the problem `StatusIncomplete`. Everybody who may read the status sees the section, so keep secrets out of it.
  *
  * @category accessors
@@ -174,6 +206,7 @@ export const addSection = Effect.fnUntraced(function*<A, I, E, R>(
   const encode = Schema.encodeEffect(Schema.toCodecJson(schema))
   const part = Effect.provideContext(read, yield* Effect.context<R>()).pipe(
     Effect.flatMap((value) => encode(value)),
+    Effect.filterOrFail((json) => isShallow(json), () => "it has more than 32 levels"),
     Effect.filterOrFail((json) => JSON.stringify(json).length <= maxSectionSize, () => "it is larger than 64 KiB"),
     Effect.map((json) => ({ sections: { [name]: json } })),
     Effect.orDie

@@ -31,9 +31,9 @@ export const layer = Layer.effectDiscard(Effect.gen(function*() {
   const describe = () =>
     `${overdue.length} of ${all.length} shards have had no owner for ${patience} s, for example ${overdue[0]}. ` +
     "Calls to their entities wait."
-  const problem = { kind: "ShardsWithoutOwner", severity: "Error", nodes: [node], remedy: `${remedy}.` } as const
-  yield* (yield* Status).add(
-    Effect.sync(() => ({ problems: overdue.length === 0 ? [] : [{ ...problem, message: describe() }] }))
+  yield* (yield* Status).addProblems(
+    { kind: "ShardsWithoutOwner", severity: "Error" },
+    () => overdue.length === 0 ? [] : [{ nodes: [node], message: describe(), remedy: `${remedy}.` }]
   )
 
   const check = Effect.gen(function*() {

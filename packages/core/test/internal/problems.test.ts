@@ -4,7 +4,7 @@ import { type Diagnosis, Problems } from "../../src/internal/base/problems.ts"
 const raisedAt = (times: ReadonlyArray<number>, diagnosis: Diagnosis = { kind: "Disk" }) => {
   const problems = new Problems("a")
   for (const time of times) problems.raise("the disk fails. Replace it", diagnosis, time)
-  return (now: number) => problems.current(now).length > 0
+  return (now: number) => problems.current({ kind: "Disk", severity: "Warning" }, now).length > 0
 }
 
 describe("a problem without a check of its cause", () => {

@@ -159,6 +159,21 @@ for (const protocol of ["Swim", "Heartbeat", "ClusterBus"] as const) {
     ))
 }
 
+it("names a split in which ClusterBus has no majority, also in the document of each node", () =>
+  run(
+    optionsOf(2, () => ({ protocol: "ClusterBus" })),
+    Effect.fnUntraced(function*(sim) {
+      yield* sim.advance("3 seconds")
+      const { end } = yield* sim.inject(Fault.partition(["n1"]))
+      yield* sim.advance("80 seconds")
+      assert.deepStrictEqual(yield* diagnose(sim), ["Split n0 n1"])
+      assert.deepStrictEqual(summarize(yield* sim.peek("n0", document)), ["LongSuspicion n1"])
+      yield* end
+      yield* recovers(sim)
+      assert.deepStrictEqual(summarize(yield* sim.peek("n0", document)), [])
+    })
+  ))
+
 describe("a member that has crashed", () => {
   const crashed = (test: (sim: Simulation.Simulation) => Effect.Effect<void, Simulation.SimulationError>) =>
     run({ nodes: 3 }, (sim) => Effect.all([sim.advance("10 seconds"), sim.crash("n2"), test(sim)], { discard: true }))
@@ -170,6 +185,13 @@ describe("a member that has crashed", () => {
       yield* sim.join("new")
       yield* sim.advance("2 seconds")
       assert.deepStrictEqual(yield* diagnose(sim), [])
+    })))
+
+  it("stays a problem during a split of the others", () =>
+    crashed(Effect.fnUntraced(function*(sim) {
+      yield* sim.inject(Fault.partition(["n1"], { at: "15 seconds" }))
+      yield* sim.advance("60 seconds")
+      assert.deepStrictEqual(yield* diagnose(sim), ["Split n0 n1", "MemberDied n2"])
     })))
 
   it("is no problem if its replacement has joined before its death was noticed", () =>

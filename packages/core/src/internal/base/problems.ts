@@ -3,6 +3,7 @@
  *
  * The text of a warning states the cause in its first sentence, and the remedy in the rest.
  */
+import type { ProblemType } from "../../Status.ts"
 import type { Problem } from "../../StatusDocument.ts"
 import { RecentMap } from "./recentMap.ts"
 
@@ -68,7 +69,7 @@ const isCurrent = ({ diagnosis: { lasts, patience = 0 }, firstAt, lastAt, longes
   (lasts?.() ?? now - lastAt < Math.min(maxSilence, Math.max(minSilence, 2.5 * longestPause)))
 
 /** Called once for each kind and severity, when the first such problem is raised. */
-type OnFirst = (kind: string, severity: Problem["severity"]) => void
+type OnFirst = (type: ProblemType) => void
 
 export class Problems {
   readonly #self: string
@@ -83,7 +84,7 @@ export class Problems {
 
   raise(text: string, diagnosis: Diagnosis, now: number): void {
     const { about = "", kind, nodes = [], severity = "Warning" } = diagnosis
-    if (!this.#reported.has(`${kind} ${severity}`)) this.#onFirst?.(kind, severity)
+    if (!this.#reported.has(`${kind} ${severity}`)) this.#onFirst?.({ kind, severity })
     this.#reported.add(`${kind} ${severity}`)
     let entries = this.#kinds.get(kind)
     if (entries === undefined) this.#kinds.set(kind, entries = new RecentMap(maxPerKind))
@@ -97,16 +98,10 @@ export class Problems {
     entries.set(key, { text, diagnosis, lastAt: now, ...times })
   }
 
-  current(now: number): Array<Problem> {
-    return [...this.#kinds.values()].flatMap((entries) => [...entries.values()])
-      .filter((entry) => isCurrent(entry, now))
-      .map(({ diagnosis, text }) => toProblem(this.#self, text, diagnosis))
-  }
-
-  /** Returns the number of current problems of one kind and severity. */
-  count(kind: string, severity: Problem["severity"], now: number): number {
+  current({ kind, severity }: ProblemType, now: number): Array<Problem> {
     return [...this.#kinds.get(kind)?.values() ?? []]
-      .filter((entry) => (entry.diagnosis.severity ?? "Warning") === severity && isCurrent(entry, now)).length
+      .filter((entry) => (entry.diagnosis.severity ?? "Warning") === severity && isCurrent(entry, now))
+      .map(({ diagnosis, text }) => toProblem(this.#self, text, diagnosis))
   }
 
   /** Forgets all problems, because a restart has replaced the state that they describe. */

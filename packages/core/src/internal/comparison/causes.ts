@@ -1,5 +1,6 @@
 /** Joins the problems of all nodes with those of the comparison, so that each cause appears once. */
 import type { Problem } from "../../StatusDocument.ts"
+import { describeAbsence, isAbsence } from "../base/absence.ts"
 import { blame, type Documents, groupBy, isAboutLink, isAboutPath, list } from "./nodes.ts"
 
 /** A problem, and the node that has reported it. */
@@ -73,10 +74,16 @@ export const joinCauses = (documents: Documents, compared: ReadonlyArray<Problem
     if (kind === "BlockedTcp") return !nodes.some((node) => silent.includes(node))
     // a node that is cut off, or has other voters, sees neither leases nor owners
     if (kind === "ShardsWithoutOwner" || kind === "NoLeases") return !apart.has(reporter) && !rivals.has(reporter)
-    if (kind === "MemberDied") return !nodes.some((node) => running.has(node))
     return kind !== "NotReady" || !explained.has(reporter)
   }
-  const merged = groupBy(reported.filter(isCause), ({ about, kind }) => `${kind} ${about}`).map(merge)
+  // the comparison says more about an absent member that still runs
+  const withoutRunning = (problem: Reported): Array<Reported> => {
+    const { kind, nodes, reporter } = problem
+    if (!isAbsence(kind)) return [problem]
+    return describeAbsence(kind, nodes.filter((node) => !running.has(node))).map((one) => ({ ...one, reporter }))
+  }
+  const causes = reported.filter(isCause).flatMap(withoutRunning)
+  const merged = groupBy(causes, ({ about, kind }) => `${kind} ${about}`).map(merge)
   // shards lose their owners because of another problem, so that one comes first
   const isEffect = ({ kind }: Problem) => kind === "ShardsWithoutOwner"
   const all = [...compared, ...merged]

@@ -1,11 +1,22 @@
 /** Compares the member lists of the nodes, and looks at the nodes that have sent no document. */
 import type { Problem, StatusDocument } from "../../StatusDocument.ts"
-import { blame, type Documents, error, isLive, isSettled, list, namesOf, settlingTime, subject } from "./nodes.ts"
+import { blame, type Documents, error, isSettled, list, namesOf, settlingTime, subject } from "./nodes.ts"
 
 type Sees = (observer: StatusDocument, target: StatusDocument) => boolean
 
+const recentEvents = ({ events, writtenAt }: StatusDocument) => events.filter(({ at }) => writtenAt - at < settlingTime)
+
+/** Only a new suspect counts as seen. In a split, a suspicion can last long, and with ClusterBus for ever. */
+const seenBy = (document: StatusDocument): ReadonlySet<string> => {
+  const recent = new Set(recentEvents(document).filter(({ kind }) => kind === "Suspected").map(({ node }) => node))
+  const seen = document.members.filter(({ name, status }) =>
+    status === "Alive" || status === "Suspect" && recent.has(name)
+  )
+  return new Set(seen.map(({ name }) => name))
+}
+
 const sightOf = (documents: Documents): Sees => {
-  const live = new Map(documents.map((one) => [one, new Set(one.members.filter(isLive).map(({ name }) => name))]))
+  const live = new Map(documents.map((one) => [one, seenBy(one)]))
   return (observer, { name }) => live.get(observer)!.has(name) || observer.omitted?.["members"] !== undefined
 }
 
@@ -62,7 +73,7 @@ export const compareSight = (documents: Documents, stalled: ReadonlySet<string>)
 /** Returns the names of the members that have left, or that have only just joined. */
 const deployedIn = (documents: Documents): ReadonlySet<string> => {
   const left = documents.flatMap(({ members }) => members.filter(({ status }) => status === "Left"))
-  const events = documents.flatMap(({ events, writtenAt }) => events.filter(({ at }) => writtenAt - at < settlingTime))
+  const events = documents.flatMap(recentEvents)
   const nodesWith = (...kinds: Array<string>) =>
     events.filter(({ kind }) => kinds.includes(kind)).map(({ node }) => node)
   const failing = new Set(nodesWith("Suspected", "Died"))

@@ -23,7 +23,7 @@ import * as Layer from "effect/Layer"
 import * as Queue from "effect/Queue"
 import * as Random from "effect/Random"
 import * as Schedule from "effect/Schedule"
-import type * as Scope from "effect/Scope"
+import * as Scope from "effect/Scope"
 import type { Address } from "../../Address.ts"
 import { GaveUp, GossipError, Stopped } from "../../GossipError.ts"
 import * as GossipMetrics from "../../GossipMetrics.ts"
@@ -219,11 +219,13 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   // the status
   // ---------------------------------------------------------------------------
 
-  const status = yield* Status.make({ name: options.id, cluster: options.cluster, address: transport.address })
+  const status = yield* Status.make(
+    { name: options.id, cluster: options.cluster, address: transport.address },
+    (type, count) => counters.gauge(GossipMetrics.problems, type, count)
+  )
   const problems: Problems = new Problems(
     options.id,
-    (kind, severity) =>
-      counters.gauge(GossipMetrics.problems, { kind, severity }, () => problems.count(kind, severity, now()))
+    (type) => fork(Scope.provide(status.addProblems(type, () => problems.current(type, now())), scope))
   )
   const logWarning = yield* makeWarn({ node: options.id })
   const warn: Warn = (subject, text, diagnosis) => {
@@ -232,7 +234,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   }
   const stalls = new Stalls({ node: options.id, now, wallClock: () => clock.currentTimeMillisUnsafe(), warn, status })
   counters.counter(GossipMetrics.stallTime, {}, () => stalls.totalMillis)
-  yield* status.add(Effect.sync(() => ({ problems: problems.current(now()), stalls: stalls.latest })))
+  yield* status.add(Effect.sync(() => ({ stalls: stalls.latest })))
 
   // ---------------------------------------------------------------------------
   // the parts

@@ -1,7 +1,7 @@
-/** The members in the status document, their events, and the problem of members that have died. */
+/** The members in the status document, their events, and the problems of absent members. */
 import type { Part } from "../../Status.ts"
+import { describeAbsence, maxSuspicion } from "../base/absence.ts"
 import { shorten } from "../base/binary.ts"
-import { toProblem } from "../base/problems.ts"
 import { RecentMap } from "../base/recentMap.ts"
 import { isLive, type Member } from "../membership/member.ts"
 import { verbs } from "../membership/memberLog.ts"
@@ -83,15 +83,16 @@ export class MembersStatus {
     const departed = others.filter((member) => !isLive(member))
     const isRecent = ({ id }: Member) => Number(this.#departed.has(id))
     const latest = departed.sort((a, b) => isRecent(b) - isRecent(a)).slice(0, maxDeparted)
-    return { members: [self!, ...others.filter(isLive), ...latest].map(toRow), problems: this.#problems() }
+    return { members: [self!, ...others.filter(isLive), ...latest].map(toRow) }
   }
 
-  #problems() {
-    const nodes = [...this.#lost.keys()].sort()
-    if (nodes.length === 0) return []
-    const others = nodes.length === 1 ? "has" : `and ${nodes.length - 1} more have`
-    const text = `the member ${nodes[0]} ${others} died without leaving: a crash, a stall or a split of the network. ` +
-      "Check the process and the network, or remove the member with `effect-gossip forget`"
-    return [toProblem(this.#node.id, text, { kind: "MemberDied", nodes })]
+  deaths() {
+    return describeAbsence("MemberDied", [...this.#lost.keys()].sort())
+  }
+
+  longSuspicions(members: ReadonlyArray<Member>) {
+    const isOverdue = ({ id, status }: Member) =>
+      status === "Suspect" && this.#now() - (this.#suspectedAt.get(id) ?? Infinity) >= maxSuspicion
+    return describeAbsence("LongSuspicion", members.filter(isOverdue).map(({ id }) => id).sort())
   }
 }
