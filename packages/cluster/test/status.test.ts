@@ -79,7 +79,9 @@ it("the last runner stops without a warning", () =>
   run(
     "store",
     Effect.fnUntraced(function*(sim, lines) {
-      yield* Effect.forEach(sim.running(), sim.stop, { concurrency: "unbounded" })
+      // Effect looks at the runners every 100 ms, so the stop must take longer
+      yield* sim.inject(Fault.storeOutage({ mode: "slow" }))
+      yield* Effect.forEach(sim.running(), sim.stop)
       assert.notInclude(lines.join("\n"), "No healthy runners")
     })
   ))
