@@ -159,6 +159,19 @@ for (const protocol of ["Swim", "Heartbeat", "ClusterBus"] as const) {
     ))
 }
 
+it("does not blame the lease store for the stalls of a process", () =>
+  run(
+    { nodes: 2, layer: Lease.layerStore() },
+    Effect.fnUntraced(function*(sim) {
+      yield* sim.on("n1", Effect.forkScoped(Effect.forever(Effect.ignore(Lease.withLease("job", Effect.never)))))
+      yield* sim.advance("11 seconds")
+      yield* sim.inject([0, 1, 2, 3].map((index) => Fault.pause("n1", { at: 4300 * index, for: 4000 })))
+      yield* sim.advance("18 seconds")
+      assert.include(summarize(yield* sim.peek("n1", document)), "LeaseStoreFails n1")
+      assert.deepStrictEqual(yield* diagnose(sim), ["Stalled n1"])
+    })
+  ))
+
 it("names a split in which ClusterBus has no majority, also in the document of each node", () =>
   run(
     optionsOf(2, () => ({ protocol: "ClusterBus" })),

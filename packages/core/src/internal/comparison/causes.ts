@@ -59,6 +59,7 @@ export const joinCauses = (documents: Documents, compared: ReadonlyArray<Problem
       .flatMap(({ nodes }) => nodes)
   )
   const rivals = new Set(compared.filter(({ kind }) => kind === "WrongLeases").flatMap(({ nodes }) => nodes))
+  const stalled = new Set(reported.filter(({ kind }) => kind === "Stalled").map(({ reporter }) => reporter))
   const silent = compared.filter(({ kind }) => kind === "Silent").flatMap(({ nodes }) => nodes)
   const running = new Set([...documents.map(({ name }) => name), ...silent])
   const explained = new Set(
@@ -72,6 +73,8 @@ export const joinCauses = (documents: Documents, compared: ReadonlyArray<Problem
     if (comparedKinds.has(kind) || apart.size > 0 && symptoms.has(kind)) return false
     if (kind === "WrongKey" && comparedKinds.has("WrongTransport")) return false
     if (kind === "BlockedTcp") return !nodes.some((node) => silent.includes(node))
+    // a stall makes the requests of a node time out
+    if ((kind === "LeaseStoreFails" || kind === "NoLeases") && stalled.has(reporter)) return false
     // a node that is cut off, or has other voters, sees neither leases nor owners
     if (kind === "ShardsWithoutOwner" || kind === "NoLeases") return !apart.has(reporter) && !rivals.has(reporter)
     return kind !== "NotReady" || !explained.has(reporter)
