@@ -35,6 +35,8 @@ interface Question {
   /** One callback for each member. */
   readonly onKnown: Array<() => void>
   size: number
+  /** The recipient of a probe. */
+  readonly at?: Address
   /** The timers that repeat the question. */
   timers?: ReadonlyArray<Timer>
 }
@@ -70,7 +72,7 @@ export class Verifier {
     at = subject.address
   ): void {
     const { context, now } = this.#state
-    const question = { askedAt: now, members: [keyOf(subject)], onKnown: [onAnswer], size: 0 }
+    const question = { askedAt: now, members: [keyOf(subject)], onKnown: [onAnswer], size: 0, at }
     context.send(at, this.#register(question), subject.id)
   }
 
@@ -117,6 +119,13 @@ export class Verifier {
       if ((message.known >>> index & 1) === 1) onKnown()
       else context.count("drops", "Unverified")
     })
+    if (question.at !== undefined && (message.known & 1) === 1) this.#confirmEqualProbes(question)
+  }
+
+  /** Two connections of a new node cause two probes, but the limit for strangers may let only one pass. */
+  #confirmEqualProbes({ at, members: [subject] }: Question): void {
+    const equal = [...this.#open.values()].filter((other) => other.at === at && other.members[0] === subject)
+    for (const { askedAt, onKnown } of equal) if (this.#state.now - askedAt <= answerTimeout) onKnown.pop()?.()
   }
 
   #answer(from: Address, { members, nonce }: typeof Verify.Type): void {
