@@ -117,7 +117,8 @@ export type Services = Gossip.Services | Lease
  *
  * Without a lease store or voters, the first use of a lease fails. The node then logs the cause, stops being ready, and
  * interrupts the fiber that has built this layer. `Layer.merge` and `ManagedRuntime` build layers in fibers that have
- * ended by then. Such a program keeps running, but it stays unready, and runs no job.
+ * ended by then. The node then leaves the cluster, and raises the error as an unhandled rejection. By default, that
+ * ends the process with exit code 1.
  *
  * **Gotchas**
  *

@@ -3,7 +3,7 @@ import { NodeGossip } from "@effect-gossip/node"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import { SqliteClient } from "@effect/sql-sqlite-node"
 import { assert, describe, it } from "@effect/vitest"
-import { Context, Effect, Exit, Fiber, Layer, Logger, Redacted } from "effect"
+import { Context, Effect, Exit, Fiber, Layer, Logger, ManagedRuntime, Redacted } from "effect"
 import { refusal, start, temporaryDirectory } from "./nodes.ts"
 
 /** The tests do not refresh their leases, so the leases must outlast a test. */
@@ -196,6 +196,30 @@ describe("with other discovery", () => {
       assert.isTrue(Exit.isFailure(yield* Fiber.await(program)))
       assert.include(lines.join(), "GOSSIP_LEASE_STORE")
     }))
+
+  const Job = Layer.effectDiscard(Effect.forkScoped(Lease.withLease("job", Effect.void))).pipe(
+    Layer.provide(WithoutLeases),
+    Layer.provide(Logger.layer([]))
+  )
+  const programs = {
+    "Layer.merge": Layer.launch(Layer.merge(Job, Layer.empty)),
+    ManagedRuntime: Effect.acquireUseRelease(
+      Effect.sync(() => ManagedRuntime.make(Job)),
+      (runtime) => Effect.andThen(runtime.contextEffect, Effect.never),
+      (runtime) => runtime.disposeEffect
+    )
+  }
+  for (const [name, program] of Object.entries(programs)) {
+    it.live(`with ${name}, that error becomes an unhandled rejection [slow]`, () =>
+      Effect.gen(function*() {
+        const rejection = Effect.callback<unknown>((resume) => {
+          const listener = (error: unknown) => resume(Effect.succeed(error))
+          process.once("unhandledRejection", listener)
+          return Effect.sync(() => process.off("unhandledRejection", listener))
+        })
+        assert.include(String(yield* Effect.raceFirst(rejection, program)), "GOSSIP_LEASE_STORE")
+      }))
+  }
 })
 
 describe("misplaced layers", () => {

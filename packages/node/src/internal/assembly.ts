@@ -97,7 +97,9 @@ export const assemble = Effect.fnUntraced(function*(settings: Settings) {
   )
   const Http = Serving.layerHttp(settings)
   if (Store === undefined) {
-    return Http.pipe(Layer.provideMerge(Voters ?? MissingLeases.layer(yield* Effect.fiber)), Layer.provideMerge(Node))
+    const Leases: Layer.Layer<Lease.Lease, GossipError, Gossip.Services> = Voters
+      ?? MissingLeases.layer(yield* Effect.fiber)
+    return Http.pipe(Layer.provideMerge(Leases), Layer.provideMerge(Node))
   }
   return Http.pipe(
     Layer.provideMerge(Voters ?? Lease.layerStore({ duration })),

@@ -3,6 +3,7 @@
  * so the first use ends the program.
  */
 import { Lease } from "@effect-gossip/core/Lease"
+import { Membership } from "@effect-gossip/core/Membership"
 import { Readiness } from "@effect-gossip/core/Readiness"
 import * as Effect from "effect/Effect"
 import type * as Fiber from "effect/Fiber"
@@ -16,6 +17,7 @@ const grace = "1 second"
 
 const make = Effect.fnUntraced(function*(program: Fiber.Fiber<unknown, unknown>) {
   const readiness = yield* Readiness
+  const membership = yield* Membership
   const error = invalid(
     "leaseStore",
     "this program uses leases, which need a shared store or voters. "
@@ -30,7 +32,10 @@ const make = Effect.fnUntraced(function*(program: Fiber.Fiber<unknown, unknown>)
     yield* readiness.add("leases", error.message)
     yield* Effect.logFatal(error.message)
     yield* Effect.sleep(grace)
-    program.interruptUnsafe()
+    if (program.pollUnsafe() === undefined) return program.interruptUnsafe()
+    // no fiber is left to fail, so hand over the data, and let the platform report the error
+    yield* Effect.ignore(membership.leave)
+    void Promise.reject(error)
   }).pipe(Effect.forkScoped)
 
   return Lease.of({
@@ -50,5 +55,5 @@ const make = Effect.fnUntraced(function*(program: Fiber.Fiber<unknown, unknown>)
   })
 })
 
-/** `program` is the fiber that builds the node. If it has ended, the node only stays unready. */
+/** `program` is the fiber that builds the node. With `Layer.merge` or `ManagedRuntime`, it ends after the build. */
 export const layer = (program: Fiber.Fiber<unknown, unknown>) => Layer.effect(Lease, make(program))
