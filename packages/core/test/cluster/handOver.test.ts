@@ -196,6 +196,42 @@ describe("a leaving node", () => {
     )
   })
 
+  describe("with a chain of 30 maps", () => {
+    class Link extends ReplicatedMap.Service<Link>()("test/Link", schemas) {}
+    const maps = Array.from({ length: 30 }, (_, index) => ReplicatedMap.Service<Link>()(`test/Link${index}`, schemas))
+    const chainOf = (some: typeof maps) => some.map(({ layer }) => layer).reduce((a, b) => Layer.provideMerge(b, a))
+    const setAll = (key: number) => Effect.forEach(maps, (map) => map.use((map) => map.set(key, "")))
+    const sizes = Effect.forEach(maps, (map) => map.use((map) => map.size))
+    const link = { latency: 20 }
+
+    it("needs less than a round trip for each map", () =>
+      run(
+        { nodes: 2, layer: chainOf(maps), link, gossip: { leaveTimeout: 30 * 40 } },
+        Effect.fnUntraced(function*(sim, lines) {
+          yield* sim.advance("3 seconds")
+          yield* sim.on("n0", setAll(0))
+          yield* sim.stop("n0")
+          assert.deepStrictEqual(errorsOf(lines), [])
+          assert.deepStrictEqual(yield* sim.on("n1", sizes), maps.map(() => 1))
+        })
+      ))
+
+    it("hands over a write that a finalizer in the chain makes", () => {
+      const write = Effect.delay(Effect.orDie(maps[0]!.use((map) => map.set(1, "x".repeat(50_000)))), 500)
+      const writer = Layer.provideMerge(Layer.effectDiscard(Effect.addFinalizer(() => write)), maps[0]!.layer)
+      const layer = Layer.provideMerge(chainOf(maps.slice(1)), writer)
+      return run(
+        { nodes: 2, layer, link: { ...link, bandwidth: 100_000 } },
+        Effect.fnUntraced(function*(sim) {
+          yield* sim.advance("3 seconds")
+          yield* sim.on("n0", setAll(0))
+          yield* sim.stop("n0")
+          assert.strictEqual((yield* sim.on("n1", sizes))[0], 2)
+        })
+      )
+    })
+  })
+
   for (const [name, protocol] of Object.entries(protocols)) {
     it.effect(`syncs and closes without an advance of TestClock, with ${name}`, () =>
       Effect.gen(function*() {

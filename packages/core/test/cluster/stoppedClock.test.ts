@@ -1,6 +1,6 @@
 import { Address, Gossip, MemoryTransport, Presence, Readiness, ReplicaStore } from "@effect-gossip/core"
 import { assert, describe, it } from "@effect/vitest"
-import { Effect, Layer, Logger } from "effect"
+import { Effect, Exit, Layer, Logger, Scope } from "effect"
 import { KeyValueStore } from "effect/persistence"
 import { Carts, fill, keyOf, protocols, schemas, size } from "./deploys.ts"
 
@@ -26,6 +26,26 @@ describe.each(Object.entries(protocols))("without an advance of TestClock, nodes
       const onNew = yield* start(2, keyOf(1))
       assert.strictEqual(yield* onNew(Effect.andThen(ready, size)), 3)
     }).pipe(Effect.scoped, Effect.provide(environment)))
+
+  it.effect("keep all writes, and log no error, if they stop oldest first", () => {
+    const errors: Array<unknown> = []
+    const logger = Logger.make(({ logLevel, message }) => logLevel === "Error" && errors.push(message))
+    return Effect.gen(function*() {
+      const nodes = []
+      for (let host = 1; host <= 6; host++) {
+        const scope = yield* Scope.fork(yield* Effect.scope)
+        const on = yield* Scope.provide(start(host), scope)
+        yield* on(ready)
+        nodes.push({ on, stop: Scope.close(scope, Exit.void) })
+      }
+      for (const [index, { on, stop }] of nodes.entries()) {
+        yield* on(Carts.use((carts) => carts.set(index, "")))
+        if (index === nodes.length - 1) assert.strictEqual(yield* on(size), nodes.length)
+        yield* stop
+      }
+      assert.deepStrictEqual(errors, [])
+    }).pipe(Effect.scoped, Effect.provide([MemoryTransport.layerNetwork, Logger.layer([logger])]))
+  })
 
   it.effect("become ready if their seed starts last", () =>
     Effect.gen(function*() {

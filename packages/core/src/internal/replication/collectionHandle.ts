@@ -6,6 +6,7 @@ import type { ReplicatedCollection } from "./collection.ts"
 import { entryOf } from "./entries.ts"
 import type { CollectionSize, DroppedEntry, Entry, Progress, Version, Write, WriteResult } from "./model.ts"
 import type { Mutate, OpenCollection } from "./openCollection.ts"
+import type { Time } from "./timestamp.ts"
 
 export class CollectionHandle {
   readonly name: string
@@ -79,6 +80,11 @@ export class CollectionHandle {
 
   size(): CollectionSize {
     return this.collection?.entries.size ?? { keys: 0, tombstones: 0, bytes: 0 }
+  }
+
+  /** Returns the time of the last write of this node's replica. */
+  lastWrite(): Time | undefined {
+    return this.collection?.writes.observed.get(this.collection.replica.key)
   }
 
   /** Returns how this copy compares with those of the peers: see `digest` and `lag` in `StatusDocument`. */

@@ -17,6 +17,8 @@ export type Standing = "Staying" | "Leaving" | "Unable" | "Silent"
 export interface Cargo {
   readonly name: string
   readonly isEmpty: () => boolean
+  /** Changes when this node writes, or tells a member that it stays. Without it, the cargo is never delivered early. */
+  readonly revision?: () => string
   readonly standingOf: (peer: Peer) => Effect.Effect<Standing>
   /** Returns true when the member has everything. */
   readonly give: (peer: Peer) => Effect.Effect<boolean>

@@ -11,10 +11,12 @@ import { Readiness } from "../../Readiness.ts"
 import { Transport } from "../../Transport.ts"
 import { Node } from "../node/node.ts"
 import { type Cargo, deliver } from "./delivery.ts"
+import { makeSharing } from "./earlyDeliveries.ts"
 import { hasStartingMember, meetDead } from "./lastResort.ts"
 import { statusOf } from "./memberStatus.ts"
 import { isTestClock, pause, within } from "./pause.ts"
 import { Startup } from "./startup.ts"
+import { skipStopped } from "./stoppedClock.ts"
 import { makeBudget } from "./timeBudget.ts"
 
 export class HandOver extends Context.Service<HandOver, {
@@ -52,12 +54,22 @@ const problems = {
 
 const hasLeft = (membership: Membership["Service"], id: string): boolean => statusOf(membership, id) === "Left"
 
+/** Returns a function that delivers a cargo to the known members. */
+const makeDeliver = Effect.gen(function*() {
+  const node = yield* Node
+  const membership = yield* Membership
+  const mayStandStill = isTestClock(yield* Clock.Clock)
+  return (cargo: Cargo) =>
+    deliver(mayStandStill ? skipStopped(cargo, node) : cargo, node, (id) => hasLeft(membership, id))
+})
+
 /** Returns a function that delivers a cargo, also to a cluster that this node has yet to meet. */
 const makeAttempt = Effect.fnUntraced(function*(seeds: Options["seeds"]) {
   const node = yield* Node
   const membership = yield* Membership
   const startup = yield* Startup
   const transport = yield* Transport
+  const deliverToMembers = yield* makeDeliver
   const isIsolated = () => !startup.hasJoined() && node.members.size === 0
   // all cargoes of one leave share these waits
   const joined = yield* Effect.cachedWithTTL(within(maxMembershipWait, startup.joined), maxMembershipWait)
@@ -86,7 +98,7 @@ const makeAttempt = Effect.fnUntraced(function*(seeds: Options["seeds"]) {
     // A restarted seed can be ready and empty before the others have found it. New nodes would find only that seed.
     const atSeeds = yield* Effect.catchCause(findSeeds, () => Effect.succeed([]))
     if (!atSeeds.some((address) => node.members.hasAddress(address))) yield* Effect.exit(meetSeeds)
-    const delivery = deliver(cargo, node, (id) => hasLeft(membership, id))
+    const delivery = deliverToMembers(cargo)
     let result = yield* delivery
     while (result === "Unwanted" && (yield* hasStartingMember(membership))) {
       result = yield* Effect.andThen(pause(startPollInterval), delivery)
@@ -107,12 +119,15 @@ const make = Effect.fnUntraced(function*({ leaveTimeout, seeds }: Options) {
   const attempt = yield* makeAttempt(seeds)
   const inBudget = makeBudget(clock, leaveTimeout)
   const cargoes = new Set<Cargo>()
+  const deliverToMembers = yield* makeDeliver
+  const share = yield* makeSharing(cargoes, (cargo) => within(leaveTimeout, deliverToMembers(cargo)))
   let isLeaving = false
 
   const handOver = Effect.fnUntraced(function*(cargo: Cargo) {
     if (hasLeft(membership, node.id) || cargo.isEmpty()) return
     const wasAlone = node.members.size === 0 && (yield* membership.hasJoined)
-    const result = (yield* inBudget(attempt(cargo))) ?? (wasAlone && node.members.size === 0 ? "Last" : "Late")
+    const result = (yield* inBudget(share(cargo, attempt(cargo)))) ??
+      (wasAlone && node.members.size === 0 ? "Last" : "Late")
     if (result === "Delivered" || node.connections.isCutOff()) return
     if (result !== "Last") {
       yield* Effect.logError(`could not hand over ${cargo.name}, so data may be lost: ${problems[result]}`)

@@ -26,6 +26,8 @@ export const makeLocalCopies = Effect.gen(function*() {
   const membership = yield* Membership
   const rejoined = within(rejoinTimeout, Effect.ignore(membership.awaitMembers(2)))
   const gates = new Map<string, SyncGate>()
+  /** The number of times that this node has told a member the state of each collection. */
+  const answers = new WeakMap<SyncGate, number>()
   /** The collections that are closing or closed. Usually the node leaves soon afterwards. */
   const closed = new RecentMap<string, true>(maxClosed)
 
@@ -37,7 +39,12 @@ export const makeLocalCopies = Effect.gen(function*() {
     yield* Effect.acquireRelease(Effect.sync(() => gates.set(name, gate)), () => Effect.sync(() => gates.delete(name)))
     closed.delete(name)
     const copies = makeCopies(name, attached)
-    const cargo = { ...copies, name, isEmpty: () => handle.size().keys + handle.size().tombstones === 0 }
+    const cargo = {
+      ...copies,
+      name,
+      isEmpty: () => handle.size().keys + handle.size().tombstones === 0,
+      revision: () => JSON.stringify([answers.get(gate), handle.incarnation, handle.lastWrite()])
+    }
     const sync = firstSync({ name, node, startup, gate, copies, statusOf: (id) => statusOf(membership, id) }).pipe(
       Effect.map(() => gate.open()),
       Effect.raceFirst(Effect.ignore(node.failure)),
@@ -67,6 +74,7 @@ export const makeLocalCopies = Effect.gen(function*() {
     add,
     stateOf: (name: string): CopyState => {
       const gate = gates.get(name)
+      if (gate !== undefined) answers.set(gate, (answers.get(gate) ?? 0) + 1)
       const copy = gate === undefined ? "Absent" : gate.isSynced() ? "Synced" : "Syncing"
       return { copy, isLeaving: handOver.isLeaving() || closed.has(name) }
     },

@@ -1,4 +1,5 @@
 /** The start of a node. This module provides `Readiness`, with the conditions for the join and for the first syncs. */
+import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
@@ -11,6 +12,8 @@ import * as Readiness from "../../Readiness.ts"
 import { Transport } from "../../Transport.ts"
 import { Node } from "../node/node.ts"
 import { checkJoin, type Options, resolveSeeds } from "./joinCheck.ts"
+import { isTestClock } from "./pause.ts"
+import { meetMembers } from "./stoppedClock.ts"
 import { SyncGate, syncing } from "./syncGate.ts"
 
 /**
@@ -36,7 +39,8 @@ export class Startup extends Context.Service<Startup, {
 const make = Effect.fnUntraced(function*(options: Options) {
   const node = yield* Node
   const transport = yield* Transport
-  const readiness = yield* Readiness.make((yield* Membership).failure, node)
+  const membership = yield* Membership
+  const readiness = yield* Readiness.make(membership.failure, node)
   const condition = yield* readiness.add("joined", "no seed has answered yet")
   node.connections.isReady = readiness.isReadyUnsafe
   const joined = Latch.makeUnsafe()
@@ -60,8 +64,11 @@ const make = Effect.fnUntraced(function*(options: Options) {
     joined.openUnsafe()
   }
 
-  const join = Effect.map(checkJoin(options, setRefusal), (verdict) => {
+  const join = Effect.gen(function*() {
+    const verdict = yield* checkJoin(options, setRefusal)
     source = verdict.source
+    // a join would bring back a node that has left
+    if (isTestClock(yield* Clock.Clock) && (yield* membership.hasJoined)) yield* meetMembers(node, membership, source)
     const { size, version } = node.members
     const lasts = () => size === 0 && node.members.version === version
     if (verdict.isAlone) node.warn("alone", describeAlone(options.joinTimeout), { kind: "Alone", lasts, remedy })
