@@ -30,6 +30,9 @@ const maxWaiting = 4096
 /** Maximum number of peers whose version vectors are kept. These vectors can confirm the reports of other peers. */
 const maxReported = 8
 
+/** A new node can learn of a former writer from a single peer for this many milliseconds after the first report. */
+const learningTime = 60_000
+
 interface Range {
   readonly from: Time
   readonly to: Time
@@ -45,6 +48,8 @@ export class ObservedWrites {
   readonly #reported = new RecentMap<string, VersionVector>(maxReported)
   /** The time of the first of these reports. */
   #reportsSince: Time | undefined
+  /** The last report of each peer within `learningTime`. */
+  readonly #earlyReports = new RecentMap<string, VersionVector>(maxReported)
 
   constructor(isDurable: boolean) {
     if (isDurable) this.committed = new VersionVector()
@@ -91,16 +96,22 @@ export class ObservedWrites {
    * If the cluster has no third member, the node trusts its peer, except times in the future. It does the same for a
    * former writer that no other member knows. Otherwise new nodes that join one old node together would each wait for
    * the other's confirmation forever, and would never recognize a deleted entry of that writer.
+   *
+   * That claim can be false, and a stopped writer can return with writes that only its store has. No rule can tell this
+   * from a true claim. So the claim counts only if the peer has made it while this node was new.
    */
   confirm(peer: string, reported: VersionVector, now: Time, members: Members): VersionVector {
     const isOnlyPeer = members.isOnlyPeer(peer)
     const others = [...this.#reported].flatMap(([id, versions]) => members.areIndependent(id, peer) ? [versions] : [])
     this.#reported.set(peer, reported)
     const since = this.#reportsSince ??= now
+    if (now.millis - since.millis < learningTime) this.#earlyReports.set(peer, reported)
+    const early = this.#earlyReports.get(peer)
     const hasAllReports = members.get(peer) !== undefined && others.length === members.size - 1
     // a report shows that its member lacks a writer only if the report is later than the writes
     const isOnlySource = (row: Dot) =>
       hasAllReports && isAfter(since, row) && members.get(row.replica.node) === undefined &&
+      early?.replica(row.replica.key) !== undefined && early.covers(row.replica.key, row) &&
       others.every((other) => other.replica(row.replica.key) === undefined)
     const confirmed = new VersionVector()
     confirmed.raiseFloor(earlier(reported.floor, others.reduce((most, { floor }) => later(most, floor), zero)))

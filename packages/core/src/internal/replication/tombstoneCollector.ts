@@ -28,8 +28,8 @@
  *
  * **Why a single member cannot delete entries by false reports.** This node uses V to decide which entries it reports
  * as deleted. V advances only when this node receives writes, or when a second member confirms a peer's version vector
- * (`ObservedWrites.confirm`). A version vector never causes this node to drop an entry of its own. The watermark W
- * alone deletes nothing, and is never in the future.
+ * (`ObservedWrites.confirm`, which also names the exceptions). A version vector never causes this node to drop an entry
+ * of its own. The watermark W alone deletes nothing, and is never in the future.
  *
  * **A map with writers keeps its tombstones**, and uses none of these rules. An old write has a valid signature
  * forever. Without the signed tombstone, members that are not writers would decide whether the write was deleted.

@@ -73,6 +73,33 @@ describe("a former writer that only one member knows", () => {
     assert.isTrue(believes({ n001: undefined, n002: undefined, n003: past }))
   })
 
+  it("cannot be invented later, to delete a write that only the store of a stopped node has", () => {
+    const cluster = new Cluster(4, { isDurable: true })
+    const [stopped, liar, running] = [cluster.nodes[0]!, cluster.nodes[3]!, cluster.nodes.slice(1)]
+    const start = (node: Node) => [node.start(), node.open()]
+    start(stopped)
+    stopped.write("a", "1")
+    cluster.advance(1000)
+    cluster.crash(0)
+    for (const node of running) {
+      node.updateMember({ id: stopped.id, address: stopped.address, incarnation: stopped.incarnation, status: "Left" })
+      start(node)
+    }
+    cluster.advance(70_000)
+    const time = stopped.handle.lastWrite()!
+    liar.collection.writes.observed.raise(stopped.collection.replica, time)
+    liar.collection.tombstones.raiseWatermark(time)
+    cluster.advance(10_000)
+    const returned = cluster.restart(0, true)
+    for (const node of running) {
+      cluster.present(node, returned)
+      cluster.present(returned, node)
+    }
+    start(returned)
+    cluster.advance(60_000)
+    assert.deepStrictEqual(cluster.nodes.map(({ content }) => content), ["a=1", "a=1", "a=1", "a=1"])
+  })
+
   it("does not count if another member knows an earlier time", () =>
     assert.isFalse(believes({ n001: undefined, n002: { ...past, millis: past.millis - 1 }, n003: past })))
 
