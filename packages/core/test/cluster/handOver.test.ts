@@ -217,16 +217,17 @@ describe("a leaving node", () => {
       ))
 
     it("hands over a write that a finalizer in the chain makes", () => {
-      const write = Effect.delay(Effect.orDie(maps[0]!.use((map) => map.set(1, "x".repeat(50_000)))), 500)
+      const entries = Array.from({ length: 20 }, (_, key) => [key, "x".repeat(50_000)] as const)
+      const write = Effect.delay(Effect.orDie(maps[0]!.use((map) => map.setAll(entries))), 200)
       const writer = Layer.provideMerge(Layer.effectDiscard(Effect.addFinalizer(() => write)), maps[0]!.layer)
       const layer = Layer.provideMerge(chainOf(maps.slice(1)), writer)
       return run(
-        { nodes: 2, layer, link: { ...link, bandwidth: 100_000 } },
+        { nodes: 2, layer, link: { ...link, bandwidth: 200_000 } },
         Effect.fnUntraced(function*(sim) {
           yield* sim.advance("3 seconds")
           yield* sim.on("n0", setAll(0))
           yield* sim.stop("n0")
-          assert.strictEqual((yield* sim.on("n1", sizes))[0], 2)
+          assert.strictEqual((yield* sim.on("n1", sizes))[0], 20)
         })
       )
     })
