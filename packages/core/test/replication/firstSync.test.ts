@@ -201,3 +201,16 @@ describe("the first sync", () => {
     )
   })
 })
+
+it("many nodes that join a slow seed at once do not all ask each other for the data [slow]", () =>
+  run(
+    { nodes: 1, layer, hosts: { seed: ["n0"] }, gossip: { seeds: ["seed"] }, link: { latency: 150 } },
+    Effect.fnUntraced(function*(sim) {
+      yield* sim.advance("2 seconds")
+      for (let index = 1; index < 32; index++) yield* sim.join(`n${index}`)
+      yield* sim.advance("10 seconds")
+      for (const name of sim.running()) assert.isTrue(yield* sim.peek(name, isReady))
+      // each node joins, asks the seed, and asks up to seven members for a second copy
+      assert.isAtMost(sim.network.totals().connections / 32, 12)
+    })
+  ))

@@ -24,6 +24,12 @@ const silenceLimit = 5000
 /** Time for which the node waits for a dead or suspected member that had the data, in milliseconds. */
 export const sourceGrace = 60_000
 
+/**
+ * Time that a member with the data has to answer before the node asks others, in milliseconds. If many nodes join at
+ * once, this member is slow, and they would otherwise all open connections to each other.
+ */
+const sourceHeadStart = 1500
+
 /** The node asks this many members for a second copy, for at most `secondTimeout` milliseconds. */
 const maxSecond = 7
 const secondTimeout = 600
@@ -93,10 +99,11 @@ class Search {
 
   #ask(): Effect.Effect<ReadonlyArray<Report>> {
     return Effect.gen({ self: this }, function*() {
-      const { copies, node } = this.#parts
-      const rank = ({ id }: Peer) => this.#failed.has(id) ? 2 : this.#sources.has(id) ? 0 : 1
+      const { copies, node, startup } = this.#parts
+      const rank = ({ id }: Peer) => this.#failed.has(id) ? 2 : this.#sources.has(id) || id === startup.source() ? 0 : 1
       const peers = (yield* shuffled(node.members)).sort((a, b) => rank(a) - rank(b))
-      const reports = yield* survey(peers, copies.ask, this.#isPromising)
+      const headStart = peers.some((peer) => rank(peer) === 0) ? sourceHeadStart : undefined
+      const reports = yield* survey(peers, copies.ask, this.#isPromising, headStart)
       for (const { peer: { id }, state } of reports) {
         const isSource = state === undefined ? this.#sources.has(id) : state.copy === "Synced"
         if (!isSource) this.#sources.delete(id)

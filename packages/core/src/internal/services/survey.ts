@@ -14,11 +14,14 @@ const maxWave = 16
 /**
  * Asks the candidates in waves of 1, 2, 4 and so on, until an answer is sufficient or all have answered. Returns the
  * answers so far.
+ *
+ * @param firstHeadStart the head start of the first candidate
  */
 export const survey = Effect.fnUntraced(function*<C, A>(
   candidates: ReadonlyArray<C>,
   ask: (candidate: C) => Effect.Effect<A>,
-  isSufficient: (answer: A) => boolean
+  isSufficient: (answer: A) => boolean,
+  firstHeadStart: number = headStart
 ) {
   const answers: Array<A> = []
   const done = Deferred.makeUnsafe<void>()
@@ -29,7 +32,7 @@ export const survey = Effect.fnUntraced(function*<C, A>(
     for (let at = 0, size = 1; at < candidates.length; at += size, size = Math.min(maxWave, 2 * size)) {
       const questions = candidates.slice(at, at + size).map((candidate) => Effect.map(ask(candidate), record))
       const wave = yield* Effect.forkChild(Effect.all(questions, { concurrency: maxWave }))
-      yield* within(headStart, Fiber.join(wave))
+      yield* within(at === 0 ? firstHeadStart : headStart, Fiber.join(wave))
     }
     return yield* Effect.never
   })
