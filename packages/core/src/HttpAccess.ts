@@ -64,7 +64,7 @@ export type Check = <E, R>(
 ) => Effect.Effect<HttpServerResponse.HttpServerResponse, E, R | HttpServerRequest>
 
 /**
- * Protects the handlers of routes, by what they can do.
+ * The checks for routes that read, and for routes that write.
  *
  * @category models
  * @since 0.1.0
