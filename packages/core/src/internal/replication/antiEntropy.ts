@@ -152,7 +152,6 @@ export class AntiEntropy {
         const versions = { own: collection.writes.committed.hash, theirs: new Reader(theirs.subarray(-4)).uint32() }
         const former = this.#equalPairs.get(pairOf(collection, peer.id))
         const isKnown = former?.own === versions.own && former.theirs === versions.theirs
-        if (versions.own === versions.theirs) this.#onEqual(collection, peer)
         if (versions.own === versions.theirs || isKnown) continue
         if (collection.folding.explainsDifference(versions.theirs, clock)) continue
       }
@@ -163,13 +162,6 @@ export class AntiEntropy {
     // also answer a peer whose clock is wrong or unconfirmed, so that it can check its clock
     const needsClock = collections.length > 0 && (isClockDifferent || tentative)
     if (offered.length > 0 || needsClock) this.#context.node.send(peer.address, this.#summary(offered))
-  }
-
-  /** Compares differing version vectors again if they may now be the only source of a former writer. */
-  #onEqual(collection: ReplicatedCollection, peer: Member): void {
-    const { clock, members } = this.#context
-    if (!collection.writes.noteEqual(peer.id, atMillis(clock.now), members)) return
-    for (const id of members.live.keys()) this.#equalPairs.delete(pairOf(collection, id))
   }
 
   /** Compares differing version vectors again, because a new member can confirm only claims that come after it. */

@@ -30,9 +30,6 @@ const maxWaiting = 4096
 /** Maximum number of peers whose version vectors are kept. These vectors can confirm the reports of other peers. */
 const maxReported = 8
 
-/** A new node can learn of a former writer from a single peer for this many milliseconds after the first report. */
-const learningTime = 60_000
-
 interface Range {
   readonly from: Time
   readonly to: Time
@@ -46,10 +43,6 @@ export class ObservedWrites {
   #waitingSize = 0
   /** The version vectors that peers have reported most recently. */
   readonly #reported = new RecentMap<string, VersionVector>(maxReported)
-  /** The time of the first of these reports. */
-  #reportsSince: Time | undefined
-  /** The last report of each peer within `learningTime`. */
-  readonly #earlyReports = new RecentMap<string, VersionVector>(maxReported)
 
   constructor(isDurable: boolean) {
     if (isDurable) this.committed = new VersionVector()
@@ -93,46 +86,25 @@ export class ObservedWrites {
    * has reported the same time or a later one. As an exception, a member is trusted about its own writes, because a
    * false report would harm only that member. The exception does not cover times in the future.
    *
-   * If the cluster has no third member, the node trusts its peer, except times in the future. It does the same for a
-   * former writer that no other member knows. Otherwise new nodes that join one old node together would each wait for
-   * the other's confirmation forever, and would never recognize a deleted entry of that writer.
+   * If the cluster has no third member, the node trusts its peer, except times in the future.
    *
-   * That claim can be false, and a stopped writer can return with writes that only its store has. No rule can tell this
-   * from a true claim. So the claim counts only if the peer has made it while this node was new.
+   * There is no exception for a former writer that only one member knows, although new nodes then never observe it. The
+   * writer can return with a write that only its store has, and a false report would make that write look deleted. An
+   * entry of that writer is no evidence either, because it does not show that the earlier writes have spread.
    */
   confirm(peer: string, reported: VersionVector, now: Time, members: Members): VersionVector {
     const isOnlyPeer = members.isOnlyPeer(peer)
     const others = [...this.#reported].flatMap(([id, versions]) => members.areIndependent(id, peer) ? [versions] : [])
     this.#reported.set(peer, reported)
-    const since = this.#reportsSince ??= now
-    if (now.millis - since.millis < learningTime) this.#earlyReports.set(peer, reported)
-    const early = this.#earlyReports.get(peer)
-    const hasAllReports = members.get(peer) !== undefined && others.length === members.size - 1
-    // a report shows that its member lacks a writer only if the report is later than the writes
-    const isOnlySource = (row: Dot) =>
-      hasAllReports && isAfter(since, row) && members.get(row.replica.node) === undefined &&
-      early?.replica(row.replica.key) !== undefined && early.covers(row.replica.key, row) &&
-      others.every((other) => other.replica(row.replica.key) === undefined)
     const confirmed = new VersionVector()
     confirmed.raiseFloor(earlier(reported.floor, others.reduce((most, { floor }) => later(most, floor), zero)))
     if (isOnlyPeer && !isAfter(reported.floor, now)) confirmed.raiseFloor(reported.floor)
     for (const row of reported.rows()) {
-      const isBelieved = (isOnlyPeer || row.replica.node === peer || isOnlySource(row)) && !isAfter(row, now)
+      const isBelieved = (isOnlyPeer || row.replica.node === peer) && !isAfter(row, now)
       const second = isBelieved ? row : others.reduce((most, other) => later(most, other.get(row.replica.key)), zero)
       confirmed.raise(row.replica, earlier(row, second))
     }
     return confirmed
-  }
-
-  /**
-   * Records that a peer has the same entries and the same vector as this node. Such a peer reports no vector, because it
-   * needs no session. Returns whether {@link confirm} lacked this report.
-   */
-  noteEqual(peer: string, now: Time, members: Members): boolean {
-    if (members.size > maxReported || this.#reported.has(peer)) return false
-    this.#reportsSince ??= now
-    this.#reported.set(peer, this.committed.clone())
-    return true
   }
 
   /** Returns whether any member other than `peer` has reported that it has observed a write. */

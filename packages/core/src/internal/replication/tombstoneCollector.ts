@@ -23,8 +23,9 @@
  *
  * **When tombstones are removed.** A node removes a tombstone at the age of `maxTombstoneAge`, or earlier if the map is
  * full. It asks no other member. Because of the rules above, the removal is safe on one condition: V must cover the
- * writes that the tombstone has replaced ({@link TombstoneCollector.isSettled}). A full map without such tombstones
- * removes others, and remembers their times instead. Otherwise it would refuse entries, and V could never advance.
+ * writes that the tombstone has replaced ({@link TombstoneCollector.isSettled}). Any other tombstone stays until the
+ * retention period ends or the map is full. A full map would otherwise refuse entries, and V could never advance. The
+ * node then remembers the time of the tombstone instead, but only in memory.
  *
  * **Why a single member cannot delete entries by false reports.** This node uses V to decide which entries it reports
  * as deleted. V advances only when this node receives writes, or when a second member confirms a peer's version vector
@@ -112,7 +113,7 @@ export class TombstoneCollector {
   readonly #doubted = new RecentMap<string, Disagreement>(maxDisagreeing)
   /** The times of the tombstones that this node has removed most recently, indexed by entry key. */
   readonly #tombstones = new RecentMap<string, Time>(maxCollected)
-  /** The same for tombstones that a full map has removed before they were settled. */
+  /** The same for tombstones that were removed before they were settled. */
   readonly #unsettled = new RecentMap<string, Time>(maxCollected)
   #foundNothingAt = -Infinity
   #sweptCutoff = -Infinity
@@ -286,6 +287,7 @@ export class TombstoneCollector {
       if (count >= limit) break
       if ((tombstone.lifetime?.settledAt ?? 0) > this.#context.now || !canGo(tombstone)) continue
       this.watermark = timeOf(later(this.watermark, tombstone))
+      if (!this.isSettled(tombstone)) this.#unsettled.set(tombstone.id, timeOf(tombstone))
       this.#remove(tombstone)
       // remember the delete, unless the entry has expired and so has every entry that it replaced
       if (tombstone.lifetime === undefined || tombstone.lifetime.hidesLasting) {
@@ -345,11 +347,7 @@ export class TombstoneCollector {
     if (size === 0 || now < this.#foundNothingAt + earlyPause) return false
     const limit = Math.min(Math.ceil(size * earlyShare), maxCollected)
     if (this.collect((tombstone) => this.isSettled(tombstone), limit) > 0) return true
-    const remember = (tombstone: StoredEntry) => {
-      this.#unsettled.set(tombstone.id, timeOf(tombstone))
-      return true
-    }
-    if (this.collect(remember, limit) > 0) return true
+    if (this.collect(() => true, limit) > 0) return true
     this.#foundNothingAt = now
     return false
   }

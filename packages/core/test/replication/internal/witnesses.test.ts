@@ -1,6 +1,7 @@
 import { assert, describe, it } from "@effect/vitest"
+import { packEntry, packRecord } from "../../../src/internal/replication/encoding.ts"
 import { MemberClocks } from "../../../src/internal/replication/memberClocks.ts"
-import { type Time, zero } from "../../../src/internal/replication/timestamp.ts"
+import { zero } from "../../../src/internal/replication/timestamp.ts"
 import { replicaId, VersionVector } from "../../../src/internal/replication/versionVector.ts"
 import { addressOf, Cluster, type Node, wallClock } from "./cluster.ts"
 
@@ -54,38 +55,27 @@ for (const status of ["Left", "Dead", "Alive"] as const) {
 }
 
 describe("a former writer that only one member knows", () => {
-  const [writer, past] = [replicaId("writer", 1), { millis: wallClock - 1000, counter: 0 }]
+  const start = (node: Node) => [node.start(), node.open()]
 
-  /** Returns whether a node believes the last report. Each report is the time of the writer, if the member knows it. */
-  const believes = (reports: Record<string, Time | undefined>, replica = writer) => {
-    const node = new Cluster(4).open().nodes[0]!
-    for (const id of Object.keys(reports)) node.members.hear(id)
-    for (const [id, time] of Object.entries(reports)) {
-      const versions = new VersionVector()
-      if (time !== undefined) versions.raise(replica, time)
-      node.step(() => node.collection.adopt(id, versions, zero))
-    }
-    return node.collection.writes.observed.covers(replica.key, Object.values(reports).at(-1)!)
-  }
-
-  it("counts after all other members have reported", () => {
-    assert.isFalse(believes({ n001: undefined, n003: past }))
-    assert.isTrue(believes({ n001: undefined, n002: undefined, n003: past }))
-  })
-
-  it("cannot be invented later, to delete a write that only the store of a stopped node has", () => {
+  /**
+   * A node writes alone and stops. Three others start, and one of them claims to have all these writes, but has only
+   * the key `spread`. Then the writer returns with its store.
+   */
+  const contentsAfterLie = (keys: ReadonlyArray<string>, spread?: string) => {
     const cluster = new Cluster(4, { isDurable: true })
     const [stopped, liar, running] = [cluster.nodes[0]!, cluster.nodes[3]!, cluster.nodes.slice(1)]
-    const start = (node: Node) => [node.start(), node.open()]
     start(stopped)
-    stopped.write("a", "1")
+    for (const key of keys) stopped.write(key, "1")
     cluster.advance(1000)
     cluster.crash(0)
     for (const node of running) {
       node.updateMember({ id: stopped.id, address: stopped.address, incarnation: stopped.incarnation, status: "Left" })
       start(node)
     }
-    cluster.advance(70_000)
+    if (spread !== undefined) {
+      const { key, versioned } = stopped.collection.entries.get(spread)!
+      liar.step(() => liar.collection.receiveEntry(packEntry(key, packRecord(versioned)), stopped.id))
+    }
     const time = stopped.handle.lastWrite()!
     liar.collection.writes.observed.raise(stopped.collection.replica, time)
     liar.collection.tombstones.raiseWatermark(time)
@@ -97,14 +87,12 @@ describe("a former writer that only one member knows", () => {
     }
     start(returned)
     cluster.advance(60_000)
-    assert.deepStrictEqual(cluster.nodes.map(({ content }) => content), ["a=1", "a=1", "a=1", "a=1"])
-  })
+    return cluster.nodes.map(({ content }) => content)
+  }
 
-  it("does not count if another member knows an earlier time", () =>
-    assert.isFalse(believes({ n001: undefined, n002: { ...past, millis: past.millis - 1 }, n003: past })))
+  it("cannot be invented, to delete a write that only the store of a stopped node has", () =>
+    assert.deepStrictEqual(contentsAfterLie(["a"]), ["a=1", "a=1", "a=1", "a=1"]))
 
-  it("does not count if it is a member, or its writes are not older than the reports", () => {
-    assert.isFalse(believes({ n001: undefined, n002: undefined, n003: past }, replicaId("n001", 1)))
-    assert.isFalse(believes({ n001: undefined, n002: undefined, n003: { ...past, millis: wallClock + 1000 } }))
-  })
+  it("loses no write that never spread, even if a later write did", () =>
+    assert.deepStrictEqual(contentsAfterLie(["a", "b"], "b"), ["a=1,b=1", "a=1,b=1", "a=1,b=1", "a=1,b=1"]))
 })
