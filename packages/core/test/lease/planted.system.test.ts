@@ -27,6 +27,8 @@ const bugs: ReadonlyArray<Bug> = [
           return vote.call(this, sender, request, names, start + (now - start) * clockFactor)
         })()
     },
+    // the bug needs a cut-off holder with a slow clock, which the default faults give in one seed of 60
+    faults: { kinds: ["Partition"], minFaults: 10, maxFaults: 20, longest: "2 seconds", spare: ["n0", "n1", "n2"] },
     seeds: 20
   },
   {
