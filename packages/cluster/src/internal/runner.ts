@@ -24,6 +24,7 @@ import * as EntityLookup from "./entityLookup.ts"
 import * as LockGuard from "./lockGuard.ts"
 import * as LockLog from "./lockLog.ts"
 import * as PromptShutdown from "./promptShutdown.ts"
+import * as QuietServer from "./quietServer.ts"
 import * as RunnerClients from "./runnerClients.ts"
 import * as UnownedShards from "./unownedShards.ts"
 
@@ -66,7 +67,7 @@ export const runner = <E, R>(
   const observed = Layer.provideMerge(ClusterStatus.layer, storage)
   const sharding = clientOnly
     ? Layer.provideMerge(LockGuard.layerSharding, RunnerServer.layerClientOnly)
-    : RunnerServer.layer.pipe(
+    : QuietServer.layer.pipe(
       Layer.provideMerge(
         Layer.provide(
           LockGuard.layerSharding,

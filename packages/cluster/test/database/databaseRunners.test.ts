@@ -2,7 +2,7 @@ import { Fault, type Simulation } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import { Context, Effect, Layer } from "effect"
-import { Entity, ShardId, Sharding } from "effect/cluster"
+import { ClusterSchema, Entity, ShardId, Sharding } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import * as GossipCluster from "../../src/GossipCluster.ts"
 import { Database, endSession, layer as layerDatabase, shardsOf } from "./simulatedDatabase.ts"
@@ -10,9 +10,10 @@ import { Database, endSession, layer as layerDatabase, shardsOf } from "./simula
 /** The calls that a node has started, and those that it is still handling. */
 class Calls extends Context.Service<Calls, { started: number; open: number }>()("test/Calls") {}
 
-const Worker = Entity.make("Worker", [Rpc.make("Work")])
+const Worker = Entity.make("Worker", [Rpc.make("Work"), Rpc.make("Keep").annotate(ClusterSchema.Persisted, true)])
 const Workers = Worker.toLayer(
   Effect.map(Calls, (calls) => ({
+    Keep: () => Effect.void,
     Work: () =>
       Effect.acquireUseRelease(
         Effect.sync(() => [calls.started++, calls.open++]),
@@ -157,3 +158,21 @@ test("one runner gets all shards if only datagrams pass between the runners", fu
   yield* sim.advance("80 seconds")
   assert.sameMembers([yield* hosted(sim, "n0"), yield* hosted(sim, "n1")], [0, shardsPerGroup])
 })
+
+test(
+  "a runner that stops before it has read a persisted message does not interrupt the sender",
+  function*(sim, database) {
+    database.blocksReads = true
+    const senders = yield* sim.on(
+      "n0",
+      Effect.flatMap(
+        Worker.client,
+        (worker) => Effect.forEach([..."abcdefgh"], (id) => Effect.forkScoped(worker(id).Keep()))
+      )
+    )
+    yield* sim.advance("1 second")
+    yield* sim.stop("n1")
+    yield* sim.advance("5 seconds")
+    assert.isEmpty(senders.filter((sender) => sender.pollUnsafe() !== undefined))
+  }
+)

@@ -16,7 +16,8 @@ export class Database
       registrations: 0,
       latency: 1,
       isStalled: false,
-      failsResets: false
+      failsResets: false,
+      blocksReads: false
     }))
   })
 {}
@@ -71,6 +72,7 @@ const make = Effect.gen(function*() {
     releaseAll: ({ host }) => query(() => endSession(database, host))
   }).pipe(Context.add(MessageStorage.MessageStorage, {
     ...MessageStorage.noop,
+    unprocessedMessages: () => Effect.suspend(() => database.blocksReads ? Effect.never : Effect.succeed([])),
     resetShards: Effect.fnUntraced(function*(shards) {
       if (database.failsResets) return yield* new ClusterError.PersistenceError({ cause: "lock timeout" })
       yield* query(() => [...shards].forEach((id) => database.resetShards.add(`${id}`)))
