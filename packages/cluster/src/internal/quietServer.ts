@@ -1,13 +1,33 @@
 /**
- * `RunnerServer.layer`, but it sends nothing while it closes.
+ * `RunnerServer.layer`, but a runner that stops does not interrupt its callers.
  *
- * Effect's server would answer each open call with an interruption, which ends the fiber of the caller. Without an
- * answer, the caller sees the connection close. It then reads its reply from the storage, or calls the next owner.
+ * Effect's server answers open calls with an interruption, which ends the fiber of the caller. With an error or a closed
+ * connection instead, the caller reads its reply from the storage, or calls the next owner.
  */
+import { EntityNotAssignedToRunner } from "effect/cluster/ClusterError"
+import { MessageStorage } from "effect/cluster/MessageStorage"
 import * as RunnerServer from "effect/cluster/RunnerServer"
 import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Fiber from "effect/Fiber"
 import * as Layer from "effect/Layer"
 import { Protocol } from "effect/rpc/RpcServer"
+
+/** A runner that releases a shard during its shutdown interrupts the fibers that wait for replies of this shard. */
+const layerStorage = Layer.effect(
+  MessageStorage,
+  MessageStorage.useSync((storage) =>
+    MessageStorage.of({
+      ...storage,
+      registerReplyHandler: Effect.fnUntraced(function*(message) {
+        const waiter = yield* Effect.forkChild(storage.registerReplyHandler(message), { startImmediately: true })
+        const exit = yield* Fiber.await(waiter)
+        if (!Exit.hasInterrupts(exit)) return yield* exit
+        return yield* new EntityNotAssignedToRunner({ address: message.envelope.address })
+      })
+    })
+  )
+)
 
 export const layer = Layer.unwrap(Effect.gen(function*() {
   const protocol = yield* Protocol
@@ -15,6 +35,6 @@ export const layer = Layer.unwrap(Effect.gen(function*() {
   const send: typeof protocol.send = (...args) => Effect.suspend(() => isClosing ? Effect.void : protocol.send(...args))
   return Layer.effectDiscard(Effect.addFinalizer(() => Effect.sync(() => isClosing = true))).pipe(
     Layer.provide(RunnerServer.layer),
-    Layer.provide(Layer.succeed(Protocol, { ...protocol, send }))
+    Layer.provide([Layer.succeed(Protocol, { ...protocol, send }), Layer.fresh(layerStorage)])
   )
 }))
