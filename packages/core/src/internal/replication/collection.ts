@@ -205,7 +205,7 @@ export class ReplicatedCollection {
     writes.sort((a, b) => isAfter(a, b) ? 1 : -1)
     let time = zero
     this.writes.lower(clock.maxTime, now)
-    this.tombstones.watermark = timeOf(earlier(this.tombstones.watermark, now))
+    this.tombstones.forgetFuture()
     this.#renew(now.millis)
     for (const entry of writes) {
       const { counter, details: { after = zero }, id, millis } = entry

@@ -6,7 +6,7 @@
  * same key, or has already removed the key's tombstone. The watermark W is the time of the latest removed tombstone.
  * Three conditions together identify a deleted write ({@link TombstoneCollector.isDeleted}): V covers the write, the
  * write is not later than W, and this node has no entry for the key. This rule is correct even if a node was absent for
- * a long time. The rule never applies to a write that this node has not observed.
+ * a long time. It never applies to a write that this node has not observed.
  *
  * 1. A node does not accept a write that it recognizes as deleted. If a peer sends such a write in a session, the node
  *    *reports the delete*: it answers with a tombstone that has the same version as the write. Other tombstones never
@@ -24,8 +24,11 @@
  * **When tombstones are removed.** A node removes a tombstone at the age of `maxTombstoneAge`, or earlier if the map is
  * full. It asks no other member. Because of the rules above, the removal is safe on one condition: V must cover the
  * writes that the tombstone has replaced ({@link TombstoneCollector.isSettled}). Any other tombstone stays until the
- * retention period ends or the map is full. A full map would otherwise refuse entries, and V could never advance. The
- * node then remembers the time of the tombstone instead, but only in memory.
+ * retention period ends or the map is full. A full map would otherwise refuse entries, and V could never advance.
+ *
+ * A tombstone does not name the write that it has replaced, so a node that never had this write cannot check the
+ * condition. Each node therefore remembers the times of its latest removed tombstones, but only in memory. An earlier
+ * write to such a key counts as deleted, as if the tombstone were still there.
  *
  * **Why a single member cannot delete entries by false reports.** This node uses V to decide which entries it reports
  * as deleted. V advances only when this node receives writes, or when a second member confirms a peer's version vector
@@ -43,7 +46,7 @@ import { type Entries, idOf, isNewer, type StoredEntry } from "./entries.ts"
 import type { CollectionLimits, DroppedEntry } from "./model.ts"
 import type { ObservedWrites } from "./observedWrites.ts"
 import type { Persistence } from "./persistence.ts"
-import { atMillis, isAfter, isZero, later, type Time, timeOf, zero } from "./timestamp.ts"
+import { atMillis, earlier, isAfter, isZero, later, type Time, timeOf, zero } from "./timestamp.ts"
 import type { Dot } from "./versionVector.ts"
 
 /**
@@ -113,8 +116,6 @@ export class TombstoneCollector {
   readonly #doubted = new RecentMap<string, Disagreement>(maxDisagreeing)
   /** The times of the tombstones that this node has removed most recently, indexed by entry key. */
   readonly #tombstones = new RecentMap<string, Time>(maxCollected)
-  /** The same for tombstones that were removed before they were settled. */
-  readonly #unsettled = new RecentMap<string, Time>(maxCollected)
   #foundNothingAt = -Infinity
   #sweptCutoff = -Infinity
   /** Number of entries dropped in this step, grouped by the member whose report caused the drop. */
@@ -148,9 +149,13 @@ export class TombstoneCollector {
     if (this.keepsAll) return false
     const dropped = this.dropped.get(id)
     if (dropped !== undefined && !isNewer(write, dropped.entry)) return true
-    const unsettled = this.#unsettled.get(id)
-    if (unsettled !== undefined && isAfter(unsettled, write)) return true
+    if (this.#remembersDelete(id, write)) return true
     return !isAfter(write, this.watermark) && this.#parts.writes.observed.covers(write.replica.key, write)
+  }
+
+  #remembersDelete(id: string, write: Time): boolean {
+    const tombstone = this.#tombstones.get(id)
+    return tombstone !== undefined && isAfter(tombstone, write)
   }
 
   /** Returns whether an entry from a peer was probably deleted, although this node has never observed it. */
@@ -186,8 +191,7 @@ export class TombstoneCollector {
     if (entry.value === undefined) return "Deleted"
     const id = idOf(key)
     const intervals = this.#duration(this.#offering, peer) / this.#context.settings.antiEntropyInterval
-    const tombstone = this.#tombstones.get(id)
-    if (tombstone !== undefined && isAfter(tombstone, entry)) {
+    if (this.#remembersDelete(id, entry)) {
       if (intervals >= deleteAgainAfter && this.overflow(undefined, key.length, 0) === undefined) {
         this.#parts.deleteAgain(key)
       }
@@ -287,12 +291,11 @@ export class TombstoneCollector {
       if (count >= limit) break
       if ((tombstone.lifetime?.settledAt ?? 0) > this.#context.now || !canGo(tombstone)) continue
       this.watermark = timeOf(later(this.watermark, tombstone))
-      if (!this.isSettled(tombstone)) this.#unsettled.set(tombstone.id, timeOf(tombstone))
-      this.#remove(tombstone)
       // remember the delete, unless the entry has expired and so has every entry that it replaced
-      if (tombstone.lifetime === undefined || tombstone.lifetime.hidesLasting) {
+      if (tombstone.lifetime === undefined || tombstone.lifetime.hidesLasting || !this.isSettled(tombstone)) {
         this.#tombstones.set(tombstone.id, timeOf(tombstone))
       }
+      this.#remove(tombstone)
       count++
     }
     if (count > 0) {
@@ -321,6 +324,13 @@ export class TombstoneCollector {
   #remove(entry: StoredEntry): void {
     this.#parts.entries.remove(entry)
     this.#parts.persistence?.note(entry.id, entry.key)
+  }
+
+  /** Forgets the times that a wrong clock has produced. They would make later writes look deleted. */
+  forgetFuture(): void {
+    const { clock } = this.#context
+    this.watermark = timeOf(earlier(this.watermark, atMillis(clock.now)))
+    for (const [id, time] of this.#tombstones) if (clock.tooFarAhead(time) > 0) this.#tombstones.delete(id)
   }
 
   /** Records that a tombstone with this time was removed. */

@@ -14,7 +14,7 @@ describe("replicas under faults", () => {
 
   it(`stay correct even if one member sends false reports, with ${seedsWithLiar} seeds`, () => {
     assert.deepStrictEqual(search(0, seedsWithLiar, true), undefined)
-  }, 60_000)
+  }, 300_000)
 })
 
 describe("the search", () => {

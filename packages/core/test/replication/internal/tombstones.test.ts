@@ -136,6 +136,73 @@ describe("tombstones", () => {
     assert.strictEqual(node.content, "b=1")
   })
 
+  it("a deleted key does not return to a node that has received only the delete", () => {
+    const cluster = new Cluster(3).open()
+    const [node, deleter, writer] = [cluster.nodes[0]!, cluster.nodes[1]!, cluster.nodes[2]!]
+    cluster.separates = () => true
+    writer.set("a", "1")
+    cluster.advance(100)
+    const { batch } = writer.happened("Published")[0]!
+    deleter.receiveRumor(batch, writer.id)
+    deleter.set("a", undefined)
+    cluster.advance(100)
+    node.receiveRumor(deleter.happened("Published")[0]!.batch, deleter.id)
+    cluster.advance(200_000)
+    assert.strictEqual(node.tombstones, 0)
+    node.receiveRumor(batch, writer.id)
+    assert.strictEqual(node.content, "")
+  })
+
+  for (const count of [2, 3, 5]) {
+    it(`a delete wins over an earlier write from the other side of a long partition, with ${count} nodes`, () => {
+      const { cluster, dead } = withOneDead(count)
+      dead.set("a", "earlier")
+      cluster.advance(1000)
+      cluster.nodes[0]!.set("a", undefined)
+      cluster.nodes[0]!.set("b", undefined)
+      cluster.advance(1000)
+      dead.set("b", "later")
+      cluster.advance(200_000)
+      reunite(cluster)
+      assert.isTrue(cluster.until(() => cluster.isConverged, 20_000))
+      assert.strictEqual(dead.content, "b=later,c=1")
+      assert.deepStrictEqual(dropped(dead), ["a"])
+    })
+
+    it(`a new process with a slow clock can write a key whose tombstone is gone, with ${count} nodes`, () => {
+      const cluster = new Cluster(count).open()
+      cluster.nodes[0]!.set("a", undefined)
+      cluster.advance(200_000)
+      cluster.skews[count - 1] = -3_600_000
+      const fresh = cluster.restart(count - 1, false)
+      fresh.start()
+      fresh.open()
+      fresh.set("a", "new")
+      reunite(cluster)
+      cluster.advance(60_000)
+      assert.deepStrictEqual(cluster.nodes.map(({ content }) => content), Array(count).fill("a=new"))
+    })
+  }
+
+  it("a delete with a clock that was far ahead does not hide later writes, once its tombstone is gone", () => {
+    const cluster = new Cluster(3).open()
+    const fast = cluster.nodes[2]!
+    cluster.advance(5000)
+    cluster.separates = (from, to) => (from === 2) !== (to === 2)
+    cluster.skews[2] = 3_600_000
+    fast.setClock()
+    fast.set("a", undefined)
+    cluster.advance(200_000)
+    assert.strictEqual(fast.tombstones, 0)
+    cluster.skews[2] = 0
+    fast.setClock()
+    reunite(cluster)
+    cluster.advance(10_000)
+    cluster.nodes[0]!.set("a", "new")
+    cluster.advance(60_000)
+    assert.deepStrictEqual(cluster.nodes.map(({ content }) => content), ["a=new", "a=new", "a=new"])
+  })
+
   it("a node that returns after the tombstones are gone still drops the deleted keys, and keeps its own writes", () => {
     const { cluster, dead } = withOneDead(4)
     cluster.nodes[0]!.set("a", undefined)
