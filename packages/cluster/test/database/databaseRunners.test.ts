@@ -25,10 +25,13 @@ const Workers = Worker.toLayer(
 ).pipe(Layer.provideMerge(Layer.sync(Calls, () => ({ started: 0, open: 0 }))))
 
 const shardsPerGroup = 12
-const layer = Workers.pipe(
-  Layer.provideMerge(GossipCluster.layer({ storage: "byo", shardingConfig: { shardsPerGroup } })),
-  Layer.provideMerge(layerDatabase)
-)
+const layerOf = (belowEntities: Layer.Layer<never>) =>
+  Workers.pipe(
+    Layer.provide(belowEntities),
+    Layer.provideMerge(GossipCluster.layer({ storage: "byo", shardingConfig: { shardsPerGroup } })),
+    Layer.provideMerge(layerDatabase)
+  )
+const layer = layerOf(Layer.empty)
 
 type Sim = Simulation.Simulation<Layer.Success<typeof layer>>
 
@@ -159,20 +162,33 @@ test("one runner gets all shards if only datagrams pass between the runners", fu
   assert.sameMembers([yield* hosted(sim, "n0"), yield* hosted(sim, "n1")], [0, shardsPerGroup])
 })
 
-test(
-  "a runner that stops before it has read a persisted message does not interrupt the sender",
-  function*(sim, database) {
-    database.blocksReads = true
-    const senders = yield* sim.on(
-      "n0",
-      Effect.flatMap(
-        Worker.client,
-        (worker) => Effect.forEach([..."abcdefgh"], (id) => Effect.forkScoped(worker(id).Keep()))
-      )
+/** Sends persisted messages that no runner reads, stops n1, and returns the senders that have ended. */
+const endedSenders = Effect.fnUntraced(function*(sim: Sim) {
+  yield* sim.advance("5 seconds")
+  const database = yield* sim.peek("n0", Database)
+  database.blocksReads = true
+  const senders = yield* sim.on(
+    "n0",
+    Effect.flatMap(
+      Worker.client,
+      (worker) => Effect.forEach([..."abcdefgh"], (id) => Effect.forkScoped(worker(id).Keep()))
     )
-    yield* sim.advance("1 second")
-    yield* sim.stop("n1")
-    yield* sim.advance("5 seconds")
-    assert.isEmpty(senders.filter((sender) => sender.pollUnsafe() !== undefined))
-  }
+  )
+  yield* sim.advance("1 second")
+  yield* sim.stop("n1")
+  yield* sim.advance("5 seconds")
+  return senders.filter((sender) => sender.pollUnsafe() !== undefined)
+})
+
+it.simulation(
+  "a runner that stops before it has read a persisted message does not interrupt the sender",
+  options,
+  (sim) => Effect.map(endedSenders(sim), assert.isEmpty)
+)
+
+it.simulation(
+  "a stopping runner that releases the shard of a persisted message does not interrupt the sender",
+  // the shards move during this finalizer, while the runner's server is still open
+  { ...options, layer: layerOf(Layer.effectDiscard(Effect.addFinalizer(() => Effect.sleep("5 seconds")))) },
+  (sim) => Effect.map(endedSenders(sim), assert.isEmpty)
 )
