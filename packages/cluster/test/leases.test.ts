@@ -3,7 +3,7 @@ import { ClusterBus, Lease, Membership, Swim } from "@effect-gossip/core"
 import { Fault, Simulation } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
-import { Context, Effect, Fiber, Layer, Logger, Redacted, Schema, Stream } from "effect"
+import { Context, Effect, Exit, Fiber, Layer, Logger, Redacted, Schema, Stream } from "effect"
 import { Entity, Sharding, Snowflake } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import * as ClusterStatus from "../src/ClusterStatus.ts"
@@ -101,6 +101,39 @@ it.simulation("a runner that stops in order finishes its open calls", options, (
     assert.strictEqual(yield* Fiber.join(call), host)
     assert.deepStrictEqual(starts, [host])
   }))
+
+const SlowWorkers = Worker.toLayer(Effect.gen(function*() {
+  const { id } = yield* (yield* Membership.Membership).self
+  yield* Effect.sleep("2 seconds")
+  return { Work: () => Effect.succeed(id), Watch: () => Stream.make(id) }
+}))
+
+it.simulation("calls and streams move if their runner stops while their entity starts", {
+  ...options,
+  layer: Layer.provideMerge(ClusterTest.layer(SlowWorkers, { shardingConfig: { shardsPerGroup: 10 } }), Log.layer)
+}, (sim) =>
+  Effect.gen(function*() {
+    const { host, other } = yield* started(sim)
+    const watch = Effect.flatMap(worker, (worker) => Stream.runCollect(worker.Watch()))
+    const calls = yield* Effect.forkChild(sim.on(other, Effect.all([work(0), watch], { concurrency: 2 })))
+    yield* sim.advance("500 millis")
+    yield* sim.stop(host)
+    assert.deepStrictEqual(yield* Fiber.join(calls), [other, [other]])
+  }))
+
+it.simulation(
+  "a runner that stops interrupts a call after entityTerminationTimeout",
+  { ...options, layer: layerOf({ entityTerminationTimeout: "1 second" }) },
+  (sim) =>
+    Effect.gen(function*() {
+      const { host, other, starts } = yield* started(sim)
+      const call = yield* Effect.forkChild(sim.on(other, Effect.exit(work(6000))))
+      yield* sim.advance("500 millis")
+      yield* sim.stop(host)
+      assert.isTrue(Exit.hasInterrupts(yield* Fiber.join(call)))
+      assert.deepStrictEqual(starts, [host])
+    })
+)
 
 it.simulation("a runner that stops finishes the calls of an entity whose shard is already moving", {
   ...options,
