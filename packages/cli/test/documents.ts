@@ -1,33 +1,21 @@
 /** Status documents for tests. */
 import * as Overview from "@effect-gossip/core/Overview"
 import type { StatusDocument } from "@effect-gossip/core/StatusDocument"
+import { report } from "../../dashboard/test/overviews.ts"
 import type { MemberStatus } from "../src/internal/memberStatus.ts"
 
 export const documentOf = (
   name: string,
   sees: Record<string, MemberStatus> = { [name]: "Alive" },
   rest: Partial<StatusDocument> = {}
-): StatusDocument => ({
-  name,
-  cluster: "shop",
-  address: `${name}:7946`,
-  startedAt: 0,
-  writtenAt: 60_000,
-  settings: {},
-  members: Object.entries(sees).map(([name, status]) => ({ name, address: `${name}:7946`, status, metadata: [] })),
-  notReady: [],
-  problems: [],
-  connections: [],
-  topics: [],
-  collections: [],
-  leases: [],
-  shards: [],
-  stalls: [],
-  events: [],
-  propagation: [],
-  sections: {},
-  ...rest
-})
+): StatusDocument =>
+  report(name, 0, {
+    address: `${name}:7946`,
+    startedAt: 0,
+    writtenAt: 60_000,
+    members: Object.entries(sees).map(([name, status]) => ({ name, address: `${name}:7946`, status, metadata: [] })),
+    ...rest
+  }).document
 
 export const overviewOf = (documents: ReadonlyArray<StatusDocument>, silent: ReadonlyArray<string> = []) =>
   Overview.make(

@@ -1,4 +1,4 @@
-import { memo, useState } from "react"
+import { memo } from "react"
 import { eventsOf, measurementsOf } from "../model/events.ts"
 import type { History } from "../model/history.ts"
 import { nodesOf } from "../model/nodes.ts"
@@ -7,7 +7,7 @@ import { Collections, Topics } from "./Data.tsx"
 import { Events } from "./Events.tsx"
 import { Leases } from "./Leases.tsx"
 import { Members } from "./Members.tsx"
-import { NodeDetails } from "./NodeDetails.tsx"
+import { useNodeDetails } from "./NodeDetails.tsx"
 import { Problems } from "./Problems.tsx"
 import { type Measuring, Propagation } from "./Propagation.tsx"
 import { Shards } from "./Shards.tsx"
@@ -18,9 +18,9 @@ export const Cluster = memo(({ history, measuring }: {
   readonly history: History
   readonly measuring?: Measuring | undefined
 }) => {
-  const [selected, select] = useState<string>()
   const { at, overview } = history
   const nodes = nodesOf(history)
+  const { details, select } = useNodeDetails(nodes, at)
   return (
     <div className="grid">
       <Problems problems={overview.problems} nodes={nodes} onSelect={select} />
@@ -32,14 +32,7 @@ export const Cluster = memo(({ history, measuring }: {
       <Leases overview={overview} />
       <Topics history={history} />
       <Collections history={history} />
-      {selected !== undefined && (
-        <NodeDetails
-          name={selected}
-          node={nodes.find(({ name }) => name === selected)}
-          at={at}
-          onClose={() => select(undefined)}
-        />
-      )}
+      {details}
     </div>
   )
 })

@@ -1,6 +1,6 @@
 /** A dialog with the parts of one node's document that the other sections do not show. */
 import type { StatusDocument } from "@effect-gossip/core/StatusDocument"
-import { type ReactNode, useEffect, useId, useRef } from "react"
+import { type ReactNode, useEffect, useId, useRef, useState } from "react"
 import * as Format from "../format.ts"
 import type { Node } from "../model/nodes.ts"
 import { Empty, Name, State } from "./basics.tsx"
@@ -60,7 +60,7 @@ const Document = ({ document }: { readonly document: StatusDocument }) => (
   </>
 )
 
-export const NodeDetails = ({ at, name, node, onClose }: {
+const NodeDetails = ({ at, name, node, onClose }: {
   readonly name: string
   readonly node: Node | undefined
   readonly at: number
@@ -105,4 +105,14 @@ export const NodeDetails = ({ at, name, node, onClose }: {
       </div>
     </dialog>
   )
+}
+
+/** Returns a function that selects a node by its name, and the dialog for the selected node. */
+export const useNodeDetails = (nodes: ReadonlyArray<Node>, at: number) => {
+  const [selected, select] = useState<string>()
+  const node = nodes.find(({ name }) => name === selected)
+  const details = selected !== undefined && (
+    <NodeDetails name={selected} node={node} at={at} onClose={() => select(undefined)} />
+  )
+  return { details, select }
 }

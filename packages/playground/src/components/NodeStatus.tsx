@@ -1,7 +1,7 @@
-import { memo, useState } from "react"
+import { memo } from "react"
 import { Events } from "../../../dashboard/page/components/Events.tsx"
 import { Members } from "../../../dashboard/page/components/Members.tsx"
-import { NodeDetails } from "../../../dashboard/page/components/NodeDetails.tsx"
+import { useNodeDetails } from "../../../dashboard/page/components/NodeDetails.tsx"
 import { Problems } from "../../../dashboard/page/components/Problems.tsx"
 import { Views } from "../../../dashboard/page/components/Views.tsx"
 import { nodesOf } from "../../../dashboard/page/model/nodes.ts"
@@ -9,9 +9,9 @@ import type { ClusterStatus } from "../run/messages.ts"
 
 /** The sections of the dashboard that concern membership. */
 export const NodeStatus = memo(({ status: { events, history } }: { readonly status: ClusterStatus }) => {
-  const [selected, select] = useState<string>()
   const { at, overview } = history
   const nodes = nodesOf(history)
+  const { details, select } = useNodeDetails(nodes, at)
   return (
     <>
       <p className="lead below">
@@ -23,14 +23,7 @@ export const NodeStatus = memo(({ status: { events, history } }: { readonly stat
         <Members nodes={nodes} at={at} onSelect={select} />
         <Views nodes={nodes} />
         <Events events={events} at={at} />
-        {selected !== undefined && (
-          <NodeDetails
-            name={selected}
-            node={nodes.find(({ name }) => name === selected)}
-            at={at}
-            onClose={() => select(undefined)}
-          />
-        )}
+        {details}
       </div>
     </>
   )
