@@ -60,13 +60,12 @@ export const exchanges = Metric.counter("gossip_exchanges", { description: "Requ
  * - a peer uses another membership protocol: `ForeignProtocol`;
  * - a sealed transport has refused a message: `PlainPeer`, `UnknownKey`, `RemovedKey`, `BadSeal`, `StaleClock`,
  *   `Replay`, `Unproven`, `SlowHandshake`;
- * - a queue or table is full: `ReceiveBufferFull`, `MailboxFull`, `SendQueueFull`, `LogsFull`, `TableFull`,
- *   `NameTaken`, `RelaysFull`, `StrangersFull`, `ReportsFull`, `RumorsFull`, `PiecesFull`, `RequestsFull`,
+ * - a queue or table is full: `MailboxFull`, `SendQueueFull`, `LogsFull`, `TableFull`,
+ *   `NameTaken`, `RelaysFull`, `HandshakesFull`, `ReportsFull`, `RumorsFull`, `PiecesFull`, `RequestsFull`,
  *   `PublishQueueFull`, `DigestsFull`, `TooManyPulls`, `TopicBufferFull`;
  * - a message cannot be used: `Unexpected`, `Misdirected` (for another node), `LateAck`, `LatePong`,
  *   `FutureIncarnation`, `FutureToken`, `Unknown` (from or about an unknown node),
- *   `Forgotten` (about a process that this node has forgotten), `Inconsistent`, `Stranger` (the sender is not a
- *   member);
+ *   `Forgotten` (about a process that this node has forgotten), `Stranger` (the sender is not a member);
  * - with identities, a record of a member was refused: `Unsigned`, `BadSignature`, `Uncertified`, `RevokedKey`,
  *   `NameBound`, `UnknownAccuser`; or the list of revoked keys is full: `RevocationsFull`;
  * - a connection was refused, because this node has no such endpoint (`NotServed`) or has reached a limit

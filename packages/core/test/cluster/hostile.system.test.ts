@@ -107,7 +107,7 @@ describe("a node under hostile input", () => {
         // the metrics account for each frame: its messages were handled, or it was a duplicate, or it was dropped with
         // a reason
         assert.isAtLeast(accounted() - accountedBefore, frames)
-        for (const reason of ["ReceiveBufferFull", "MailboxFull", "Defect", "TooLarge"]) {
+        for (const reason of ["MailboxFull", "Defect", "TooLarge"]) {
           assert.strictEqual(of(GossipMetrics.drops, { reason }), 0, reason)
         }
         for (const reason of ["Malformed", "ForeignVersion", "ForeignCluster", "UndecodableMessage"]) {
