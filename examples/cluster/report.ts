@@ -1,14 +1,13 @@
 /** Messages from a process to the demo, as lines of JSON on its standard output. */
 import { Address } from "@effect-gossip/core/Address"
 import { Status } from "@effect-gossip/core/Membership"
-import { Incarnation, NodeId } from "@effect-gossip/core/testing"
 import * as Schema from "effect/Schema"
 
 /** The node is running at this address. */
 export const Ready = Schema.TaggedStruct("Ready", { address: Address })
 
 /** The state of a member, as the process sees it. */
-export const View = Schema.Struct({ id: NodeId, status: Status, incarnation: Incarnation })
+export const View = Schema.Struct({ id: Schema.String, status: Status, incarnation: Schema.Int })
 
 export type View = typeof View.Type
 
