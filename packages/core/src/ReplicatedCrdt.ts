@@ -294,7 +294,7 @@ const make = Effect.fnUntraced(function*<C extends Crdt.Any>(id: string, { crdt,
     const seen = "timestamp" in crdt ? (crdt as unknown as WithTimestamp).timestamp(state) : Option.none()
     // the clock ignores a timestamp that is too far in the future, so a write with such a timestamp still wins over the
     // new write
-    if (Option.isSome(seen)) last = Result.getOrElse(HybridLogicalClock.receive(last, seen.value, now), () => last)
+    if (Option.isSome(seen)) last = HybridLogicalClock.receive(last, seen.value, now)
     return last = HybridLogicalClock.send(last, now)
   }
 

@@ -36,7 +36,7 @@ export { packIds, Rumor, rumorIdSize } from "./internal/broadcast/messages.ts"
 export { SignedRumors } from "./internal/broadcast/signedRumors.ts"
 export { combine, type SpreadReport } from "./internal/broadcast/spreadReport.ts"
 export { HandshakeMessage } from "./internal/link/handshakeMessages.ts"
-export { type LinkRecord, recordHeader, RecordReader, RecordType } from "./internal/link/records.ts"
+export { recordHeader, RecordReader, RecordType } from "./internal/link/records.ts"
 export { ResponseLimits } from "./internal/link/responseLimits.ts"
 export { Admission } from "./internal/membership/admission.ts"
 export { signUpdate } from "./internal/membership/identity/signedContent.ts"
@@ -44,17 +44,8 @@ export { MemberTable } from "./internal/membership/memberTable.ts"
 export { Alive, Left, MemberUpdate, SyncRequest, SyncResponse } from "./internal/membership/messages.ts"
 export { Ack, Nack, Ping, PingRequest } from "./internal/membership/swim/messages.ts"
 export { Actor } from "./internal/node/actor.ts"
-export {
-  defaults,
-  hash,
-  type HashKey,
-  type Item,
-  ItemIndex,
-  type Reconcilable,
-  respond,
-  Session,
-  Strategy
-} from "./internal/reconciliation/index.ts"
+export { ItemIndex } from "./internal/reconciliation/itemIndex.ts"
+export { hash, type HashKey, type Item } from "./internal/reconciliation/items.ts"
 export {
   forEachEntry,
   packEntries,
@@ -62,6 +53,9 @@ export {
   SessionRequest,
   SessionResponse
 } from "./internal/reconciliation/messages.ts"
+export { type Reconcilable, Strategy } from "./internal/reconciliation/reconcilable.ts"
+export { respond } from "./internal/reconciliation/responder.ts"
+export { defaults, Session } from "./internal/reconciliation/session.ts"
 export { packBatch, packEntry, packMetadata, packRecord, type VersionedValue } from "./internal/replication/encoding.ts"
 export { summarySize, timeSize } from "./internal/replication/messages.ts"
 export { signBatch, signEntries } from "./internal/replication/signedWrites.ts"

@@ -4,7 +4,7 @@ import * as RumorMongering from "@effect-gossip/core/RumorMongering"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import { makeProtocol } from "../../core/src/internal/broadcast/broadcastMachine.ts"
-import { combine, residue, traffic } from "../../core/src/internal/broadcast/spreadReport.ts"
+import { combine } from "../../core/src/internal/broadcast/spreadReport.ts"
 import * as Experiment from "../src/experiment/Experiment.ts"
 
 // -----------------------------------------------------------------------------
@@ -41,7 +41,8 @@ const spread = (options: RumorMongering.Options, seed: string) => {
   // nodes that pull never stop, so the run ends after 8 rounds without a payload
   experiment.run({ until: Infinity, while: () => experiment.now < lastSent + 8 * second })
   const report = combine(experiment.machines.flatMap((machine) => [...machine.reports().values()]))
-  return { residue: residue(report, nodes), traffic: traffic(report, nodes), delayLast: last }
+  const copies = report.published * nodes
+  return { residue: 1 - report.delivered / copies, traffic: report.payloadMessages / copies, delayLast: last }
 }
 
 const estimate = (values: ReadonlyArray<number>) => {

@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { combine, empty, residue, traffic } from "../../src/internal/broadcast/spreadReport.ts"
+import { combine, empty } from "../../src/internal/broadcast/spreadReport.ts"
 
 const report = {
   published: 1,
@@ -29,14 +29,5 @@ describe("SpreadReport", () => {
       hopsMax: 9
     })
     assert.deepStrictEqual(combine([]), empty)
-  })
-
-  it("computes the residue (share of nodes without a rumor) and the traffic (payloads per node)", () => {
-    assert.strictEqual(residue(report, 20), 0.5)
-    assert.strictEqual(traffic(report, 20), 0.6)
-  })
-
-  it("returns 0 if nothing was published", () => {
-    assert.deepStrictEqual([residue(empty, 20), traffic(empty, 20)], [0, 0])
   })
 })

@@ -72,7 +72,6 @@ export const reconciles = (strategy: Strategy): void => {
         const { a, b } = replicas(size, 0, 0)
         const watched = reconcile(a, b, { strategy })
         assert.strictEqual(watched.session.outcome, "Reconciled")
-        assert.isTrue(watched.session.report.wasEqual)
         assert.strictEqual(watched.turns.length, 1)
         assert.isAtMost(watched.metadataBytes, 40)
         assert.strictEqual(watched.valueBytes, 0)

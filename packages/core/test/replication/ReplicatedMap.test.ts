@@ -69,6 +69,9 @@ const converge = Effect.fnUntraced(function*(sim: Sim, names: ReadonlyArray<stri
   return assert.fail("the maps do not agree")
 })
 
+const countOf = (sim: Sim, name: string, metric: Metric.Counter<number>) =>
+  sim.on(name, Effect.map(Metric.value(Metric.withAttributes(metric, { node: name })), ({ count }) => count))
+
 const collect = Effect.fnUntraced(function*(
   sim: Sim,
   name: string,
@@ -271,16 +274,9 @@ describe("ReplicatedMap", () => {
         yield* numbers(sim, "n0", (numbers) => numbers.delete(1))
         yield* sim.advance("5 minutes")
         yield* sim.start("n2")
-        const news = yield* sim.on("n2", Replica.useSync((replica) => replica.news))
-        const resets: Array<unknown> = []
-        yield* Effect.forkScoped(
-          Stream.runForEach(news, (event) => Effect.sync(() => event._tag === "Dropped" && resets.push(event))),
-          { startImmediately: true }
-        )
         yield* sim.advance("10 seconds")
         assert.deepStrictEqual(yield* converge(sim), { 2: 2 })
-        assert.strictEqual(resets.length, 1, JSON.stringify(resets))
-        assert.deepInclude(resets[0], { collection: "test/Numbers", count: 1 })
+        assert.strictEqual(yield* countOf(sim, "n2", GossipMetrics.replicaDropped), 1)
       }))
   })
 
@@ -585,7 +581,6 @@ describe("ReplicatedMap", () => {
                   return "Outdated" as const
                 })
             } as never),
-          news: Stream.empty,
           drop: () => {},
           warn: (_, text) => void warnings.push(text),
           failure: Effect.never
@@ -784,19 +779,10 @@ describe("ReplicatedMap", () => {
     Simulation.runUnsafe({ nodes: 1, layer: durable }, (sim) =>
       Effect.gen(function*() {
         const disk = yield* sim.disk("n0")
-        const news = yield* sim.on("n0", Replica.useSync((replica) => replica.news))
-        const rewritten: Array<string> = []
-        yield* Effect.forkScoped(
-          Stream.runForEach(
-            news,
-            (event) => Effect.sync(() => event._tag === "StoreRewritten" && rewritten.push(event.collection))
-          ),
-          { startImmediately: true }
-        )
         yield* numbers(sim, "n0", (numbers) => numbers.setAll([[1, 1], [2, 2]]))
         yield* disk.wipe
         yield* numbers(sim, "n0", (numbers) => numbers.set(3, 3))
-        assert.deepStrictEqual(rewritten, ["test/Numbers"])
+        assert.strictEqual(yield* countOf(sim, "n0", GossipMetrics.replicaRewritten), 1)
         yield* disk.wipe
         yield* sim.advance("2 seconds")
         yield* sim.crash("n0")
@@ -1031,11 +1017,8 @@ describe("ReplicatedMap", () => {
       Effect.gen(function*() {
         yield* agree(sim)
         const { fiber } = yield* collect(sim, "n0")
-        const news = yield* sim.on("n0", Replica.useSync((replica) => replica.news))
-        const draining = yield* Effect.forkScoped(Stream.runDrain(news), { startImmediately: true })
         yield* sim.stop("n0")
         yield* Fiber.join(fiber)
-        yield* Fiber.join(draining)
       }))
   })
 

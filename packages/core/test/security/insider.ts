@@ -5,6 +5,7 @@ import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Base64 from "effect/encoding/Base64"
 import * as Layer from "effect/Layer"
+import * as Logger from "effect/Logger"
 import * as Option from "effect/Option"
 import * as Redacted from "effect/Redacted"
 import * as Result from "effect/Result"
@@ -82,7 +83,7 @@ interface Forgery {
   readonly age?: number
 }
 
-const makeTools = (sim: Sim, edges: Edges) => {
+const makeTools = (sim: Sim, edges: Edges, warnings: ReadonlyArray<string>) => {
   const frame = (message: Message) => encode(clusterHash("default"), message)
   const victims = () => sim.nodes.filter(({ name }) => name !== "n3" && sim.running().includes(name))
   const clock = sim.on("n3", Clock.currentTimeMillis)
@@ -128,7 +129,7 @@ const makeTools = (sim: Sim, edges: Edges) => {
     for (const each of [entry, signed(key, entry, keyOf, collection)]) yield* transfer(key, each, "n3", collection)
   })
   return {
-    ...{ clock, proofs, rumor, send, signed, transfer, write },
+    ...{ clock, proofs, rumor, send, signed, transfer, warnings, write },
     set: (node: string, key: string, options?: ReplicatedMap.SetOptions) =>
       sim.on(node, Flags.use((flags) => flags.set(key, "real", options))),
     /** Returns the entries of the map as a sorted text. */
@@ -147,16 +148,19 @@ export const run = <E>(
   program: (sim: Sim, tools: ReturnType<typeof makeTools>) => Generator<Effect.Effect<unknown, E>, void>
 ): void => {
   const edges: Edges = new Map()
+  const warnings: Array<string> = []
+  const logger = Logger.layer([Logger.make(({ message }) => warnings.push(String(message)))])
   Simulation.runUnsafe({
     nodes: 5,
     start: false,
+    minimumLogLevel: "Warn",
     gossip: { seeds: ["n1"] },
     protocol: ({ name }) =>
       Layer.effectDiscard(Effect.gen(function*() {
         const identity = Option.getOrUndefined(yield* Effect.serviceOption(Identity.Identity))
         edges.set(name, { transport: yield* Transport, identity })
       })).pipe(
-        Layer.provideMerge([Swim.layer(), identities[setup.mode](name)]),
+        Layer.provideMerge([Swim.layer(), identities[setup.mode](name), logger]),
         Layer.provide(SimulatedSignatures.layer)
       ),
     layer: Layer.mergeAll(
@@ -168,6 +172,6 @@ export const run = <E>(
     Effect.gen(function*() {
       for (const name of ["n1", "n0", "n2", "n3"]) yield* sim.start(name)
       yield* sim.advance("5 seconds")
-      yield* program(sim, makeTools(sim, edges))
+      yield* program(sim, makeTools(sim, edges, warnings))
     }))
 }

@@ -11,7 +11,6 @@ import { atMillis } from "../../src/internal/replication/timestamp.ts"
 import { replicaId } from "../../src/internal/replication/versionVector.ts"
 import type { Proofs } from "../../src/internal/security/proofs.ts"
 import { PresenceLists } from "../../src/internal/services/presenceLists.ts"
-import { Replica } from "../../src/internal/services/replica.ts"
 import { Membership } from "../../src/Membership.ts"
 import type { Version } from "../../src/ReplicatedMap.ts"
 import { encoded, Flags, flagsLayer, Jobs, News, publicKeyOf, revocationOf, run, type Setup } from "./insider.ts"
@@ -106,7 +105,7 @@ describe("signed maps", () => {
   for (const setup of [{ mode: "no identities" } as const, ...signedSetups]) {
     const isPlain = setup.mode === "no identities"
     it(`forged writes, deletes, reports and clocks ${isPlain ? "succeed" : "fail"} ${titleOf(setup)}`, () =>
-      run(setup, function*(sim, { clock, content, send, set, transfer, write }) {
+      run(setup, function*(sim, { clock, content, send, set, transfer, warnings, write }) {
         yield* set("n0", "a")
         yield* set("n0", "b")
         const report = { ...dotOf(yield* set("n0", "c")), value: undefined }
@@ -115,17 +114,12 @@ describe("signed maps", () => {
         yield* write({ writer: "n0", key: b })
         for (const sender of ["n0", "n1", "n2", "n3"]) yield* transfer(encoded("c"), report, sender)
         assert.strictEqual(yield* content("n1"), isPlain ? "a=forged" : "a=real,b=real,c=real")
-        const skews: Array<unknown> = []
-        const watch = Replica.use(({ news }) =>
-          Stream.runForEach(news, (event) => Effect.sync(() => event._tag === "ClockSkewed" && skews.push(event)))
-        )
-        yield* sim.on("n0", Effect.forkScoped(watch, { startImmediately: true }))
         const future = Math.floor(yield* clock) + 3_600_000
         for (const sender of ["n1", "n2", "n3"]) {
           yield* send({ _tag: "ReplicaSummary", clock: future, collections: new Uint8Array(0) }, sender)
         }
         yield* sim.advance("2 seconds")
-        assert.strictEqual(skews.length > 0, isPlain)
+        assert.strictEqual(warnings.some((line) => line.startsWith("the clock of this node is")), isPlain)
       }))
   }
 

@@ -52,14 +52,14 @@ export class Counters {
     else cell.count++
   }
 
-  /** Adds a number to the counter with these attributes. */
-  add(metric: Metric.Counter<number>, attributes: Attributes, by = 1): void {
+  /** Adds 1 to the counter with these attributes. */
+  add(metric: Metric.Counter<number>, attributes: Attributes): void {
     let cells = this.#cells.get(metric)
     if (cells === undefined) this.#cells.set(metric, cells = new Map())
     const key = Object.values(attributes).join(" ")
     let cell = cells.get(key)
     if (cell === undefined) cells.set(key, cell = this.#register(metric, attributes))
-    cell.count += by
+    cell.count++
   }
 
   /** Registers a gauge that reads its value when metrics are exported. */

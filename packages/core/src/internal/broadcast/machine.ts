@@ -445,7 +445,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
   }
 
   // ---------------------------------------------------------------------------
-  // streams
+  // requests
   // ---------------------------------------------------------------------------
 
   respond(sender: Sender, request: Message): Message | undefined {

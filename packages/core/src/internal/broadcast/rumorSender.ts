@@ -10,7 +10,7 @@ import { countControl, countPayload, type Counts } from "./spreadCounts.ts"
 /**
  * Maximum number of payload bytes that a node sends to one peer in response datagrams per `burstInterval`. Beyond this
  * limit, the peer must request rumors over a connection. The limit exists because an attacker can forge the sender address
- * of a datagram, but not of a stream.
+ * of a datagram, but not of a connection.
  */
 const maxBurst = 64 * 1024
 const burstInterval = 100

@@ -90,27 +90,3 @@ export const combine = (reports: Iterable<SpreadReport>): SpreadReport => {
   }
   return sum
 }
-
-// -----------------------------------------------------------------------------
-// getters
-// -----------------------------------------------------------------------------
-
-/**
- * Returns the residue (Demers et al.): the average fraction of nodes that a rumor did not reach. Returns 0 if there are
- * no rumors.
- *
- * @category getters
- * @since 0.1.0
- */
-export const residue = (report: SpreadReport, nodes: number): number =>
-  report.published === 0 ? 0 : 1 - report.delivered / (report.published * nodes)
-
-/**
- * Returns the traffic (Demers et al.): the average number of payloads sent per rumor and node. Returns 0 if there are
- * no rumors.
- *
- * @category getters
- * @since 0.1.0
- */
-export const traffic = (report: SpreadReport, nodes: number): number =>
-  report.published === 0 ? 0 : report.payloadMessages / (report.published * nodes)

@@ -1,4 +1,9 @@
-/** The interface of a set that two nodes reconcile, and the options of a session. */
+/**
+ * The interface of a set that two nodes reconcile, and the options of a session.
+ *
+ * The node that opens a `Session` sends requests, and the other node answers each of them with `respond`. A protocol
+ * that uses datagrams instead of requests calls `describe` and `compare` of `ranges.ts` directly.
+ */
 import * as Schema from "effect/Schema"
 import type { Checksum, ItemIndex } from "./itemIndex.ts"
 import { packItems, type SessionRequest } from "./messages.ts"

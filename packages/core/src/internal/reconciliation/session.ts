@@ -63,8 +63,6 @@ export type Outcome = "Reconciled" | "Malformed" | "Endless"
 
 /** Statistics of a session. */
 export interface Report {
-  /** Whether both sets were already equal at the start. */
-  readonly wasEqual: boolean
   /** Number of entries that this node has received. `sent` is the number of entries that it has sent. */
   readonly received: number
   readonly sent: number
@@ -89,7 +87,7 @@ export class Session<Key> {
   #last: SessionRequest["_tag"] | undefined
   #requests = 0
   #receivedBytes = 0
-  #report = { wasEqual: false, received: 0, sent: 0, symbols: 0, hasFallenBack: false }
+  #report = { received: 0, sent: 0, symbols: 0, hasFallenBack: false }
   /** The result. Undefined until the session ends. */
   outcome: Outcome | undefined
 
@@ -145,10 +143,7 @@ export class Session<Key> {
   }
 
   #receive(response: SessionResponse): boolean {
-    if (response._tag === "SetsEqual") {
-      this.#report.wasEqual = true
-      return this.#last === "CompareSets"
-    }
+    if (response._tag === "SetsEqual") return this.#last === "CompareSets"
     if ("entries" in response && response.entries !== undefined && !this.#merge(response.entries)) return false
     if (this.#last === "TransferEntries") {
       return response._tag === "EntriesTransferred" && this.#isServed(response.served)

@@ -23,7 +23,7 @@ import { Entries, entryOf, idOf, isNewer, isSameVersion, type StoredEntry } from
 import type { Lifetime } from "./expiry.ts"
 import { next } from "./hybridLogicalClock.ts"
 import { Lag } from "./lag.ts"
-import type { Change, CollectionKind, CollectionLimits, Entry, Refusal, Version } from "./model.ts"
+import type { CollectionKind, CollectionLimits, Entry, Refusal, Version } from "./model.ts"
 import { ObservedWrites } from "./observedWrites.ts"
 import { Persistence } from "./persistence.ts"
 import { Retirement } from "./retirement.ts"
@@ -97,7 +97,7 @@ export class ReplicatedCollection {
    * writes. Once that write is stable, the former replica's writes that are later than `after` also count as stable.
    */
   readonly #successors = new RecentMap<string, Dot & { readonly after: Time }>(maxSuccessors)
-  #changes: Array<Change> = []
+  #changes: Array<Entry> = []
 
   constructor(context: ReplicaContext, options: CollectionOptions) {
     const { incarnation, isDurable, kind, limits, name } = options
@@ -123,13 +123,12 @@ export class ReplicatedCollection {
       entries: this.entries,
       writes: this.writes,
       persistence: this.persistence,
-      accept: (id, entry) => this.#put(id, this.#present(entry), false),
+      accept: (id, entry) => this.#put(id, this.#present(entry)),
       deleteAgain: (key) => {
         const own = key.slice()
         this.addToBatch({ time: this.write(own, undefined, undefined), key: own, value: undefined })
       },
-      onDropped: (key) =>
-        this.#changes.push({ key, value: undefined, state: undefined, version: undefined, isLocal: false })
+      onDropped: (key) => this.#changes.push({ key, value: undefined, state: undefined, version: undefined })
     })
     this.retirement = kind._tag === "crdt" ? new Retirement(context, kind.states.hasCounters) : undefined
     this.replica = this.#firstReplica = replicaId(node, incarnation)
@@ -149,7 +148,7 @@ export class ReplicatedCollection {
   }
 
   /** Returns the changes since the last call. */
-  takeChanges(): ReadonlyArray<Change> {
+  takeChanges(): ReadonlyArray<Entry> {
     const changes = this.#changes
     if (changes.length > 0) this.#changes = []
     return changes
@@ -174,7 +173,7 @@ export class ReplicatedCollection {
     const former = this.entries.get(id)
     const after = former === undefined || former.replica === this.replica ? former?.details.after : timeOf(former)
     const lifetime = lifetimeOf(timeToLive, this.#context.now)
-    this.#put(id, { ...time, replica: this.replica, value, lifetime }, true)
+    this.#put(id, { ...time, replica: this.replica, value, lifetime })
     if (after !== undefined) this.entries.get(id)!.setDetails({ after })
     this.recordWrite(time)
     return time
@@ -215,7 +214,7 @@ export class ReplicatedCollection {
       // if the clock was behind, other members may already have the writes, so the new times must not be earlier
       if (ahead < 0) time = later(time, { counter, millis })
       time = next(time, Math.min(millis - ahead, now.millis))
-      this.#put(id, { ...time, replica: this.replica, value, lifetime }, true)
+      this.#put(id, { ...time, replica: this.replica, value, lifetime })
     }
     // the application may still be waiting for the former replica's writes to become stable, so record one write that
     // represents them all
@@ -308,7 +307,7 @@ export class ReplicatedCollection {
     const isCollectable = held === undefined && value === undefined && !this.tombstones.keepsAll
     if (isCollectable && isAfter(this.tombstones.oldest, entry)) return "Known"
     if (this.tombstones.overflow(held, key.length, valueSize) !== undefined) return this.#refuse("Full", replica.node)
-    this.#put(id, this.#present(entry), false)
+    this.#put(id, this.#present(entry))
     return "New"
   }
 
@@ -359,7 +358,7 @@ export class ReplicatedCollection {
     if (isNearLimit && !this.#hasRoom(held, key, states.encode(merged)?.length)) return this.#refuse("Full", from)
     const put = this.entries.putState(id, merged, bytes.length)
     if (isNearLimit) this.entries.encode(put)
-    this.#changed(put, false)
+    this.#changed(put)
     return "New"
   }
 
@@ -386,7 +385,7 @@ export class ReplicatedCollection {
     const held = this.entries.get(id)
     const merged = held === undefined ? delta : this.kind.states.merge(held.state, delta)
     if (held !== undefined && merged === held.state) return
-    this.#changed(this.entries.putState(id, merged, size), true)
+    this.#changed(this.entries.putState(id, merged, size))
   }
 
   /**
@@ -425,7 +424,7 @@ export class ReplicatedCollection {
     return true
   }
 
-  #put(id: string, entry: VersionedValue, isLocal: boolean): void {
+  #put(id: string, entry: VersionedValue): void {
     const former = this.entries.get(id)
     const replaced = former === undefined
       ? undefined
@@ -435,13 +434,13 @@ export class ReplicatedCollection {
     const held = this.entries.put(id, { ...entry, lifetime })
     if (replaced !== undefined) held.setDetails({ replaced })
     this.tombstones.dropped.remove(id)
-    this.#changed(held, isLocal)
+    this.#changed(held)
   }
 
-  #changed(entry: StoredEntry, isLocal: boolean): void {
+  #changed(entry: StoredEntry): void {
     this.lastChanged = entry
     this.persistence?.note(entry.id, entry.key)
-    this.#changes.push({ ...entryOf(entry), isLocal })
+    this.#changes.push(entryOf(entry))
   }
 
   /** Removes the values of expired entries, at most `maxExpired` in one call. */
@@ -450,7 +449,7 @@ export class ReplicatedCollection {
       const entry = this.entries.expiry.take(this.#context.now)
       if (entry === undefined) return
       this.entries.expire(entry)
-      this.#changes.push({ ...entryOf(entry), isLocal: false })
+      this.#changes.push(entryOf(entry))
     }
   }
 

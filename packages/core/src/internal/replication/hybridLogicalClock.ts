@@ -16,7 +16,6 @@
  *   ones, until it has received the old writes back from its peers.
  */
 import type * as Order from "effect/Order"
-import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import { NodeId } from "../base/fields.ts"
 
@@ -83,32 +82,15 @@ export const next = (last: Time, now: number): Time => {
  */
 export const defaultMaxClockSkew = 60_000
 
-/** The reason why a clock refuses a timestamp. */
-export interface TooFarAhead {
-  readonly _tag: "TooFarAhead"
-  readonly node: string
-  /** Milliseconds that the timestamp is ahead of the wall clock. */
-  readonly ahead: number
-  readonly maxClockSkew: number
-}
-
 /** Creates a clock. The state of a clock is its last timestamp. */
 export const make = (node: string): Timestamp => ({ millis: 0, counter: 0, node })
 
 /** Advances the clock for a local event. The result is also the timestamp of that event. */
 export const send = (clock: Timestamp, now: number): Timestamp => ({ ...next(clock, now), node: clock.node })
 
-/** Returns the clock after it has received a timestamp. Fails if the timestamp is too far ahead. */
-export const receive = (
-  clock: Timestamp,
-  timestamp: Timestamp,
-  now: number,
-  maxClockSkew: number = defaultMaxClockSkew
-): Result.Result<Timestamp, TooFarAhead> => {
-  const skew = ahead(timestamp, now)
-  if (skew > maxClockSkew) {
-    return Result.fail({ _tag: "TooFarAhead", node: timestamp.node, ahead: skew, maxClockSkew })
-  }
+/** Returns the clock after it has received a timestamp. The clock ignores a timestamp that is too far ahead. */
+export const receive = (clock: Timestamp, timestamp: Timestamp, now: number): Timestamp => {
+  if (ahead(timestamp, now) > defaultMaxClockSkew) return clock
   const latest = compareTimes(clock, timestamp) < 0 ? timestamp : clock
-  return Result.succeed({ ...next(latest, now), node: clock.node })
+  return { ...next(latest, now), node: clock.node }
 }

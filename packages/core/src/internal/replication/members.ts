@@ -50,11 +50,7 @@ export class Members {
     return this.#live
   }
 
-  get all(): Iterable<Member> {
-    return this.#all()
-  }
-
-  *#all(): Iterable<Member> {
+  *all(): Iterable<Member> {
     yield* this.#live.values()
     yield* this.#dead.values()
   }

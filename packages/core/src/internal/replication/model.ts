@@ -34,19 +34,6 @@ export interface DroppedEntry extends Entry {
   readonly timeToLive: number | undefined
 }
 
-/** A change to an entry. */
-export interface Change {
-  readonly key: Uint8Array
-  /** `undefined` if the entry was deleted. */
-  readonly value: Uint8Array | undefined
-  /** The state of a CRDT. `undefined` in a map. */
-  readonly state: unknown
-  /** The version of a map entry. `undefined` if the entry was dropped, and in a CRDT. */
-  readonly version: Version | undefined
-  /** Whether this node has written the entry. */
-  readonly isLocal: boolean
-}
-
 // -----------------------------------------------------------------------------
 // collections
 // -----------------------------------------------------------------------------
@@ -127,7 +114,7 @@ export interface OpenOptions {
   readonly limits: CollectionLimits
   readonly recovered: Recovered | undefined
   /** Called with the changes made in a step, in their original order. */
-  readonly onChanges: (changes: ReadonlyArray<Change>) => void
+  readonly onChanges: (changes: ReadonlyArray<Entry>) => void
   /** Publishes a batch of writes as a rumor. */
   readonly publish: (batch: Uint8Array) => void
   /** Stores changes. `undefined` for a collection that is only in memory. */

@@ -48,11 +48,6 @@ export class Persistence {
       (this.#changed.size > 0 || this.#isMetadataChanged || this.#waiters.length > 0)
   }
 
-  /** Whether some changes are not stored yet. */
-  get isBehind(): boolean {
-    return this.#outstanding !== undefined || this.isDue
-  }
-
   /**
    * Returns the next commit.
    *

@@ -13,7 +13,7 @@ import { attempt, fromUtf8, Malformed, numberSize, type Reader, sizeOf, toUtf8, 
 import { maxNodeIdSize } from "../base/fields.ts"
 import { fnv1a, mix } from "../base/hash.ts"
 import { compareTimes } from "./hybridLogicalClock.ts"
-import { earlier, isAfter, isZero, later, never, type Time, timeOf, zero } from "./timestamp.ts"
+import { earlier, isAfter, isZero, never, type Time, timeOf, zero } from "./timestamp.ts"
 
 /** Maximum number of replicas in a vector. */
 export const maxReplicas = 4096
@@ -238,11 +238,4 @@ export const packDots = (dots: Iterable<Dot>, floor: Time = zero): Uint8Array =>
   const writer = new Writer(size).time(floor)
   for (const dot of all) writer.raw(dot.replica.bytes).time(dot)
   return writer.done()
-}
-
-/** Returns the latest time in a vector. */
-export const latest = (vector: VersionVector): Time => {
-  let time = vector.floor
-  for (const row of vector.rows()) time = later(time, row)
-  return timeOf(time)
 }

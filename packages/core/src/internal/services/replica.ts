@@ -13,7 +13,6 @@ import * as Exit from "effect/Exit"
 import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
-import * as PubSub from "effect/PubSub"
 import * as Queue from "effect/Queue"
 import * as Schema from "effect/Schema"
 import * as Scope from "effect/Scope"
@@ -47,7 +46,6 @@ import { Node } from "../node/node.ts"
 import { CollectionHandle } from "../replication/collectionHandle.ts"
 import { makeProtocol, type ReplicaMachine } from "../replication/machine.ts"
 import type {
-  Change,
   CollectionKind,
   CollectionLimits,
   CollectionSize,
@@ -102,7 +100,7 @@ export interface CollectionOptions {
    * Called with the changes after each step of the node. This function runs in the node's fiber, so it should only
    * record the changes and return.
    */
-  readonly onChanges: (changes: ReadonlyArray<Change>) => void
+  readonly onChanges: (changes: ReadonlyArray<Entry>) => void
   /** Called after a restart of the node. `onChanges` may have missed some changes, so read the entries again. */
   readonly onRestart: () => void
 }
@@ -146,27 +144,6 @@ export interface Collection {
   readonly progress: (version: Version) => Stream.Stream<Progress, GossipError>
 }
 
-/**
- * An event about the replicated collections of a node.
- *
- * @category models
- * @since 0.1.0
- */
-export type News = ReplicaEvent | StoreRewritten
-
-/**
- * Another program has removed or changed stored data while the node was running. In response, the node has rewritten
- * all of its data. `problem` describes the damage.
- *
- * @category models
- * @since 0.1.0
- */
-export interface StoreRewritten {
-  readonly _tag: "StoreRewritten"
-  readonly collection: string
-  readonly problem: string
-}
-
 // -----------------------------------------------------------------------------
 // services
 // -----------------------------------------------------------------------------
@@ -185,12 +162,6 @@ export class Replica extends Context.Service<Replica, {
    * `CollectionRefused`. Also fails if the node has stopped.
    */
   readonly open: (name: string, options: CollectionOptions) => Effect.Effect<Collection, GossipError, Scope.Scope>
-
-  /**
-   * The events of this node. The stream ends when the node stops. If a subscriber falls behind by more than 256 events,
-   * it misses the oldest ones.
-   */
-  readonly news: Stream.Stream<News>
 
   /** Counts dropped data in the metric `gossip_drops`, with the given reason. */
   readonly drop: (reason: string) => void
@@ -216,9 +187,6 @@ const CollectionName = ClusterName.check(
 )
 const Names = Schema.Struct({ name: CollectionName })
 
-/** Maximum number of events buffered for a subscriber of `news`. */
-const newsCapacity = 256
-
 /**
  * Runs the replicas of a node until the scope closes.
  *
@@ -238,7 +206,6 @@ export const make: Effect.Effect<
   const settings = yield* Replication
   const selection = yield* PeerSelection
   const nodeStore = (yield* ReplicaStore) ?? memory
-  const news = yield* PubSub.sliding<News>(newsCapacity)
   const { warn } = node
   const clock = yield* Clock.Clock
   const context = yield* Effect.context<never>()
@@ -292,7 +259,6 @@ export const make: Effect.Effect<
         }
       }
     }
-    PubSub.publishUnsafe(news, event)
   }
 
   const localCopies = yield* makeLocalCopies
@@ -383,10 +349,7 @@ export const make: Effect.Effect<
     const copy = yield* localCopies.add(handle, { machine, run, tell })
     const stored = yield* store.open(name, {
       absorb: (target, copy) => absorb(options.kind, target, copy),
-      onRewritten: (problem) => {
-        counts.rewritten++
-        PubSub.publishUnsafe(news, { _tag: "StoreRewritten", collection: name, problem })
-      }
+      onRewritten: () => void counts.rewritten++
     })
     yield* storeMembers(store)
 
@@ -543,7 +506,6 @@ export const make: Effect.Effect<
 
   return Replica.of({
     open,
-    news: Stream.interruptWhen(Stream.fromPubSub(news), Effect.exit(node.failure)),
     drop: node.drop,
     warn,
     failure: node.failure

@@ -10,12 +10,12 @@ import { CollectionHandle } from "../../../src/internal/replication/collectionHa
 import { makeProtocol, type ReplicaMachine } from "../../../src/internal/replication/machine.ts"
 import type { Message as ReplicationMessage } from "../../../src/internal/replication/messages.ts"
 import {
-  type Change,
   type CollectionKind,
   type CollectionLimits,
   type Commit,
   defaultLimits,
   defaults,
+  type Entry,
   type OpenOptions,
   type OpenResult,
   type Progress,
@@ -63,7 +63,7 @@ export const emptyStore = (): Stored => ({ records: new Map(), metadata: undefin
 /** An event that a node has emitted. Calls to the collection's callbacks are also recorded as events. */
 export type Event =
   | ReplicaEvent
-  | { readonly _tag: "Changed"; readonly changes: ReadonlyArray<Change> }
+  | { readonly _tag: "Changed"; readonly changes: ReadonlyArray<Entry> }
   | { readonly _tag: "Committing"; readonly commit: Commit }
   | { readonly _tag: "Published"; readonly batch: Uint8Array }
   | ({ readonly _tag: "Progress"; readonly watch: number } & Progress)
@@ -200,7 +200,7 @@ export class Node {
 
   /** Makes all members of another node known to this node. */
   copyMembers({ members }: Node): void {
-    for (const { address, deadSince, id, incarnation } of members.all) {
+    for (const { address, deadSince, id, incarnation } of members.all()) {
       this.updateMember({ id, address, incarnation, status: deadSince === undefined ? "Alive" : "Dead" })
     }
   }

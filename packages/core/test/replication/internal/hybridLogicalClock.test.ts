@@ -1,6 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Arbitrary from "effect/Arbitrary"
-import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import * as Clock from "../../../src/internal/replication/hybridLogicalClock.ts"
 import { between, of, oneOf } from "../../support/arbitraries.ts"
@@ -20,9 +19,6 @@ const timestamp: Arbitrary.Arbitrary<Clock.Timestamp> = Arbitrary.all({
 
 const at = (millis: number, counter: number, node = "a"): Clock.Timestamp => ({ millis, counter, node })
 
-const received = (clock: Clock.Timestamp, timestamp: Clock.Timestamp, now: number, maxClockSkew?: number) =>
-  Result.getOrThrow(receive(clock, timestamp, now, maxClockSkew))
-
 describe("hybrid logical clocks", () => {
   it("the clock follows the wall clock, and counts the events within a millisecond", () => {
     let clock = send(Clock.make("a"), 1000)
@@ -38,19 +34,19 @@ describe("hybrid logical clocks", () => {
   it("receiving a timestamp moves the clock past it, in all four cases of figure 5 in the paper", () => {
     const clock = at(1000, 5)
     // equal milliseconds
-    assert.deepStrictEqual(received(clock, at(1000, 7, "b"), 900), at(1000, 8))
-    assert.deepStrictEqual(received(clock, at(1000, 3, "b"), 900), at(1000, 6))
+    assert.deepStrictEqual(receive(clock, at(1000, 7, "b"), 900), at(1000, 8))
+    assert.deepStrictEqual(receive(clock, at(1000, 3, "b"), 900), at(1000, 6))
     // the logical clock is ahead of both the received time and the wall clock
-    assert.deepStrictEqual(received(clock, at(999, 70, "b"), 900), at(1000, 6))
+    assert.deepStrictEqual(receive(clock, at(999, 70, "b"), 900), at(1000, 6))
     // the received time is ahead of both the logical clock and the wall clock
-    assert.deepStrictEqual(received(clock, at(1001, 7, "b"), 900), at(1001, 8))
+    assert.deepStrictEqual(receive(clock, at(1001, 7, "b"), 900), at(1001, 8))
     // the wall clock is ahead of both the logical clock and the received time
-    assert.deepStrictEqual(received(clock, at(1001, 7, "b"), 1002), at(1002, 0))
+    assert.deepStrictEqual(receive(clock, at(1001, 7, "b"), 1002), at(1002, 0))
   })
 
   it("the clock advances by a millisecond when the counter overflows", () => {
     assert.deepStrictEqual(send(at(1000, maxCounter), 1000), at(1001, 0))
-    assert.deepStrictEqual(received(at(1, 0), at(1000, maxCounter, "b"), 1000), at(1001, 0))
+    assert.deepStrictEqual(receive(at(1, 0), at(1000, maxCounter, "b"), 1000), at(1001, 0))
     // then the wall clock reaches the same millisecond
     assert.deepStrictEqual(send(at(1001, 0), 1001), at(1001, 1))
     assert.deepStrictEqual(send(at(1001, 1), 1002), at(1002, 0))
@@ -74,18 +70,13 @@ describe("hybrid logical clocks", () => {
     assert.deepStrictEqual(send(clock, 10_001), at(10_001, 0))
   })
 
-  it("the clock refuses a timestamp that is too far ahead of the wall clock, and returns the difference", () => {
+  it("the clock ignores a timestamp that is too far ahead of the wall clock", () => {
     const clock = at(1000, 0)
     const far = at(1000 + defaultMaxClockSkew + 1, 0, "b")
-    assert.deepStrictEqual(
-      receive(clock, far, 1000),
-      Result.fail({ _tag: "TooFarAhead" as const, node: "b", ahead: 60_001, maxClockSkew: 60_000 })
-    )
-    assert.isTrue(Result.isSuccess(receive(clock, far, 1001)))
-    assert.isTrue(Result.isFailure(receive(clock, at(1011, 0, "b"), 1000, 10)))
-    assert.isTrue(Result.isSuccess(receive(clock, at(1010, 0, "b"), 1000, 10)))
+    assert.deepStrictEqual(receive(clock, far, 1000), clock)
+    assert.deepStrictEqual(receive(clock, far, 1001), at(far.millis, 1))
     // the difference is measured from the wall clock, and not from the time of the logical clock
-    assert.isTrue(Result.isFailure(receive(at(999_999, 0), far, 1000)))
+    assert.deepStrictEqual(receive(at(999_999, 0), far, 1000), at(999_999, 0))
     assert.strictEqual(Clock.ahead(far, 1000.7), 60_001)
     assert.strictEqual(Clock.ahead(at(10, 0), 1000), -990)
   })
@@ -123,7 +114,7 @@ describe("hybrid logical clocks", () => {
         const wall = now + skews[node]!
         highest = Math.max(highest, wall)
         const clock = clocks[node]!
-        const next = from > 2 || from === node ? send(clock, wall) : received(clock, clocks[from]!, wall)
+        const next = from > 2 || from === node ? send(clock, wall) : receive(clock, clocks[from]!, wall)
         const knows = new Set([...known[node]!, ...known[from] ?? []])
         for (const event of knows) assert.strictEqual(compareTimes(next, event), 1)
         known[node] = knows.add(next)
@@ -143,28 +134,16 @@ describe("hybrid logical clocks", () => {
 
   it.prop(
     "the clock never goes back and never exceeds its limit",
-    { clock: timestamp, timestamp, now: oneOf([number(0, 5), of([-1, 0.5, maxMillis - 5])]), skew: number(0, 3) },
-    ({ clock, now, skew, timestamp }) => {
+    { clock: timestamp, timestamp, now: oneOf([number(0, 5), of([-1, 0.5, maxMillis - 5])]) },
+    ({ clock, now, timestamp }) => {
       // skip times near the maximum, which another test covers
       if (Math.max(clock.millis, timestamp.millis) >= maxMillis - 1) return
-      const result = receive(clock, timestamp, now, skew)
-      const ahead = Clock.ahead(timestamp, now)
-      assert.strictEqual(Result.isFailure(result), ahead > skew)
-      if (Result.isFailure(result)) {
-        assert.deepStrictEqual(result.failure, {
-          _tag: "TooFarAhead",
-          node: timestamp.node,
-          ahead,
-          maxClockSkew: skew
-        })
-        return
-      }
-      const next = result.success
+      const next = receive(clock, timestamp, now)
       assert.strictEqual(compareTimes(next, clock), 1)
       assert.strictEqual(compareTimes(next, timestamp), 1)
       assert.strictEqual(next.node, clock.node)
       assert.isTrue(Schema.is(Clock.Timestamp)(next))
-      assert.isAtMost(next.millis, Math.max(clock.millis, Math.max(0, Math.floor(now)) + skew) + 1)
+      assert.isAtMost(next.millis, Math.max(clock.millis, timestamp.millis, now) + 1)
     },
     { arbitrary: { runs: 1000 } }
   )

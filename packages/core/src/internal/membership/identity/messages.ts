@@ -13,7 +13,7 @@ import { maxRevocations, revocationSize } from "../../security/signer.ts"
  */
 export const RevocationDigest = Schema.TaggedStruct("RevocationDigest", { hash: Uint32.pipe(fieldId(1)) })
 
-/** Revocations that the sender knows. Over a stream, the receiver answers with its own revocations. */
+/** Revocations that the sender knows. Over a connection, the receiver answers with its own revocations. */
 export const Revocations = Schema.TaggedStruct("Revocations", {
   revocations: Schema.Array(bytesOfSize(revocationSize)).check(Schema.isMaxLength(maxRevocations)).pipe(fieldId(1))
 })
