@@ -22,6 +22,9 @@ jobs:
         with:
           node-version: 24
       - uses: mamba-org/setup-micromamba@v2
-      - name: Allow the network namespace that one attack needs
+      # `.ci/run` installs these programs only if it runs as root
+      - name: Install the servers and tools of the tests
+        run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends nftables postgresql prometheus
+      - name: Allow the network namespaces of `test:ops`
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run
