@@ -129,6 +129,19 @@ describe("the speed of calls", () => {
     ))
 })
 
+it("a call of an RPC that the server lacks fails, and other open calls go on", () =>
+  run(
+    {},
+    Effect.fnUntraced(function*({ sim }) {
+      const newer = (yield* sim.on("n0", MemberRpc.client(Api.add(Rpc.make("Added"))))).to("n1")
+      const open = yield* sim.on("n0", Effect.forkScoped(newer.Hang()))
+      yield* sim.advance("1 second")
+      assert.strictEqual((yield* sim.on("n0", Effect.flip(newer.Added()))).reason._tag, "RpcClientDefect")
+      yield* sim.advance("1 second")
+      assert.isUndefined(open.pollUnsafe())
+    })
+  ))
+
 describe("calls over a broken link", () => {
   it.each(["the link is missing", "TCP is blocked"])(
     "fail within 15 s, and log the link, if %s",
