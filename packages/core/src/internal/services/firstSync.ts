@@ -4,11 +4,12 @@
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
-import type { Member } from "../../Membership.ts"
+import type { Member, Membership } from "../../Membership.ts"
 import { monotonicMillis } from "../base/monotonicTime.ts"
 import type { Peer } from "../base/protocol.ts"
 import type { Node } from "../node/node.ts"
 import type { Copies, Report } from "./copies.ts"
+import { statusOf } from "./memberStatus.ts"
 import { pause, within } from "./pause.ts"
 import type { Startup } from "./startup.ts"
 import { shuffled, survey } from "./survey.ts"
@@ -25,10 +26,12 @@ const silenceLimit = 5000
 export const sourceGrace = 60_000
 
 /**
- * Time that a member with the data has to answer before the node asks others, in milliseconds. If many nodes join at
- * once, this member is slow, and they would otherwise all open connections to each other.
+ * A member with the data has `sourceHeadStart` milliseconds to answer. Until it answers or fails, the node then asks
+ * only `maxStandIns` others. If many nodes join at once, this member is slow, and they would otherwise all open
+ * connections to each other.
  */
 const sourceHeadStart = 1500
+const maxStandIns = 2
 
 /** The node asks this many members for a second copy, for at most `secondTimeout` milliseconds. */
 const maxSecond = 7
@@ -40,7 +43,7 @@ export interface Parts {
   readonly startup: Startup["Service"]
   readonly gate: SyncGate
   readonly copies: Copies
-  readonly statusOf: (id: string) => Member["status"]
+  readonly membership: Membership["Service"]
 }
 
 /** Runs until the collection is synced. */
@@ -67,6 +70,18 @@ export const watchProgress = Effect.fnUntraced(function*(
     node.warn(`NotSynced ${name}`, `${name} is not synced: ${problem}`, diagnosis)
   }
 })
+
+/**
+ * Selects the peers that have started before a seed, because younger ones have synced through it. An incarnation begins
+ * as the time of the start. If no peer seems older, the result is the oldest one, because the seed's clock can be wrong.
+ */
+const olderThan = (seed: Peer, peers: ReadonlyArray<Peer>, members: ReadonlyArray<Member>): ReadonlyArray<Peer> => {
+  const incarnations = new Map(members.map(({ id, incarnation }) => [id, incarnation]))
+  const startOf = ({ id }: Peer) => incarnations.get(id) ?? Number.MAX_VALUE
+  const others = peers.filter(({ id }) => id !== seed.id)
+  const older = others.filter((peer) => startOf(peer) <= startOf(seed))
+  return older.length > 0 ? older : others.sort((a, b) => startOf(a) - startOf(b)).slice(0, 1)
+}
 
 class Search {
   readonly #parts: Parts
@@ -102,8 +117,13 @@ class Search {
       const { copies, node, startup } = this.#parts
       const rank = ({ id }: Peer) => this.#failed.has(id) ? 2 : this.#sources.has(id) || id === startup.source() ? 0 : 1
       const peers = (yield* shuffled(node.members)).sort((a, b) => rank(a) - rank(b))
-      const headStart = peers.some((peer) => rank(peer) === 0) ? sourceHeadStart : undefined
-      const reports = yield* survey(peers, copies.ask, this.#isPromising, headStart)
+      const first = peers.some((peer) => rank(peer) === 0) ? peers.slice(0, 1 + maxStandIns) : []
+      const isDecisive = (report: Report) => report.peer === first[0] || this.#isPromising(report)
+      const reports = [...yield* survey(first, copies.ask, isDecisive, sourceHeadStart)]
+      if (!reports.some(this.#isPromising)) {
+        const rest = peers.filter((peer) => !reports.some((report) => report.peer === peer))
+        reports.push(...yield* survey(rest, copies.ask, this.#isPromising))
+      }
       for (const { peer: { id }, state } of reports) {
         const isSource = state === undefined ? this.#sources.has(id) : state.copy === "Synced"
         if (!isSource) this.#sources.delete(id)
@@ -116,9 +136,9 @@ class Search {
   /** A restarted seed can be synced, and yet lack the data of the cluster. So the node also fetches a second copy. */
   #fetchConfirmed(source: Peer): Effect.Effect<boolean> {
     return Effect.gen({ self: this }, function*() {
-      const { copies, node, startup } = this.#parts
+      const { copies, membership, node, startup } = this.#parts
       if (source.id !== startup.source()) return yield* this.#fetch(source)
-      const others = (yield* shuffled(node.members)).filter(({ id }) => id !== source.id).slice(0, maxSecond)
+      const others = olderThan(source, yield* shuffled(node.members), yield* membership.members).slice(0, maxSecond)
       const reports = yield* within(secondTimeout, survey(others, copies.ask, this.#isPromising))
       const second = reports?.find(this.#isPromising)
       if (second !== undefined && !(yield* this.#fetch(second.peer))) return false
@@ -156,9 +176,9 @@ class Search {
   }
 
   /** A suspect does not count, because ClusterBus declares no member dead without a majority. */
-  readonly #isAlive = (id: string): boolean => this.#parts.statusOf(id) === "Alive"
+  readonly #isAlive = (id: string): boolean => statusOf(this.#parts.membership, id) === "Alive"
 
-  readonly #mayReturn = (id: string): boolean => this.#parts.statusOf(id) !== "Left"
+  readonly #mayReturn = (id: string): boolean => statusOf(this.#parts.membership, id) !== "Left"
 
   #awaitsSource(): boolean {
     return [...this.#sources].some(([id, liveAt]) =>

@@ -9,7 +9,6 @@ import type { ReplicaMachine } from "../replication/machine.ts"
 import { makeCopies } from "./copies.ts"
 import { firstSync } from "./firstSync.ts"
 import { HandOver } from "./handOver.ts"
-import { statusOf } from "./memberStatus.ts"
 import { within } from "./pause.ts"
 import { Startup } from "./startup.ts"
 import type { SyncGate } from "./syncGate.ts"
@@ -45,7 +44,7 @@ export const makeLocalCopies = Effect.gen(function*() {
       isEmpty: () => handle.size().keys + handle.size().tombstones === 0,
       revision: () => JSON.stringify([answers.get(gate), handle.incarnation, handle.lastWrite()])
     }
-    const sync = firstSync({ name, node, startup, gate, copies, statusOf: (id) => statusOf(membership, id) }).pipe(
+    const sync = firstSync({ name, node, startup, gate, copies, membership }).pipe(
       Effect.map(() => gate.open()),
       Effect.raceFirst(Effect.ignore(node.failure)),
       Effect.forkIn(scope, { startImmediately: true })
