@@ -15,6 +15,7 @@ import * as Host from "effect/net/Host"
 import * as NetAddress from "effect/net/NetAddress"
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
+import { isIPv4 } from "node:net"
 import * as Os from "node:os"
 import * as errors from "./errors.ts"
 
@@ -34,6 +35,8 @@ export const fromInet = (inet: NetAddress.InetAddress): Option.Option<Address.Ad
  * IPv6 zone whose interface no longer exists.
  */
 export const fromNative = (host: string, port: number): Option.Option<Address.Address> => {
+  // Node.js writes IPv4 addresses in the canonical form, so they need no parser
+  if (port !== 0 && isIPv4(host)) return Option.some(`${host}:${port}` as Address.Address)
   try {
     return fromInet(NetAddress.inetAddressFromNativeUnsafe(host, port, host.includes("%") ? scopeIds() : undefined))
   } catch {
@@ -190,12 +193,12 @@ const refuse = (address: string, why: string) => Result.fail(new Unreachable({ a
  * `::`), a link-local IPv4 address, the loopback address. Link-local IPv6 addresses are never chosen, because their
  * zone has no meaning on other machines.
  */
-export const advertisable = (bound: NetAddress.IpAddress, available = interfaces()): NetAddress.IpAddress => {
+export const advertisable = (bound: NetAddress.IpAddress, available?: Interfaces): NetAddress.IpAddress => {
   if (!NetAddress.isUnspecified(bound)) return bound
   const ipv4: Array<NetAddress.IpAddress> = []
   const ipv6: Array<NetAddress.IpAddress> = []
   const last: Array<NetAddress.IpAddress> = []
-  for (const addresses of Object.values(available)) {
+  for (const addresses of Object.values(available ?? interfaces())) {
     for (const { address, internal } of addresses ?? []) {
       const ip = Option.getOrUndefined(Result.getSuccess(NetAddress.ipFromString(address)))
       if (internal || ip === undefined || !NetAddress.isUnicast(ip)) continue
