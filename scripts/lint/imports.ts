@@ -126,8 +126,7 @@ const plainValues = new Set([
   "Formatter Function Graph Hash HashMap HashRing HashSet Inspectable Iterable Match MutableHashMap MutableHashSet",
   "MutableList MutableRef Newtype NonEmptyIterable Number Optic Option Order Ordering Pipeable Predicate PrimaryKey",
   "Record Reducer RegExp Result Schema SchemaGetter SchemaIssue SchemaTransformation String Struct Symbol Trie Tuple",
-  "Types UndefinedOr Unify Utils encoding/Base64 encoding/Hex encoding/SchemaBinary net/Host net/NetAddress",
-  "SchemaAST schema/SchemaJITCompiler"
+  "Types UndefinedOr Unify Utils encoding/Base64 encoding/Hex encoding/SchemaBinary net/Host net/NetAddress"
 ].flatMap((names) => names.split(" ").map((name) => `effect/${name}`)))
 
 /** Returns the chain of imports from `file` to a module that is not pure, or `undefined`. */

@@ -13,8 +13,6 @@
  */
 import { toCodec } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
-import * as SchemaJITCompiler from "effect/schema/SchemaJITCompiler"
-import * as SchemaAST from "effect/SchemaAST"
 import { toUtf8 } from "./bytes.ts"
 import { fnv1aBytes } from "./hash.ts"
 
@@ -60,8 +58,6 @@ export const codecOf = <In extends AnyMessage>(messages: Messages<In>): Codec<In
 
 const compile = <In extends AnyMessage>(messages: Messages<In>): Codec<In> => {
   const binary = toCodec(messages)
-  // Generated code checks the fields about twice as fast. If the host forbids such code, Effect uses its interpreter.
-  for (const ast of [binary.ast, SchemaAST.flip(binary.ast)]) SchemaJITCompiler.enable(ast)
   const decode = Schema.decodeUnknownExit(binary)
   const tags = messages.members.map(({ fields }) => String(fields._tag.ast.literal))
   return {
