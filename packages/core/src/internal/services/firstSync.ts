@@ -37,6 +37,9 @@ const maxStandIns = 2
 const maxSecond = 7
 const secondTimeout = 600
 
+/** Nodes that start within this many milliseconds probably wait for the same data. */
+const joinTogether = 5000
+
 export interface Parts {
   readonly name: string
   readonly node: Node["Service"]
@@ -72,15 +75,19 @@ export const watchProgress = Effect.fnUntraced(function*(
 })
 
 /**
- * Selects the peers that have started before a seed, because younger ones have synced through it. An incarnation begins
- * as the time of the start. If no peer seems older, the result is the oldest one, because the seed's clock can be wrong.
+ * Selects the peers that may have data which a seed lacks. An incarnation begins as the time of the start.
+ *
+ * The peers that have started before the seed come first. Younger ones follow, because clocks can be wrong. The result
+ * leaves out younger peers that have started together with this node, but always has at least the oldest peer.
  */
-const olderThan = (seed: Peer, peers: ReadonlyArray<Peer>, members: ReadonlyArray<Member>): ReadonlyArray<Peer> => {
+const secondSources = (seed: Peer, self: Member, peers: ReadonlyArray<Peer>, members: ReadonlyArray<Member>) => {
   const incarnations = new Map(members.map(({ id, incarnation }) => [id, incarnation]))
   const startOf = ({ id }: Peer) => incarnations.get(id) ?? Number.MAX_VALUE
   const others = peers.filter(({ id }) => id !== seed.id)
   const older = others.filter((peer) => startOf(peer) <= startOf(seed))
-  return older.length > 0 ? older : others.sort((a, b) => startOf(a) - startOf(b)).slice(0, 1)
+  const younger = others.filter((peer) => startOf(peer) > startOf(seed)).sort((a, b) => startOf(a) - startOf(b))
+  const isNewcomer = (peer: Peer) => Math.abs(startOf(peer) - self.incarnation) < joinTogether
+  return [...older, ...younger.filter((peer, index) => !isNewcomer(peer) || older.length + index === 0)]
 }
 
 class Search {
@@ -138,7 +145,8 @@ class Search {
     return Effect.gen({ self: this }, function*() {
       const { copies, membership, node, startup } = this.#parts
       if (source.id !== startup.source()) return yield* this.#fetch(source)
-      const others = olderThan(source, yield* shuffled(node.members), yield* membership.members).slice(0, maxSecond)
+      const peers = yield* shuffled(node.members)
+      const others = secondSources(source, yield* membership.self, peers, yield* membership.members).slice(0, maxSecond)
       const reports = yield* within(secondTimeout, survey(others, copies.ask, this.#isPromising))
       const second = reports?.find(this.#isPromising)
       if (second !== undefined && !(yield* this.#fetch(second.peer))) return false
