@@ -124,9 +124,10 @@ export class ReplicatedCollection {
       writes: this.writes,
       persistence: this.persistence,
       accept: (id, entry) => this.#put(id, this.#present(entry)),
-      deleteAgain: (key) => {
-        const own = key.slice()
-        this.addToBatch({ time: this.write(own, undefined, undefined), key: own, value: undefined })
+      // peers receive this tombstone by anti-entropy, because the writes in rumors must be in the order of their times
+      deleteAgain: (id, time) => {
+        this.#put(id, { ...time, replica: this.replica, value: undefined, lifetime: undefined })
+        this.recordWrite(time)
       },
       onDropped: (key) => this.#changes.push({ key, value: undefined, state: undefined, version: undefined })
     })
@@ -204,7 +205,7 @@ export class ReplicatedCollection {
     writes.sort((a, b) => isAfter(a, b) ? 1 : -1)
     let time = zero
     this.writes.lower(clock.maxTime, now)
-    this.tombstones.forgetFuture()
+    this.tombstones.restamp(ahead)
     this.#renew(now.millis)
     for (const entry of writes) {
       const { counter, details: { after = zero }, id, millis } = entry
@@ -300,7 +301,9 @@ export class ReplicatedCollection {
       }
       if (!isNewer(entry, held.versioned) && (isSame || !this.#isFromFuture(held.versioned))) return "Known"
     }
-    if (this.tombstones.isDeleted(id, entry)) {
+    // a repeated delete has an old time, so it can look like a tombstone that this node has already removed
+    const deletesHeld = held?.isTombstone === false && value === undefined && entry.lifetime === undefined
+    if (!deletesHeld && this.tombstones.isDeleted(id, entry)) {
       return value === undefined && !this.tombstones.isLongExpired(entry) ? "Known" : "Deleted"
     }
     // the other nodes collect this tombstone at about the same time

@@ -349,7 +349,7 @@ export class OpenCollection {
     for (const [peer, count] of tombstones.takeDrops()) {
       this.#context.emit({ _tag: "Dropped", collection: name, peer, count })
     }
-    // the step itself may have deleted a key again, and this write must be published as well
+    // the step itself may have written an entry again, and this write must be published as well
     if (!this.#isBatching && !collection.batch.isEmpty) this.#publish()
     this.stability.flush()
     if (persistence === undefined) return

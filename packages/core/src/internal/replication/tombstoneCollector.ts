@@ -6,7 +6,7 @@
  * same key, or has already removed the key's tombstone. The watermark W is the time of the latest removed tombstone.
  * Three conditions together identify a deleted write ({@link TombstoneCollector.isDeleted}): V covers the write, the
  * write is not later than W, and this node has no entry for the key. This rule is correct even if a node was absent for
- * a long time. It never applies to a write that this node has not observed.
+ * a long time. The rule never applies to a write that this node has not observed.
  *
  * 1. A node does not accept a write that it recognizes as deleted. If a peer sends such a write in a session, the node
  *    *reports the delete*: it answers with a tombstone that has the same version as the write. Other tombstones never
@@ -15,8 +15,8 @@
  *    cluster of two, no other member can confirm the report, so the node trusts its peer. Dropped entries can be
  *    restored until the retention period ends (`droppedEntries.ts`).
  * 3. If a peer still sends the entry after some time, no second member has confirmed the delete. If this node remembers
- *    the tombstone, it deletes the key again with a new tombstone. A node that has forgotten the tombstone accepts the
- *    entry, because the node itself may be wrong.
+ *    the tombstone, it writes the tombstone again. It uses the original time, so that later writes still win. A node
+ *    that has forgotten the tombstone accepts the entry, because the node itself may be wrong.
  * 4. A peer may send an entry that is new to this node, but that a third member reports having observed. The entry was
  *    probably deleted. This node then waits for some time, so that the other two members can find out whether it was
  *    deleted ({@link TombstoneCollector.isDoubtful}).
@@ -85,8 +85,8 @@ export interface Parts {
   readonly persistence: Persistence | undefined
   /** Accepts a peer's entry that this node previously refused as deleted. */
   readonly accept: (id: string, entry: VersionedValue) => void
-  /** Deletes a key by writing a new tombstone. */
-  readonly deleteAgain: (key: Uint8Array) => void
+  /** Writes a tombstone with the time of an earlier delete. */
+  readonly deleteAgain: (id: string, time: Time) => void
   /** Tells the application that an entry was dropped. */
   readonly onDropped: (key: Uint8Array) => void
 }
@@ -142,8 +142,8 @@ export class TombstoneCollector {
   // ---------------------------------------------------------------------------
 
   /**
-   * Returns whether a write was deleted at this node, and its tombstone was removed. Call it only if the key has no
-   * entry.
+   * Returns whether a write was deleted at this node, and its tombstone was removed. Call it only for a write that
+   * would replace the entry of the key, if there is one.
    */
   isDeleted(id: string, write: VersionedValue): boolean {
     if (this.keepsAll) return false
@@ -155,7 +155,8 @@ export class TombstoneCollector {
 
   #remembersDelete(id: string, write: Time): boolean {
     const tombstone = this.#tombstones.get(id)
-    return tombstone !== undefined && isAfter(tombstone, write)
+    // an entry is later than the delete, even if its time is earlier after the correction of a clock
+    return tombstone !== undefined && isAfter(tombstone, write) && this.#parts.entries.get(id) === undefined
   }
 
   /** Returns whether an entry from a peer was probably deleted, although this node has never observed it. */
@@ -192,8 +193,10 @@ export class TombstoneCollector {
     const id = idOf(key)
     const intervals = this.#duration(this.#offering, peer) / this.#context.settings.antiEntropyInterval
     if (this.#remembersDelete(id, entry)) {
+      // making room can change the remembered times
+      const time = this.#tombstones.get(id)!
       if (intervals >= deleteAgainAfter && this.overflow(undefined, key.length, 0) === undefined) {
-        this.#parts.deleteAgain(key)
+        this.#parts.deleteAgain(id, time)
       }
       return "Deleted"
     }
@@ -326,11 +329,17 @@ export class TombstoneCollector {
     this.#parts.persistence?.note(entry.id, entry.key)
   }
 
-  /** Forgets the times that a wrong clock has produced. They would make later writes look deleted. */
-  forgetFuture(): void {
-    const { clock } = this.#context
-    this.watermark = timeOf(earlier(this.watermark, atMillis(clock.now)))
-    for (const [id, time] of this.#tombstones) if (clock.tooFarAhead(time) > 0) this.#tombstones.delete(id)
+  /**
+   * Corrects the times that are in the future, because they would make later writes look deleted.
+   *
+   * @param ahead number of milliseconds by which the clock was ahead
+   */
+  restamp(ahead: number): void {
+    const now = atMillis(this.#context.clock.now)
+    this.watermark = timeOf(earlier(this.watermark, now))
+    for (const [id, { millis }] of [...this.#tombstones]) {
+      if (millis > now.millis) this.#tombstones.set(id, earlier(atMillis(millis - ahead), now))
+    }
   }
 
   /** Records that a tombstone with this time was removed. */

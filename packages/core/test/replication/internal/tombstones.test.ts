@@ -20,6 +20,13 @@ const reunite = (cluster: Cluster) => {
   for (const node of cluster.nodes) for (const other of cluster.nodes) if (node !== other) cluster.present(node, other)
 }
 
+const setClocks = (cluster: Cluster, nodes: ReadonlyArray<Node>, skew: number) => {
+  for (const node of nodes) {
+    cluster.skews[node.index] = skew
+    node.setClock()
+  }
+}
+
 /** Writes ten keys per second, and deletes each of them a second later. */
 const churn = (cluster: Cluster, node: Node, seconds: number) => {
   for (let second = 0; second < seconds; second++) {
@@ -202,6 +209,49 @@ describe("tombstones", () => {
     cluster.advance(60_000)
     assert.deepStrictEqual(cluster.nodes.map(({ content }) => content), ["a=new", "a=new", "a=new"])
   })
+
+  it("a delete with a clock that was far ahead still counts, once its tombstone is gone", () => {
+    const { cluster, dead: fast } = withOneDead(3)
+    setClocks(cluster, [fast], 3_600_000)
+    fast.set("a", undefined)
+    cluster.advance(200_000)
+    setClocks(cluster, [fast], 0)
+    reunite(cluster)
+    cluster.advance(60_000)
+    assert.deepStrictEqual(cluster.nodes.map(({ content }) => content), Array(3).fill("b=1,c=1"))
+  })
+
+  it("a write that follows a delete survives when all clocks are set back", () => {
+    const cluster = new Cluster(3).open()
+    setClocks(cluster, cluster.nodes, 300_000)
+    cluster.advance(5000)
+    cluster.nodes[0]!.set("a", undefined)
+    cluster.advance(280_000)
+    cluster.nodes[0]!.set("a", "new")
+    cluster.advance(40_000)
+    setClocks(cluster, cluster.nodes, 0)
+    cluster.advance(60_000)
+    assert.deepStrictEqual(cluster.nodes.map(({ content }) => content), Array(3).fill("a=new"))
+  })
+
+  for (const wait of [20_000, 200_000]) {
+    it(`a repeated delete loses to a later write that arrives after ${wait} ms`, () => {
+      const cluster = new Cluster(3).open()
+      const [deleter, first, last] = [cluster.nodes[0]!, cluster.nodes[1]!, cluster.nodes[2]!]
+      cluster.separates = () => true
+      for (const [node, value] of [[first, "first"], [deleter, undefined], [last, "last"]] as const) {
+        node.set("a", value)
+        cluster.advance(1000)
+      }
+      cluster.advance(200_000)
+      cluster.separates = (from, to) => from === last.index || to === last.index
+      cluster.advance(wait)
+      assert.strictEqual(first.content, "")
+      reunite(cluster)
+      cluster.advance(20_000)
+      assert.deepStrictEqual(cluster.nodes.map(({ content }) => content), Array(3).fill("a=last"))
+    })
+  }
 
   it("a node that returns after the tombstones are gone still drops the deleted keys, and keeps its own writes", () => {
     const { cluster, dead } = withOneDead(4)
