@@ -240,19 +240,21 @@ describe("many nodes that join at once", () => {
   }
 })
 
-it("a new node finds the data behind a restarted seed with a slow clock, if the oldest member has crashed", () =>
-  run(
-    { nodes: 1, layer, link, gossip: { seeds: ["n0"] } },
-    Effect.fnUntraced(function*(sim) {
-      yield* sim.on("n0", fill(20, 50_000))
-      for (const name of ["n1", "n2", "n3"]) yield* Effect.andThen(sim.advance("1 second"), sim.join(name))
-      yield* sim.advance("10 seconds")
-      yield* sim.stop("n0")
-      yield* sim.inject(Fault.clockJump("n0", "-20 seconds"))
-      yield* sim.start("n0")
-      yield* sim.stop("n3")
-      yield* sim.crash("n1")
-      yield* sim.join("new")
-      assert.strictEqual(yield* sim.on("new", size), 20)
-    })
-  ))
+for (const [name, protocol] of Object.entries(protocols)) {
+  it(`a new node finds the data behind a restarted seed with a slow clock, if the oldest member has crashed, with ${name}`, () =>
+    run(
+      { nodes: 1, layer, link, protocol, gossip: { seeds: ["n0"] } },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.on("n0", fill(20, 50_000))
+        for (const name of ["n1", "n2", "n3"]) yield* Effect.andThen(sim.advance("1 second"), sim.join(name))
+        yield* sim.advance("10 seconds")
+        yield* sim.stop("n0")
+        yield* sim.inject(Fault.clockJump("n0", "-20 seconds"))
+        yield* sim.start("n0")
+        yield* sim.stop("n3")
+        yield* sim.crash("n1")
+        yield* sim.join("new")
+        assert.strictEqual(yield* sim.on("new", size), 20)
+      })
+    ))
+}

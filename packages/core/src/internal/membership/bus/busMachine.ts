@@ -351,6 +351,9 @@ export class BusMachine extends BaseMachine {
     rules.receive(self, "sync")
     this.#receiveTable(updates, query !== undefined || joining.isIsolated)
     joining.answered(to, self.address, query, sizeBefore)
+    // A MEET names only its sender, which may leave soon. So a ping introduces other members to a node that is alone.
+    const isAlone = !updates.some((update) => update._tag === "Alive" && keyOf(update) !== state.self.key)
+    if (isAlone && sizeBefore > 1) this.#ping(self, state.nonce(), state.table.get(keyOf(self)))
   }
 
   /**

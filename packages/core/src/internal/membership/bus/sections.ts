@@ -89,8 +89,9 @@ export class Sections {
       sections.push(section)
       return true
     }
-    // subtract 2, because no section describes this node or the receiver
-    const wanted = Math.min(Math.max(minSections, Math.floor(clusterSize / share)), clusterSize - 2)
+    // no section describes this node or the receiver
+    const described = clusterSize - (to.isGone ? 1 : 2)
+    const wanted = Math.min(Math.max(minSections, Math.floor(clusterSize / share)), described)
     const others = this.#bus.state.choosePeers(wanted, (entry) => entry !== to && this.#hasAnswered(entry))
     const least = others.slice(0, minSections).reduce((sum, { state }) => sum + sizeOf(state), 0)
     const reserved = Math.min(least, Math.floor(room / 2))
