@@ -544,7 +544,7 @@ export const bugs: ReadonlyArray<Bug> = [
     search: restarts,
     violates: "convergence",
     seeds: 5,
-    faults: 0
+    faults: 1
   },
   {
     name: "the table hash has no incarnations",
@@ -615,7 +615,7 @@ export const bugs: ReadonlyArray<Bug> = [
     search: {
       ...cluster,
       swim: fast,
-      faults: faults(["Crash"]),
+      faults: Arbitrary.Constant([]),
       invariants: [Invariants.updatesAreHandledOnce],
       settle: "1 second"
     },

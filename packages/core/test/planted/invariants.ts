@@ -64,7 +64,10 @@ export const minoritiesDeclareNobody = Invariant.ofEvents("a minority declares n
   }
 })
 
-/** Each process handles a membership update only once, even if several copies arrive. */
+/**
+ * Each process handles a membership update only once, even if several copies arrive. The invariant sees only datagrams.
+ * Use it without faults, because nodes send updates over a connection after a peer was silent.
+ */
 export const updatesAreHandledOnce = Invariant.watching("updates are handled once", (simulation) => {
   const cluster = clusterHash("default")
   const names = new Map<string, string>(simulation.nodes.map(({ address, name }) => [address, name]))

@@ -29,7 +29,7 @@ describe("a search finds a planted bug and replays it", () => {
   }
 })
 
-describe.runIf(isScale)("without planted bugs, the protocol passes the searches", () => {
+describe("without planted bugs, the protocol passes the searches", () => {
   for (const search of new Set(bugs.map((bug) => bug.search))) {
     const those = bugs.filter((bug) => bug.search === search)
     const seeds = Math.max(...those.map((bug) => bug.seeds))
