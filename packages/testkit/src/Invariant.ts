@@ -233,8 +233,9 @@ export const accuracy = (options: { readonly within: Duration.Input }): Invarian
  * No node declares another node dead unless a fault has affected one of the two within the given time. Faults at other
  * nodes do not count. For example, a node with a bad connection must not convince others that a healthy node is dead.
  *
- * A fault between two groups affects only the smaller group. Corruption affects all nodes, because it can forge
- * membership updates.
+ * A fault between two groups affects only the smaller group. So a fault on all links of a majority also affects the other
+ * nodes, because it separates them from that majority. Corruption affects all nodes, because it can forge membership
+ * updates.
  *
  * @category membership
  * @since 0.1.0
@@ -294,7 +295,9 @@ const touchedBy = (fault: Fault.Fault, all: ReadonlyArray<string>): ReadonlySet<
     case "Block":
     case "Link":
       if (fault._tag === "Link" && fault.link.corruption !== undefined) return new Set(all)
-      return fault.to === undefined ? new Set(fault.group) : smaller(fault.group, fault.to)
+      return fault.to === undefined
+        ? new Set([...fault.group, ...smaller(fault.group)])
+        : smaller(fault.group, fault.to)
     // no node is affected: members open new connections, and they do not look up host names again
     case "ResetConnections":
     case "StoreOutage":
