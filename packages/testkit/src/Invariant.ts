@@ -243,29 +243,40 @@ export const accuracy = (options: { readonly within: Duration.Input }): Invarian
 export const bystanders = (options: { readonly within: Duration.Input }): Invariant =>
   ofEvents("bystanders", (simulation) => {
     const within = millis(options.within)
-    const active = new Map<number, ReadonlySet<string>>()
+    const active = new Map<number, { readonly fault: Fault.Fault; readonly touched: Set<string> }>()
+    const left = new Set<string>()
+    const members = () => simulation.nodes.map(({ name }) => name).filter((name) => !left.has(name))
     const touchedAt = new Map<string, number>()
     const touch = (names: Iterable<string>, at: number) => {
       for (const name of names) touchedAt.set(name, at)
     }
     const isBystander = (name: string, now: number) =>
-      now - (touchedAt.get(name) ?? -Infinity) >= within && ![...active.values()].some((touched) => touched.has(name))
+      now - (touchedAt.get(name) ?? -Infinity) >= within &&
+      ![...active.values()].some(({ touched }) => touched.has(name))
     return (event) => {
       switch (event._tag) {
         case "FaultBegan": {
-          const touched = touchedBy(event.fault, simulation.nodes.map(({ name }) => name))
+          const touched = touchedBy(event.fault, members())
           touch(touched, event.at)
-          if (Fault.durationOf(event.fault) > 0) active.set(event.id, touched)
+          if (Fault.durationOf(event.fault) > 0) active.set(event.id, { fault: event.fault, touched })
           return undefined
         }
         case "FaultEnded":
-          touch(active.get(event.id) ?? [], event.at)
+          touch(active.get(event.id)?.touched ?? [], event.at)
           active.delete(event.id)
           return undefined
         case "NodeStarted":
+          left.delete(event.node)
           if (event.at > 0) touch([event.node], event.at)
           return undefined
         case "NodeStopped":
+          // the other group of a fault can now be the smaller one
+          left.add(event.node)
+          for (const { fault, touched } of active.values()) {
+            for (const name of touchedBy(fault, members())) touched.add(name)
+          }
+          touch([event.node], event.at)
+          return undefined
         case "NodeCrashed":
           touch([event.node], event.at)
           return undefined
@@ -284,7 +295,7 @@ export const bystanders = (options: { readonly within: Duration.Input }): Invari
   })
 
 /** Returns the nodes that a fault affects. All other nodes stay connected to each other. */
-const touchedBy = (fault: Fault.Fault, all: ReadonlyArray<string>): ReadonlySet<string> => {
+const touchedBy = (fault: Fault.Fault, all: ReadonlyArray<string>): Set<string> => {
   const smaller = (group: Fault.Group, others: Fault.Group = all.filter((name) => !group.includes(name))) =>
     new Set(others.length < group.length ? others : group)
   switch (fault._tag) {
