@@ -98,13 +98,14 @@ describe("bystanders", () => {
     assert.isUndefined(violated({ nodes: 4, faults, invariants }, (sim) => sim.advance("1 minute")))
   })
 
-  for (const guests of [[], [Fault.join("guest", { at: "4900 millis", for: "200 millis" })]]) {
-    it(`a fault on all links of a majority affects the other nodes too, with ${guests.length} nodes that leave`, () => {
-      const faults = [...guests, Fault.link(["n1", "n2", "n3"], { loss: 1 }, { at: "5 seconds", for: "5 seconds" })]
-      const protocol = ClusterBus.layer({ nodeTimeout: "2 seconds" })
-      assert.isUndefined(violated({ nodes: 5, protocol, faults, invariants }, (sim) => sim.advance("20 seconds")))
-    })
-  }
+  it("a fault on all links of a majority affects the other nodes too, and nodes that have left do not count", () => {
+    const faults = [
+      Fault.join("guest", { at: "4900 millis", for: "200 millis" }),
+      Fault.blockUdp(["n1", "n2", "n3"], { at: "5 seconds", for: "5 seconds" })
+    ]
+    const protocol = ClusterBus.layer({ nodeTimeout: "1 second" })
+    assert.isUndefined(violated({ nodes: 5, protocol, faults, invariants }, (sim) => sim.advance("20 seconds")))
+  })
 
   it("the invariant `bystanders` is violated if a node without faults is declared dead", () => {
     const cut = (sim: Simulation.Simulation) =>
