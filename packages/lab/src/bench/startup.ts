@@ -71,13 +71,18 @@ export const start = async (form: "modules" | "bundle"): Promise<Startup> => {
     await prepare(folder)
     const program = form === "modules" ? "main.mjs" : await bundle(folder)
     return await new Promise<Startup>((resolve, reject) => {
+      let startup: Startup | undefined
       spawn(process.execPath, ["--import", "./observer.mjs", program], {
         cwd: folder,
         env: { ...process.env, GOSSIP_LOCAL_DIRECTORY: folder },
         stdio: ["ignore", "ignore", "inherit", "ipc"]
       })
-        .once("message", (startup) => resolve(startup as Startup))
-        .once("exit", (code) => reject(new Error(`the quickstart ended with ${code} before it listened`)))
+        .once("message", (message) => startup = message as Startup)
+        // the program writes to the folder until it has ended
+        .once("close", (code) => {
+          if (startup === undefined) reject(new Error(`the quickstart ended with ${code} before it listened`))
+          else resolve(startup)
+        })
     })
   } finally {
     await Fs.rm(folder, { recursive: true, force: true })
