@@ -257,4 +257,20 @@ for (const [name, protocol] of Object.entries(protocols)) {
         assert.strictEqual(yield* sim.on("new", size), 20)
       })
     ))
+
+  it(`a new node finds the data behind a restarted seed with a slow clock, if two members leave at once, with ${name}`, () =>
+    run(
+      { nodes: 1, layer, protocol, gossip: { seeds: ["n0"] } },
+      Effect.fnUntraced(function*(sim) {
+        yield* sim.on("n0", fill(20))
+        for (const name of ["n1", "n2", "n3"]) yield* Effect.andThen(sim.advance("1 second"), sim.join(name))
+        yield* sim.advance("5 seconds")
+        yield* sim.stop("n0")
+        yield* sim.inject(Fault.clockJump("n0", "-20 seconds"))
+        yield* sim.start("n0")
+        yield* Effect.forEach(["n2", "n3"], sim.stop, { concurrency: 2 })
+        yield* sim.join("new")
+        assert.strictEqual(yield* sim.on("new", size), 20)
+      })
+    ))
 }

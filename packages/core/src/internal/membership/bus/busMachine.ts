@@ -351,9 +351,22 @@ export class BusMachine extends BaseMachine {
     rules.receive(self, "sync")
     this.#receiveTable(updates, query !== undefined || joining.isIsolated)
     joining.answered(to, self.address, query, sizeBefore)
-    // A MEET names only its sender, which may leave soon. So a ping introduces other members to a node that is alone.
+    // A MEET names only its sender, which may leave soon. So a ping introduces other members to a node that lacks them.
     const isAlone = !updates.some((update) => update._tag === "Alive" && keyOf(update) !== state.self.key)
-    if (isAlone && sizeBefore > 1) this.#ping(self, state.nonce(), state.table.get(keyOf(self)))
+    // a leaving node calls `join`, and an automatic join needs no introduction, because its node stays
+    const isExplicit = query?.attempt.onJoined !== undefined
+    if (sizeBefore > 1 && (isAlone || isExplicit && this.#lacksMember(response))) {
+      this.#ping(self, state.nonce(), state.table.get(keyOf(self)))
+    }
+  }
+
+  /**
+   * Returns whether a table lacks a member that a ping can introduce. A restarted seed is not alone if several leaving
+   * nodes contact it at once, but it may know only those nodes.
+   */
+  #lacksMember({ self, updates }: typeof Met.Type): boolean {
+    const listed = new Set([self, ...updates].map(keyOf))
+    return this.state.table.live.some((entry) => !listed.has(entry.key) && this.#sections.hasAnswered(entry))
   }
 
   /**

@@ -74,7 +74,7 @@ export class Sections {
   /**
    * Returns the sections for a message to `to`. The sections describe all members that are PFAIL, and some random other
    * members. If not all PFAIL members fit, the next message continues with the rest, because a majority may need each
-   * report. A node that is not a member gets no sections.
+   * report. A node that is not in the member table gets no sections.
    */
   make(to: Entry | undefined): Array<Section> {
     if (to === undefined) return []
@@ -92,7 +92,7 @@ export class Sections {
     // no section describes this node or the receiver
     const described = clusterSize - (to.isGone ? 1 : 2)
     const wanted = Math.min(Math.max(minSections, Math.floor(clusterSize / share)), described)
-    const others = this.#bus.state.choosePeers(wanted, (entry) => entry !== to && this.#hasAnswered(entry))
+    const others = this.#bus.state.choosePeers(wanted, (entry) => entry !== to && this.hasAnswered(entry))
     const least = others.slice(0, minSections).reduce((sum, { state }) => sum + sizeOf(state), 0)
     const reserved = Math.min(least, Math.floor(room / 2))
     const failing = [...this.#failing(to)]
@@ -114,7 +114,8 @@ export class Sections {
     yield* this.#handshakes.silent(to)
   }
 
-  #hasAnswered(entry: Entry): boolean {
+  /** Returns whether a section can describe the member as reachable. */
+  hasAnswered(entry: Entry): boolean {
     const peer = this.#pinging.peer(entry)
     return peer !== undefined && !this.#pinging.pfails.has(entry) && peer.pongAt !== -Infinity &&
       !this.#bus.state.isUnconfirmed(entry)
