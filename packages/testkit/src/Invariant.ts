@@ -233,9 +233,16 @@ export const accuracy = (options: { readonly within: Duration.Input }): Invarian
  * No node declares another node dead unless a fault has affected one of the two within the given time. Faults at other
  * nodes do not count. For example, a node with a bad connection must not convince others that a healthy node is dead.
  *
- * A fault between two groups affects only the smaller group. So a fault on all links of a majority also affects the other
- * nodes, because it separates them from that majority. Corruption affects all nodes, because it can forge membership
- * updates.
+ * A fault between two groups affects only the smaller group. Nodes that have left do not count, but crashed nodes do.
+ *
+ * **Gotchas**
+ *
+ * Two kinds of fault affect all nodes, so the invariant checks nothing until `within` after their end:
+ *
+ * - Any fault on all links of a majority, even a mild one. It can separate the other nodes from that majority.
+ * - Corruption, because it can forge membership updates.
+ *
+ * Each fault counts separately. Several faults that together cover a majority do not affect the other nodes.
  *
  * @category membership
  * @since 0.1.0
@@ -249,6 +256,12 @@ export const bystanders = (options: { readonly within: Duration.Input }): Invari
     const touchedAt = new Map<string, number>()
     const touch = (names: Iterable<string>, at: number) => {
       for (const name of names) touchedAt.set(name, at)
+    }
+    // a node that starts or leaves changes the groups of the active faults, and perhaps which group is the smaller one
+    const regroup = () => {
+      for (const { fault, touched } of active.values()) {
+        for (const name of touchedBy(fault, members())) touched.add(name)
+      }
     }
     const isBystander = (name: string, now: number) =>
       now - (touchedAt.get(name) ?? -Infinity) >= within &&
@@ -267,14 +280,12 @@ export const bystanders = (options: { readonly within: Duration.Input }): Invari
           return undefined
         case "NodeStarted":
           left.delete(event.node)
+          regroup()
           if (event.at > 0) touch([event.node], event.at)
           return undefined
         case "NodeStopped":
-          // the other group of a fault can now be the smaller one
           left.add(event.node)
-          for (const { fault, touched } of active.values()) {
-            for (const name of touchedBy(fault, members())) touched.add(name)
-          }
+          regroup()
           touch([event.node], event.at)
           return undefined
         case "NodeCrashed":
@@ -296,8 +307,9 @@ export const bystanders = (options: { readonly within: Duration.Input }): Invari
 
 /** Returns the nodes that a fault affects. All other nodes stay connected to each other. */
 const touchedBy = (fault: Fault.Fault, all: ReadonlyArray<string>): Set<string> => {
+  const size = (group: Fault.Group) => all.filter((name) => group.includes(name)).length
   const smaller = (group: Fault.Group, others: Fault.Group = all.filter((name) => !group.includes(name))) =>
-    new Set(others.length < group.length ? others : group)
+    new Set(size(others) < size(group) ? others : group)
   switch (fault._tag) {
     case "Partition":
       return smaller(fault.group, fault.from)

@@ -107,6 +107,31 @@ describe("bystanders", () => {
     assert.isUndefined(violated({ nodes: 5, protocol, faults, invariants }, (sim) => sim.advance("20 seconds")))
   })
 
+  it("a fault affects a node that restarts in the smaller group", () => {
+    const restart = (sim: Simulation.Simulation) =>
+      Effect.gen(function*() {
+        yield* sim.advance("5 seconds")
+        yield* sim.stop("n4")
+        yield* sim.inject(Fault.partition(["n0", "n1", "n2"], { for: "1 minute" }))
+        yield* sim.start("n4")
+        yield* sim.advance("1 minute")
+      })
+    const invariants = [Invariant.bystanders({ within: "1 second" })]
+    assert.isUndefined(violated({ nodes: 5, gossip: { seeds: ["n3"] }, invariants }, restart))
+  })
+
+  it("a group that has lost its majority through leaves does not affect the other nodes", () => {
+    const cut = (sim: Simulation.Simulation) =>
+      Effect.gen(function*() {
+        yield* sim.advance("5 seconds")
+        yield* Effect.forEach(["n3", "n4"], sim.stop)
+        yield* sim.inject(Fault.link(["n2", "n3", "n4"], { loss: 0.1 }, { for: "1 minute" }))
+        yield* sim.network.partition(sim.nodes[1]!.address)
+        yield* sim.advance("1 minute")
+      })
+    assert.match(violated({ nodes: 5, invariants }, cut) ?? "", /n[01] declares n[01] dead/)
+  })
+
   it("the invariant `bystanders` is violated if a node without faults is declared dead", () => {
     const cut = (sim: Simulation.Simulation) =>
       Effect.gen(function*() {
