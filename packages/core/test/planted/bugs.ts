@@ -544,6 +544,7 @@ export const bugs: ReadonlyArray<Bug> = [
     search: restarts,
     violates: "convergence",
     seeds: 5,
+    // the start needs no gossip: the seed admits all nodes when their connections open, before it answers the first sync
     faults: 1
   },
   {
