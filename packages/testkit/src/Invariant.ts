@@ -234,15 +234,7 @@ export const accuracy = (options: { readonly within: Duration.Input }): Invarian
  * nodes do not count. For example, a node with a bad connection must not convince others that a healthy node is dead.
  *
  * A fault between two groups affects only the smaller group. Nodes that have left do not count, but crashed nodes do.
- *
- * **Gotchas**
- *
- * Two kinds of fault affect all nodes, so the invariant checks nothing until `within` after their end:
- *
- * - Any fault on all links of a majority, even a mild one. It can separate the other nodes from that majority.
- * - Corruption, because it can forge membership updates.
- *
- * Each fault counts separately. Several faults that together cover a majority do not affect the other nodes.
+ * Corruption affects all nodes, because it can forge membership updates.
  *
  * @category membership
  * @since 0.1.0
@@ -318,9 +310,7 @@ const touchedBy = (fault: Fault.Fault, all: ReadonlyArray<string>): Set<string> 
     case "Block":
     case "Link":
       if (fault._tag === "Link" && fault.link.corruption !== undefined) return new Set(all)
-      return fault.to === undefined
-        ? new Set([...fault.group, ...smaller(fault.group)])
-        : smaller(fault.group, fault.to)
+      return fault.to === undefined ? new Set(fault.group) : smaller(fault.group, fault.to)
     // no node is affected: members open new connections, and they do not look up host names again
     case "ResetConnections":
     case "StoreOutage":

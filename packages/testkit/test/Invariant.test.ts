@@ -1,4 +1,3 @@
-import * as ClusterBus from "@effect-gossip/core/ClusterBus"
 import * as Swim from "@effect-gossip/core/Swim"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
@@ -98,13 +97,15 @@ describe("bystanders", () => {
     assert.isUndefined(violated({ nodes: 4, faults, invariants }, (sim) => sim.advance("1 minute")))
   })
 
-  it("a fault on all links of a majority affects the other nodes too, and nodes that have left do not count", () => {
-    const faults = [
-      Fault.join("guest", { at: "4900 millis", for: "200 millis" }),
-      Fault.blockUdp(["n1", "n2", "n3"], { at: "5 seconds", for: "5 seconds" })
-    ]
-    const protocol = ClusterBus.layer({ nodeTimeout: "1 second" })
-    assert.isUndefined(violated({ nodes: 5, protocol, faults, invariants }, (sim) => sim.advance("20 seconds")))
+  it("a fault on all links of a majority does not affect the other nodes", () => {
+    const cut = (sim: Simulation.Simulation) =>
+      Effect.gen(function*() {
+        yield* sim.advance("5 seconds")
+        yield* sim.inject(Fault.link(["n2", "n3", "n4"], { loss: 0.1 }, { for: "1 minute" }))
+        yield* sim.network.partition(sim.nodes[1]!.address)
+        yield* sim.advance("1 minute")
+      })
+    assert.match(violated({ nodes: 5, invariants }, cut) ?? "", /n[01] declares n[01] dead/)
   })
 
   it("a fault affects a node that restarts in the smaller group", () => {
@@ -120,12 +121,12 @@ describe("bystanders", () => {
     assert.isUndefined(violated({ nodes: 5, gossip: { seeds: ["n3"] }, invariants }, restart))
   })
 
-  it("a group that has lost its majority through leaves does not affect the other nodes", () => {
+  it("nodes that have left do not count for the size of a group", () => {
     const cut = (sim: Simulation.Simulation) =>
       Effect.gen(function*() {
         yield* sim.advance("5 seconds")
         yield* Effect.forEach(["n3", "n4"], sim.stop)
-        yield* sim.inject(Fault.link(["n2", "n3", "n4"], { loss: 0.1 }, { for: "1 minute" }))
+        yield* sim.inject(Fault.link(["n2", "n3", "n4"], { loss: 0.1 }, { to: ["n0", "n1"], for: "1 minute" }))
         yield* sim.network.partition(sim.nodes[1]!.address)
         yield* sim.advance("1 minute")
       })

@@ -1,5 +1,6 @@
 import * as ClusterBus from "@effect-gossip/core/ClusterBus"
 import type { Status } from "@effect-gossip/core/Membership"
+import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Invariant from "@effect-gossip/testkit/Invariant"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
@@ -79,6 +80,22 @@ describe("ClusterBus", () => {
         }))
     }
   })
+
+  it.each([["n1"], ["n1", "n2", "n3"], ["n0", "n1", "n2", "n3", "n4"]].map((group) => [group]))(
+    "no member becomes PFAIL when the links of %j start to block UDP",
+    (group) =>
+      Simulation.runUnsafe(
+        { nodes: 5, protocol: ClusterBus.layer({ nodeTimeout: "1 second" }) },
+        Effect.fnUntraced(function*(sim) {
+          yield* sim.advance("5 seconds")
+          yield* sim.inject(Fault.blockUdp(group))
+          for (let passed = 0; passed < 5000; passed += 50) {
+            yield* sim.advance(50)
+            assert.isTrue(yield* sim.isAgreed, `after ${passed} ms`)
+          }
+        })
+      )
+  )
 
   it("satisfies the membership invariants when a minority of the nodes fails [slow]", () => {
     const found = Simulation.explore({

@@ -59,14 +59,14 @@ export class BusMachine extends BaseMachine {
     this.#onQuorum = onQuorum
     this.#startedAt = context.now
     this.#bus = new Bus(this.state, this.rules, settings)
-    this.#pinging = new Pinging(
-      this.#bus,
-      (to, nonce) => this.#ping(to.state, nonce, to),
-      (entry) => {
+    this.#pinging = new Pinging(this.#bus, {
+      send: (to, nonce) => this.#ping(to.state, nonce, to),
+      request: (to, nonce, onEnd) => this.#pingOverStream(to.state.address, nonce, onEnd),
+      onPfail: (entry) => {
         this.probeResults.complete(entry, false)
         this.#reports.judge(entry)
       }
-    )
+    })
     this.#reports = new FailureReports(this.#bus, (entry) => this.#pinging.pfails.has(entry), () => this.majority)
     this.#handshakes = new Handshakes(this.#bus, (to, nonce) => this.#ping(to, nonce, undefined))
     const indirect = new IndirectStates(this.state, (from) => this.contact(from, undefined))
@@ -194,6 +194,19 @@ export class BusMachine extends BaseMachine {
     this.context.send(address, ping, id)
   }
 
+  // this ping and its pong have no sections, because they only have to show that the member runs
+  #pingOverStream(to: Address, nonce: number, onEnd: () => void): void {
+    this.context.request(to, { _tag: "BusPing", self: this.state.alive(), nonce, sections: [] }, (response) => {
+      onEnd()
+      if (response?._tag === "BusPong") this.admission.verify(to, response.self, () => this.#onPong(to, response))
+    })
+  }
+
+  #pong(nonce: number, to: Entry | undefined): typeof BusPong.Type {
+    const uptime = Math.min(0xffff_ffff, Math.floor((this.state.now - this.#startedAt) / 100))
+    return { _tag: "BusPong", self: this.state.alive(), nonce, sections: this.#sections.make(to), uptime }
+  }
+
   receive({ address: from }: Sender, message: Message): void {
     switch (message._tag) {
       case "BusPing":
@@ -221,13 +234,7 @@ export class BusMachine extends BaseMachine {
     const sender = this.#identify(self, from)
     if (sender === own) return
     if (sender !== undefined) this.#sections.receive(sections, sender)
-    this.context.send(from, {
-      _tag: "BusPong",
-      self: this.state.alive(),
-      nonce,
-      sections: this.#sections.make(sender),
-      uptime: Math.min(0xffff_ffff, Math.floor((this.state.now - this.#startedAt) / 100))
-    })
+    this.context.send(from, this.#pong(nonce, sender))
   }
 
   #onPong(from: Address, pong: typeof BusPong.Type): void {
@@ -313,6 +320,7 @@ export class BusMachine extends BaseMachine {
   }
 
   respond(_sender: Sender, message: Message): Message | undefined {
+    if (message._tag === "BusPing" && this.state.phase === "running") return this.#pong(message.nonce, undefined)
     if (message._tag !== "Meet") return undefined
     const { self }: typeof Meet.Type = message
     this.rules.receive(self, "gossip")

@@ -3,6 +3,9 @@
  *
  * A member counts as reachable only if it answers this node's pings. Other datagrams are no proof: they can be
  * forged, or come from a member that can send but not receive.
+ *
+ * After half of `nodeTimeout`, Redis opens a new connection to a silent member. At the same time, this node repeats the
+ * ping over a connection. So lost or blocked datagrams alone do not make a member PFAIL.
  */
 import type { Entry } from "../memberTable.ts"
 import type { Bus } from "./bus.ts"
@@ -13,6 +16,26 @@ import { retriesPerTimeout } from "./settings.ts"
 const randomPingInterval = 1000
 const randomPingCandidates = 5
 
+/** Maximum number of open pings over connections. Such a ping to a dead member stays open until it times out. */
+const maxStreams = 16
+
+interface Ping {
+  readonly nonce: number
+  /** Redis's `ping_sent`. */
+  since: number
+  sentAt: number
+  /** Whether the node has repeated the ping over a connection. */
+  isStreamed: boolean
+}
+
+/** The actions that `Pinging` needs from the protocol. */
+interface Actions {
+  readonly send: (to: Entry, nonce: number) => void
+  /** Sends a ping over a connection. Calls `onEnd` after the answer or a failure. */
+  readonly request: (to: Entry, nonce: number, onEnd: () => void) => void
+  readonly onPfail: (entry: Entry) => void
+}
+
 /** Tracks the pings to a live member and its answers. */
 export interface Peer {
   readonly entry: Entry
@@ -22,8 +45,8 @@ export interface Peer {
   pongAt: number
   /** Uptime of the member at the time of that answer, as reported by the member. */
   uptime: number
-  /** The ping that the member has not answered yet. The field `since` corresponds to Redis's `ping_sent`. */
-  ping: { readonly nonce: number; since: number; sentAt: number } | undefined
+  /** The ping that the member has not answered yet. */
+  ping: Ping | undefined
   /**
    * The key of the last failing member that this node has reported to this peer. The next message continues after this
    * key.
@@ -35,15 +58,15 @@ export class Pinging {
   /** Members that are PFAIL. */
   readonly pfails = new Set<Entry>()
   readonly #bus: Bus
-  readonly #send: (to: Entry, nonce: number) => void
-  readonly #onPfail: (entry: Entry) => void
+  readonly #actions: Actions
   readonly #peers = new Map<Entry, Peer>()
   #randomPingAt = 0
+  /** Number of open pings over connections. */
+  #streams = 0
 
-  constructor(bus: Bus, send: (to: Entry, nonce: number) => void, onPfail: (entry: Entry) => void) {
+  constructor(bus: Bus, actions: Actions) {
     this.#bus = bus
-    this.#send = send
-    this.#onPfail = onPfail
+    this.#actions = actions
   }
 
   peer(entry: Entry): Peer | undefined {
@@ -120,7 +143,15 @@ export class Pinging {
       return
     }
     if (!isPfail && now - ping.since >= nodeTimeout) this.#markPfail(peer)
+    else if (!isPfail && now - ping.since >= nodeTimeout / 2) this.#pingOverStream(peer.entry, ping)
     if (now - ping.sentAt >= nodeTimeout / (this.pfails.has(peer.entry) ? 2 : retriesPerTimeout)) this.ping(peer)
+  }
+
+  #pingOverStream(entry: Entry, ping: Ping): void {
+    if (ping.isStreamed || this.#streams >= maxStreams) return
+    ping.isStreamed = true
+    this.#streams++
+    this.#actions.request(entry, ping.nonce, () => this.#streams--)
   }
 
   #markPfail({ entry }: Peer): void {
@@ -129,14 +160,14 @@ export class Pinging {
     context.count("probes", "failed")
     context.count("suspicions", "started")
     rules.setDoubt(entry, true)
-    this.#onPfail(entry)
+    this.#actions.onPfail(entry)
   }
 
   ping(peer: Peer): void {
     const { state } = this.#bus
-    if (peer.ping === undefined) peer.ping = { nonce: state.nonce(), since: state.now, sentAt: state.now }
-    else peer.ping.sentAt = state.now
-    this.#send(peer.entry, peer.ping.nonce)
+    peer.ping ??= { nonce: state.nonce(), since: state.now, sentAt: state.now, isStreamed: false }
+    peer.ping.sentAt = state.now
+    this.#actions.send(peer.entry, peer.ping.nonce)
   }
 
   /**

@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { BusNode, nodeTimeout, peer, section } from "./harness.ts"
+import { addressOf, BusNode, nodeTimeout, peer, section } from "./harness.ts"
 
 const all = (count: number) => Array.from({ length: count }, (_, index) => index + 1)
 
@@ -69,6 +69,17 @@ describe("pings", () => {
     node.clear()
     node.advance(2000)
     assert.notInclude(node.pingsTo(1).map((ping) => ping.message.nonce), nonces[0])
+  })
+
+  it("after half the timeout, a ping is repeated once over a connection, to at most 16 members at a time", () => {
+    const node = new BusNode({ peers: 20 })
+    node.advance(nodeTimeout / 2 - 100)
+    assert.lengthOf(node.requests, 0)
+    node.advance(300)
+    assert.lengthOf(node.requests, 16)
+    for (const request of node.requests) node.answer(request, undefined, "unreachable")
+    node.advance(nodeTimeout)
+    assert.sameMembers(node.requests.map(({ to }) => to), all(20).map(addressOf))
   })
 })
 
