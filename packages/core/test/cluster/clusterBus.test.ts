@@ -86,7 +86,7 @@ describe("ClusterBus", () => {
     (group) =>
       Simulation.runUnsafe(
         { nodes: 5, protocol: ClusterBus.layer({ nodeTimeout: "1 second" }) },
-        Effect.fnUntraced(function*(sim) {
+        Effect.fnUntraced(function*(sim: Simulation.Simulation) {
           yield* sim.advance("5 seconds")
           yield* sim.inject(Fault.blockUdp(group))
           for (let passed = 0; passed < 5000; passed += 50) {
