@@ -46,6 +46,8 @@
  * connection ends, the handler is interrupted. A streaming RPC delivers its elements as the handler produces them, and
  * the handler waits for a slow caller.
  *
+ * A call with `{ discard: true }` returns when its handler has started. That handler then runs without the connection.
+ *
  * **Gotchas**
  *
  * Any member of the cluster can call all served RPCs. A handler gets the name of the calling member from

@@ -208,3 +208,55 @@ it.each([["the connection", 0], ["a large call", 1]])(
       })
     )
 )
+
+describe("a call with `discard`", () => {
+  class Jobs extends RpcGroup.make(Rpc.make("Work")) {}
+
+  /** Serves jobs of 90 s at n1, one at a time. */
+  const serve = Effect.fnUntraced(function*(sim: Simulation.Simulation) {
+    const jobs = { started: 0, finished: 0 }
+    const count = (name: keyof typeof jobs) => Effect.sync(() => void jobs[name]++)
+    const handlers = Jobs.toLayer({
+      Work: () => Effect.andThen(count("started"), Effect.delay(count("finished"), "90 seconds"))
+    })
+    const options = { endpoint: "jobs", concurrency: 1 }
+    yield* sim.on("n1", Layer.build(Layer.provide(MemberRpc.layerServer(Jobs, options), handlers)))
+    const peer = (yield* sim.on("n0", MemberRpc.client(Jobs, options))).to("n1")
+    return { jobs, work: sim.on("n0", peer.Work(undefined, { discard: true })) }
+  })
+
+  it("runs to its end, although the caller closes its idle connection", () =>
+    run(
+      {},
+      Effect.fnUntraced(function*({ sim }) {
+        const { jobs, work } = yield* serve(sim)
+        assert.isBelow(yield* millis(work), 100)
+        yield* sim.advance("91 seconds")
+        assert.deepStrictEqual(jobs, { started: 1, finished: 1 })
+      })
+    ))
+
+  it("does not keep its server from stopping", () =>
+    run(
+      {},
+      Effect.fnUntraced(function*({ sim }) {
+        yield* (yield* serve(sim)).work
+        assert.isBelow(yield* millis(sim.stop("n1")), 5000)
+      })
+    ))
+
+  it.each(["an interruption", "a reset"])("never starts after %s while it waits for its turn", (cause) =>
+    run(
+      {},
+      Effect.fnUntraced(function*({ sim }) {
+        const { jobs, work } = yield* serve(sim)
+        yield* work
+        yield* sim.advance("80 seconds")
+        const waiting = yield* Effect.forkScoped(work)
+        yield* sim.advance("1 second")
+        yield* cause === "a reset" ? sim.inject(Fault.resetConnections(["n1"])) : Fiber.interrupt(waiting)
+        yield* sim.advance("15 seconds")
+        assert.deepStrictEqual(jobs, { started: 1, finished: 1 })
+      })
+    ))
+})

@@ -7,7 +7,7 @@ import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import { constTrue } from "effect/Function"
 import * as Queue from "effect/Queue"
-import type { FromClientEncoded } from "effect/rpc/RpcMessage"
+import { constEof, type FromClientEncoded } from "effect/rpc/RpcMessage"
 import * as RpcSerialization from "effect/rpc/RpcSerialization"
 import * as RpcServer from "effect/rpc/RpcServer"
 import { EndpointTaken, fail } from "../../GossipError.ts"
@@ -28,6 +28,22 @@ const memberWait = { attempts: 30, interval: 100 }
 interface Client {
   readonly connection: Connection
   readonly parser: RpcSerialization.Parser
+  /** The ids of the calls with `discard` whose handlers have not started yet. */
+  readonly unstarted: Set<string | number>
+}
+
+/**
+ * Returns the second id of a client, which its calls with `discard` use. This id is never disconnected, because Effect
+ * would then interrupt their handlers as soon as the caller closes its idle connection.
+ */
+const discardId = (id: number): number => -id
+
+/** Returns the client id under which Effect's server handles a message. */
+const route = (id: number, { unstarted }: Client, message: FromClientEncoded): number => {
+  if (message._tag === "Interrupt") return unstarted.has(message.requestId) ? discardId(id) : id
+  if (message._tag !== "Request" || message.discard !== true || message.isNotification === true) return id
+  unstarted.add(message.id)
+  return discardId(id)
 }
 
 const withCaller = (message: FromClientEncoded, caller: string): FromClientEncoded => {
@@ -43,7 +59,7 @@ export const make = (endpoint: string) =>
     const context = yield* Effect.context<never>()
     const disconnects = yield* Queue.unbounded<number>()
     const clients = new Map<number, Client>()
-    let nextId = 0
+    let nextId = 1
 
     const check = Effect.fnUntraced(function*(remote: Remote) {
       for (let attempt = 0; !isMember(node, remote); attempt++) {
@@ -54,11 +70,16 @@ export const make = (endpoint: string) =>
       return own.length < maxPerMember ? undefined : "ConnectionsFull" as const
     })
 
-    const receive = (id: number, { connection, parser }: Client, bytes: Uint8Array) => {
+    const receive = (id: number, client: Client, bytes: Uint8Array) => {
+      const { connection, parser } = client
       const caller = connection.remote!.id
       try {
         const messages = parser.decode(bytes) as ReadonlyArray<FromClientEncoded>
-        return Effect.forEach(messages, (message) => onRequest(id, withCaller(message, caller)), { discard: true })
+        return Effect.forEach(
+          messages,
+          (message) => onRequest(route(id, client, message), withCaller(message, caller)),
+          { discard: true }
+        )
       } catch (cause) {
         connection.reset(ended("it has sent an invalid request"))
         return Effect.logWarning(
@@ -68,9 +89,17 @@ export const make = (endpoint: string) =>
       }
     }
 
+    const disconnect = Effect.fnUntraced(function*(id: number, { unstarted }: Client) {
+      clients.delete(id)
+      yield* Queue.offer(disconnects, id)
+      for (const requestId of unstarted) yield* onRequest(discardId(id), { _tag: "Interrupt", requestId })
+      // Effect's server forgets this id when its last handler has ended
+      yield* onRequest(discardId(id), constEof)
+    })
+
     const accept = (connection: Connection): Handlers => {
       const id = nextId++
-      const client = { connection, parser: serialization.makeUnsafe() }
+      const client: Client = { connection, parser: serialization.makeUnsafe(), unstarted: new Set() }
       clients.set(id, client)
       return {
         context,
@@ -78,10 +107,7 @@ export const make = (endpoint: string) =>
         isBusy: constTrue,
         onTick: watchMember(node, () => connection),
         onRecord: ({ body, type }) => type === RecordType.Data ? receive(id, client, body) : Effect.void,
-        onEnd: () => {
-          clients.delete(id)
-          return Effect.asVoid(Queue.offer(disconnects, id))
-        }
+        onEnd: () => disconnect(id, client)
       }
     }
 
@@ -104,8 +130,9 @@ export const make = (endpoint: string) =>
       disconnects,
       send: (clientId, response) =>
         Effect.suspend(() => {
-          const client = clients.get(clientId)
+          const client = clients.get(Math.abs(clientId))
           if (client === undefined) return Effect.void
+          if (clientId < 0 && response._tag === "Exit") client.unstarted.delete(response.requestId)
           return client.connection.whenWritable<never>(() => {
             const bytes = encode(client.parser, response)
             // the client then receives this defect as the response
