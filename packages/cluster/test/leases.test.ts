@@ -102,6 +102,30 @@ it.simulation("a runner that stops in order finishes its open calls", options, (
     assert.deepStrictEqual(starts, [host])
   }))
 
+it.simulation("a call runs again after a reset of its connection", options, (sim) =>
+  Effect.gen(function*() {
+    const { host, other, starts } = yield* started(sim)
+    yield* sim.inject(Fault.resetConnections([host], { at: "500 millis" }))
+    assert.strictEqual(yield* sim.on(other, Effect.timeout(work(1000), "5 seconds")), host)
+    assert.deepStrictEqual(starts, [host, host])
+  }))
+
+it("a call waits while its link is missing, and the caller logs the link", () => {
+  let log = ""
+  const protocol = Logger.layer([Logger.make(({ message }) => log += String(message))])
+  Simulation.runUnsafe({ ...options, nodes: 3, protocol }, (sim) =>
+    Effect.gen(function*() {
+      const { host, other, starts } = yield* started(sim)
+      yield* sim.inject(Fault.missingLink(other, host, { for: "15 seconds" }))
+      const call = yield* Effect.forkChild(sim.on(other, Effect.timeout(work(0), "30 seconds")))
+      yield* sim.advance("14 seconds")
+      assert.isUndefined(call.pollUnsafe())
+      assert.include(log, `calls from ${other} do not reach the member ${host}`)
+      assert.strictEqual(yield* Fiber.join(call), host)
+      assert.deepStrictEqual(starts, [host])
+    }))
+})
+
 const SlowWorkers = Worker.toLayer(Effect.gen(function*() {
   const { id } = yield* (yield* Membership.Membership).self
   yield* Effect.sleep("2 seconds")
