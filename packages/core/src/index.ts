@@ -1,8 +1,9 @@
 /**
  * Membership, topics and replicated data for a cluster of TypeScript processes.
  *
- * This index has all public modules except `GossipHttp`, `HttpAccess`, `KubernetesLeaseStore` and `MemberRpc`, which load
- * large parts of Effect. Import those by their own path, such as `@effect-gossip/core/MemberRpc`.
+ * This index has all public modules except `GossipHttp`, `HttpAccess`, `KubernetesLeaseStore`, `MemberRpc` and
+ * `PortableCipher`, which slow the start of a process. Import those by their own path, such as
+ * `@effect-gossip/core/MemberRpc`.
  *
  * @since 0.1.0
  */

@@ -1,6 +1,7 @@
 import { Address, Gossip, Lease, LeaseStore, MemoryTransport, Swim } from "@effect-gossip/core"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
+import * as ConfigProvider from "effect/ConfigProvider"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -11,10 +12,10 @@ type Leases = Layer.Layer<Lease.Lease, Error, Layer.Services<ReturnType<typeof L
 
 const voters = ["n0", "n1", "n2"]
 
-describe.each<[string, (duration?: number) => Leases]>([
-  ["voters", (duration = 3000) => Lease.layer({ voters, duration })],
-  ["a store", (duration = 3000) => Lease.layerStore({ duration })]
-])("the lease layer for %s", (_, layer) => {
+describe.each<[string, (duration?: number) => Leases, Leases]>([
+  ["voters", (duration = 3000) => Lease.layer({ voters, duration }), Lease.layerConfig()],
+  ["a store", (duration = 3000) => Lease.layerStore({ duration }), Lease.layerStoreConfig()]
+])("the lease layer for %s", (_, layer, layerConfig) => {
   const onNode = <A, E>(effect: Effect.Effect<A, E, Simulation.Services | Lease.Lease>) =>
     Simulation.runUnsafe({ nodes: 3, layer: layer() }, (sim) => sim.on("n0", effect))
 
@@ -22,6 +23,18 @@ describe.each<[string, (duration?: number) => Leases]>([
     onNode(Effect.gen(function*() {
       assert.strictEqual(yield* Effect.provide(Lease.Lease, layer()), yield* Lease.Lease)
       yield* Lease.withLease("job", Effect.sleep("5 seconds"))
+    })))
+
+  it("reads its options from Config", () =>
+    onNode(Effect.gen(function*() {
+      const read = (duration: string) =>
+        Effect.provide(
+          Lease.Lease,
+          Layer.provide(layerConfig, ConfigProvider.layer(ConfigProvider.fromUnknown({ voters: "n0,n1,n2", duration })))
+        )
+      assert.strictEqual(yield* read("3 seconds"), yield* Lease.Lease)
+      assert.include((yield* Effect.flip(read("5 seconds"))).message, "provide one Lease layer")
+      assert.propertyVal(yield* Effect.flip(read("soon")), "_tag", "ConfigError")
     })))
 
   it("fails beside a layer with other options or another store", () => {

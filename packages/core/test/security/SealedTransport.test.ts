@@ -1,8 +1,8 @@
-import { MemoryTransport, SealedTransport } from "@effect-gossip/core"
+import { MemoryTransport, SealedTransport, Transport } from "@effect-gossip/core"
 import * as TransportSuite from "@effect-gossip/testkit/TransportSuite"
 import { assert, describe, it } from "@effect/vitest"
-import { Effect, Layer, Logger, Redacted } from "effect"
-import { addressOf, oldKey } from "./sealing.ts"
+import { ConfigProvider, Effect, Layer, Logger, Redacted } from "effect"
+import { addressOf, newKey, oldKey } from "./sealing.ts"
 
 const keys = Redacted.make(oldKey)
 
@@ -19,11 +19,9 @@ TransportSuite.suite("SealedTransport after its first 30 s", {
   time: "VirtualTime"
 })
 
-const make = (options: SealedTransport.Options) =>
-  Effect.provide(
-    SealedTransport.make(options),
-    Layer.provide(MemoryTransport.layer({ address: addressOf(0) }), MemoryTransport.layerNetwork)
-  )
+const plain = Layer.provide(MemoryTransport.layer({ address: addressOf(0) }), MemoryTransport.layerNetwork)
+
+const make = (options: SealedTransport.Options) => Effect.provide(SealedTransport.make(options), plain)
 
 describe("SealedTransport.make", () => {
   it.effect.each(
@@ -52,4 +50,25 @@ describe("SealedTransport.make", () => {
         assert.match(log, mode === "accept" || mode === "send" ? /^Warn: .* does not protect this node/ : /^$/)
       })
   )
+})
+
+describe("SealedTransport.layerConfig", () => {
+  const read = (env: Record<string, string>) =>
+    Effect.provide(
+      Transport.Transport,
+      Layer.provide(SealedTransport.layerConfig(), [plain, ConfigProvider.layer(ConfigProvider.fromUnknown(env))])
+    )
+
+  it.effect("reads the keys and the mode", () =>
+    Effect.gen(function*() {
+      const both = `${oldKey},${newKey}`
+      const expected = yield* make({ keys: Redacted.make(both), mode: "send" })
+      assert.deepStrictEqual((yield* read({ keys: both, mode: "send" })).settings!(), expected.settings!())
+    }))
+
+  it.effect("requires sealing by default", () =>
+    Effect.map(read({ keys: oldKey }), ({ settings }) => assert.propertyVal(settings!(), "sealing", "require")))
+
+  it.effect("fails without keys", () =>
+    Effect.map(Effect.flip(read({})), ({ _tag }) => assert.strictEqual(_tag, "ConfigError")))
 })
