@@ -67,7 +67,7 @@ export class BusMachine extends BaseMachine {
         this.#reports.judge(entry)
       }
     })
-    this.#reports = new FailureReports(this.#bus, (entry) => this.#pinging.pfails.has(entry), () => this.majority)
+    this.#reports = new FailureReports(this.#bus, this.#pinging, () => this.majority)
     this.#handshakes = new Handshakes(this.#bus, (to, nonce) => this.#ping(to, nonce, undefined))
     const indirect = new IndirectStates(this.state, (from) => this.contact(from, undefined))
     this.#sections = new Sections(this.#bus, this.#pinging, this.#reports, this.#handshakes, this.admission, indirect)

@@ -6,6 +6,7 @@ import type { Accusers } from "../identity/accusers.ts"
 import type { Entry } from "../memberTable.ts"
 import { votes } from "../memberUpdate.ts"
 import type { Bus } from "./bus.ts"
+import type { Pinging } from "./pinging.ts"
 import { reportValidity } from "./settings.ts"
 
 interface Report {
@@ -19,7 +20,7 @@ const reportsPerMember = 64
 
 export class FailureReports {
   readonly #bus: Bus
-  readonly #isPfail: (entry: Entry) => boolean
+  readonly #pinging: Pinging
   readonly #majority: () => number
   /** The reports. The first key is the reported member, and the second key is the member that reported it. */
   readonly #reports = new Map<Entry, Map<Entry, Report>>()
@@ -28,9 +29,9 @@ export class FailureReports {
   #count = 0
   #sweptAt: number
 
-  constructor(bus: Bus, isPfail: (entry: Entry) => boolean, majority: () => number) {
+  constructor(bus: Bus, pinging: Pinging, majority: () => number) {
     this.#bus = bus
-    this.#isPfail = isPfail
+    this.#pinging = pinging
     this.#majority = majority
     this.#sweptAt = bus.state.now
   }
@@ -70,7 +71,7 @@ export class FailureReports {
   /** Declares a member FAIL if it does not answer this node, and a majority of the voters reports it as PFAIL. */
   judge(subject: Entry): void {
     const { rules, state: { context, phase, votes: isVoter } } = this.#bus
-    if (!this.#isPfail(subject) || subject.isGone || phase !== "running") return
+    if (!this.#pinging.pfails.has(subject) || subject.isGone || phase !== "running") return
     const { address, id } = subject.state
     let { incarnation } = subject.state
     // count names, so that a voter that has moved to another address counts only once
@@ -78,6 +79,9 @@ export class FailureReports {
     for (const [by, report] of this.#reports.get(subject) ?? []) {
       // ignore a report about an earlier incarnation, because it is outdated
       if (!this.#isValid(by, report) || report.incarnation < subject.state.incarnation) continue
+      // When a partition heals, all sides still report each other. Together they can be a majority against a running
+      // member. So a reporter counts only after this node has had the time to ping that member again.
+      if (!this.#pinging.isSteady(by)) continue
       voters.add(by.state.id)
       incarnation = Math.max(incarnation, report.incarnation)
     }

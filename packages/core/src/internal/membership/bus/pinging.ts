@@ -5,7 +5,7 @@
  * forged, or come from a member that can send but not receive.
  *
  * After half of `nodeTimeout`, Redis opens a new connection to a silent member. At the same time, this node repeats the
- * ping over a connection. So lost or blocked datagrams alone do not make a member PFAIL.
+ * ping over a connection. So blocked datagrams alone do not make a member PFAIL.
  */
 import type { Entry } from "../memberTable.ts"
 import type { Bus } from "./bus.ts"
@@ -39,6 +39,8 @@ interface Actions {
 /** Tracks the pings to a live member and its answers. */
 export interface Peer {
   readonly entry: Entry
+  /** When the member was added, or last stopped being PFAIL. */
+  reachableSince: number
   /** When the member last answered this node. */
   answeredAt: number
   /** The latest known time at which the member answered any node: Redis's `pong_received`. */
@@ -73,9 +75,17 @@ export class Pinging {
     return this.#peers.get(entry)
   }
 
+  /** Returns whether a member has been reachable for a whole `nodeTimeout`. */
+  isSteady(entry: Entry): boolean {
+    const { settings: { nodeTimeout }, state: { now } } = this.#bus
+    const peer = this.#peers.get(entry)
+    return peer !== undefined && !this.pfails.has(entry) && now - peer.reachableSince >= nodeTimeout
+  }
+
   add(entry: Entry): void {
     this.#peers.set(entry, {
       entry,
+      reachableSince: this.#bus.state.now,
       answeredAt: -Infinity,
       pongAt: -Infinity,
       uptime: 0,
@@ -95,7 +105,7 @@ export class Pinging {
     if (peer === undefined) return
     peer.ping = undefined
     peer.uptime = 0
-    this.pfails.delete(entry)
+    this.#clearPfail(peer)
     // publish no event here, because the update already causes one
     entry.isDoubted = false
   }
@@ -163,6 +173,10 @@ export class Pinging {
     this.#actions.onPfail(entry)
   }
 
+  #clearPfail(peer: Peer): void {
+    if (this.pfails.delete(peer.entry)) peer.reachableSince = this.#bus.state.now
+  }
+
   ping(peer: Peer): void {
     const { state } = this.#bus
     peer.ping ??= { nonce: state.nonce(), since: state.now, sentAt: state.now, isStreamed: false }
@@ -197,7 +211,7 @@ export class Pinging {
     peer.pongAt = now
     peer.uptime = uptime
     peer.ping = undefined
-    this.pfails.delete(entry)
+    this.#clearPfail(peer)
     rules.onAnswer(entry)
     return true
   }

@@ -97,16 +97,20 @@ describe("FAIL", () => {
   })
 
   it("a node counts one report per reporter name, and ignores reports sent under its own name", () => {
-    const node = new BusNode({ peers: 4 })
-    node.advance(2 * nodeTimeout, [2])
-    node.pinged(2, [section(1)])
-    // other processes report with the names n2 (already counted) and n0 (this node)
-    for (const [index, id] of [[12, "n2"], [13, "n0"]] as const) {
-      const self = { ...peer(index).alive, id }
-      node.ask({ _tag: "Meet", self })
-      node.receive({ _tag: "BusPing", self, nonce: 1, sections: [section(1)] }, addressOf(index))
+    const node = suspecting()
+    // other processes have the names n2 and n0 (this node), and are reachable for a whole timeout
+    const others = ([[12, "n2"], [13, "n0"]] as const).map(([index, id]) => ({ ...peer(index).alive, id }))
+    for (const self of others) node.ask({ _tag: "Meet", self })
+    for (let passed = 0; passed <= nodeTimeout; passed += 100) {
+      node.advance(100, [2, 3, 4])
+      for (const self of others) {
+        const nonce = node.messages("BusPing").findLast(({ to }) => to === self.address)?.message.nonce ?? 0
+        node.receive({ _tag: "BusPong", self, nonce, sections: [], uptime: 1 }, self.address)
+      }
     }
-    assert.deepStrictEqual(node.machine.quorum, { status: "Lost", voters: 5, reachable: 2 })
+    node.pinged(2, [section(1)])
+    for (const self of others) node.receive({ _tag: "BusPing", self, nonce: 1, sections: [section(1)] }, self.address)
+    assert.deepStrictEqual(node.machine.quorum, { status: "Ok", voters: 5, reachable: 4 })
     assert.strictEqual(node.statusOf(1), "Suspect")
     node.pinged(3, [section(1)])
     assert.strictEqual(node.statusOf(1), "Dead")

@@ -234,6 +234,7 @@ describe("seeds that do not answer", () => {
     const answer = { _tag: "Met", self: peer(4).alive, updates } as const
     node.answer(asked[0]!, answer)
     assert.strictEqual(node.machine.quorum.voters, 5)
+    node.advance(nodeTimeout, [4, 5, 6])
     node.pinged(4, [section(3)])
     assert.strictEqual(node.statusOf(3), "Suspect")
     node.pinged(5, [section(3)])
