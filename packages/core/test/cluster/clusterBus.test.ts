@@ -97,6 +97,41 @@ describe("ClusterBus", () => {
       )
   )
 
+  /** Divides five nodes into three minorities, and returns when the partitions have healed. */
+  const split = (sim: Simulation.Simulation, millis: number) =>
+    Effect.gen(function*() {
+      yield* sim.advance("3 seconds")
+      yield* sim.inject([["n0", "n1"], ["n3"]].map((group) => Fault.partition(group, { for: millis })))
+      yield* sim.advance(millis)
+    })
+
+  it("the reports from three sides of a healed partition declare no running node FAIL", () => {
+    for (let seed = 0; seed < 3; seed++) {
+      Simulation.runUnsafe(
+        { nodes: 5, seed, protocol, link: { latency: "20 millis" } },
+        (sim) =>
+          Effect.gen(function*() {
+            yield* split(sim, 5000)
+            for (let passed = 0; passed < 5000; passed += 20) {
+              yield* sim.advance(20)
+              for (const observer of sim.running()) {
+                assert.notInclude((yield* sim.members(observer)).map(({ status }) => status), "Dead")
+              }
+            }
+          })
+      )
+    }
+  })
+
+  it.each([5000, 9000])(
+    "nodes reach each other within one timeout after a partition of %i ms",
+    (millis) =>
+      Simulation.runUnsafe(
+        { nodes: 5, protocol },
+        (sim) => Effect.andThen(split(sim, millis), sim.until(sim.isAgreed, { atMost: nodeTimeout }))
+      )
+  )
+
   it("satisfies the membership invariants when a minority of the nodes fails [slow]", () => {
     const found = Simulation.explore({
       nodes: 5,

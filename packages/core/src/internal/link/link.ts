@@ -275,7 +275,10 @@ export class Link {
       if (known !== anyone && known !== recipient) return this.#sendDatagram(to, [bytes], recipient)
     }
     if (message._tag === "PathProbe") return this.#sendDatagram(to, [bytes])
-    if (bytes.length + headerSize > this.paths.limit(to)) return this.#bypass(protocol, to, bytes, name)
+    if (bytes.length + headerSize > this.paths.limit(to)) {
+      this.#bypass(protocol, to, bytes, name)
+      if (!this.paths.isCut(to)) return
+    }
     if (protocol.alone?.includes(message._tag) === true) return this.#sendDatagram(to, [bytes])
     if (protocol.probes?.includes(message._tag) === true) this.paths.probed(to)
     this.#messagesTo(to).push(bytes)

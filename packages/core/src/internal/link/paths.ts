@@ -152,6 +152,15 @@ export class Paths {
     return this.#paths.size === 0 ? Infinity : this.#paths.get(to)?.limit ?? Infinity
   }
 
+  /**
+   * Returns whether neither datagrams nor a connection are known to reach an address. The node then uses both, because a
+   * connection attempt can need seconds to notice that the link has returned.
+   */
+  isCut(to: Address): boolean {
+    const path = this.#paths.get(to)
+    return path?.limit === 0 && !path.isStreamed
+  }
+
   /** The number of peers that this node cannot reach with datagrams. */
   get streamed(): number {
     let count = 0
