@@ -204,11 +204,19 @@ export const layerServer = <Rpcs extends Rpc.Any>(
   never,
   GossipError,
   Node | Rpc.ToHandler<Rpcs> | Rpc.Middleware<Rpcs> | Rpc.ServicesServer<Rpcs>
-> =>
-  RpcServer.layer(group, { disableFatalDefects: true, concurrency: options.concurrency }).pipe(
-    Layer.provide(layerServerProtocol(options)),
+> => {
+  const protocol = ServerProtocol.make(
+    options.endpoint ?? defaultEndpoint,
+    (tag) => isStreamRpc(group.requests.get(tag))
+  )
+  return RpcServer.layer(group, { disableFatalDefects: true, concurrency: options.concurrency }).pipe(
+    Layer.provide(Layer.effect(RpcServer.Protocol, protocol)),
     Layer.provide(serialization)
   )
+}
+
+const isStreamRpc = (rpc: Rpc.Any | undefined): boolean =>
+  rpc !== undefined && RpcSchema.isStreamSchema((rpc as Rpc.AnyWithProps).successSchema)
 
 const serialization = RpcSerialization.layerSchemaBinary()
 
@@ -285,7 +293,7 @@ export const client = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
   const to = (member: string) => {
     const result: Record<string, unknown> = {}
     for (const [tag, rpc] of group.requests) {
-      const isStream = RpcSchema.isStreamSchema((rpc as unknown as Rpc.AnyWithProps).successSchema)
+      const isStream = isStreamRpc(rpc)
       result[tag] = (payload: unknown, options?: { readonly asQueue?: boolean }) => {
         const send = <A>(client: unknown) => (client as (...args: ReadonlyArray<unknown>) => A)(tag, payload, options)
         const connected = RcMap.get(clients, member)

@@ -2,7 +2,7 @@ import * as MemberRpc from "@effect-gossip/core/MemberRpc"
 import { Fault, Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Duration, Effect, Fiber, Layer, Logger, Schema, type Scope, Stream } from "effect"
-import { Rpc, RpcGroup } from "effect/rpc"
+import { Rpc, RpcGroup, RpcSerialization } from "effect/rpc"
 
 class Api extends RpcGroup.make(
   Rpc.make("Put", { payload: { text: Schema.String } }),
@@ -257,6 +257,48 @@ describe("a call with `discard`", () => {
         yield* cause === "a reset" ? sim.inject(Fault.resetConnections(["n1"])) : Fiber.interrupt(waiting)
         yield* sim.advance("15 seconds")
         assert.deepStrictEqual(jobs, { started: 1, finished: 1 })
+      })
+    ))
+
+  it("ends with its connection if the server's RPC is a stream, which may be infinite", () =>
+    run(
+      {},
+      Effect.fnUntraced(function*({ sim }) {
+        const Ticks = RpcGroup.make(Rpc.make("Work", { success: Schema.Void, stream: true }))
+        let isRunning = true
+        const handlers = Ticks.toLayer({
+          Work: () => Stream.ensuring(Stream.tick("1 second"), Effect.sync(() => isRunning = false))
+        })
+        const options = { endpoint: "jobs" }
+        yield* sim.on("n1", Layer.build(Layer.provide(MemberRpc.layerServer(Ticks, options), handlers)))
+        const peer = (yield* sim.on("n0", MemberRpc.client(Jobs, options))).to("n1")
+        yield* sim.on("n0", peer.Work(undefined, { discard: true }))
+        yield* sim.inject(Fault.resetConnections(["n1"]))
+        yield* sim.advance("1 second")
+        assert.isFalse(isRunning)
+      })
+    ))
+
+  it("is not remembered by the server if its id is invalid", () =>
+    run(
+      {},
+      Effect.fnUntraced(function*({ sim }) {
+        const options = { endpoint: "jobs" }
+        const json = Effect.provide(RpcSerialization.layerNdjson)
+        const server = yield* sim.on("n1", json(MemberRpc.makeServerProtocol(options)))
+        const client = yield* sim.on("n0", json(MemberRpc.makeClientProtocol("n1", options)))
+        const tags: Array<string> = []
+        yield* Effect.forkScoped(server.run((_, { _tag }) => Effect.sync(() => void tags.push(_tag))))
+        const id = {} as string
+        yield* sim.on(
+          "n0",
+          client.send(0, { _tag: "Request", id, tag: "Work", payload: {}, headers: [], discard: true })
+        )
+        yield* sim.advance("1 second")
+        yield* sim.inject(Fault.resetConnections(["n1"]))
+        yield* sim.advance("1 second")
+        // the server interrupts each call that it remembers
+        assert.deepStrictEqual(tags, ["Request", "Eof"])
       })
     ))
 })

@@ -5,7 +5,7 @@
  */
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
-import { constTrue } from "effect/Function"
+import { constFalse, constTrue } from "effect/Function"
 import * as Queue from "effect/Queue"
 import { constEof, type FromClientEncoded } from "effect/rpc/RpcMessage"
 import * as RpcSerialization from "effect/rpc/RpcSerialization"
@@ -38,10 +38,17 @@ interface Client {
  */
 const discardId = (id: number): number => -id
 
+/** Returns whether the RPC with this tag is a stream. */
+type IsStream = (tag: string) => boolean
+
 /** Returns the client id under which Effect's server handles a message. */
-const route = (id: number, { unstarted }: Client, message: FromClientEncoded): number => {
+const route = (id: number, { unstarted }: Client, message: FromClientEncoded, isStream: IsStream): number => {
   if (message._tag === "Interrupt") return unstarted.has(message.requestId) ? discardId(id) : id
   if (message._tag !== "Request" || message.discard !== true || message.isNotification === true) return id
+  // an infinite stream without a reader would use the processor for ever, so it must end with its connection
+  if (isStream(message.tag)) return id
+  // Effect sends no `Exit` for an invalid id, so nothing would remove it from `unstarted`
+  if (typeof message.id !== "string" && typeof message.id !== "number") return id
   unstarted.add(message.id)
   return discardId(id)
 }
@@ -52,7 +59,7 @@ const withCaller = (message: FromClientEncoded, caller: string): FromClientEncod
   return { ...message, headers: [...others, [callerHeader, caller]] }
 }
 
-export const make = (endpoint: string) =>
+export const make = (endpoint: string, isStream: IsStream = constFalse) =>
   RpcServer.Protocol.make(Effect.fnUntraced(function*(onRequest) {
     const node = yield* Node
     const serialization = yield* RpcSerialization.RpcSerialization
@@ -77,7 +84,7 @@ export const make = (endpoint: string) =>
         const messages = parser.decode(bytes) as ReadonlyArray<FromClientEncoded>
         return Effect.forEach(
           messages,
-          (message) => onRequest(route(id, client, message), withCaller(message, caller)),
+          (message) => onRequest(route(id, client, message, isStream), withCaller(message, caller)),
           { discard: true }
         )
       } catch (cause) {
