@@ -128,7 +128,7 @@ describe("ClusterBus", () => {
     (millis) =>
       Simulation.runUnsafe(
         { nodes: 5, protocol },
-        (sim) => Effect.asVoid(Effect.andThen(split(sim, millis), sim.until(sim.isAgreed, { atMost: nodeTimeout })))
+        (sim) => Effect.andThen(split(sim, millis), Effect.asVoid(sim.until(sim.isAgreed, { atMost: nodeTimeout })))
       )
   )
 

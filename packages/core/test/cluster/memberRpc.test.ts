@@ -83,10 +83,11 @@ type Sim = Simulation.Simulation<never>
 /** Runs a cluster of three nodes that serve `Calls`. */
 const cluster = <E>(
   test: (sim: Sim, log: Log) => Effect.Effect<void, E, Scope.Scope>,
-  protocol?: Simulation.Options["protocol"]
+  protocol?: Simulation.Options["protocol"],
+  seed = 1
 ) => {
   const log = new Log()
-  Simulation.runUnsafe({ nodes: 3, seed: 1, layer: server(log), protocol }, (sim) =>
+  Simulation.runUnsafe({ nodes: 3, seed, layer: server(log), protocol }, (sim) =>
     Effect.gen(function*() {
       yield* sim.until(sim.isAgreed, { atMost: "9 seconds" })
       yield* test(sim, log)
@@ -132,26 +133,52 @@ describe("calls to members", () => {
     )
   })
 
-  it("a call is executed exactly once although messages are lost and a partition interrupts the connection", () => {
-    cluster((sim, log) =>
-      Effect.gen(function*() {
-        // with much more loss, the back-off of TCP can exceed 10 s, and the node then resets the silent connection
-        yield* sim.inject(Fault.link(["n0"], { loss: 0.05 }))
-        const ids = Array.from({ length: 200 }, (_, id) => id)
-        const calls = yield* start(sim, "n0", (client) =>
-          Effect.forEach(
-            ids,
-            (id) => Effect.andThen(Effect.sleep(id * 20), client.to("n1").Wait({ id, seconds: 1 })),
-            { concurrency: "unbounded" }
-          ))
-        yield* sim.advance("1 second")
-        yield* sim.inject(Fault.partition(["n0"], { for: "2 seconds" }))
-        yield* sim.advance("30 seconds")
-        assert.deepStrictEqual(yield* Fiber.join(calls), Exit.succeed(ids.map(() => "n0")))
-        assert.deepStrictEqual(log.started.toSorted((a, b) => a - b), ids)
-      })
-    )
+  const ids = Array.from({ length: 200 }, (_, id) => id)
+
+  /** Makes one call for each id over a link with loss and a partition of 2 s. Returns the ids of the successful calls. */
+  const callThroughFaults = Effect.fnUntraced(function*(sim: Sim, loss: number) {
+    const calls = yield* start(sim, "n0", (client) =>
+      Effect.filter(
+        ids,
+        (id) => Effect.andThen(Effect.sleep(id * 20), Effect.isSuccess(client.to("n1").Wait({ id, seconds: 1 }))),
+        { concurrency: "unbounded" }
+      ))
+    // the faults start when the connection is open
+    yield* sim.advance("200 millis")
+    yield* sim.inject(Fault.link(["n0"], { loss }))
+    yield* sim.advance("1 second")
+    yield* sim.inject(Fault.partition(["n0"], { for: "2 seconds" }))
+    return yield* Effect.flatten(Fiber.join(calls))
   })
+
+  it.each([1, 2, 3])(
+    "each call runs exactly once in spite of 5%% loss and a short partition, with seed %i",
+    (seed) =>
+      cluster(
+        (sim, log) =>
+          Effect.map(callThroughFaults(sim, 0.05), (succeeded) => {
+            assert.sameMembers(succeeded, ids)
+            assert.sameMembers(log.started, ids)
+          }),
+        undefined,
+        seed
+      )
+  )
+
+  // with 20% loss, TCP's pauses between retransmissions can exceed the 10 s after which the node resets a connection
+  it.each([1, 2, 3])("no call runs twice with 20%% loss and a short partition, with seed %i", (seed) =>
+    cluster(
+      (sim, log) =>
+        Effect.gen(function*() {
+          const succeeded = yield* callThroughFaults(sim, 0.2)
+          yield* sim.advance("1 minute")
+          assert.isNotEmpty(log.started)
+          assert.includeMembers(log.started, succeeded)
+          assert.strictEqual(new Set(log.started).size, log.started.length)
+        }),
+      undefined,
+      seed
+    ))
 
   it("the handler is interrupted when the caller is interrupted", () => {
     cluster((sim, log) =>
