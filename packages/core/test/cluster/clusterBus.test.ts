@@ -105,23 +105,26 @@ describe("ClusterBus", () => {
       yield* sim.advance(millis)
     })
 
-  it("the reports from three sides of a healed partition declare no running node FAIL", () => {
-    for (let seed = 0; seed < 3; seed++) {
-      Simulation.runUnsafe(
-        { nodes: 5, seed, protocol, link: { latency: "20 millis" } },
-        (sim) =>
-          Effect.gen(function*() {
-            yield* split(sim, 5000)
-            for (let passed = 0; passed < 5000; passed += 20) {
-              yield* sim.advance(20)
-              for (const observer of sim.running()) {
-                assert.notInclude((yield* sim.members(observer)).map(({ status }) => status), "Dead")
+  it.each([2500, 5000])(
+    "the reports from three sides of a partition of %i ms declare no running node FAIL",
+    (millis) => {
+      for (let seed = 0; seed < 3; seed++) {
+        Simulation.runUnsafe(
+          { nodes: 5, seed, protocol, link: { latency: "20 millis" } },
+          (sim) =>
+            Effect.gen(function*() {
+              yield* split(sim, millis)
+              for (let passed = 0; passed < 5000; passed += 20) {
+                yield* sim.advance(20)
+                for (const observer of sim.running()) {
+                  assert.notInclude((yield* sim.members(observer)).map(({ status }) => status), "Dead")
+                }
               }
-            }
-          })
-      )
+            })
+        )
+      }
     }
-  })
+  )
 
   it.each([5000, 9000])(
     "nodes reach each other within one timeout after a partition of %i ms",

@@ -39,8 +39,8 @@ interface Actions {
 /** Tracks the pings to a live member and its answers. */
 export interface Peer {
   readonly entry: Entry
-  /** When the member was added, or last stopped being PFAIL. */
-  reachableSince: number
+  /** When the member was added, or last owed an answer for half of `nodeTimeout`. */
+  lateAt: number
   /** When the member last answered this node. */
   answeredAt: number
   /** The latest known time at which the member answered any node: Redis's `pong_received`. */
@@ -75,17 +75,17 @@ export class Pinging {
     return this.#peers.get(entry)
   }
 
-  /** Returns whether a member has been reachable for a whole `nodeTimeout`. */
+  /** Returns whether a member has answered promptly for a whole `nodeTimeout`. */
   isSteady(entry: Entry): boolean {
     const { settings: { nodeTimeout }, state: { now } } = this.#bus
     const peer = this.#peers.get(entry)
-    return peer !== undefined && !this.pfails.has(entry) && now - peer.reachableSince >= nodeTimeout
+    return peer !== undefined && now - peer.lateAt >= nodeTimeout
   }
 
   add(entry: Entry): void {
     this.#peers.set(entry, {
       entry,
-      reachableSince: this.#bus.state.now,
+      lateAt: this.#bus.state.now,
       answeredAt: -Infinity,
       pongAt: -Infinity,
       uptime: 0,
@@ -105,7 +105,7 @@ export class Pinging {
     if (peer === undefined) return
     peer.ping = undefined
     peer.uptime = 0
-    this.#clearPfail(peer)
+    this.pfails.delete(entry)
     // publish no event here, because the update already causes one
     entry.isDoubted = false
   }
@@ -152,8 +152,10 @@ export class Pinging {
       if (now - heardAt >= nodeTimeout / 2) this.ping(peer)
       return
     }
+    const isLate = isPfail || now - ping.since >= nodeTimeout / 2
+    if (isLate) peer.lateAt = now
     if (!isPfail && now - ping.since >= nodeTimeout) this.#markPfail(peer)
-    else if (!isPfail && now - ping.since >= nodeTimeout / 2) this.#pingOverStream(peer.entry, ping)
+    else if (!isPfail && isLate) this.#pingOverStream(peer.entry, ping)
     if (now - ping.sentAt >= nodeTimeout / (this.pfails.has(peer.entry) ? 2 : retriesPerTimeout)) this.ping(peer)
   }
 
@@ -171,10 +173,6 @@ export class Pinging {
     context.count("suspicions", "started")
     rules.setDoubt(entry, true)
     this.#actions.onPfail(entry)
-  }
-
-  #clearPfail(peer: Peer): void {
-    if (this.pfails.delete(peer.entry)) peer.reachableSince = this.#bus.state.now
   }
 
   ping(peer: Peer): void {
@@ -211,7 +209,7 @@ export class Pinging {
     peer.pongAt = now
     peer.uptime = uptime
     peer.ping = undefined
-    this.#clearPfail(peer)
+    this.pfails.delete(entry)
     rules.onAnswer(entry)
     return true
   }
