@@ -492,7 +492,7 @@ export const compare = (cells: ReadonlyArray<Cell<Compare<Name>>>): Effect.Effec
       }
     },
     {
-      title: "who is left out, without anti-entropy",
+      title: "missed without anti-entropy",
       width,
       height,
       data: { values: left },
