@@ -97,15 +97,20 @@ describe("bystanders", () => {
     assert.isUndefined(violated({ nodes: 4, faults, invariants }, (sim) => sim.advance("1 minute")))
   })
 
-  it("a fault on all links of a majority does not affect the other nodes", () => {
-    const cut = (sim: Simulation.Simulation) =>
+  /** Stops some nodes, injects a fault, and then cuts off n1 without a fault. Returns the violation. */
+  const violationAfterCut = (stopped: ReadonlyArray<string>, fault: Fault.Fault) =>
+    violated({ nodes: 5, invariants }, (sim) =>
       Effect.gen(function*() {
         yield* sim.advance("5 seconds")
-        yield* sim.inject(Fault.link(["n2", "n3", "n4"], { loss: 0.1 }, { for: "1 minute" }))
+        yield* Effect.forEach(stopped, sim.stop)
+        yield* sim.inject(fault)
         yield* sim.network.partition(sim.nodes[1]!.address)
         yield* sim.advance("1 minute")
-      })
-    assert.match(violated({ nodes: 5, invariants }, cut) ?? "", /n[01] declares n[01] dead/)
+      })) ?? ""
+
+  it("a fault on all links of a majority does not affect the other nodes", () => {
+    const fault = Fault.link(["n2", "n3", "n4"], { loss: 0.1 }, { for: "1 minute" })
+    assert.match(violationAfterCut([], fault), /n[01] declares n[01] dead/)
   })
 
   it("a fault affects a node that restarts in the smaller group", () => {
@@ -122,15 +127,8 @@ describe("bystanders", () => {
   })
 
   it("nodes that have left do not count for the size of a group", () => {
-    const cut = (sim: Simulation.Simulation) =>
-      Effect.gen(function*() {
-        yield* sim.advance("5 seconds")
-        yield* Effect.forEach(["n3", "n4"], sim.stop)
-        yield* sim.inject(Fault.link(["n2", "n3", "n4"], { loss: 0.1 }, { to: ["n0", "n1"], for: "1 minute" }))
-        yield* sim.network.partition(sim.nodes[1]!.address)
-        yield* sim.advance("1 minute")
-      })
-    assert.match(violated({ nodes: 5, invariants }, cut) ?? "", /n[01] declares n[01] dead/)
+    const fault = Fault.link(["n2", "n3", "n4"], { loss: 0.1 }, { to: ["n0", "n1"], for: "1 minute" })
+    assert.match(violationAfterCut(["n3", "n4"], fault), /n[01] declares n[01] dead/)
   })
 
   it("the invariant `bystanders` is violated if a node without faults is declared dead", () => {
