@@ -4,6 +4,7 @@ import { assert, it } from "@effect/vitest"
 import { Effect, Schedule } from "effect"
 import * as Path from "node:path"
 import { canFindProcesses, start } from "../../../examples/processes.ts"
+import * as SharedPort from "../src/internal/sharedPort.ts"
 import { run } from "./run.ts"
 
 const dev = Effect.fnUntraced(function*(fixture: string, ...args: ReadonlyArray<string>) {
@@ -87,6 +88,16 @@ test(
     yield* command.signal("SIGINT")
     assert.strictEqual(yield* Effect.timeout(command.ended, "15 seconds"), 130)
     assert.deepStrictEqual(yield* command.living, [])
+  })
+)
+
+test(
+  "a taken port is an error if the user has chosen it",
+  Effect.gen(function*() {
+    const { port } = new URL(yield* SharedPort.serve(0, () => []).pipe(Effect.orDie))
+    const { code, err } = yield* run("dev", "--dashboard-port", "0", "--port", port, import.meta.filename)
+    assert.strictEqual(code, 2)
+    assert.include(err, `Cannot listen on the port ${port}`)
   })
 )
 

@@ -10,8 +10,11 @@ export interface Child {
 export type Entry =
   | { readonly _tag: "Starting"; readonly program: string; readonly nodes: number; readonly dashboard: string }
   | { readonly _tag: "Line"; readonly name: string; readonly line: string }
+  | { readonly _tag: "Waiting"; readonly dashboard: string }
   | {
     readonly _tag: "Ready"
+    /** The port for all processes, if the program has a server. */
+    readonly url?: string | undefined
     readonly dashboard: string
     readonly nodes: ReadonlyArray<Child & { readonly url: string | undefined }>
   }
@@ -53,9 +56,9 @@ export const show = (names: ReadonlyArray<string>): View<Entry> => (entry, scree
   const link = (url: string) => paint("underline", url)
   switch (entry._tag) {
     case "Starting":
-      return [
-        `Starting ${paint("bold", entry.program)} on ${count(entry.nodes, "node")}. Dashboard: ${link(entry.dashboard)}`
-      ]
+      return [`Starting ${paint("bold", entry.program)} on ${count(entry.nodes, "node")}.`]
+    case "Waiting":
+      return [`The cluster is not ready yet. Dashboard: ${link(entry.dashboard)}`]
     case "Line":
       return wrap(screen, `${prefix(entry.name)} `, showLine(entry.line, screen), `${prefix(entry.name)}          `)
     case "Ready":
@@ -63,6 +66,9 @@ export const show = (names: ReadonlyArray<string>): View<Entry> => (entry, scree
         "",
         `  ${paint(["green", "bold"], "✓ The cluster is ready.")} ${paint("dim", "Ctrl-C ends all processes.")}`,
         "",
+        ...entry.url === undefined
+          ? []
+          : [`    ${paint("bold", "Open")}       ${link(entry.url)}  ${paint("dim", "all processes")}`],
         `    ${paint("bold", "Dashboard")}  ${link(entry.dashboard)}`,
         ...entry.nodes.map(({ name, pid, url }) =>
           `    ${colored(name, padEnd(name, 9))}  ${url === undefined ? "" : `${link(url)}  `}${

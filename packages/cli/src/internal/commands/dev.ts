@@ -16,9 +16,13 @@ import * as Interruption from "../interruption.ts"
 import * as LinksFirst from "../linksFirst.ts"
 import * as Output from "../output.ts"
 import * as Processes from "../processes.ts"
+import * as SharedPort from "../sharedPort.ts"
 import { localNodes, type Source, tokenVariable } from "../targets.ts"
 
 const maxNodes = 64
+
+/** A fixed port lets open pages reconnect after a restart of the command. */
+const usualPort = 7900
 
 const flags = {
   program: Argument.File("program", { mustExist: true }).pipe(
@@ -36,8 +40,10 @@ const flags = {
   ),
   port: Flag.Int("port").pipe(
     Flag.withAlias("p"),
-    Flag.withDescription("The variable PORT of the first process. The others count up. Default: 0 for all"),
-    Flag.withSchema(Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: 65_536 - maxNodes }))),
+    Flag.withDescription(
+      `The port for all processes on 127.0.0.1. Their variables PORT count up after it. Default: ${usualPort}, or a free one`
+    ),
+    Flag.withSchema(Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 65_535 - maxNodes }))),
     Flag.optional
   ),
   dashboardPort: DashboardServer.portFlag("dashboard-port")
@@ -69,6 +75,17 @@ const awaitReady = (source: Source, count: number) =>
     Effect.repeat({ until: (isReady) => isReady, schedule: Schedule.spaced("500 millis") })
   )
 
+const sharePort = (port: Option.Option<number>, targets: ReadonlyMap<string, SharedPort.Target>) => {
+  const listen = (port: number) =>
+    Effect.mapError(SharedPort.serve(port, () => [...targets.values()]), () =>
+      new Failure({
+        reason: "Usage",
+        error: `Cannot listen on the port ${port}.`,
+        remedy: "Choose another --port, or 0 for a free one."
+      }))
+  return Option.isSome(port) ? listen(port.value) : Effect.catch(listen(usualPort), () => listen(0))
+}
+
 export const dev = Command.make(
   "dev",
   flags,
@@ -79,6 +96,8 @@ export const dev = Command.make(
       const source = sourceOf(children)
       const isGuarded = (yield* tokenVariable) !== undefined
       const dashboard = yield* DashboardServer.serve(source, dashboardPort, { isGuarded })
+      const targets = new Map<string, SharedPort.Target>()
+      const sharedUrl = yield* sharePort(port, targets)
       const print = (entry: DevLog.Entry) => Output.print(entry, DevLog.show(names))
       const log = (yield* Output.Json) ? print : yield* LinksFirst.make(print)
       const links = new Map<string, string>()
@@ -87,17 +106,22 @@ export const dev = Command.make(
       const processes = yield* Effect.forEach(
         names,
         Effect.fnUntraced(function*(name, index) {
-          const PORT = String(Option.match(port, { onNone: () => 0, onSome: (first) => first + index }))
+          const ownPort = Option.isSome(port) && port.value > 0 ? port.value + 1 + index : 0
+          if (ownPort > 0) targets.set(name, { host: "localhost", port: ownPort })
           const onLine = (raw: string) => {
             const line = stripVTControlCharacters(raw).replaceAll("\t", "  ")
             const link = /listening (?:on|at) (https?:\/\/\S+)/i.exec(line)?.[1]
-            if (link !== undefined && !links.has(name)) links.set(name, link)
+            if (link !== undefined && !links.has(name)) {
+              links.set(name, link)
+              const target = SharedPort.targetOf(link)
+              if (target !== undefined) targets.set(name, target)
+            }
             return log({ _tag: "Line", name, line })
           }
           const child = yield* Effect.mapError(
             Processes.start({
               args: [program, ...args],
-              env: { GOSSIP_NAME: name, PORT },
+              env: { GOSSIP_NAME: name, PORT: String(ownPort) },
               hasInput: index === 0,
               onLine
             }),
@@ -110,10 +134,13 @@ export const dev = Command.make(
 
       // the servers of a program usually start after its node
       const announcing = yield* awaitReady(source, nodes).pipe(
+        Effect.raceFirst(
+          Effect.andThen(Effect.delay(print({ _tag: "Waiting", dashboard }), "10 seconds"), Effect.never)
+        ),
         Effect.andThen(Effect.sleep("1 second")),
         Effect.andThen(Effect.suspend(() => {
           const nodes = children.map((child) => ({ ...child, url: links.get(child.name) }))
-          return log({ _tag: "Ready", dashboard, nodes })
+          return log({ _tag: "Ready", url: targets.size > 0 ? sharedUrl : undefined, dashboard, nodes })
         })),
         Effect.forkScoped
       )
@@ -128,7 +155,13 @@ export const dev = Command.make(
 
       const statuses = yield* Effect.forEach(
         processes,
-        ({ ended }, index) => Effect.tap(ended, (status) => log({ _tag: "Ended", name: names[index]!, status })),
+        ({ ended }, index) =>
+          Effect.tap(ended, (status) => {
+            const name = names[index]!
+            // another program can get the port of this process
+            targets.delete(name)
+            return log({ _tag: "Ended", name, status })
+          }),
         { concurrency: "unbounded" }
       ).pipe(Effect.onInterrupt(() => stop))
       if (statuses.every((status) => status === 0)) return
@@ -142,6 +175,6 @@ export const dev = Command.make(
     Output.reportFailure
   )
 ).pipe(
-  Command.withDescription("Run a program as a local cluster, with one log and the dashboard"),
+  Command.withDescription("Run a program as a local cluster, with one port, one log and the dashboard"),
   Command.withExamples([{ command: "effect-gossip dev -n 3 main.ts" }])
 )

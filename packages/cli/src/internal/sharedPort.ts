@@ -1,0 +1,78 @@
+/**
+ * One port on loopback for all processes of `dev`. It forwards TCP, so streams and WebSockets pass unchanged.
+ *
+ * It never answers by itself. If no process listens, it closes the connection: `EventSource` tries again after that,
+ * but gives up after an HTTP error.
+ */
+import * as Effect from "effect/Effect"
+import * as Net from "node:net"
+
+export interface Target {
+  readonly host: string
+  readonly port: number
+}
+
+const host = "127.0.0.1"
+
+/** Further connections are closed at once. */
+const maxConnections = 10_000
+
+const socketOptions = { allowHalfOpen: true, noDelay: true }
+
+/** Returns the address behind a link that a process has printed. */
+export const targetOf = (link: string): Target | undefined => {
+  if (!URL.canParse(link)) return undefined
+  const { hostname, port } = new URL(link)
+  const isWildcard = hostname === "0.0.0.0" || hostname === "[::]"
+  return { host: isWildcard ? host : hostname.replace(/^\[|\]$/g, ""), port: Number(port) }
+}
+
+/** Connects a client to the first of the targets that listens. */
+const forward = (client: Net.Socket, [target, ...others]: ReadonlyArray<Target>): void => {
+  if (target === undefined || client.destroyed) return void client.destroy()
+  const server = Net.connect({ ...target, ...socketOptions })
+  // after an orderly end, the pipe still delivers the last bytes
+  const abort = () => client.readableEnded && server.readableEnded || server.destroy()
+  const tryOthers = () => {
+    client.off("close", abort)
+    forward(client, others)
+  }
+  client.once("close", abort)
+  server.once("error", tryOthers)
+  server.once("connect", () => {
+    server.off("error", tryOthers).on("error", () => client.destroy())
+    client.pipe(server).pipe(client)
+  })
+}
+
+/**
+ * Listens until the scope closes, and returns the link. Each connection goes to the next target that accepts it.
+ * Fails if the port is taken.
+ */
+export const serve = Effect.fnUntraced(function*(port: number, targets: () => ReadonlyArray<Target>) {
+  const clients = new Set<Net.Socket>()
+  let turn = -1
+
+  const listener = Net.createServer(socketOptions, (client) => {
+    clients.add(client)
+    client.on("error", () => client.destroy())
+    client.once("close", () => clients.delete(client))
+    const all = targets()
+    turn = (turn + 1) % Math.max(1, all.length)
+    forward(client, [...all.slice(turn), ...all.slice(0, turn)])
+  })
+  listener.maxConnections = maxConnections
+
+  yield* Effect.acquireRelease(
+    Effect.callback<void, Error>((resume) => {
+      listener.on("error", (error) => resume(Effect.fail(error)))
+      listener.listen(port, host, () => resume(Effect.void))
+    }),
+    () =>
+      Effect.sync(() => {
+        listener.close()
+        for (const client of clients) client.destroy()
+      })
+  )
+  return `http://${host}:${(listener.address() as Net.AddressInfo).port}`
+})
