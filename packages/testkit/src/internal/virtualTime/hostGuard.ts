@@ -64,11 +64,14 @@ export class HostGuard {
   first: Error | undefined
   readonly toError: ((call: HostCall) => Error) | undefined
   private readonly random: Random.Random
+  /** Effect keeps a hash beyond the run, so a second run draws fewer of them. Other numbers must not depend on that. */
+  private readonly hashes: Random.Random
 
   /** Without `toError`, all calls are allowed. */
   constructor(toError: ((call: HostCall) => Error) | undefined, seed: string) {
     this.toError = toError
     this.random = SplitRandom.make(`${seed}/identity`)
+    this.hashes = SplitRandom.make(`${seed}/hashes`)
   }
 
   /**
@@ -79,7 +82,8 @@ export class HostGuard {
     if (this.toError === undefined) return undefined
     if (api === "Promise.prototype.then" && isRunSync()) return undefined
     const limit = traces.stackTraceLimit
-    traces.stackTraceLimit = 50
+    // the hash of a nested value takes several frames for each level
+    traces.stackTraceLimit = api === "Math.random" ? Infinity : 50
     try {
       const [caller = "", ...callers] = callersOf(new Error())
       if (isHost.test(caller) || callers.some((line) => isConsole.test(line))) return undefined
@@ -89,7 +93,7 @@ export class HostGuard {
         // Effect assigns a random hash to functions and to other values without a hash of their own. Such a hash is
         // harmless in an equality check, and in a collection that keeps the order of insertion. Here it comes from a
         // seeded random stream, so that it is the same in every run.
-        if (callers.some((line) => isOrderless.test(line))) return this.random.nextDoubleUnsafe()
+        if (callers.some((line) => isOrderless.test(line))) return this.hashes.nextDoubleUnsafe()
         api = "Math.random, for the Hash of a value without a hash of its own, which decides the order of a HashMap"
         instead = "keys that implement Hash, or a Map"
       }
@@ -125,7 +129,8 @@ const isHost = /(?:\(|at )node:/
 const isConsole = /\bnode:internal\/console\//
 const isSnowflake = /[\\/]Snowflake\.[jt]s\b/
 const isHash = /[\\/]Hash\.[jt]s\b/
-const isOrderless = /[\\/](?:Equal|MutableHashMap)\.[jt]s\b/
+// the functions belong to `Cause.combine`, to `Array.dedupe` and its relatives, and to the keys of `Reactivity`
+const isOrderless = /[\\/](?:Equal|MutableHashMap)\.[jt]s\b|\bat (?:dedupeReasons|hashBuckets(?:Add|Has)|stringOrHash) /
 
 // the first two stack frames are `check` and the trap, not callers
 const callersOf = (error: Error): ReadonlyArray<string> =>

@@ -1,5 +1,6 @@
 /* oxlint-disable no-restricted-globals, no-restricted-properties -- these tests call forbidden APIs */
 import { assert, describe, it } from "@effect/vitest"
+import * as Arr from "effect/Array"
 import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
 import * as DateTime from "effect/DateTime"
@@ -11,6 +12,7 @@ import * as HashSet from "effect/HashSet"
 import * as Logger from "effect/Logger"
 import * as MutableHashMap from "effect/MutableHashMap"
 import * as Random from "effect/Random"
+import * as Reactivity from "effect/reactivity/Reactivity"
 import * as Scheduler from "effect/Scheduler"
 import * as VirtualTime from "../../../src/VirtualTime.ts"
 
@@ -202,6 +204,29 @@ describe("Calls that are allowed in virtual time", () => {
       return MutableHashMap.has(MutableHashMap.make([{ f }, 1]), { f })
     }
     assert.deepStrictEqual(run(program), Exit.succeed(true))
+  })
+
+  it.each([1, 40])("a failure with a failing finalizer, %i traced functions deep", (depth) => {
+    const nested = <E>(depth: number, last: Effect.Effect<never, E>): Effect.Effect<never, E> =>
+      depth === 0 ? last : Effect.fn("step")(() => nested(depth - 1, last))()
+    const program = Effect.ensuring(
+      nested(depth, Effect.fail("declined")),
+      nested(depth, Effect.die("broken"))
+    )
+    const exit = VirtualTime.runUnsafe(Effect.exit(program))
+    assert.strictEqual(Exit.isFailure(exit) && exit.cause.reasons.length, 2)
+  })
+
+  it.each<[string, () => unknown]>([
+    ["Array.dedupe", () => Arr.dedupe([() => 1, () => 2])],
+    ["Array.difference", () => Arr.difference([() => 1], [() => 2])],
+    ["a key of Reactivity", () => Effect.runSync(Reactivity.make).registerUnsafe([() => 1], () => {})],
+    [
+      "a deeply nested key",
+      () => MutableHashMap.make([Arr.range(1, 40).reduce<object>((inner) => ({ inner }), () => 1), 1])
+    ]
+  ])("the hash of a function in %s", (_, use) => {
+    assert.isTrue(Exit.isSuccess(run(use)))
   })
 })
 
