@@ -73,6 +73,7 @@ import { lockTimes } from "./internal/locks/locks.ts"
 import { layerLeases, leaseConfig } from "./internal/runner/runner.ts"
 import { RunnerInfo, runnerOf as registeredRunner } from "./internal/runner/runnerInfo.ts"
 import { shardsOf } from "./internal/status/unownedShards.ts"
+import * as EntitySteps from "./internal/testing/entitySteps.ts"
 
 // -----------------------------------------------------------------------------
 // options
@@ -193,6 +194,7 @@ export const layer = <R, E>(
   const runner = Layer.provide(layerRunner, leaseConfig(cluster))
   const messages = options.persistMessages === true ? sharedMessages : MessageStorage.layerNoop
   return application.pipe(
+    Layer.provideMerge(EntitySteps.layer),
     Layer.provideMerge(Layer.merge(runner, layerLeases(cluster, messages))),
     Layer.provideMerge(leases)
   )

@@ -1,5 +1,5 @@
 import { Membership } from "@effect-gossip/core/membership/Membership"
-import { Fault, Simulation } from "@effect-gossip/testkit"
+import { Fault, Simulation, Timeline } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import * as ClusterCron from "effect/cluster/ClusterCron"
@@ -92,4 +92,25 @@ it("oneOwner finds two owners if each side of a partition has its own voters", (
     invariants: [ClusterTest.oneOwner]
   }, () => Effect.void)
   assert.match(String(exit), /host the shard/)
+})
+
+it("the steps of a timeline show the calls and moves of entities, and no internal calls", () => {
+  const layer = ClusterTest.layer(Counters, { shardingConfig: { shardsPerGroup: 4 } })
+  const { timeline } = Simulation.record({ nodes: 2, layer }, (sim) =>
+    Effect.gen(function*() {
+      yield* sim.advance("5 seconds")
+      const runner = yield* ClusterTest.runnerOf(sim, Counter, "a")
+      yield* sim.on(runner, next)
+      yield* sim.stop(runner)
+      yield* sim.advance("2 seconds")
+      yield* sim.on(sim.running()[0]!, next)
+    }))
+  assert.deepStrictEqual(Timeline.text(timeline).split("\n").slice(1).map((line) => line.replace(/^ +\S+ s +/, "")), [
+    "n0 calls Next() at Counter/a → 1",
+    "n0 starts Counter/a",
+    "n0 leaves",
+    "n0 stops Counter/a",
+    "n1 calls Next() at Counter/a → 1",
+    "n1 takes over Counter/a from n0"
+  ])
 })

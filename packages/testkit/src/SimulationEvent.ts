@@ -60,7 +60,7 @@ export type ApplicationEvent =
     readonly _tag: "ActionBegan"
     readonly id: number
     readonly node: string
-    readonly kind: "Write" | "Publish" | "Call" | "Lease"
+    readonly kind: "Write" | "Publish" | "Call" | "Lease" | "Timer" | "Move"
     readonly text: string
   }
   /** `outcome` describes the result or the error. It is empty if the action has no result. */

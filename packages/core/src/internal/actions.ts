@@ -12,15 +12,25 @@ export interface Action {
   readonly kind: "Write" | "Publish" | "Call"
   /** The id of the collection or the topic, or the name of the called member. */
   readonly subject: string
+  /** The endpoint of a call. */
+  readonly endpoint?: string | undefined
   readonly method: string
   readonly input: ReadonlyArray<unknown>
   /** Returns the result to show after a success. Without this function, the input says everything. */
   readonly result?: ((value: unknown) => unknown) | undefined
 }
 
+/** An action of another package, which describes itself. `preview` formats the start of a value. */
+export interface CustomAction extends Pick<Action, "result"> {
+  readonly kind: Action["kind"] | "Timer" | "Move"
+  readonly describe: (preview: (value: unknown) => string) => string
+}
+
 export interface ActionObserver {
   /** Returns an effect that behaves like `effect`, and reports its start and its end. */
-  readonly perform: <A, E, R>(action: Action, effect: Effect.Effect<A, E, R>) => Effect.Effect<A, E, R>
+  readonly perform: <A, E, R>(action: Action | CustomAction, effect: Effect.Effect<A, E, R>) => Effect.Effect<A, E, R>
+  /** Reports an action that takes no time. */
+  readonly report: (action: CustomAction) => void
   readonly leasesChanged: (change: "Granted" | "Lost" | "Released", names: ReadonlyArray<string>) => void
 }
 

@@ -319,10 +319,10 @@ const makeService = Effect.fnUntraced(function*<R>(
 
   const onChange = ({ _tag, names }: Change): void => {
     counts[_tag] += names.length
-    observer?.leasesChanged(_tag, names)
     subscriptions.publish(held())
     const shown = names.filter(isShown)
     if (shown.length === 0) return
+    observer?.leasesChanged(_tag, shown)
     const message = `${node.id} has ${verbs[_tag]} the ${describeLeases(shown)}`
     node.status.recordUnsafe({ kind: `Lease${_tag}`, node: node.id, message })
   }

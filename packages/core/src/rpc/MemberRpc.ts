@@ -276,6 +276,7 @@ export const client = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
   const membership = yield* Membership
   const node = yield* LocalNode
   const observer = yield* ActionObserver
+  const endpoint = options?.endpoint
   const clients = yield* RcMap.make({
     lookup: (member: string) =>
       Effect.flatMap(makeClientProtocol(member, options), (protocol) =>
@@ -303,7 +304,7 @@ export const client = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
         if (isStream) return call
         const response = Effect.catchCause(Effect.scoped(call), (cause) => Effect.failCause(typed(member, cause)))
         return observer?.perform(
-          { kind: "Call", subject: member, method: tag, input: [payload], result: (value) => value },
+          { kind: "Call", subject: member, endpoint, method: tag, input: [payload], result: (value) => value },
           response
         ) ?? response
       }

@@ -1,5 +1,5 @@
 /** Describes the actions of the application and the failure of a program, for the timeline. */
-import type { Action, ActionObserver } from "@effect-gossip/core/testing"
+import type { Action, ActionObserver, CustomAction } from "@effect-gossip/core/testing"
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -35,7 +35,15 @@ const preview = (value: unknown, depth = 0): string => {
   return fields === "" ? "{}" : `{ ${fields} }`
 }
 
-const describe = ({ input, kind, method, subject }: Action): string => {
+/** The ids of the library's own collections and endpoints, except those that store the values of the application. */
+const internalId = /^@effect-gossip\/(?!services\/(?:KeyValueStore|Persistence|Invalidations|GossipConfigProvider)\b)/
+
+const isInternal = (action: Action | CustomAction): boolean =>
+  "subject" in action && internalId.test(action.endpoint ?? action.subject)
+
+const describe = (action: Action | CustomAction): string => {
+  if ("describe" in action) return action.describe(preview)
+  const { input, kind, method, subject } = action
   const list = input.filter(Predicate.isNotUndefined).map((value) => preview(value)).join(", ")
   // an id such as `shop/Prices` ends with the name of its class
   return kind === "Call" ? `calls ${method}(${list}) at ${subject}` : `${subject.split("/").at(-1)}.${method}(${list})`
@@ -67,9 +75,14 @@ export const actionObservers = (trace: Trace) => {
   let count = 0
   return (node: string, isAlive: () => boolean): ActionObserver => {
     const isShown = () => trace.recorder !== undefined && isAlive()
+    const showInstant = (kind: CustomAction["kind"] | "Lease", text: string) => {
+      const id = count++
+      trace.show({ _tag: "ActionBegan", id, node, kind, text })
+      trace.show({ _tag: "ActionEnded", id, isFailure: false, outcome: "" })
+    }
     return {
       perform: (action, effect) =>
-        Effect.suspend(() => {
+        isInternal(action) ? effect : Effect.suspend(() => {
           const id = count++
           if (isShown()) trace.show({ _tag: "ActionBegan", id, node, kind: action.kind, text: describe(action) })
           return Effect.onExitPrimitive(effect, (exit) => {
@@ -84,12 +97,13 @@ export const actionObservers = (trace: Trace) => {
             return undefined
           }, true)
         }),
+      report: (action) => {
+        if (isShown()) showInstant(action.kind, describe(action))
+      },
       leasesChanged: (change, names) => {
-        if (!isShown() || names.length === 0) return
-        const id = count++
+        if (!isShown()) return
         const leases = names.length === 1 ? `the lease ${preview(names[0])}` : `the leases ${preview(names)}`
-        trace.show({ _tag: "ActionBegan", id, node, kind: "Lease", text: `${leaseVerbs[change]} ${leases}` })
-        trace.show({ _tag: "ActionEnded", id, isFailure: false, outcome: "" })
+        showInstant("Lease", `${leaseVerbs[change]} ${leases}`)
       }
     }
   }

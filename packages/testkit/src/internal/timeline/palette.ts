@@ -110,7 +110,9 @@ export const actions = {
   Write: { glyph: "square", colour: "action", words: "write" },
   Publish: { glyph: "up", colour: "action", words: "publish" },
   Call: { glyph: "diamond", colour: "action", words: "call" },
-  Lease: { glyph: "ring", colour: "action", words: "lease" }
+  Lease: { glyph: "ring", colour: "action", words: "lease" },
+  Timer: { glyph: "clock", colour: "action", words: "timer" },
+  Move: { glyph: "arrow", colour: "action", words: "move" }
 } as const satisfies Record<string, Omit<Look, "weight">>
 
 /** Returns the appearance of a mark. Unknown kinds get a default. */
@@ -127,6 +129,8 @@ export const glyphs = {
   diamond: { path: "M0-5.2L5.2 0L0 5.2L-5.2 0Z", pen: 0 },
   square: { path: "M-4.2-4.2H4.2V4.2H-4.2Z", pen: 0 },
   chevron: { path: "M2.6-4.4L-3 0L2.6 4.4", pen: 2 },
+  clock: { path: "M-4.4 0A4.4 4.4 0 1 0 4.4 0A4.4 4.4 0 1 0-4.4 0ZM0-2.4V0H2", pen: 1.3 },
+  arrow: { path: "M-4.4 0H4M.4-3.8L4.2 0L.4 3.8", pen: 1.8 },
   dash: { path: "M-4 0H4", pen: 2 },
   bolt: { path: "M1-5.4L-3.6 1H-.4L-1 5.4L3.6-1H.4Z", pen: 0 },
   play: { path: "M-3.2-5L5 0L-3.2 5Z", pen: 0 },
