@@ -113,7 +113,10 @@ export interface EntityRegistry<V> {
  * @category options
  * @since 0.1.0
  */
-export type Options<V extends Schema.Codec<unknown, unknown>> = Omit<Presence.Options<Schema.String, V>, "key">
+export type Options<V extends Schema.Codec<unknown, unknown>> = Omit<
+  Presence.Options<Schema.String, V>,
+  "key" | "group"
+>
 
 /**
  * The service class of a registry.

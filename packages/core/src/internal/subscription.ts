@@ -64,6 +64,11 @@ export class Subscriptions<A> {
   readonly #subscribers = new Set<Subscriber<A>>()
   #end: Effect.Effect<never, GossipError<GaveUp> | Cause.Done> | undefined
 
+  /** Number of subscribers. */
+  get size(): number {
+    return this.#subscribers.size
+  }
+
   /** Number of events that wait for the slowest subscriber. */
   get backlog(): number {
     return [...this.#subscribers].reduce((most, { buffer }) => Math.max(most, buffer.size), 0)

@@ -25,6 +25,25 @@
  * const Main = Players.layer.pipe(Layer.provideMerge(NodeGossip.layer({ cluster: "shop" })))
  * ```
  *
+ * **Example** (The viewers of one page)
+ *
+ * ```ts import.meta.vitest check
+ * import { Presence } from "@effect-gossip/core"
+ * import { Effect, Schema, Stream } from "effect"
+ *
+ * class Viewers extends Presence.Service<Viewers>()("app/Viewers", {
+ *   key: Schema.Struct({ page: Schema.String, user: Schema.String }),
+ *   value: Schema.Null,
+ *   group: (key) => key.page
+ * }) {}
+ *
+ * const program = Effect.gen(function*() {
+ *   const viewers = yield* Viewers
+ *   yield* viewers.track({ page: "home", user: "alice" }, null)
+ *   yield* Stream.runForEach(viewers.group("home").liveCount, (count) => Effect.log(`${count} viewers`))
+ * })
+ * ```
+ *
  * **Consistency**
  *
  * An entry is visible at a node while the node considers the owner live. A suspected owner keeps its entries. The
@@ -44,7 +63,7 @@ import type * as Scope from "effect/Scope"
 import type * as Stream from "effect/Stream"
 import type { Ended, GaveUp, GossipError } from "../GossipError.ts"
 import { ActionObserver, first, observed } from "../internal/actions.ts"
-import { type Binary, binary } from "../internal/binary.ts"
+import { type Binary, binary, shorten } from "../internal/binary.ts"
 import { fromText, toText } from "../internal/bytes.ts"
 import { ClusterName } from "../internal/fields.ts"
 import { decode, integer, withDefault } from "../internal/optionSchema.ts"
@@ -52,6 +71,7 @@ import { Subscriptions } from "../internal/subscription.ts"
 import { unreadableData } from "../internal/unreadableData.ts"
 import type { MembershipError, MetadataTooLarge } from "../membership/MembershipError.ts"
 import { LocalNode } from "../node/LocalNode.ts"
+import { Groups } from "./internal/presence/groups.ts"
 import { OwnEntries } from "./internal/presence/ownEntries.ts"
 import { ChangedEntries, type SlotChange } from "./internal/presence/presenceChanges.ts"
 import type { Running } from "./internal/presence/presenceLists.ts"
@@ -105,6 +125,47 @@ export type Change<K, V> =
   | { readonly _tag: "Left"; readonly owner: string; readonly key: K }
 
 /**
+ * The entries of one group, such as the users in a room. The cost of a read or a stream does not depend on other groups.
+ *
+ * A group has each key once, so a user with tabs at two nodes counts once. If several nodes publish a key, the group shows
+ * the entry of the owner with the lowest name. `get` of the service returns all of them.
+ *
+ * Reads and streams wait for the first sync, and end or fail, as those of the service do.
+ *
+ * **Details**
+ *
+ * `liveEntries` and `liveCount` can skip states, but always reach the newest one. A small group updates them at once,
+ * without a clock. A large group pauses between two updates, for 20 ms to 1 s by its size. A count is large from 100
+ * followers at this node. For a list, each follower counts once more for every 100 entries.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export interface Group<K, V> {
+  /** One entry for each key, in no particular order. */
+  readonly entries: Effect.Effect<ReadonlyArray<Entry<K, V>>, SyncError>
+
+  /** The number of keys. The cost does not depend on the size of the group. */
+  readonly count: Effect.Effect<number, SyncError>
+
+  /**
+   * Emits `entries`, and emits them again after changes. The followers at a node share each array, so do not change it.
+   * A follower that starts during a pause begins with the array of the last update.
+   */
+  readonly liveEntries: Stream.Stream<ReadonlyArray<Entry<K, V>>, GossipError<GaveUp>>
+
+  /** Emits `count`, and then each new count. The cost for a follower does not depend on the size of the group. */
+  readonly liveCount: Stream.Stream<number, GossipError<GaveUp>>
+
+  /**
+   * Starts with `Joined` for each key, and continues with each change, without a pause. A key has `Left` when its last
+   * entry has ended, or has moved to another group. A key is `Updated` when the group shows another value or owner. A slow
+   * subscriber gets only the last state of each key.
+   */
+  readonly changes: Stream.Stream<Change<K, V>, GossipError<GaveUp>>
+}
+
+/**
  * The errors of an operation that publishes an entry.
  *
  * @category errors
@@ -135,7 +196,7 @@ export type OpenError =
  * @category models
  * @since 0.1.0
  */
-export interface Presence<K, V> {
+export interface Presence<K, V, G = never> {
   /**
    * Publishes an entry until the scope closes. Calls with the same key are counted: the entry stays until the last of
    * their scopes has closed, and has the value of the newest open scope. Fails with the same errors as `set`.
@@ -190,6 +251,12 @@ export interface Presence<K, V> {
   readonly changes: Stream.Stream<Change<K, V>, GossipError<GaveUp>>
 
   /**
+   * Returns one group. The service needs the option `group`: without it, `G` is `never`, and a call does not compile. A
+   * group without entries and followers needs no memory.
+   */
+  readonly group: (name: G) => Group<K, V>
+
+  /**
    * Waits until this node has joined, and has fetched the entries of the members. It goes on with a warning if no peer
    * can deliver some entries. Fails with `NotSynced` while the cluster refuses this node, or the transfer stalls.
    */
@@ -223,7 +290,11 @@ export const Settings = Schema.Struct({
  * @category options
  * @since 0.1.0
  */
-export type Options<K extends Schema.Codec<unknown, unknown>, V extends Schema.Codec<unknown, unknown>> =
+export type Options<
+  K extends Schema.Codec<unknown, unknown>,
+  V extends Schema.Codec<unknown, unknown>,
+  G extends string | number = never
+> =
   typeof Settings.Encoded &
   {
     /**
@@ -233,6 +304,11 @@ export type Options<K extends Schema.Codec<unknown, unknown>, V extends Schema.C
     readonly key: K
     /** Schema of the values. You can add optional fields while nodes with the old schema still run. */
     readonly value: V
+    /**
+     * Returns the name of an entry's group, or `undefined` for no group. Each node calls it once for each new or changed
+     * entry. If it throws, the node logs a warning, and the entry is in no group.
+     */
+    readonly group?: ((key: K["Type"], value: V["Type"]) => G | undefined) | undefined
   }
 
 /**
@@ -245,8 +321,9 @@ export interface Definition<
   Self,
   Id extends string,
   K extends Schema.Codec<unknown, unknown>,
-  V extends Schema.Codec<unknown, unknown>
-> extends Context.ServiceClass<Self, Id, Presence<K["Type"], V["Type"]>> {
+  V extends Schema.Codec<unknown, unknown>,
+  G = never
+> extends Context.ServiceClass<Self, Id, Presence<K["Type"], V["Type"], G>> {
   readonly keySchema: K
   readonly valueSchema: V
 
@@ -273,18 +350,23 @@ export interface Definition<
  */
 export const Service =
   <Self = never>() =>
-  <const Id extends string, K extends Schema.Codec<unknown, unknown>, V extends Schema.Codec<unknown, unknown>>(
+  <
+    const Id extends string,
+    K extends Schema.Codec<unknown, unknown>,
+    V extends Schema.Codec<unknown, unknown>,
+    G extends string | number = never
+  >(
     id: Id,
-    options: Options<K, V>
+    options: Options<K, V, G>
   ): [Self] extends [never] ? "Missing `Self` generic - use `class Self extends Presence.Service<Self>()(...)`"
-    : Definition<Self, Id, K, V> =>
+    : Definition<Self, Id, K, V, G> =>
   {
-    const Tag = Context.Service<Self, Presence<K["Type"], V["Type"]>>()(id)
+    const Tag = Context.Service<Self, Presence<K["Type"], V["Type"], G>>()(id)
     return Object.assign(Tag, {
       keySchema: options.key,
       valueSchema: options.value,
       layer: Layer.effect(Tag, make(id, options))
-    }) satisfies Definition<Self, Id, K, V> as never
+    }) satisfies Definition<Self, Id, K, V, G> as never
   }
 
 // -----------------------------------------------------------------------------
@@ -306,9 +388,9 @@ interface Parts<K, V> extends Running {
   readonly values: Binary<V>
 }
 
-const make = Effect.fnUntraced(function*<K, V>(
+const make = Effect.fnUntraced(function*<K, V, G extends string | number>(
   id: string,
-  options: Options<Schema.Codec<K, unknown, never, never>, Schema.Codec<V, unknown, never, never>>
+  options: Options<Schema.Codec<K, unknown, never, never>, Schema.Codec<V, unknown, never, never>, G>
 ) {
   const node = yield* LocalNode
   const { name } = yield* decode(Names, { name: id })
@@ -321,18 +403,24 @@ const make = Effect.fnUntraced(function*<K, V>(
   }
 
   const service = serviceId(name)
+  const parts = { ...running, name, service, node, settings, keys: binary(options.key), values: binary(options.value) }
+  const readers = makeReaders(parts, options.group)
   const subscriptions = new Subscriptions<SlotChange>()
   yield* subscriptions.endWith(node.failure)
+  const groups = new Groups(readers, yield* Effect.scope)
+  if (options.group !== undefined) yield* groups.start(node.failure)
+  const addToGroups = (change: SlotChange) => options.group && groups.add(change)
   let changes = 0
   const onChange = (before: Slot | undefined, after: Slot | undefined) => {
     changes++
     subscriptions.publish({ before, after })
+    addToGroups({ before, after })
   }
-  const open = Effect.suspend(() =>
-    table.open(service, { ...settings, onChange })
-      ? Effect.void
-      : fail(new CollectionTaken({ collection: name }))
-  )
+  const open = Effect.suspend(() => {
+    if (!table.open(service, { ...settings, onChange })) return fail(new CollectionTaken({ collection: name }))
+    for (const after of table.slots(service)) addToGroups({ before: undefined, after })
+    return Effect.void
+  })
   yield* Effect.acquireRelease(open, () => Effect.sync(() => table.close(service)))
   yield* node.status.add(Effect.sync(() => ({
     collections: [{
@@ -344,8 +432,8 @@ const make = Effect.fnUntraced(function*<K, V>(
     }]
   })))
 
-  const parts = { ...running, name, service, node, settings, keys: binary(options.key), values: binary(options.value) }
-  const presence: Presence<K, V> = { ...makeReads(parts, subscriptions), ...yield* makeWrites(parts), awaitSynced }
+  const reads = makeReads(parts, readers, subscriptions, groups)
+  const presence: Presence<K, V, G> = { ...reads, ...yield* makeWrites(parts), awaitSynced }
   const writes = { track: first(2), set: first(2), setAll: first(1), delete: first(1), deleteAll: first(1) }
   return observed(yield* ActionObserver, { kind: "Write", subject: id }, writes, presence)
 })
@@ -386,13 +474,42 @@ const decoder = <K, V>({ keys, name, node, values }: Parts<K, V>) => {
   }
 }
 
-const makeReads = <K, V>(parts: Parts<K, V>, subscriptions: Subscriptions<SlotChange>) => {
-  const { keys, name, service, settings, table: { lists } } = parts
-  const encodeKey = encoder(name, "key", InvalidKey, keys, settings.maxKeySize)
+/** Returns the functions that convert slots to the values of the application. */
+const makeReaders = <K, V, G>(parts: Parts<K, V>, group: ((key: K, value: V) => G | undefined) | undefined) => {
+  const { name, node } = parts
   const read = decoder(parts)
   const readable = (slot: Slot | undefined) => slot && Result.getOrUndefined(read(slot))
+
+  const toChanges = (change: SlotChange): ReadonlyArray<Change<K, V>> => {
+    const [before, after] = [readable(change.before), readable(change.after)]
+    if (after !== undefined) return [{ _tag: before === undefined ? "Joined" : "Updated", ...after }]
+    return before === undefined ? [] : [{ _tag: "Left", owner: before.owner, key: before.key }]
+  }
+
+  const groupOf = (slot: Slot): G | undefined => {
+    const entry = readable(slot)
+    try {
+      return entry && group?.(entry.key, entry.value)
+    } catch (error) {
+      const text = `an entry of ${slot.owner} in ${name} is in no group, because the function \`group\` has thrown`
+      node.warn(`GroupFailed ${name}`, `${text}: ${shorten(String(error))}`)
+      return undefined
+    }
+  }
+
+  return { read, readable, toChanges, groupOf }
+}
+
+const makeReads = <K, V, G>(
+  parts: Parts<K, V>,
+  { read, readable, toChanges }: ReturnType<typeof makeReaders<K, V, G>>,
+  subscriptions: Subscriptions<SlotChange>,
+  groups: Groups<G, Entry<K, V>, Change<K, V>>
+) => {
+  const { keys, name, service, settings, table, table: { lists } } = parts
+  const encodeKey = encoder(name, "key", InvalidKey, keys, settings.maxKeySize)
   const guards = parts.gate.guards(settings.waitForSync)
-  const present = () => [...lists.values()].flatMap((list) => list.entries(service))
+  const present = () => table.slots(service)
 
   const readAll = Effect.fnUntraced(function*(slots: () => ReadonlyArray<Slot>) {
     const entries: Array<Entry<K, V>> = []
@@ -411,21 +528,28 @@ const makeReads = <K, V>(parts: Parts<K, V>, subscriptions: Subscriptions<SlotCh
     return yield* fail(new UnreadableEntry({ map: name, key: Formatter.format(key), problem: found.failure }))
   })
 
-  const toChange = (change: SlotChange): ReadonlyArray<Change<K, V>> => {
-    const [before, after] = [readable(change.before), readable(change.after)]
-    if (after !== undefined) return [{ _tag: before === undefined ? "Joined" : "Updated", ...after }]
-    return before === undefined ? [] : [{ _tag: "Left", owner: before.owner, key: before.key }]
-  }
   const changes = subscriptions.stream(
     () => new ChangedEntries(present()),
-    (changes) => Effect.sync(() => changes.flatMap(toChange))
+    (changes) => Effect.sync(() => changes.flatMap(toChanges))
   )
+
+  const group = (name: G): Group<K, V> => {
+    const { changes, count, entries, liveCount, liveEntries } = groups.get(name)
+    return {
+      entries: guards.read(entries),
+      count: guards.read(count),
+      liveEntries: guards.stream(liveEntries),
+      liveCount: guards.stream(liveCount),
+      changes: guards.stream(changes)
+    }
+  }
 
   return {
     entries: guards.read(readAll(present)),
     of: (owner: string) => guards.read(readAll(() => lists.get(owner)?.entries(service) ?? [])),
     get: (key: K) => guards.read(get(key)),
-    changes: guards.stream(changes)
+    changes: guards.stream(changes),
+    group
   }
 }
 

@@ -8,14 +8,19 @@ export interface SlotChange {
   readonly after: Slot | undefined
 }
 
+/** Identifies an entry within its service. */
+export const entryId = ({ key, owner }: Slot): string => `${owner} ${key}`
+
 /**
  * Combines the changes of each entry, so a slow subscriber gets only its latest state. Changes that cancel each other
  * are left out.
  */
 export class ChangedEntries implements Buffer<SlotChange> {
   readonly #changes = new Map<string, SlotChange>()
+  readonly #idOf: (slot: Slot) => string
 
-  constructor(present: Iterable<Slot>) {
+  constructor(present: Iterable<Slot>, idOf = entryId) {
+    this.#idOf = idOf
     for (const after of present) this.add({ before: undefined, after })
   }
 
@@ -25,10 +30,9 @@ export class ChangedEntries implements Buffer<SlotChange> {
 
   add(change: SlotChange): void {
     const { after } = change
-    const { key, owner } = (after ?? change.before)!
-    const id = `${owner} ${key}`
+    const id = this.#idOf((after ?? change.before)!)
     const { before } = this.#changes.get(id) ?? change
-    if (before?.value === after?.value) this.#changes.delete(id)
+    if (before?.value === after?.value && before?.owner === after?.owner) this.#changes.delete(id)
     else this.#changes.set(id, { before, after })
   }
 

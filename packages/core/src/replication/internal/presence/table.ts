@@ -60,6 +60,11 @@ export class PresenceTable {
     return this.#sizes.get(service) ?? { entries: 0, bytes: 0 }
   }
 
+  /** Returns the entries of a service across all owners. */
+  slots(service: string): Array<Slot> {
+    return [...this.lists.values()].flatMap((list) => list.entries(service))
+  }
+
   /** Returns `false` if the service is open already. */
   open(service: string, options: OpenService): boolean {
     if (this.#services.has(service)) return false
