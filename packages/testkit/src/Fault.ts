@@ -37,7 +37,7 @@ import * as FaultGenerator from "./internal/faults/faultGenerator.ts"
 import * as FaultText from "./internal/faults/faultText.ts"
 import * as Latency from "./Latency.ts"
 import * as Operation from "./Operation.ts"
-import { OutageMode } from "./SimulatedLeaseStore.ts"
+import { OutageMode, Store } from "./SimulatedLeaseStore.ts"
 import type * as SimulatedNetwork from "./SimulatedNetwork.ts"
 
 // -----------------------------------------------------------------------------
@@ -272,7 +272,7 @@ export const Disk = Schema.TaggedStruct("Disk", {
 })
 
 /**
- * The lease store is not available. See {@link storeOutage}.
+ * The stores of leases and durable entities are not available. See {@link storeOutage}.
  *
  * @category schemas
  * @since 0.1.0
@@ -280,6 +280,7 @@ export const Disk = Schema.TaggedStruct("Disk", {
 export const StoreOutage = Schema.TaggedStruct("StoreOutage", {
   ...lasting,
   group: Schema.optionalKey(Group),
+  store: Schema.optionalKey(Store),
   mode: OutageMode,
   by: Schema.optionalKey(Millis)
 })
@@ -630,8 +631,9 @@ export const disk = (
 })
 
 /**
- * Makes the lease store unavailable, for all nodes or for a group. `SimulatedLeaseStore.OutageMode` describes the modes.
- * Default: `stall`. In the mode `late`, each answer is late by the duration `by`. Default: 1 s.
+ * Makes the stores of leases and durable entities unavailable, for all nodes or for a group. With `store`, the outage
+ * affects only one of them. `SimulatedLeaseStore.OutageMode` describes the modes. Default: `stall`. In the mode `late`,
+ * each answer is late by the duration `by`. Default: 1 s.
  *
  * @category constructors
  * @since 0.1.0
@@ -639,6 +641,7 @@ export const disk = (
 export const storeOutage = (
   options?: Lasting & {
     readonly group?: Group | undefined
+    readonly store?: Store | undefined
     readonly mode?: OutageMode | undefined
     readonly by?: Duration.Input | undefined
   }
@@ -646,7 +649,8 @@ export const storeOutage = (
   _tag: "StoreOutage",
   mode: options?.mode ?? "stall",
   ...span(options),
-  ...defined({ group: options?.group, by: options?.by === undefined ? undefined : millis(options.by) })
+  ...defined({ group: options?.group, store: options?.store }),
+  ...defined({ by: options?.by === undefined ? undefined : millis(options.by) })
 })
 
 // -----------------------------------------------------------------------------

@@ -6,10 +6,13 @@
  * Each simulation has one such store, and gives every process a connection as its `LeaseStore`. So `Lease.layerStore`
  * needs no further layer there. Inject outages with `Fault.storeOutage`. Faults of the network do not affect the store.
  *
+ * The store of durable entities has the same latency and outages: see {@link EntityStoreLink}.
+ *
  * @since 0.1.0
  */
-import { fail, type LeaseError, LeaseStoreFailed } from "@effect-gossip/core/lease/LeaseError"
+import { LeaseError, LeaseStoreFailed } from "@effect-gossip/core/lease/LeaseError"
 import * as LeaseStore from "@effect-gossip/core/lease/LeaseStore"
+import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as FiberSet from "effect/FiberSet"
@@ -41,6 +44,31 @@ export const OutageMode = Schema.Literals(["stall", "refuse", "mute", "slow", "l
 export type OutageMode = typeof OutageMode.Type
 
 /**
+ * The stores that an outage can affect: that of the leases, and that of durable entities.
+ *
+ * @category schemas
+ * @since 0.1.0
+ */
+export const Store = Schema.Literals(["leases", "entities"])
+
+/**
+ * @category schemas
+ * @since 0.1.0
+ */
+export type Store = typeof Store.Type
+
+/**
+ * The connection of a simulated process to the store of durable entities. `ClusterTest` uses it.
+ *
+ * @category services
+ * @since 0.1.0
+ */
+export class EntityStoreLink extends Context.Service<EntityStoreLink, {
+  /** Runs an operation outside the process, with latency and outages. `toError` makes the error of a refused call. */
+  readonly call: <A, E>(operation: Effect.Effect<A, E>, toError: (problem: string) => E) => Effect.Effect<A, E>
+}>()("@effect-gossip/testkit/SimulatedLeaseStore/EntityStoreLink") {}
+
+/**
  * A store that several processes share.
  *
  * @category models
@@ -49,11 +77,17 @@ export type OutageMode = typeof OutageMode.Type
 export interface SimulatedLeaseStore {
   /** Connects a process of a node. Its calls fail after the scope has closed. */
   readonly connect: (node: string) => Effect.Effect<LeaseStore.LeaseStore["Service"], never, Scope.Scope>
-  /** Starts an outage for some nodes, by default for all. `by` delays `late` answers, in milliseconds. Default: 1000. */
+  /** Like `connect`, for the store of durable entities. */
+  readonly linkToEntities: (node: string) => Effect.Effect<EntityStoreLink["Service"], never, Scope.Scope>
+  /**
+   * Starts an outage, by default for all nodes and both stores. `by` delays `late` answers, in milliseconds.
+   * Default: 1000.
+   */
   readonly outage: (
     mode: OutageMode,
     nodes?: ReadonlyArray<string>,
-    by?: number
+    by?: number,
+    store?: Store
   ) => Effect.Effect<{ readonly end: Effect.Effect<void> }>
 }
 
@@ -61,6 +95,7 @@ interface Outage {
   readonly mode: OutageMode
   readonly nodes: ReadonlyArray<string> | undefined
   readonly by: number
+  readonly store: Store | undefined
 }
 
 /** Bounds of the time that a call or an answer takes, in milliseconds. */
@@ -76,37 +111,44 @@ export const make: (options?: { readonly seed?: string }) => Effect.Effect<Simul
   Effect.fnUntraced(function*(options) {
     const records = yield* LeaseStore.makeMemory
     const runAtServer = yield* FiberSet.makeRuntime<never>()
-    const random = SplitRandom.make(options?.seed ?? "lease store")
+    const seed = options?.seed ?? "lease store"
+    const randoms = { leases: SplitRandom.make(seed), entities: SplitRandom.make(`${seed}/entities`) }
     const outages = new Set<Outage>()
     const outageEnded = Latch.makeUnsafe()
 
-    const connect = Effect.fnUntraced(function*(node: string) {
+    const link = Effect.fnUntraced(function*(node: string, store: Store) {
       let isClosed = false
       yield* Effect.addFinalizer(() => Effect.sync(() => isClosed = true))
-      const latest = (mode: OutageMode) =>
-        [...outages].findLast((each) => each.mode === mode && (each.nodes?.includes(node) ?? true))
+      const applies = (outage: Outage) => (outage.nodes?.includes(node) ?? true) && (outage.store ?? store) === store
+      const latest = (mode: OutageMode) => [...outages].findLast((each) => each.mode === mode && applies(each))
       const has = (mode: OutageMode) => latest(mode) !== undefined
       const travel = Effect.suspend(() => {
         const max = has("slow") ? latency.slow : latency.max
-        return Effect.sleep(latency.min + random.nextDoubleUnsafe() * (max - latency.min))
+        return Effect.sleep(latency.min + randoms[store].nextDoubleUnsafe() * (max - latency.min))
       })
 
-      const call = Effect.fnUntraced(
-        function*<A>(operation: LeaseStoreFailed["operation"], effect: Effect.Effect<A, LeaseError<LeaseStoreFailed>>) {
-          const refuse = () => fail(new LeaseStoreFailed({ operation, cause: "the connection was refused" }))
-          if (isClosed) return yield* refuse()
-          const result = yield* Fiber.join(runAtServer(Effect.gen(function*() {
-            yield* travel
-            while (has("stall")) yield* outageEnded.await
-            return yield* Effect.exit(has("refuse") ? refuse() : effect)
-          })))
-          // the answer travels on the clock of the process, so a paused process gets it late
-          const late = latest("late")
-          if (late !== undefined) yield* Effect.sleep(late.by)
-          yield* has("mute") ? Effect.never : travel
-          return yield* result
-        }
-      )
+      return Effect.fnUntraced(function*<A, E>(operation: Effect.Effect<A, E>, toError: (problem: string) => E) {
+        const refuse = () => Effect.fail(toError("the connection was refused"))
+        if (isClosed) return yield* refuse()
+        const result = yield* Fiber.join(runAtServer(Effect.gen(function*() {
+          yield* travel
+          while (has("stall")) yield* outageEnded.await
+          return yield* Effect.exit(has("refuse") ? refuse() : operation)
+        })))
+        // the answer travels on the clock of the process, so a paused process gets it late
+        const late = latest("late")
+        if (late !== undefined) yield* Effect.sleep(late.by)
+        yield* has("mute") ? Effect.never : travel
+        return yield* result
+      })
+    })
+
+    const connect = Effect.fnUntraced(function*(node: string) {
+      const send = yield* link(node, "leases")
+      const call = <A>(
+        operation: LeaseStoreFailed["operation"],
+        effect: Effect.Effect<A, LeaseError<LeaseStoreFailed>>
+      ) => send(effect, (cause) => new LeaseError({ reason: new LeaseStoreFailed({ operation, cause }) }))
 
       return LeaseStore.LeaseStore.of({
         read: (key) => call("read", records.read(key)),
@@ -116,14 +158,14 @@ export const make: (options?: { readonly seed?: string }) => Effect.Effect<Simul
       })
     })
 
-    const outage: SimulatedLeaseStore["outage"] = (mode, nodes, by = defaultLateness) =>
+    const outage: SimulatedLeaseStore["outage"] = (mode, nodes, by = defaultLateness, store) =>
       Effect.sync(() => {
-        const entry = { mode, nodes, by }
+        const entry = { mode, nodes, by, store }
         outages.add(entry)
         return {
           end: Effect.sync(() => outages.delete(entry)).pipe(Effect.andThen(outageEnded.release), Effect.asVoid)
         }
       })
 
-    return { connect, outage }
+    return { connect, linkToEntities: (node) => Effect.map(link(node, "entities"), (call) => ({ call })), outage }
   })

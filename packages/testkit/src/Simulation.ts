@@ -67,6 +67,7 @@ import * as Timing from "./internal/virtualTime/timing.ts"
 import type { Invariant } from "./Invariant.ts"
 import * as Operation from "./Operation.ts"
 import type { SimulatedDisk } from "./SimulatedDisk.ts"
+import type { EntityStoreLink } from "./SimulatedLeaseStore.ts"
 import * as SimulatedNetwork from "./SimulatedNetwork.ts"
 import type { SimulationEvent } from "./SimulationEvent.ts"
 import type { Timeline } from "./Timeline.ts"
@@ -260,6 +261,7 @@ export type Services =
   | Gossip.Services
   | KeyValueStore.KeyValueStore
   | LeaseStore
+  | EntityStoreLink
   | Heartbeat.PhiDetector
   | ClusterBus.Quorum
   | Nodes.SharedLayers

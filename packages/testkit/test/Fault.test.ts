@@ -57,10 +57,11 @@ describe("Fault", () => {
         "50% of the writes and 10% of the reads on the disk of n1 fail for 3 s"
       ],
       [
-        Fault.storeOutage({ mode: "late", by: 1100, group: ["n1"] }),
+        Fault.storeOutage({ mode: "late", by: 1100, group: ["n1"], store: "leases" }),
         "the lease store answers calls of n1 1.1 s late until the end"
       ],
-      [Fault.storeOutage({ for: "5 seconds" }), "the lease store stalls calls of all nodes for 5 s"]
+      [Fault.storeOutage({ for: "5 seconds" }), "the store stalls calls of all nodes for 5 s"],
+      [Fault.storeOutage({ store: "entities" }), "the entity store stalls calls of all nodes until the end"]
     ]
     for (const [fault, text] of texts) assert.strictEqual(Fault.format(fault), text)
     assert.sameMembers([...new Set(texts.map(([fault]) => fault._tag))], [...Fault.kinds])

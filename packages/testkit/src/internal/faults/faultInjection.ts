@@ -267,7 +267,7 @@ export const make = Effect.fnUntraced(function*<R>(
         case "ResetConnections":
           return yield* onNetwork(fault.group, fault.from, "all", network.resetConnections)
         case "StoreOutage":
-          return yield* nodes.leaseStore.outage(fault.mode, fault.group, fault.by)
+          return yield* nodes.leaseStore.outage(fault.mode, fault.group, fault.by, fault.store)
         case "Lookups": {
           const group = yield* addresses(fault.group, "all")
           const { reset } = yield* orInvalid(withoutNotes(network.setLookups(group, fault.lookups)))

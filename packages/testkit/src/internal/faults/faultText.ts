@@ -61,7 +61,9 @@ export const format = (fault: Fault): string => {
     case "StoreOutage": {
       const late = fault.mode === "late" ? ` ${seconds(fault.by ?? defaultLateness)} late` : ""
       const callers = names(fault.group ?? ["all nodes"])
-      return `the lease store ${outages[fault.mode]} calls of ${callers}${late} ${during(fault)}`
+      const store =
+        { leases: "the lease store", entities: "the entity store", both: "the store" }[fault.store ?? "both"]
+      return `${store} ${outages[fault.mode]} calls of ${callers}${late} ${during(fault)}`
     }
     case "RollingDeploy": {
       const surge = fault.surge ? ` and a surge of ${fault.surge}` : ""

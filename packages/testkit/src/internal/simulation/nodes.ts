@@ -442,7 +442,8 @@ export const make = Effect.fnUntraced(function*<R, E>(
     )
     const edges = (yield* Scope.provide(node.disk.open, socket)).pipe(
       Context.add(SharedLayers, sharedLayers),
-      Context.add(LeaseStore, yield* Scope.provide(leaseStore.connect(name), socket))
+      Context.add(LeaseStore, yield* Scope.provide(leaseStore.connect(name), socket)),
+      Context.add(SimulatedLeaseStore.EntityStoreLink, yield* Scope.provide(leaseStore.linkToEntities(name), socket))
     )
     const fiber = yield* Effect.forkDetach(
       Layer.buildWithScope(Layer.fresh(layerOf(node)), scope).pipe(
