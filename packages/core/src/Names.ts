@@ -1,10 +1,38 @@
-import { createHash } from "node:crypto"
+/**
+ * Derives the names of files, tables and other resources from names that users choose.
+ *
+ * @since 0.1.0
+ */
+import { sha256 } from "@noble/hashes/sha2.js"
+import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js"
 
 const maxLength = 32
 
-/** Turns a name into lower-case letters, digits and inner hyphens. A hash keeps changed names distinct. */
+/**
+ * Turns a name into at most 45 lower-case letters, digits and inner hyphens. A hash keeps changed names distinct.
+ *
+ * @category names
+ * @since 0.1.0
+ */
 export const slug = (name: string): string => {
   const words = name.toLowerCase().slice(0, maxLength).match(/[a-z0-9]+/g) ?? []
   if (words.join("-") === name) return name
-  return [...words, createHash("sha256").update(name).digest("hex").slice(0, 12)].join("-")
+  return [...words, bytesToHex(sha256(utf8ToBytes(name))).slice(0, 12)].join("-")
 }
+
+/**
+ * Gives each cluster its own resource, such as `gossip-shop`. The cluster `default` gets the bare stem.
+ *
+ * @category names
+ * @since 0.1.0
+ */
+export const resource = (stem: string, cluster: string): string =>
+  cluster === "default" ? stem : `${stem}-${slug(cluster)}`
+
+/**
+ * Like {@link resource}, with underscores: `gossip_leases_shop`.
+ *
+ * @category names
+ * @since 0.1.0
+ */
+export const table = (stem: string, cluster: string): string => resource(stem, cluster).replaceAll("-", "_")

@@ -1,17 +1,34 @@
-/** Runs single SQL statements outside the application's transactions, and without spans. */
+/**
+ * Lends a connection of the application's `SqlClient` to a store. Statements on it run outside the application's
+ * transactions, and without spans.
+ *
+ * **When to use**
+ *
+ * Use it in a store that must keep working while the application is busy, as `SqlLeaseStore` does.
+ *
+ * @since 0.1.0
+ */
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as RcRef from "effect/RcRef"
+import * as References from "effect/References"
 import type * as Scope from "effect/Scope"
 import * as Semaphore from "effect/Semaphore"
 import type { SqlClient } from "effect/sql/SqlClient"
 import type { Connection } from "effect/sql/SqlConnection"
 import type { SqlError } from "effect/sql/SqlError"
-import { pause } from "../../../internal/pause.ts"
-import * as PostgresPool from "./postgresPool.ts"
+import { pause } from "../internal/pause.ts"
+import * as PostgresPool from "./internal/store/postgresPool.ts"
 
-/** Returns each row as a list of values. */
-export type Execute = Connection["executeValuesUnprepared"]
+/**
+ * Runs statements on one connection. They must leave no transaction open.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export type WithConnection = <A>(
+  use: (connection: Connection) => Effect.Effect<A, SqlError>
+) => Effect.Effect<A, SqlError>
 
 /** Time that a statement waits for another writer of a SQLite file, in milliseconds. */
 const busyTimeout = 5000
@@ -19,14 +36,33 @@ const busyTimeout = 5000
 /** The time between two attempts grows to this many milliseconds. */
 const maxBusyDelay = 20
 
-/** SQLite's own wait for a lock blocks the event loop. So each statement turns it off, and waits in its fiber. */
-export const sqlite = (sql: SqlClient): Execute => {
-  const attempt: Execute = Effect.fnUntraced(function*(statement, parameters) {
+/** Changes a setting of a SQLite connection until the scope closes. */
+const withPragma = Effect.fnUntraced(function*(connection: Connection, name: string, value: number) {
+  const pragma = (text: string) => connection.executeValuesUnprepared(`PRAGMA ${text}`, [])
+  const before = Number((yield* pragma(name))[0]?.[0] ?? 0)
+  if (before === value) return
+  yield* Effect.acquireRelease(pragma(`${name} = ${value}`), () => Effect.ignore(pragma(`${name} = ${before}`)))
+})
+
+/** The value `FULL` of the setting `synchronous`. */
+const syncEachCommit = 2
+
+/**
+ * Lends the connection to a SQLite file. If another process writes, `use` fails at once, and runs again after a pause, for
+ * up to 5 s. SQLite's own wait would block the event loop.
+ *
+ * With `fsync`, each commit reaches the disk, whatever the application's setting `synchronous` is. Default: false.
+ *
+ * @category constructors
+ * @since 0.1.0
+ */
+export const sqlite = (sql: SqlClient, options?: { readonly fsync?: boolean }): WithConnection => {
+  const attempt: WithConnection = Effect.fnUntraced(function*(use) {
     const connection = yield* sql.reserve
-    const pragma = (text: string) => connection.executeValuesUnprepared(`PRAGMA ${text}`, [])
-    const before = Number((yield* pragma("busy_timeout"))[0]?.[0] ?? 0)
-    yield* Effect.acquireRelease(pragma("busy_timeout = 0"), () => Effect.ignore(pragma(`busy_timeout = ${before}`)))
-    return yield* connection.executeValuesUnprepared(statement, parameters)
+    yield* withPragma(connection, "busy_timeout", 0)
+    if (options?.fsync === true) yield* withPragma(connection, "synchronous", syncEachCommit)
+    // other processes must not wait for a lock while this one runs other fibers
+    return yield* Effect.provideService(use(connection), References.PreventSchedulerYield, true)
   }, Effect.scoped)
 
   const whileBusy = <A>(effect: Effect.Effect<A, SqlError>, waited: number): Effect.Effect<A, SqlError> =>
@@ -35,7 +71,7 @@ export const sqlite = (sql: SqlClient): Execute => {
       const delay = Math.min(maxBusyDelay, waited + 1)
       return Effect.andThen(pause(delay), whileBusy(effect, waited + delay))
     })
-  return (statement, parameters) => whileBusy(attempt(statement, parameters), 0)
+  return (use) => whileBusy(attempt(use), 0)
 }
 
 /** How long a connection to PostgreSQL has to answer, in milliseconds. A store may take 1.5 s with the default leases. */
@@ -44,22 +80,32 @@ const patience = 2000
 /** After this wait for the kept connection, a statement also asks the pool for one, in milliseconds. */
 const maxQueueTime = 50
 
-/** Keeps one connection until it fails or hangs, so that leases do not expire while the application uses the whole pool. */
-export const postgres = Effect.fnUntraced(function*(sql: SqlClient): Effect.fn.Return<Execute, never, Scope.Scope> {
-  const connect = (yield* PostgresPool.isPool(sql)) ? (yield* PostgresPool.make(sql, patience)).connect : sql.reserve
-  const kept = yield* RcRef.make({ acquire: connect, idleTimeToLive: Duration.infinity })
-  const turn = yield* Semaphore.make(1)
-  const own = Effect.map(Effect.andThen(turn.takeScoped(1), RcRef.get(kept)), (connection) => ({
-    connection,
-    drop: RcRef.invalidate(kept)
-  }))
-  const pooled = Effect.map(connect, (connection) => ({ connection, drop: Effect.void }))
-  // a connection runs one statement at a time, so a queue would multiply the latency of a slow server
-  const either = Effect.raceFirst(own, pooled.pipe(Effect.delay(maxQueueTime), Effect.catch(() => Effect.never)))
-  // a small pool has no connection to spare, because Effect Cluster can keep one too
-  const reserve = (yield* PostgresPool.statsOf(sql)).max > 2 ? either : pooled
-  return Effect.fnUntraced(function*(statement, parameters) {
-    const { connection, drop } = yield* reserve
-    return yield* Effect.onError(connection.executeValuesUnprepared(statement, parameters), () => drop)
-  }, Effect.scoped)
-})
+/**
+ * Lends connections to PostgreSQL. After a failover, it closes the pool's idle connections to the former server.
+ *
+ * - `kept` keeps one connection until it fails or hangs, so it also works while the application uses the whole pool. If
+ *   the pool has no more than `spare` connections, it keeps none.
+ * - `pooled` takes a connection from the pool for each use.
+ *
+ * @category constructors
+ * @since 0.1.0
+ */
+export const postgres: (
+  sql: SqlClient,
+  options: { readonly spare: number }
+) => Effect.Effect<{ readonly kept: WithConnection; readonly pooled: WithConnection }, never, Scope.Scope> = Effect
+  .fnUntraced(function*(sql, { spare }) {
+    const connect = (yield* PostgresPool.isPool(sql)) ? (yield* PostgresPool.make(sql, patience)).connect : sql.reserve
+    const kept = yield* RcRef.make({ acquire: connect, idleTimeToLive: Duration.infinity })
+    const turn = yield* Semaphore.make(1)
+    const own = Effect.map(Effect.andThen(turn.takeScoped(1), RcRef.get(kept)), (connection) => ({
+      connection,
+      drop: RcRef.invalidate(kept)
+    }))
+    const pooled = Effect.map(connect, (connection) => ({ connection, drop: Effect.void }))
+    // a connection runs one statement at a time, so a queue would multiply the latency of a slow server
+    const either = Effect.raceFirst(own, pooled.pipe(Effect.delay(maxQueueTime), Effect.catch(() => Effect.never)))
+    const lend = (reserve: typeof pooled): WithConnection => (use) =>
+      Effect.scoped(Effect.flatMap(reserve, ({ connection, drop }) => Effect.onError(use(connection), () => drop)))
+    return { kept: lend((yield* PostgresPool.statsOf(sql)).max > spare ? either : pooled), pooled: lend(pooled) }
+  })

@@ -14,9 +14,9 @@ import type { Statement } from "effect/sql/Statement"
 import type { GossipError, InvalidOption } from "../GossipError.ts"
 import { decode, defaultsOf, withDefault } from "../internal/optionSchema.ts"
 import { secretBytes } from "../internal/secretBytes.ts"
-import * as Statements from "./internal/store/sqlStatements.ts"
 import { fail, type LeaseError, LeaseStoreFailed } from "./LeaseError.ts"
 import { type Entry, LeaseStore } from "./LeaseStore.ts"
+import * as SqlConnections from "./SqlConnections.ts"
 
 /**
  * Options of the store.
@@ -50,15 +50,16 @@ const make = Effect.fnUntraced(function*(settings: typeof Options.Type) {
   const client = yield* SqlClient
   const sql = client.withoutTransforms()
   const table = sql(settings.table)
-  const execute = yield* sql.onDialectOrElse({
-    pg: () => Statements.postgres(client),
-    sqlite: () => Effect.succeed(Statements.sqlite(client)),
+  const withConnection = yield* sql.onDialectOrElse({
+    // a small pool has no connection to spare, because Effect Cluster can keep one too
+    pg: () => Effect.map(SqlConnections.postgres(client, { spare: 2 }), ({ kept }) => kept),
+    sqlite: () => Effect.succeed(SqlConnections.sqlite(client)),
     orElse: () =>
       fail(new LeaseStoreFailed({ operation: "open", cause: `use PostgreSQL or SQLite instead of ${client.driver}` }))
   })
   const run = (operation: LeaseStoreFailed["operation"], statement: Statement<unknown>) =>
     Effect.catch(
-      execute(...statement.compile()),
+      withConnection((connection) => connection.executeValuesUnprepared(...statement.compile())),
       (error) => fail(new LeaseStoreFailed({ operation, cause: error.reason.cause ?? error }))
     )
 

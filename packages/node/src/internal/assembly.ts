@@ -26,6 +26,7 @@ import { checkIsolation } from "./isolation.ts"
 import * as LeaseStores from "./leaseStores.ts"
 import * as LocalDiscovery from "./localDiscovery.ts"
 import * as LocalFolder from "./localFolder.ts"
+import * as LocalMachine from "./localMachine.ts"
 import * as MissingLeases from "./missingLeases.ts"
 import * as Serving from "./serving.ts"
 import type { Settings } from "./settings.ts"
@@ -101,6 +102,7 @@ export const assemble = Effect.fnUntraced(function*(settings: Settings) {
     Layer.tap((node) => describeNode(settings, local, Context.get(node, Status))),
     // before the leases, so that an operator can see a node that waits for its store
     (node) => Layer.provideMerge(Serving.layerSocket(settings), node),
+    Layer.provideMerge(LocalMachine.layer(local)),
     Layer.provide(Layer.effectDiscard(checkIsolation(settings))),
     Layer.provide([layerProtocol(settings), layerTransport(settings), Layer.fresh(layerCipher)])
   )

@@ -7,9 +7,14 @@ import { SqlClient } from "effect/sql/SqlClient"
 import { invalid } from "./invalidOption.ts"
 import type { Settings } from "./settings.ts"
 
+/** Whether other machines can reach the node. */
+export const isOnNetwork = Effect.map(
+  Transport,
+  ({ address, reach }) => reach === undefined ? !isLoopback(address) : reach === "network"
+)
+
 export const checkIsolation = Effect.fnUntraced(function*({ discovery, leaseStore, seeds }: Settings) {
-  const { address, reach = isLoopback(address) ? "loopback" : "network" } = yield* Transport
-  if (reach !== "network") return
+  if (!(yield* isOnNetwork)) return
   if (discovery === "seeds" && seeds.length === 0) {
     yield* Effect.logWarning(
       "this node has no seeds, so it is a cluster of its own until others join. Set GOSSIP_SEEDS"

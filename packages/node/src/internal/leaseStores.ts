@@ -1,5 +1,6 @@
 /** The lease stores that an option can choose. Drivers load on demand, so that other nodes start faster. */
 import * as SqlLeaseStore from "@effect-gossip/core/lease/SqlLeaseStore"
+import * as Names from "@effect-gossip/core/Names"
 import * as NodeFileSystem from "@effect/platform-node/NodeFileSystem"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -8,26 +9,19 @@ import { SqlClient } from "effect/sql/SqlClient"
 import { readFile } from "node:fs/promises"
 import * as Path from "node:path"
 import { blame, invalid } from "./invalidOption.ts"
-import { slug } from "./slug.ts"
-
-/** Gives each cluster its own table or objects. The default cluster keeps the default name of the store. */
-const nameFor = (cluster: string, stem: string): string => cluster === "default" ? stem : `${stem}-${slug(cluster)}`
+import { openSqlite } from "./localMachine.ts"
 
 export const layerFile = (filename: string) =>
-  Layer.unwrap(Effect.gen(function*() {
-    const SqliteClient = yield* Effect.promise(() => import("@effect/sql-sqlite-node/SqliteClient"))
-    const client = yield* Effect.mapError(
-      Layer.build(SqliteClient.layer({ filename })),
-      blame("localDirectory", `If ${filename} is damaged, stop all processes and delete it`)
-    )
-    return Layer.provide(SqlLeaseStore.layerWith({}), Layer.succeedContext(client))
-  }))
+  Layer.provide(
+    SqlLeaseStore.layerWith({}),
+    Layer.effect(SqlClient, openSqlite(filename, `If ${filename} is damaged, stop all processes and delete it`))
+  )
 
 export const layerSql = (cluster: string, option: string) =>
   Layer.unwrap(Effect.gen(function*() {
     const client = yield* Effect.serviceOption(SqlClient)
     if (Option.isNone(client)) return yield* invalid(option, "sql needs a SqlClient. Provide one to NodeGossip.layer")
-    const table = nameFor(cluster, "gossip-leases").replaceAll("-", "_")
+    const table = Names.table("gossip_leases", cluster)
     return Layer.provide(SqlLeaseStore.layerWith({ table }), Layer.succeed(SqlClient, client.value))
   }))
 
@@ -44,6 +38,6 @@ export const layerKubernetes = (cluster: string, account = "/var/run/secrets/kub
     const Http = yield* Effect.promise(() => import("@effect/platform-node/NodeHttpClient"))
     // without `fresh`, the application and the store would share one client, and with it the trusted authorities
     const Client = Layer.fresh(Http.layerNodeHttpOptions({ ca, keepAlive: true }))
-    const options = { name: nameFor(cluster, "gossip"), namespace, tokenFile: Path.join(account, "token") }
+    const options = { name: Names.resource("gossip", cluster), namespace, tokenFile: Path.join(account, "token") }
     return Layer.provide(Store.layerWith(options), [Client, NodeFileSystem.layer])
   }))

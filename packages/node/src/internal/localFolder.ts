@@ -1,4 +1,5 @@
 /** The private folder in which the processes of one user, one machine and one cluster meet. */
+import { slug } from "@effect-gossip/core/Names"
 import * as SealedTransport from "@effect-gossip/core/transport/SealedTransport"
 import * as Effect from "effect/Effect"
 import * as Redacted from "effect/Redacted"
@@ -8,7 +9,6 @@ import * as Os from "node:os"
 import * as Path from "node:path"
 import { blame } from "./invalidOption.ts"
 import { refusePlanted, sticky, writableByAll } from "./plantedPath.ts"
-import { slug } from "./slug.ts"
 
 const otherUsers = 0o077
 
@@ -69,15 +69,23 @@ const shareKey = (path: string, proposal: Redacted.Redacted<string>): Redacted.R
   return Redacted.make(key)
 }
 
+const attempt = <A>(action: () => A) =>
+  Effect.try({
+    try: action,
+    catch: blame("localDirectory", "Correct this, or set GOSSIP_LOCAL_DIRECTORY to a private, writable directory")
+  })
+
 /** Creates the folder and its key if they are missing. */
 export const open = (cluster: string, parent: string | undefined) =>
   Effect.flatMap(SealedTransport.generateKey, (proposal) =>
-    Effect.try({
-      try: () => {
-        const folder = makeFolder(parent ?? defaultParent(), `${slug(cluster)}.${user() ?? "user"}.${machine()}`)
-        return { key: shareKey(Path.join(folder, "key"), proposal), database: Path.join(folder, "leases.sqlite") }
-      },
-      catch: blame("localDirectory", "Correct this, or set GOSSIP_LOCAL_DIRECTORY to a private, writable directory")
+    attempt(() => {
+      const folder = makeFolder(parent ?? defaultParent(), `${slug(cluster)}.${user() ?? "user"}.${machine()}`)
+      return {
+        key: shareKey(Path.join(folder, "key"), proposal),
+        database: Path.join(folder, "leases.sqlite"),
+        // the application's data has a folder of its own, so that users can delete the key and the leases
+        makeDataFolder: attempt(() => makeFolder(Path.dirname(folder), `${Path.basename(folder)}.data`))
+      }
     }))
 
 export type LocalFolder = Effect.Success<ReturnType<typeof open>>

@@ -5,6 +5,7 @@
  * A process merges all other free stores into its own, and deletes them. Such a store may hold the last writes of a
  * crashed process. It may also hold keys whose tombstones are gone, which it would bring back in a later process.
  */
+import { slug } from "@effect-gossip/core/Names"
 import type { Readiness } from "@effect-gossip/core/node/Readiness"
 import * as ReplicaStore from "@effect-gossip/core/replication/ReplicaStore"
 import { ReplicationError, StoreFailed } from "@effect-gossip/core/replication/ReplicationError"
@@ -16,7 +17,6 @@ import * as Path from "node:path"
 import { setTimeout } from "node:timers/promises"
 import { blame } from "./invalidOption.ts"
 import { refuseOpen, refusePlanted } from "./plantedPath.ts"
-import { slug } from "./slug.ts"
 import { claim, remove } from "./storeClaim.ts"
 
 /** Claims wait for the join for at most this many milliseconds. */

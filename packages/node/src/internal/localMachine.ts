@@ -1,0 +1,29 @@
+/** The SQLite files of local discovery, for this node and for the layers above it. */
+import { LocalMachine } from "@effect-gossip/core/node/LocalMachine"
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import { SqlClient } from "effect/sql/SqlClient"
+import * as Path from "node:path"
+import { blame } from "./invalidOption.ts"
+import { isOnNetwork } from "./isolation.ts"
+import type { LocalFolder } from "./localFolder.ts"
+
+/** The driver loads on demand, so that other nodes start faster. */
+export const openSqlite = Effect.fnUntraced(function*(filename: string, advice: string) {
+  const SqliteClient = yield* Effect.promise(() => import("@effect/sql-sqlite-node/SqliteClient"))
+  const client = yield* Effect.mapError(Layer.build(SqliteClient.layer({ filename })), blame("localDirectory", advice))
+  return Context.get(client, SqlClient)
+})
+
+const openIn = (local: LocalFolder) =>
+  Effect.fnUntraced(function*(name: string) {
+    const filename = Path.join(yield* local.makeDataFolder, `${name}.sqlite`)
+    return { filename, sql: yield* openSqlite(filename, `If ${filename} is damaged, restore it from a backup`) }
+  })
+
+export const layer = (local: LocalFolder | undefined) =>
+  Layer.effect(
+    LocalMachine,
+    Effect.map(isOnNetwork, (isOnNetwork) => ({ isOnNetwork, openDatabase: local && openIn(local) }))
+  )
