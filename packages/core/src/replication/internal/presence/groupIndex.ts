@@ -3,8 +3,6 @@
  *
  * A group shows each key once. If several owners have the key, it shows the entry of the owner with the lowest name, so
  * that all nodes show the same entry.
- *
- * @pure
  */
 import { entryId, type SlotChange } from "./presenceChanges.ts"
 import type { Slot } from "./slot.ts"

@@ -99,18 +99,18 @@ export class Groups<G, Entry, Change> {
   /** Applies the changes that wait now. It leaves later ones, so that constant writes cannot starve a read. */
   readonly #catchUp: Effect.Effect<void> = Effect.gen({ self: this }, function*() {
     for (let left = this.#pending.size; left > 0 && this.#pending.size > 0; left -= batchSize) {
-      yield* this.#applyBatch
+      // an interrupted read must not leave the followers of other groups without their update
+      yield* Effect.uninterruptible(Effect.suspend(() => this.#applyBatch()))
       if (left > batchSize) yield* Effect.yieldNow
     }
   })
 
-  /** An interrupted read must not leave the followers of other groups without their update. */
-  readonly #applyBatch = Effect.uninterruptible(Effect.suspend(() => {
+  #applyBatch(): Effect.Effect<void> {
     for (const change of this.#pending.take()) this.#index.apply(change)
     const changed = [...this.#changed]
     this.#changed.clear()
     return Effect.forEach(changed, (value) => value.changed(this.#scope), { discard: true })
-  }))
+  }
 
   #publish(group: G, change: SlotChange): void {
     const followers = this.#followers.get(group)
