@@ -4,7 +4,10 @@
  * @since 0.1.0
  */
 export * as ClusterStatus from "./ClusterStatus.ts"
+export * as DurableEntity from "./DurableEntity.ts"
+export * as DurableEntityError from "./DurableEntityError.ts"
 export * as EntityRegistry from "./EntityRegistry.ts"
+export * as EntityStore from "./EntityStore.ts"
 export * as EntityTopic from "./EntityTopic.ts"
 export * as GossipCluster from "./GossipCluster.ts"
 export * as GossipRunnerStorage from "./GossipRunnerStorage.ts"

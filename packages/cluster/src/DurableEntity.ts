@@ -1,0 +1,411 @@
+/**
+ * Entities whose state, timers and events survive crashes, moves and deploys.
+ *
+ * **When to use**
+ *
+ * Use it for state that has one writer and must never be lost. Define an ordinary Effect `Entity`, and declare its data
+ * with {@link make}. Callers use the ordinary client of the entity. An `EntityStore` keeps the data.
+ *
+ * **Details**
+ *
+ * - **A call is atomic.** The handlers of an entity run one at a time. If a handler fails, dies or is interrupted, its
+ *   changes, timers and events are dropped.
+ * - **A reply implies stored state.** A reply, an error or a stream element leaves only after the state behind it is
+ *   stored. A former owner of the entity cannot overwrite a newer state, whatever the clocks and locks do.
+ * - **A call changes the state once**, even if the cluster repeats it. For your own retries, use {@link withKey}.
+ *
+ * **Gotchas**
+ *
+ * Only the effects of {@link State} happen once. Any other effect of a handler, such as a mail or a call to another
+ * entity, can repeat. It can also happen although the handler's changes are never stored. Start such effects from a
+ * timer: see {@link Timer}.
+ *
+ * A timeout, an interruption or `StoreUnavailable` means that the result of a call is unknown. A call with `discard` has
+ * no reply, so a crash can lose it.
+ *
+ * **Example** (A counter that resets itself, and tells its followers)
+ *
+ * ```ts import.meta.vitest check
+ * import { DurableEntity } from "@effect-gossip/cluster"
+ * import { Effect, Schema, Stream } from "effect"
+ * import { Entity } from "effect/cluster"
+ * import { Rpc } from "effect/rpc"
+ *
+ * const Counter = Entity.make("Counter", [Rpc.make("Add", { payload: { amount: Schema.Int }, success: Schema.Int })])
+ *
+ * const Counters = DurableEntity.make(Counter, {
+ *   state: Schema.Struct({ count: Schema.Int }),
+ *   initial: { count: 0 },
+ *   timer: Schema.Literal("reset"),
+ *   event: Schema.Struct({ added: Schema.Int })
+ * })
+ *
+ * const CountersLive = Counters.toLayer((state) => ({
+ *   Add: Effect.fn(function*({ payload }) {
+ *     const { count } = yield* state.update(({ count }) => ({ count: count + payload.amount }))
+ *     yield* state.emit({ added: payload.amount })
+ *     yield* state.setTimer("reset", { after: "1 day", name: "idle" })
+ *     return count
+ *   }),
+ *   onTimer: () => state.delete
+ * }))
+ *
+ * const add = Effect.flatMap(Counter.client, (counter) => counter("visits").Add({ amount: 1 }))
+ * const watch = Stream.runForEach(Counters.follow("visits"), Effect.log)
+ * ```
+ *
+ * @since 0.1.0
+ */
+import type { GossipError, InvalidOption } from "@effect-gossip/core/GossipError"
+import type { EntityNotAssignedToRunner, PersistenceError } from "effect/cluster/ClusterError"
+import type * as Entity from "effect/cluster/Entity"
+import type { Sharding } from "effect/cluster/Sharding"
+import type * as DateTime from "effect/DateTime"
+import type * as Duration from "effect/Duration"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import type * as Rpc from "effect/rpc/Rpc"
+import type * as RpcGroup from "effect/rpc/RpcGroup"
+import type * as Schema from "effect/Schema"
+import type { Scope } from "effect/Scope"
+import * as Stream from "effect/Stream"
+import type { EntityStore } from "./EntityStore.ts"
+
+// -----------------------------------------------------------------------------
+// declaration
+// -----------------------------------------------------------------------------
+
+/**
+ * Converts stored data between one version and the next. Both functions work on the JSON form of the data.
+ *
+ * @category options
+ * @since 0.1.0
+ */
+export interface Migration {
+  /** Converts data to the next version. If it throws, the data counts as `Unreadable`. */
+  up(older: unknown): unknown
+  /** Converts data back. Only the option `write` of {@link Versions} needs it. */
+  down?(newer: unknown): unknown
+}
+
+/**
+ * The versions of a state, a timer or an event. The first version is 1, and each migration adds one.
+ *
+ * **Details**
+ *
+ * **A new optional field needs no version.** Old code keeps the fields that it does not know. It never rewrites timers
+ * and events. In a state, an unknown field stays as long as its object stays at the same path and keeps its `_tag`. An
+ * element of an array counts as the same if it is unchanged, or has the same `id`. An element without an `id` also
+ * counts as the same if it changes at its index.
+ *
+ * **Any other change needs a migration**, also a new member of a union. Old code refuses newer data with
+ * `NewerVersion`. To avoid these failures, deploy in two steps. First add the migration, and set `write` to the old
+ * version. When all processes run this code, remove `write`.
+ *
+ * @category options
+ * @since 0.1.0
+ */
+export interface Versions {
+  /** The first migration leads from version 1 to version 2. Never remove one. */
+  readonly migrations: ReadonlyArray<Migration>
+  /** The version in which this code stores data. Each later migration needs `down`. Default: the newest version. */
+  readonly write?: number | undefined
+}
+
+/**
+ * The limits of a durable entity.
+ *
+ * @category options
+ * @since 0.1.0
+ */
+export interface Limits {
+  /** Number of events in the history of one entity. At least 1. Default: 1,000. */
+  readonly maxEvents?: number | undefined
+  /**
+   * Maximum size of the state with its timers, and of one event, in bytes of JSON. Each commit writes the whole state.
+   * A call that exceeds the limit fails with `TooLarge`. Default: 1 MiB.
+   */
+  readonly maxSize?: number | undefined
+  /**
+   * How long the cluster may repeat a call. A later repeat fails with `CallExpired`. The entity keeps the ids of calls
+   * two to three times as long, and so does the row of a deleted entity stay. The network must not delay a single
+   * message for longer than this time. At least 1 s. Default: 10 minutes.
+   */
+  readonly callRetention?: Duration.Input | undefined
+  /** How long the entity remembers an idempotency key. Later, the key counts as new. At least 1 s. Default: 1 day. */
+  readonly keyRetention?: Duration.Input | undefined
+  /**
+   * How long a call waits for the store before it fails with `StoreUnavailable`. It waits as long for other handlers of
+   * its entity, and then fails with `EntityBusy`. Default: 30 s.
+   */
+  readonly timeout?: Duration.Input | undefined
+  /** How long the handler of a timer may run. It is then interrupted, and counts as failed. Default: 5 minutes. */
+  readonly timerTimeout?: Duration.Input | undefined
+  /**
+   * Bytes of changes that may wait while the store is away, for this type in one process. Each call counts as at least
+   * 1 KiB. Further changes fail at once with `Overloaded`. Default: 16 MiB.
+   */
+  readonly maxUncommitted?: number | undefined
+}
+
+/**
+ * The data of a durable entity. The store keeps the JSON form of each schema.
+ *
+ * @category options
+ * @since 0.1.0
+ */
+export interface Options<S, T = never, E = never> extends Limits {
+  readonly state: Schema.Codec<S, unknown>
+  /** The state of an entity that is new or deleted. */
+  readonly initial: NoInfer<S>
+  /** The payload of timers. Use a union for several kinds. With this option, the handlers need `onTimer`. */
+  readonly timer?: Schema.Codec<T, unknown> | undefined
+  /** The events. Use a union for several kinds. */
+  readonly event?: Schema.Codec<E, unknown> | undefined
+  /** Migrations of stored data. By default, each kind of data has version 1. */
+  readonly versions?: {
+    readonly state?: Versions | undefined
+    readonly timer?: Versions | undefined
+    readonly event?: Versions | undefined
+  } | undefined
+}
+
+// -----------------------------------------------------------------------------
+// handlers
+// -----------------------------------------------------------------------------
+
+/**
+ * The time of a timer, by the runner's clock, and optionally its name. A timer replaces another with the same name.
+ *
+ * @category options
+ * @since 0.1.0
+ */
+export type TimerOptions =
+  & { readonly name?: string | undefined }
+  & (
+    | { readonly after?: Duration.Input | undefined; readonly at?: undefined }
+    | { readonly at: DateTime.DateTime | Date | number; readonly after?: undefined }
+  )
+
+/**
+ * The data of one entity, as its handlers see it.
+ *
+ * **Gotchas**
+ *
+ * Only a running call or timer can change the data. Anywhere else, a change is a defect: in a stream handler, under
+ * `Rpc.fork`, while the handlers are built, and in a fiber that outlives its call. There, `get` returns the stored state.
+ *
+ * A handler that waits for a call to its own entity would wait forever, so that call is a defect.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export interface State<S, T = never, E = never> {
+  /** The id of this entity. */
+  readonly id: string
+  /** The state, with the changes of the running handler. */
+  readonly get: Effect.Effect<S>
+  /** Changes the state, and returns the new one. `f` must be pure, and must not modify its argument. */
+  readonly update: (f: (state: S) => S) => Effect.Effect<S>
+  /** Adds an event to the history. Followers get it after the commit. */
+  readonly emit: (event: E) => Effect.Effect<void>
+  /** Sets a timer. Without a time, it starts right after the commit, and so serves as an outbox. */
+  readonly setTimer: (payload: T, options?: TimerOptions) => Effect.Effect<void>
+  /** Removes the timer with this name, if there is one. If it is already running, its changes are dropped. */
+  readonly cancelTimer: (name: string) => Effect.Effect<void>
+  /**
+   * Deletes the state, the timers and the history. Followers get the earlier events, and then `Deleted`. A later call
+   * finds the initial state. The store removes the row and its events after at most three times `callRetention`.
+   */
+  readonly delete: Effect.Effect<void>
+  /** The stored state, and then each newer one, for stream handlers. A slow reader skips states. */
+  readonly changes: Stream.Stream<S>
+}
+
+/**
+ * A timer that is due. It starts only after its commit, and needs no caller.
+ *
+ * **Details**
+ *
+ * **While a timer waits, other handlers run.** So a slow mail server does not block the entity, and entities can call
+ * each other from timers. Between two waits, the timer is alone with the state. Read the state again after a wait.
+ *
+ * The changes of a timer take effect once, together, when its handler succeeds. If the state has changed during a wait,
+ * the functions that the timer has passed to `update` run again on the newer state.
+ *
+ * Other effects happen at least once. Pass `id` to other systems as the idempotency key. Calls to durable entities get
+ * such a key automatically, from `id`, the RPC, and their order. So each of them changes its entity once, even if a
+ * later attempt has another payload.
+ *
+ * A timer that fails runs again after 1 s. The pause doubles up to 10 minutes. After three failures, the node reports
+ * the problem `TimersFail`. Timers start in the order of their times, and up to 64 of one entity run at once.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export interface Timer<T> {
+  /** Unique among all timers, and the same in each attempt. */
+  readonly id: string
+  readonly name: string | undefined
+  readonly payload: T
+  /** Number of earlier attempts that have failed. To give up, let the handler succeed. */
+  readonly failures: number
+}
+
+/**
+ * The handlers of the RPCs, and `onTimer` if the entity declares timers.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export type Handlers<Rpcs extends Rpc.Any, T> =
+  & Entity.HandlersFrom<Rpcs>
+  & ([T] extends [never] ? unknown : { readonly onTimer: (timer: Timer<T>) => Effect.Effect<unknown, unknown, any> })
+
+/**
+ * The services that `onTimer` needs.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export type TimerServices<H> = H extends
+  { readonly onTimer: (timer: never) => Effect.Effect<unknown, unknown, infer R> } ? R
+  : never
+
+/**
+ * Options of the runners that host an entity. They have the same meaning as in `Entity.toLayer`.
+ *
+ * @category options
+ * @since 0.1.0
+ */
+export interface LayerOptions {
+  /** An entity that only a timer has woken does not stay for this time. */
+  readonly maxIdleTime?: Duration.Input | undefined
+  readonly mailboxCapacity?: number | "unbounded" | undefined
+  readonly spanAttributes?: Record<string, string> | undefined
+}
+
+// -----------------------------------------------------------------------------
+// followers
+// -----------------------------------------------------------------------------
+
+/**
+ * An element of the stream of a follower. To resume after it, pass its `cursor` as `after`.
+ *
+ * **Details**
+ *
+ * A cursor is an opaque, short ASCII text, which fits the `id` of a server-sent event. No two events of an entity ever
+ * have the same cursor, even after a deletion.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export type Update<S, E> =
+  /** The stored state. The following events are exactly those that came after it. */
+  | { readonly _tag: "State"; readonly cursor: string; readonly state: S }
+  | { readonly _tag: "Event"; readonly cursor: string; readonly event: E }
+  /** The entity has deleted itself, so it has the initial state again. The stream goes on. */
+  | { readonly _tag: "Deleted"; readonly cursor: string }
+  /** The cursor is before or beyond the history, so events may be missing. The stream starts again as without one. */
+  | { readonly _tag: "Gap"; readonly cursor: "" }
+
+/**
+ * The start of the stream of a follower.
+ *
+ * @category options
+ * @since 0.1.0
+ */
+export interface FollowOptions {
+  /** The last cursor that the follower has seen, such as the header `Last-Event-ID`. An empty text counts as none. */
+  readonly after?: string | undefined
+  /** The start without a cursor, and after a `Gap`: the present state, or the oldest event. Default: `"state"`. */
+  readonly from?: "state" | "history" | undefined
+}
+
+// -----------------------------------------------------------------------------
+// constructors
+// -----------------------------------------------------------------------------
+
+/**
+ * The declaration of a durable entity. Runners use `toLayer`, and any process can use `follow`.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export interface DurableEntity<Type extends string, Rpcs extends Rpc.Any, S, T = never, E = never> {
+  readonly entity: Entity.Entity<Type, Rpcs>
+
+  /**
+   * Hosts the entity. `build` runs each time that an entity is loaded from the store.
+   *
+   * Fails with `InvalidOption` if an option is invalid, or if an RPC is `Persisted` or `WithTransaction`. A defect in a
+   * handler fails only its own call. A handler must not return a `Deferred`.
+   */
+  toLayer<H extends Handlers<Rpcs, T>, R = never>(
+    build: (state: State<S, T, E>) => H | Effect.Effect<H, never, R>,
+    options?: LayerOptions
+  ): Layer.Layer<
+    never,
+    GossipError<InvalidOption>,
+    | Exclude<
+      R | TimerServices<H> | RpcGroup.HandlersServices<Rpcs, Omit<H, "onTimer">>,
+      Scope | Entity.CurrentAddress | Entity.CurrentRunnerAddress
+    >
+    | Rpc.ServicesClient<Rpcs>
+    | Rpc.ServicesServer<Rpcs>
+    | Rpc.Middleware<Rpcs>
+    | Sharding
+    | EntityStore
+  >
+
+  /** Returns its argument. It gives types to handlers that are defined outside of `toLayer`. */
+  of<H extends Handlers<Rpcs, T>>(handlers: H): H
+
+  /**
+   * Follows an entity. The stream has each event once and in order, through crashes, deploys and outages of the store.
+   *
+   * The followers of an entity in one process share one stream from its runner. A slow follower delays nobody: it reads
+   * from the history, or gets a `Gap`. The middleware of the entity's RPCs does not apply.
+   *
+   * The stream never ends. It fails with `PersistenceError` if stored data does not decode, and with
+   * `EntityNotAssignedToRunner` if this process shuts down.
+   */
+  follow(
+    id: string,
+    options?: FollowOptions
+  ): Stream.Stream<Update<S, E>, PersistenceError | EntityNotAssignedToRunner, Sharding>
+}
+
+/**
+ * Declares the data of an entity. The id of an entity can have any content, and about 1,000 bytes.
+ *
+ * @category constructors
+ * @since 0.1.0
+ */
+export const make = <Type extends string, Rpcs extends Rpc.Any, S, T = never, E = never>(
+  entity: Entity.Entity<Type, Rpcs>,
+  _options: Options<S, T, E>
+): DurableEntity<Type, Rpcs, S, T, E> => ({
+  entity,
+  toLayer: () => Layer.effectDiscard(Effect.die("not implemented")),
+  of: (handlers) => handlers,
+  follow: () => Stream.die("not implemented")
+})
+
+/**
+ * Gives an idempotency key to the calls that an effect makes to durable entities.
+ *
+ * **Details**
+ *
+ * An entity runs the first call with a key, and stores its reply or its error. For `keyRetention`, each further call
+ * with this key gets the same result. If its RPC or payload differs, it fails with `KeyReused`. Each entity has its own
+ * keys, and they outlast its deletion.
+ *
+ * **When to use**
+ *
+ * Use it if you, or a browser, repeat a request after an unknown result.
+ *
+ * @category combinators
+ * @since 0.1.0
+ */
+export const withKey = (_key: string) => <A, E, R>(effect: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> => effect

@@ -1,0 +1,176 @@
+/**
+ * The reasons for which a call to a durable entity can fail, apart from the errors of its RPC.
+ *
+ * **Details**
+ *
+ * The client of each Effect `Entity` can fail with `PersistenceError`. A durable entity puts one of these reasons into
+ * the `cause` of that error. {@link reasonOf} returns the reason with its type.
+ *
+ * @since 0.1.0
+ */
+import { PersistenceError } from "effect/cluster/ClusterError"
+import * as Effect from "effect/Effect"
+import * as Schema from "effect/Schema"
+
+/** The type and the id, such as `Room/lobby`. */
+const entity = Schema.String
+
+/**
+ * Stored data does not match its schema, or its migration has failed. The data stays as it is.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export class Unreadable extends Schema.TaggedError<Unreadable>()("Unreadable", {
+  entity,
+  part: Schema.Literals(["row", "state", "timer", "event", "reply"]),
+  problem: Schema.String
+}) {
+  override get message() {
+    return `the stored ${this.part} of ${this.entity} does not decode: ${this.problem}. ` +
+      "If its schema has changed, add a migration"
+  }
+}
+
+/**
+ * Newer code has stored the data in a version that this process does not know. The data stays as it is.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export class NewerVersion extends Schema.TaggedError<NewerVersion>()("NewerVersion", {
+  entity,
+  part: Schema.Literals(["state", "timer", "event"]),
+  version: Schema.Int,
+  /** The highest version that this process knows. */
+  known: Schema.Int
+}) {
+  override get message() {
+    return `the stored ${this.part} of ${this.entity} has version ${this.version}, but this process only knows ` +
+      `version ${this.known}: deploy the newer code`
+  }
+}
+
+/**
+ * The state with its timers, an event or an id is above its limit. The call has changed nothing.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export class TooLarge extends Schema.TaggedError<TooLarge>()("TooLarge", {
+  entity,
+  part: Schema.Literals(["state", "event", "id"]),
+  size: Schema.Int,
+  limit: Schema.Int
+}) {
+  override get message() {
+    return `the ${this.part} of ${this.entity} has ${this.size} bytes, but the limit is ${this.limit}`
+  }
+}
+
+/**
+ * An earlier call had the same idempotency key, but another RPC or payload. This call has changed nothing.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export class KeyReused extends Schema.TaggedError<KeyReused>()("KeyReused", { entity, key: Schema.String }) {
+  override get message() {
+    return `${this.entity} has seen the idempotency key ${this.key} with another payload: use a new key for each request`
+  }
+}
+
+/**
+ * The cluster has repeated a call so late that the entity may have forgotten it. The result is unknown: an earlier
+ * attempt may have changed the state.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export class CallExpired extends Schema.TaggedError<CallExpired>()("CallExpired", { entity }) {
+  override get message() {
+    return `a call to ${this.entity} was repeated too late, so its result is unknown`
+  }
+}
+
+/**
+ * The store has not answered within `timeout`. The result is unknown: the change may still be stored.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export class StoreUnavailable extends Schema.TaggedError<StoreUnavailable>()("StoreUnavailable", { entity }) {
+  override get message() {
+    return `the entity store has not answered in time, so the result of the call to ${this.entity} is unknown`
+  }
+}
+
+/**
+ * The store is away, and the changes that wait for it have reached `maxUncommitted`. The call has changed nothing.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export class Overloaded extends Schema.TaggedError<Overloaded>()("Overloaded", { entity }) {
+  override get message() {
+    return `${this.entity} has refused a call, because too many changes wait for the entity store`
+  }
+}
+
+/**
+ * Other handlers have occupied the entity for longer than `timeout`. The call has changed nothing.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export class EntityBusy extends Schema.TaggedError<EntityBusy>()("EntityBusy", { entity }) {
+  override get message() {
+    return `a call has waited too long for other handlers of ${this.entity}. ` +
+      "Move slow work, and calls to other entities, into timers"
+  }
+}
+
+/**
+ * The schema of all reasons.
+ *
+ * @category schemas
+ * @since 0.1.0
+ */
+export const Reason = Schema.Union([
+  Unreadable,
+  NewerVersion,
+  TooLarge,
+  KeyReused,
+  CallExpired,
+  StoreUnavailable,
+  Overloaded,
+  EntityBusy
+])
+
+/**
+ * One of the reasons.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export type Reason = typeof Reason.Type
+
+const isReason = Schema.is(Reason)
+
+/**
+ * Returns the reason of a `PersistenceError` from a durable entity. Returns `undefined` for any other value.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export const reasonOf = (error: unknown): Reason | undefined =>
+  error instanceof PersistenceError && isReason(error.cause) ? error.cause : undefined
+
+/**
+ * Fails with a `PersistenceError` that has the given reason.
+ *
+ * @category errors
+ * @since 0.1.0
+ */
+export const fail = (reason: Reason): Effect.Effect<never, PersistenceError> =>
+  Effect.fail(new PersistenceError({ cause: reason }))

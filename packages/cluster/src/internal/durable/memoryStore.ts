@@ -1,0 +1,96 @@
+/** The entity store in memory. It is also the shortest statement of the contract in `EntityStore.ts`. */
+import * as Effect from "effect/Effect"
+import type { Claim, Due, DueQuery, EntityStore, Receipt, Write } from "../../EntityStore.ts"
+
+interface Row {
+  readonly type: string
+  readonly events: Map<number, string>
+  owner: string
+  version: number
+  value: string | null
+  calls: string | null
+  isEmpty: boolean
+  expires: number
+}
+
+const byWake = (a: Due, b: Due) => a.wake - b.wake || (a.key < b.key ? -1 : a.key > b.key ? 1 : 0)
+
+/** A key contains no NUL. */
+const receiptKey = (key: string, id: string) => `${key}\0${id}`
+
+export const make = (now: () => number): EntityStore["Service"] => {
+  const rows = new Map<string, Row>()
+  const receipts = new Map<string, Receipt>()
+  const timers = new Map<string, Due & { readonly type: string; readonly shard: string }>()
+
+  const claim = ({ keepFor, key, type }: Claim, owner: string) => {
+    const row = rows.get(key) ??
+      { type, events: new Map(), owner, version: 0, value: null, calls: null, isEmpty: true, expires: 0 }
+    rows.set(key, row)
+    row.owner = owner
+    if (row.isEmpty) row.expires = Math.max(row.expires, now() + keepFor)
+    return { key, version: row.version, value: row.value, calls: row.calls, now: now() }
+  }
+
+  const write = ({ calls, expires, isEmpty, key, owner, shard, value, version, wake, ...added }: Write) => {
+    const row = rows.get(key)
+    if (row === undefined || row.owner !== owner || row.version > version) return false
+    Object.assign(row, { version, value, calls, isEmpty, expires })
+    if (wake === null) timers.delete(key)
+    else timers.set(key, { key, wake, shard, type: row.type })
+    for (const event of added.events) row.events.set(event.position, event.value)
+    for (const position of row.events.keys()) if (position <= added.trim) row.events.delete(position)
+    for (const receipt of added.receipts) receipts.set(receiptKey(key, receipt.id), receipt)
+    return true
+  }
+
+  const due = ({ after, limit, shards, types, until }: DueQuery) =>
+    [...timers.values()]
+      .filter((row) => row.wake <= until && (after === undefined || byWake(row, after) > 0))
+      .filter((row) => types.includes(row.type) && (shards === undefined || shards.includes(row.shard)))
+      .sort(byWake)
+      .slice(0, limit)
+      .map(({ key, wake }) => ({ key, wake }))
+
+  const collect = (limit: number) => {
+    const expired = <A extends { readonly expires: number }>(records: Map<string, A>) =>
+      [...records].filter(([, { expires }]) => expires <= now()).slice(0, limit)
+    const oldRows = expired(rows)
+    const oldReceipts = expired(receipts)
+    for (const [key, row] of oldRows) {
+      if (row.isEmpty) rows.delete(key)
+      else Object.assign(row, { calls: null, expires: Infinity })
+    }
+    for (const [key] of oldReceipts) receipts.delete(key)
+    return Math.max(oldRows.length, oldReceipts.length)
+  }
+
+  return {
+    claim: (claims, owner) => Effect.sync(() => claims.map((each) => claim(each, owner))),
+    write: (writes) => Effect.sync(() => writes.filter(write).map(({ key }) => key)),
+    receipts: (queries) =>
+      Effect.sync(() =>
+        queries.flatMap(({ id, key }) => {
+          const receipt = receipts.get(receiptKey(key, id))
+          return receipt === undefined || receipt.expires <= now() ? [] : [{ key, id, value: receipt.value }]
+        })
+      ),
+    events: ({ after, key, limit }) =>
+      Effect.sync(() =>
+        [...rows.get(key)?.events ?? []]
+          .filter(([position]) => position > after)
+          .sort(([a], [b]) => a - b)
+          .slice(0, limit)
+          .map(([position, value]) => ({ position, value }))
+      ),
+    due: (query) => Effect.sync(() => due(query)),
+    collect: (limit) => Effect.sync(() => collect(limit)),
+    inspect: (key) =>
+      Effect.sync(() => {
+        const row = rows.get(key)
+        if (row === undefined) return undefined
+        const size = new TextEncoder().encode(row.value ?? "").length
+        return { version: row.version, size, wake: timers.get(key)?.wake ?? null, isEmpty: row.isEmpty }
+      })
+  }
+}
