@@ -1,6 +1,7 @@
 import type * as Overview from "@effect-gossip/core/observability/Overview"
 import { assert, describe, it } from "@effect/vitest"
 import * as Format from "../page/format.ts"
+import { commitTimesOf, summaryOf, typesOf } from "../page/model/entities.ts"
 import { eventsOf, measurementsOf } from "../page/model/events.ts"
 import * as History from "../page/model/history.ts"
 import { nodesOf, sidesOf } from "../page/model/nodes.ts"
@@ -114,6 +115,42 @@ describe("shards", () => {
   it("finds the shards without a host, also in a huge group", () => {
     const [group] = groupsOf(after(hosting(0, { a: [2, 3, -1], b: [6] }, 1e15)))
     assert.deepStrictEqual(group!.missing, [[1, 1], [4, 5], [7, 1e15]])
+  })
+})
+
+describe("durable entities", () => {
+  const row = (type: string, commits: number, commitMillis: number) => ({
+    ...{ type, commits, commitMillis },
+    ...{ active: 5, overdueTimers: 2, refusedWrites: 1 }
+  })
+  const first = overviewOf(
+    report("a", 0, { entities: [row("Cart", 10, 100)] }),
+    report("b", 0, { entities: [row("Cart", 10, 300), row("Order", 0, 0)] })
+  )
+  const later = (tick: number) =>
+    overviewOf(
+      report("a", tick, { entities: [row("Cart", 16, 112)] }),
+      report("b", tick, { entities: [row("Cart", 12, 320), row("Order", 0, 0)] })
+    )
+
+  it("adds the rows of all nodes, and weights the commit time by the commits", () => {
+    const history = after(first, later(2))
+    assert.deepStrictEqual(typesOf(history), ["Cart", "Order"])
+    assert.deepStrictEqual(
+      summaryOf(history, ["Cart"]),
+      { active: 10, overdueTimers: 4, refusedWrites: 2, commitRate: 4, commitTime: 4 }
+    )
+  })
+
+  it("shows the mean since the start until it has seen a commit", () => {
+    assert.strictEqual(summaryOf(after(first), ["Cart"]).commitTime, 20)
+    assert.isUndefined(summaryOf(after(first), ["Order"]).commitTime)
+  })
+
+  it("keeps the last commit time while nothing is committed", () => {
+    const history = after(first, later(2), later(3))
+    assert.strictEqual(summaryOf(history, ["Cart"]).commitTime, 4)
+    assert.deepStrictEqual(commitTimesOf(history, ["Cart"]).map(({ millis }) => millis), [4])
   })
 })
 

@@ -24,6 +24,7 @@ export const report = (name: string, tick: number, fields: Partial<Status.Docume
     collections: [],
     leases: [],
     shards: [],
+    entities: [],
     stalls: [],
     events: [],
     propagation: [],
@@ -100,6 +101,24 @@ const cluster = (scene: Scene) => (tick: number): Overview.Document => {
         total: 300,
         hosted: range(300).map((id) => id + 1).filter((id) => hostOf(id) === index)
       }],
+      entities: [
+        {
+          type: "Cart",
+          active: 412 + 37 * index,
+          commits: counter(45),
+          commitMillis: 140 * (1000 + tick + Math.sin(2 * tick) / 6),
+          overdueTimers: 0,
+          refusedWrites: 0
+        },
+        {
+          type: "Order",
+          active: 58 + 5 * index,
+          commits: counter(6),
+          commitMillis: 23 * (1000 + tick),
+          overdueTimers: silent.length * 3,
+          refusedWrites: index === 2 ? silent.length : 0
+        }
+      ],
       events: all.slice(0, 40).flatMap((member) => {
         const node = nameOf(member)
         const status = member === index ? "Alive" : sees(index, member)
@@ -207,6 +226,14 @@ export const overviews = {
       sections: { [hostileText]: [hostileText] },
       leases: [{ name: hostileText, token: Number.MAX_SAFE_INTEGER }],
       shards: [{ group: hostileText, total: Number.MAX_SAFE_INTEGER, hosted: [-1, 5, 5] }],
+      entities: [1e300, -1e300].map((commitMillis) => ({
+        type: hostileText,
+        active: Number.MAX_SAFE_INTEGER,
+        commits: 1,
+        commitMillis,
+        overdueTimers: Number.MAX_SAFE_INTEGER,
+        refusedWrites: -1
+      })),
       events: [1e300, -1e300, start].map((at) => ({
         at,
         kind: "constructor",

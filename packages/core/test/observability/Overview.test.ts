@@ -22,7 +22,7 @@ const reportsOf = (changes: Record<string, Partial<Document>>, names = ["a", "b"
     document: {
       ...{ name, cluster: "default", address: `${name}:1`, startedAt: 0, writtenAt: now, members },
       ...{ settings: {}, notReady: [], problems: [], connections: [], topics: [], collections: [], leases: [] },
-      ...{ shards: [], stalls: [], events: [], propagation: [], sections: {} },
+      ...{ shards: [], entities: [], stalls: [], events: [], propagation: [], sections: {} },
       ...changes[name]
     }
   }))

@@ -4,6 +4,7 @@ import type { History } from "../model/history.ts"
 import { nodesOf } from "../model/nodes.ts"
 import { groupsOf } from "../model/shards.ts"
 import { Collections, Topics } from "./Data.tsx"
+import { Entities } from "./Entities.tsx"
 import { Events } from "./Events.tsx"
 import { Leases } from "./Leases.tsx"
 import { Members } from "./Members.tsx"
@@ -30,6 +31,7 @@ export const Cluster = memo(({ history, measuring }: {
       <Propagation measurements={measurementsOf(history)} at={at} measuring={measuring} />
       <Shards groups={groupsOf(history)} />
       <Leases overview={overview} />
+      <Entities history={history} />
       <Topics history={history} />
       <Collections history={history} />
       {details}

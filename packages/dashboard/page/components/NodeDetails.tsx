@@ -50,6 +50,18 @@ const Document = ({ document }: { readonly document: Status.Document }) => (
           .filter(Boolean).join(", ")
       ])}
     />
+    <Facts
+      title="Durable entities"
+      facts={document.entities.map(({ active, commits, overdueTimers, refusedWrites, type }) => [
+        type,
+        [
+          `${Format.count(active)} active`,
+          Format.plural(commits, "commit"),
+          overdueTimers > 0 && Format.plural(overdueTimers, "overdue timer"),
+          refusedWrites > 0 && Format.plural(refusedWrites, "refused write")
+        ].filter(Boolean).join(", ")
+      ])}
+    />
     <Facts title="Rows that the node has omitted" facts={Object.entries(document.omitted ?? {})} />
     <Facts
       title="Other sections"

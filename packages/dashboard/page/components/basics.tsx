@@ -122,7 +122,9 @@ export const Table = <Row,>({ columns, keyOf, label, rowClass, rows, size = "tal
 )
 
 /** A row of large numbers. */
-export const Figures = ({ figures }: { readonly figures: ReadonlyArray<readonly [label: string, value: string]> }) => (
+export const Figures = ({ figures }: {
+  readonly figures: ReadonlyArray<readonly [label: string, value: ReactNode]>
+}) => (
   <dl className="figures">
     {figures.map(([label, value]) => (
       <div key={label}>

@@ -8,6 +8,9 @@ export interface Rates {
   readonly delivered: ReadonlyMap<string, number>
   /** Each replica applies each change, so this is the highest rate of a replica. */
   readonly changes: ReadonlyMap<string, number>
+  /** By entity type. The quotient of the two rates is the mean time of a commit. */
+  readonly commits: ReadonlyMap<string, number>
+  readonly commitMillis: ReadonlyMap<string, number>
 }
 
 export interface Placement {
@@ -42,10 +45,14 @@ export const empty: History = {
 
 const byName = <A extends { readonly name: string }>(all: ReadonlyArray<A>) => new Map(all.map((a) => [a.name, a]))
 
+const addTo = (sums: Map<string, number>, name: string, value: number) => sums.set(name, (sums.get(name) ?? 0) + value)
+
 const ratesSince = (before: History, overview: Overview.Document, at: number): Rates | undefined => {
   const published = new Map<string, number>()
   const delivered = new Map<string, number>()
   const changes = new Map<string, number>()
+  const commits = new Map<string, number>()
+  const commitMillis = new Map<string, number>()
   let hasPair = false
   for (const { document } of overview.reports) {
     const former = before.reports.get(document.name)?.document
@@ -55,15 +62,20 @@ const ratesSince = (before: History, overview: Overview.Document, at: number): R
     const rate = (now: number, then = now) => Math.max(0, now - then) * 1000 / (document.writtenAt - former.writtenAt)
     const topics = byName(former.topics)
     for (const { name, ...topic } of document.topics) {
-      published.set(name, (published.get(name) ?? 0) + rate(topic.published, topics.get(name)?.published))
-      delivered.set(name, (delivered.get(name) ?? 0) + rate(topic.delivered, topics.get(name)?.delivered))
+      addTo(published, name, rate(topic.published, topics.get(name)?.published))
+      addTo(delivered, name, rate(topic.delivered, topics.get(name)?.delivered))
     }
     const collections = byName(former.collections)
     for (const { name, ...collection } of document.collections) {
       changes.set(name, Math.max(changes.get(name) ?? 0, rate(collection.changes, collections.get(name)?.changes)))
     }
+    const types = new Map(former.entities.map((row) => [row.type, row]))
+    for (const { type, ...row } of document.entities) {
+      addTo(commits, type, rate(row.commits, types.get(type)?.commits))
+      addTo(commitMillis, type, rate(row.commitMillis, types.get(type)?.commitMillis))
+    }
   }
-  return hasPair ? { at, published, delivered, changes } : undefined
+  return hasPair ? { at, published, delivered, changes, commits, commitMillis } : undefined
 }
 
 const place = (before: History, overview: Overview.Document, at: number): History["placements"] => {

@@ -1,4 +1,5 @@
 /** The schema of the status document. `Status` exports this file. */
+import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 
 const Count = Schema.Int
@@ -125,6 +126,19 @@ const Shards = Schema.Struct({
   hosted: Schema.Array(Count)
 })
 
+const Entities = Schema.Struct({
+  type: Schema.String,
+  /** Number of entities that this node has in memory. */
+  active: Count,
+  /** Number of commits since the start of this node, and the sum of their times. */
+  commits: Count,
+  commitMillis: Millis,
+  /** Number of entities with a timer that is late. */
+  overdueTimers: Count,
+  /** Number of writes that the store has refused since the start of this node, because the entity had a newer owner. */
+  refusedWrites: Count
+})
+
 /**
  * The document in which a node describes itself. It contains no keys and no data of the application.
  *
@@ -156,6 +170,8 @@ export const Document = Schema.Struct({
   /** The leases that this node holds, without those of shards. */
   leases: Schema.Array(Schema.Struct({ name: Schema.String, token: Schema.Int })),
   shards: Schema.Array(Shards),
+  /** One row for each type of durable entities that this node hosts. The previous release does not send this list. */
+  entities: Schema.Array(Entities).pipe(Schema.withDecodingDefaultKey(Effect.succeed([]))),
   /** The latest stalls of the event loop. `at` is the end of a stall. */
   stalls: Schema.Array(Schema.Struct({ at: Millis, millis: Millis })),
   /** The latest events, oldest first. */
@@ -189,6 +205,7 @@ export const maxRows = {
   collections: 256,
   leases: 256,
   shards: 64,
+  entities: 256,
   stalls: 64,
   events: 256,
   propagation: 256

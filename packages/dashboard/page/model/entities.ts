@@ -1,0 +1,45 @@
+/** Adds up the durable entities of all nodes. */
+import { compareNames } from "../format.ts"
+import type { History } from "./history.ts"
+
+export interface Summary {
+  readonly active: number
+  readonly overdueTimers: number
+  readonly refusedWrites: number
+  /** Commits per second. The first overview has no rate. */
+  readonly commitRate: number | undefined
+  /** The latest mean, in milliseconds. Until the page has seen a commit, it is the mean since the start of the nodes. */
+  readonly commitTime: number | undefined
+}
+
+const rowsOf = ({ overview }: History) => overview.reports.flatMap(({ document }) => document.entities)
+
+const sum = (values: ReadonlyArray<number>): number => values.reduce((a, b) => a + b, 0)
+
+const rateOf = (rates: ReadonlyMap<string, number>, types: ReadonlyArray<string>): number =>
+  sum(types.map((type) => rates.get(type) ?? 0))
+
+export const typesOf = (history: History): ReadonlyArray<string> =>
+  [...new Set(rowsOf(history).map(({ type }) => type))].sort(compareNames)
+
+/** Returns the mean commit time of each interval that has a commit. */
+export const commitTimesOf = ({ rates }: History, types: ReadonlyArray<string>) =>
+  rates.flatMap(({ at, commitMillis, commits }) => {
+    const rate = rateOf(commits, types)
+    return rate > 0 ? [{ at, millis: rateOf(commitMillis, types) / rate }] : []
+  })
+
+export const summaryOf = (history: History, types: ReadonlyArray<string>): Summary => {
+  const chosen = new Set(types)
+  const rows = rowsOf(history).filter(({ type }) => chosen.has(type))
+  const total = (field: Exclude<keyof typeof rows[number], "type">) => sum(rows.map((row) => row[field]))
+  const latest = history.rates.at(-1)
+  const sinceStart = total("commits") > 0 ? total("commitMillis") / total("commits") : undefined
+  return {
+    active: total("active"),
+    overdueTimers: total("overdueTimers"),
+    refusedWrites: total("refusedWrites"),
+    commitRate: latest && rateOf(latest.commits, types),
+    commitTime: commitTimesOf(history, types).at(-1)?.millis ?? sinceStart
+  }
+}
