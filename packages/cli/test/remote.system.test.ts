@@ -6,7 +6,7 @@ import { Context, Effect, Layer, Logger, Redacted } from "effect"
 import { promises as Dns } from "node:dns"
 import * as Http from "node:http"
 import type * as Net from "node:net"
-import { documentOf } from "./documents.ts"
+import { documentOf, overviewOf } from "./documents.ts"
 import { run } from "./run.ts"
 
 const serve = (listener: Http.RequestListener, host = "127.0.0.1", port = 0) =>
@@ -58,6 +58,59 @@ describe("with real nodes", () => {
       const { code, err } = yield* run("members", "--url", (yield* startNode("a")).url)
       assert.strictEqual(code, 3)
       assert.include(err, "Set GOSSIP_HTTP_TOKEN")
+    }))
+})
+
+describe("where", () => {
+  const counters = { active: 0, commits: 0, commitMillis: 0, overdueTimers: 0, refusedWrites: 0 }
+  const shards = [{ group: "default", total: 1, hosted: [1] }]
+  const host = documentOf("a", undefined, { shards, entities: [{ type: "Room", ...counters }] })
+
+  const where = Effect.fnUntraced(function*(answers: Record<string, unknown>) {
+    const all: typeof answers = {
+      "/status": host,
+      "/lookup/entity": { type: "Room", group: "default", shard: 1 },
+      ...answers
+    }
+    const url = yield* serve(({ url }, response) => response.end(JSON.stringify(all[url!.split("?")[0]!])))
+    return yield* run("where", "Room/lobby", "--url", url)
+  })
+
+  const stored = (nextTimerAt: number | null) => ({
+    "/lookup/stored-entity": { status: "Stored", version: 42, size: 1234, nextTimerAt, readAt: 600_000 }
+  })
+
+  it.live("shows the version, the size and the next timer, by the clock of the node", () =>
+    Effect.gen(function*() {
+      assert.match((yield* where(stored(900_000))).out, /Version +42\n +Size +1.2 kB\n +Next timer +in 5 min/)
+      assert.match((yield* where(stored(570_000))).out, /Next timer +overdue by 30 s/)
+      assert.match((yield* where(stored(null))).out, /Next timer +none$/)
+    }))
+
+  it.live("still names the node while the store is away", () =>
+    Effect.gen(function*() {
+      const { code, err, out } = yield* where({ "/lookup/stored-entity": { status: "StoreUnavailable" } })
+      assert.include(out, "Room/lobby belongs to a")
+      assert.include(err, "The entity store does not answer")
+      assert.strictEqual(code, 1)
+    }))
+
+  it.live("names the nodes to ask if the asked one only calls the type", () =>
+    Effect.gen(function*() {
+      const { err } = yield* where({
+        "/status": documentOf("client", { client: "Alive", a: "Alive" }),
+        "/overview": overviewOf([host])
+      })
+      assert.include(err, "Add --url for one of these nodes: a.")
+    }))
+
+  it.live("works with a node of the previous release", () =>
+    Effect.gen(function*() {
+      const { code, out } = yield* where({
+        "/status": { ...host, entities: undefined },
+        "/lookup/entity": { group: "default", shard: 1 }
+      })
+      assert.deepStrictEqual([code, out], [0, "Room/lobby belongs to a  shard 1 of the group default"])
     }))
 })
 

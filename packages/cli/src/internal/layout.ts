@@ -75,5 +75,10 @@ export const duration = (millis: number): string => {
   return `${Number((millis / size).toFixed(millis < 10 ? 1 : 0))} ${unit}`
 }
 
+export const bytes = (size: number): string => {
+  if (size < 1000) return count(size, "byte")
+  return size < 999_950 ? `${(size / 1e3).toFixed(1)} kB` : `${(size / 1e6).toFixed(1)} MB`
+}
+
 /** The local time of day. */
 export const clockTime = (at: number): string => new Date(at).toLocaleTimeString("en-GB").slice(0, 8)

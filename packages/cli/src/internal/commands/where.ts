@@ -1,18 +1,20 @@
+import type * as Overview from "@effect-gossip/core/observability/Overview"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import { Failure } from "../failure.ts"
-import { concurrency, gather } from "../gather.ts"
+import { type Answer, concurrency, gather } from "../gather.ts"
 import { some } from "../layout.ts"
 import * as Output from "../output.ts"
 import { noteSilent } from "../problems.ts"
 import { send, toFailure } from "../request.ts"
+import { showStored, Stored } from "../storedEntity.ts"
 import * as Targets from "../targets.ts"
 
 /** The answer of the lookup `entity`. Only the application can compute the group of an entity. */
 const Location = Schema.Union([
-  Schema.Struct({ group: Schema.String, shard: Schema.Int }),
+  Schema.Struct({ type: Schema.optionalKey(Schema.String), group: Schema.String, shard: Schema.Int }),
   Schema.Struct({ types: Schema.Array(Schema.String) }),
   Schema.Null
 ])
@@ -23,12 +25,18 @@ interface Place {
   readonly shard: number
   /** The nodes that host the shard. A moving shard can have none, or appear at two. */
   readonly nodes: ReadonlyArray<string>
+  /** Only a durable entity has this field. */
+  readonly stored?: Stored
 }
 
-const show: Output.View<Place> = ({ entity, group, nodes, shard }, { paint }) => [
-  `${paint("bold", entity)} belongs to ${nodes.length === 0 ? "no node" : paint(["bold", "green"], some(nodes))}  `
-  + paint("dim", `shard ${shard} of the group ${group}`)
-]
+const show: Output.View<Place> = ({ entity, group, nodes, shard, stored }, screen) => {
+  const { paint } = screen
+  const host = nodes.length === 0 ? "no node" : paint(["bold", "green"], some(nodes))
+  return [
+    `${paint("bold", entity)} belongs to ${host}  ${paint("dim", `shard ${shard} of the group ${group}`)}`,
+    ...stored === undefined ? [] : showStored(stored, screen)
+  ]
+}
 
 const entity = Argument.String("entity").pipe(
   Argument.withDescription("The type and the id of an entity"),
@@ -44,13 +52,40 @@ const unknownType = (entity: string, types: ReadonlyArray<string>) =>
       : `Use one of these types: ${some(types, 20)}. Or ask a node that has the layer of this entity.`
   })
 
+const noHost = new Failure({
+  reason: "Problem",
+  error: "No node that has answered hosts this shard. It may be moving.",
+  remedy: "Try again in a few seconds, and then run \"effect-gossip doctor\"."
+})
+
+const storeUnavailable = new Failure({
+  reason: "Problem",
+  error: "The entity store does not answer, so the version, the size and the next timer are unknown.",
+  remedy: "Check the database, and run \"effect-gossip doctor\"."
+})
+
+const noReader = (hosts: ReadonlyArray<string>) =>
+  new Failure({
+    reason: "Problem",
+    error: "None of the asked nodes hosts this type, so the version, the size and the next timer are unknown.",
+    remedy: `Add --url for one of these nodes: ${some(hosts)}.`
+  })
+
+const pathOf = (lookup: string, entity: string) => `/lookup/${lookup}?${new URLSearchParams({ key: entity })}`
+
+/** One node reads the store, if possible the node of the entity. */
+const readStored = (readers: ReadonlyArray<Answer>, { entity, nodes }: Place, timeout: number) => {
+  const { target } = readers.find(({ document }) => nodes.includes(document.name)) ?? readers[0]!
+  return send(target, { path: pathOf("stored-entity", entity), answer: Schema.NullOr(Stored), timeout })
+}
+
 export const where = Command.make(
   "where",
   { entity, ...Targets.flags() },
   Effect.fnUntraced(function*({ entity, ...flags }) {
     const source = yield* Targets.source(flags)
     const { answers, overview } = yield* gather(source)
-    const path = `/lookup/entity?${new URLSearchParams({ key: entity })}`
+    const path = pathOf("entity", entity)
     const ask = (target: Targets.Target) =>
       Effect.result(send(target, { path, answer: Location, timeout: source.timeout }))
     const results = yield* Effect.forEach(answers, ({ target }) => ask(target), { concurrency })
@@ -66,16 +101,22 @@ export const where = Command.make(
     const nodes = overview.reports.flatMap(({ document: { name, shards } }) =>
       shards.some(({ group, hosted }) => group === location.group && hosted.includes(location.shard)) ? [name] : []
     )
-    yield* Output.print({ entity, ...location, nodes }, show)
-    if (nodes.length > 0) return
-    yield* noteSilent(overview)
-    return yield* new Failure({
-      reason: "Problem",
-      error: "No node that has answered hosts this shard. It may be moving.",
-      remedy: "Try again in a few seconds, and then run \"effect-gossip doctor\"."
-    })
+    const place = { entity, ...location, nodes }
+    const hostsType = ({ document }: Overview.Report) => document.entities.some(({ type }) => type === location.type)
+    const readers = answers.filter(hostsType)
+    const stored = readers.length === 0 ? null : yield* readStored(readers, place, source.timeout).pipe(
+      Effect.catch((error) => Effect.andThen(Output.print(place, show), toFailure(error)))
+    )
+    yield* Output.print({ ...place, ...stored && { stored } }, show)
+
+    if (stored?.status === "StoreUnavailable") return yield* storeUnavailable
+    if (nodes.length === 0) return yield* Effect.andThen(noteSilent(overview), noHost)
+    const hosts = overview.reports.filter(hostsType).map(({ document }) => document.name)
+    if (readers.length === 0 && hosts.length > 0) return yield* noReader(hosts)
   }, Output.reportFailure)
 ).pipe(
-  Command.withDescription("Show the node that hosts an entity. This does not start the entity"),
+  Command.withDescription(
+    "Show the node of an entity, and its stored version, size and next timer. This does not start it"
+  ),
   Command.withExamples([{ command: "effect-gossip where Room/lobby" }])
 )

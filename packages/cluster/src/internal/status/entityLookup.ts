@@ -25,7 +25,7 @@ export const layer = Layer.effect(
       if (type === undefined) return { types }
       const entityId = EntityId.make(key.slice(type.length + 1))
       const { group, id } = sharding.getShardId(entityId, known.get(type)!.getShardGroup(entityId))
-      return { group, shard: id }
+      return { type, group, shard: id }
     }
     // the function of the application may throw for an id that it does not expect
     yield* (yield* Status).addLookup(

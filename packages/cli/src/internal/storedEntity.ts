@@ -1,0 +1,48 @@
+/** The facts that the store has about a durable entity. They contain no data of the application. */
+import * as Schema from "effect/Schema"
+import { bytes, duration, padEnd, type Screen, wrap } from "./layout.ts"
+
+/** The answer of the lookup `stored-entity`. Times are Unix times in milliseconds, by the clock of the asked node. */
+export const Stored = Schema.Union([
+  Schema.Struct({
+    status: Schema.Literal("Stored"),
+    version: Schema.Int,
+    /** The bytes of the state and the timers. */
+    size: Schema.Int,
+    nextTimerAt: Schema.NullOr(Schema.Finite),
+    readAt: Schema.Finite
+  }),
+  Schema.Struct({ status: Schema.Literals(["Empty", "StoreUnavailable"]) })
+])
+
+export type Stored = typeof Stored.Type
+
+/** A timer that is this many milliseconds late counts as overdue, as in the metric. */
+const overdueAfter = 5000
+
+const showTimer = (at: number | null, now: number, { paint }: Screen): string => {
+  if (at === null) return paint("dim", "none")
+  const distance = at > now
+    ? `in ${duration(at - now)}`
+    : now - at < overdueAfter
+    ? "now"
+    : paint("yellow", `overdue by ${duration(now - at)}`)
+  // the Swedish format is that of ISO 8601
+  return `${distance}  ${paint("dim", new Date(at).toLocaleString("sv-SE"))}`
+}
+
+export const showStored = (stored: Stored, screen: Screen): Array<string> => {
+  const fact = (label: string, value: string) => `  ${screen.paint("dim", padEnd(label, 10))}  ${value}`
+  switch (stored.status) {
+    case "Stored":
+      return [
+        fact("Version", String(stored.version)),
+        fact("Size", bytes(stored.size)),
+        fact("Next timer", showTimer(stored.nextTimerAt, stored.readAt, screen))
+      ]
+    case "Empty":
+      return wrap(screen, "  ", "Nothing is stored: the entity has never changed, or has deleted itself.")
+    case "StoreUnavailable":
+      return []
+  }
+}
