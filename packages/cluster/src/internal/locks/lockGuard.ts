@@ -4,7 +4,6 @@
  * Effect Cluster notices the loss only at its next refresh. A process that was frozen would first run all waiting calls.
  * With this guard, the runner refuses new calls and starts no queued handler. Callers repeat the calls that it interrupts.
  */
-import * as Cause from "effect/Cause"
 import { EntityNotAssignedToRunner } from "effect/cluster/ClusterError"
 import { CurrentAddress } from "effect/cluster/Entity"
 import * as Message from "effect/cluster/Message"
@@ -12,46 +11,22 @@ import * as Reply from "effect/cluster/Reply"
 import { Runners } from "effect/cluster/Runners"
 import { Sharding } from "effect/cluster/Sharding"
 import * as Effect from "effect/Effect"
-import * as Exit from "effect/Exit"
 import * as Layer from "effect/Layer"
 import * as Rpc from "effect/rpc/Rpc"
-import * as Stream from "effect/Stream"
 import * as ActiveEntities from "./activeEntities.ts"
 import { HoldsLock } from "./holdsLock.ts"
+import { type Call, markInterrupt, repeat, startWith } from "./repeats.ts"
 
-/** The guard passes errors on unchanged, so their types do not matter. */
-type Call = Effect.Effect<unknown> | Stream.Stream<unknown>
 type Method<A> = (...args: ReadonlyArray<unknown>) => A
 
 /** Wraps each method of an entity's handlers or client. A client makes its methods on demand, so this needs a proxy. */
-const wrapMethods = <T, A>(methods: T, wrap: (call: () => A) => A): T =>
+const wrapMethods = <T, A>(methods: T, wrap: (call: () => A, options: unknown) => A): T =>
   new Proxy(Object.create(methods as object), {
     get: (_, tag) => {
       const method = (methods as Record<PropertyKey, Method<A> | undefined>)[tag]
-      return method && ((...args: ReadonlyArray<unknown>) => wrap(() => method(...args)))
+      return method && ((...args: ReadonlyArray<unknown>) => wrap(() => method(...args), args[1]))
     }
   })
-
-// -----------------------------------------------------------------------------
-// interrupted calls
-// -----------------------------------------------------------------------------
-
-/** The fiber id in the reply to a call that the loss of a lock has interrupted. No real fiber has this id. */
-const lostLock = -1
-
-const markInterrupt = <R extends Rpc.Any>(reply: Reply.Reply<R>): Reply.Reply<R> =>
-  reply._tag === "WithExit" && Exit.hasInterrupts(reply.exit)
-    ? new Reply.WithExit({ id: reply.id, requestId: reply.requestId, exit: Exit.interrupt(lostLock) })
-    : reply
-
-const isMarked = (cause: Cause.Cause<never>): boolean => Cause.interruptors(cause).has(lostLock)
-
-const repeatIfMarked = (makeCall: () => Call): Call => {
-  const call = makeCall()
-  return Effect.isEffect(call)
-    ? Effect.catchCauseIf(call, isMarked, () => repeatIfMarked(makeCall) as typeof call)
-    : Stream.catchCauseIf(call, isMarked, () => repeatIfMarked(makeCall) as typeof call)
-}
 
 // -----------------------------------------------------------------------------
 // queued handlers
@@ -64,8 +39,7 @@ const guardHandlers = <Handlers>(handlers: Handlers, holds: () => boolean): Hand
   const awaitLock: Effect.Effect<void> = Effect.suspend(() =>
     holds() ? Effect.void : Effect.andThen(Effect.interruptible(Effect.sleep(checkInterval)), awaitLock)
   )
-  const guard = (call: Call): Call =>
-    Effect.isEffect(call) ? Effect.andThen(awaitLock, call) : Stream.unwrap(Effect.as(awaitLock, call))
+  const guard = (call: Call) => startWith(awaitLock, call)
   return wrapMethods<Handlers, Rpc.WrapperOr<Call>>(handlers, (handle) => Rpc.wrapMap(handle(), guard))
 }
 
@@ -128,7 +102,7 @@ export const layerSharding = Layer.effect(
         yield* sharding.registerEntity(entity, guarded as typeof build, options)
       }),
       makeClient: (entity) =>
-        Effect.map(sharding.makeClient(entity), (clientOf) => (id) => wrapMethods(clientOf(id), repeatIfMarked))
+        Effect.map(sharding.makeClient(entity), (clientOf) => (id) => wrapMethods(clientOf(id), repeat))
     })
   })
 )

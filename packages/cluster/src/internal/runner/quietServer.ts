@@ -5,11 +5,9 @@
  * connection instead, the caller reads its reply from the storage, or calls the next owner. If an entity interrupts a
  * handler, for example after `entityTerminationTimeout`, that is the reply, and the caller gets it.
  */
-import * as Cause from "effect/Cause"
 import { EntityNotAssignedToRunner } from "effect/cluster/ClusterError"
 import { MessageStorage } from "effect/cluster/MessageStorage"
 import * as RunnerServer from "effect/cluster/RunnerServer"
-import { Sharding } from "effect/cluster/Sharding"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
@@ -32,22 +30,6 @@ const layerStorage = Layer.effect(
   )
 )
 
-/** A runner that stops interrupts the entities that are starting, and the calls that wait for them. */
-const layerSharding = Layer.effect(
-  Sharding,
-  Sharding.useSync((sharding) =>
-    Sharding.of({
-      ...sharding,
-      send: (message) =>
-        Effect.catchCauseIf(
-          sharding.send(message),
-          Cause.hasInterruptsOnly,
-          () => Effect.fail(new EntityNotAssignedToRunner({ address: message.envelope.address }))
-        )
-    })
-  )
-)
-
 export const layer = Layer.unwrap(Effect.gen(function*() {
   const protocol = yield* Protocol
   let isClosing = false
@@ -56,8 +38,7 @@ export const layer = Layer.unwrap(Effect.gen(function*() {
     Layer.provide(RunnerServer.layer),
     Layer.provide([
       Layer.succeed(Protocol, { ...protocol, send }),
-      Layer.fresh(layerStorage),
-      Layer.fresh(layerSharding)
+      Layer.fresh(layerStorage)
     ])
   )
 }))

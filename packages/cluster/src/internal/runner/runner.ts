@@ -20,6 +20,8 @@ import type * as GossipCluster from "../../GossipCluster.ts"
 import * as GossipRunnerStorage from "../../GossipRunnerStorage.ts"
 import * as PingHealth from "../database/pingHealth.ts"
 import * as ShardResets from "../database/shardResets.ts"
+import * as EntityLifecycle from "../entities/entityLifecycle.ts"
+import { OpenCalls } from "../entities/openCalls.ts"
 import * as AcquisitionClock from "../locks/acquisitionClock.ts"
 import * as LockGuard from "../locks/lockGuard.ts"
 import * as LockLog from "../locks/lockLog.ts"
@@ -73,13 +75,16 @@ export const runner = <E, R>(
     ? Layer.provideMerge(LockGuard.layerSharding, RunnerServer.layerClientOnly)
     : QuietServer.layer.pipe(
       Layer.provideMerge(
-        Layer.provide(
-          LockGuard.layerSharding,
-          PromptShutdown.layer.pipe(Layer.provide(AcquisitionClock.layer), Layer.provide(LockLog.layer))
+        LockGuard.layerSharding.pipe(
+          Layer.provide(EntityLifecycle.layerSharding),
+          Layer.provide(PromptShutdown.layer.pipe(Layer.provide(AcquisitionClock.layer), Layer.provide(LockLog.layer)))
         )
       ),
       Layer.provide(health),
-      Layer.provideMerge(Layer.provide(LockGuard.layerRunners, Runners.layerRpc)),
+      Layer.provideMerge(
+        LockGuard.layerRunners.pipe(Layer.provide(EntityLifecycle.layerRunners), Layer.provide(Runners.layerRpc))
+      ),
+      Layer.provide(OpenCalls.layer),
       Layer.provide(MemberRpc.layerServerProtocol({ endpoint: RunnerClients.endpoint }))
     )
   return Layer.mergeAll(

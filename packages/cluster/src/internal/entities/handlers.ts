@@ -1,0 +1,63 @@
+/** Wraps the build of an entity and its handlers, for restarts and for the end of streams. */
+import * as Cause from "effect/Cause"
+import type { Request } from "effect/cluster/Entity"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Option from "effect/Option"
+import * as Rpc from "effect/rpc/Rpc"
+import * as RpcSchema from "effect/rpc/RpcSchema"
+import { type Call, leaveToNextOwner, startWith } from "../locks/repeats.ts"
+import * as Activation from "./activation.ts"
+import type { OpenCalls } from "./openCalls.ts"
+import * as OpenStreams from "./openStreams.ts"
+import type { Restarts } from "./restarts.ts"
+
+/** The RPCs of an entity, by their tags. */
+export type Rpcs = ReadonlyMap<string, Rpc.AnyWithProps>
+
+type Handler = (request: Request<Rpc.Any>, ...rest: ReadonlyArray<unknown>) => Rpc.WrapperOr<Call>
+
+interface Options {
+  readonly rpcs: Rpcs
+  readonly calls: OpenCalls["Service"]
+  readonly restarts: Restarts
+}
+
+const isStream = (rpc: Rpc.AnyWithProps) => RpcSchema.isStreamSchema(rpc.successSchema)
+
+const make = Effect.fnUntraced(function*<R>(build: Effect.Effect<unknown, never, R>, options: Options) {
+  const { calls, restarts, rpcs } = options
+  const activation = yield* Activation.current
+  const built = yield* restarts.build(activation, build)
+  const limit = [...rpcs.values()].some(isStream) ? yield* OpenStreams.make(activation) : undefined
+
+  const handlerOf = (rpc: Rpc.AnyWithProps): Handler => {
+    if (Option.isNone(built)) return () => activation.retired.whenOpen(leaveToNextOwner)
+    const handle = (built.value as Record<string, Handler>)[rpc._tag]!
+    return limit && isStream(rpc) ? (...args) => limit(handle(...args)) : handle
+  }
+
+  /** Tells an open call which entity has got it, and records its defects. */
+  const observe = (rpc: Rpc.AnyWithProps, handle: Handler): Handler => (request, ...rest) => {
+    const call = calls.get(request)
+    if (call === undefined) return handle(request, ...rest)
+    call.activation = activation
+    call.isStream = isStream(rpc)
+    const watch = Effect.map(Effect.fiber, (server) =>
+      server.addObserver((exit) => {
+        if (Exit.isFailure(exit) && Cause.hasDies(exit.cause)) restarts.recordDefect(call, exit.cause)
+      }))
+    try {
+      return Rpc.wrapMap(handle(request, ...rest), (result) => startWith(watch, result))
+    } catch (defect) {
+      restarts.recordDefect(call, Cause.die(defect))
+      throw defect
+    }
+  }
+
+  return Object.fromEntries(Array.from(rpcs, ([tag, rpc]) => [tag, observe(rpc, handlerOf(rpc))]))
+})
+
+/** The handlers keep their types. The entity manager provides the scope. */
+export const wrap = <Handlers, R>(build: Effect.Effect<Handlers, never, R>, options: Options) =>
+  make(build, options) as unknown as typeof build

@@ -1,0 +1,89 @@
+/**
+ * The calls to this runner that have no final reply yet. Persisted calls are not among them: the storage keeps those.
+ *
+ * Effect Cluster can drop a call without a reply. With this list, the runner can still answer it.
+ */
+import type * as Cause from "effect/Cause"
+import type { EntityAddress } from "effect/cluster/EntityAddress"
+import * as Reply from "effect/cluster/Reply"
+import type { Snowflake } from "effect/cluster/Snowflake"
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Latch from "effect/Latch"
+import * as Layer from "effect/Layer"
+import type * as Rpc from "effect/rpc/Rpc"
+import { markInterrupt } from "../locks/repeats.ts"
+import type { Activation } from "./activation.ts"
+
+interface Request {
+  readonly address: EntityAddress
+  readonly requestId: Snowflake
+}
+
+type Respond = (reply: Reply.Reply<never>) => Effect.Effect<void>
+
+export class Call {
+  /** The entity that has got the call. */
+  activation: Activation | undefined
+  isStream = false
+  /** The last defect of the call, and the times of its first and last defect in milliseconds. */
+  defect: { readonly cause: Cause.Cause<never>; readonly firstAt: number; readonly lastAt: number } | undefined
+
+  readonly requestId: Snowflake
+  /** Removes the call from the list. */
+  readonly forget: Effect.Effect<void>
+  readonly #respond: Respond
+  readonly #isEnded = Latch.makeUnsafe()
+
+  constructor(requestId: Snowflake, respond: Respond, forget: () => void) {
+    this.requestId = requestId
+    this.forget = Effect.sync(forget)
+    this.#respond = respond
+  }
+
+  /** Passes the call to its entity. */
+  deliver<E>(send: Effect.Effect<void, E>): Effect.Effect<void, E> {
+    return Effect.onError(Effect.raceFirst(send, this.#isEnded.await), () => this.forget)
+  }
+
+  /** Passes on a reply of the entity. The caller repeats a call that a retiring entity has interrupted. */
+  reply<R extends Rpc.Any, E>(reply: Reply.Reply<R>, respond: (reply: Reply.Reply<R>) => Effect.Effect<void, E>) {
+    if (reply._tag === "Chunk") return respond(reply)
+    const isRepeated = this.activation?.retired.isOpen() === true && (this.isStream || !this.activation.isOverdue)
+    return Effect.andThen(this.forget, respond(isRepeated ? markInterrupt(reply) : reply))
+  }
+
+  /** Answers the call in place of its entity. */
+  end(cause: Cause.Cause<never>): Effect.Effect<void> {
+    const { requestId } = this
+    const reply = new Reply.WithExit<never>({ id: requestId, requestId, exit: Exit.failCause(cause) })
+    return this.forget.pipe(Effect.andThen(this.#respond(reply)), Effect.andThen(this.#isEnded.open), Effect.asVoid)
+  }
+}
+
+const keyOf = ({ entityId, entityType }: EntityAddress) => `${entityType.length}:${entityType}${entityId}`
+
+export class OpenCalls extends Context.Service<OpenCalls>()("@effect-gossip/cluster/internal/entities/openCalls", {
+  make: Effect.sync(() => {
+    const entities = new Map<string, Map<Snowflake, Call>>()
+    return {
+      add: (request: Request, respond: Respond): Call => {
+        const key = keyOf(request.address)
+        const calls = entities.get(key) ?? new Map<Snowflake, Call>()
+        const call: Call = new Call(request.requestId, respond, () => {
+          // after a connection error, a request arrives again with the same id
+          if (calls.get(request.requestId) !== call) return
+          calls.delete(request.requestId)
+          if (calls.size === 0) entities.delete(key)
+        })
+        entities.set(key, calls.set(request.requestId, call))
+        return call
+      },
+      get: ({ address, requestId }: Request) => entities.get(keyOf(address))?.get(requestId),
+      to: (address: EntityAddress) => [...entities.get(keyOf(address))?.values() ?? []]
+    }
+  })
+}) {
+  static readonly layer = Layer.effect(OpenCalls, OpenCalls.make)
+}

@@ -1,0 +1,114 @@
+/**
+ * Makes each call end, although its entity has defects.
+ *
+ * After a defect, Effect Cluster pauses, builds new handlers and repeats the open calls, without a limit. If the entity
+ * retires in between, it keeps its shard until the end of the pause, and then drops the calls without a reply.
+ */
+import * as Cause from "effect/Cause"
+import { Clock } from "effect/Clock"
+import * as Envelope from "effect/cluster/Envelope"
+import * as Message from "effect/cluster/Message"
+import { Sharding } from "effect/cluster/Sharding"
+import { ShardingConfig } from "effect/cluster/ShardingConfig"
+import * as Duration from "effect/Duration"
+import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
+import * as Latch from "effect/Latch"
+import * as Option from "effect/Option"
+import * as Schedule from "effect/Schedule"
+import { repeatMark } from "../locks/repeats.ts"
+import * as Activation from "./activation.ts"
+import { type Call, OpenCalls } from "./openCalls.ts"
+
+type Policy = Schedule.Schedule<unknown, unknown>
+
+/** A call fails if it meets another defect this many milliseconds after its first one. */
+const retryTime = 30_000
+
+/** Effect's own policy, which it does not export. */
+const defaultPolicy = Schedule.min([Schedule.exponential(500, 1.5), Schedule.spaced("10 seconds")])
+
+const checkInterval = "100 millis"
+
+/** Returns the functions for one type of entity. `ownPolicy` is its option `defectRetryPolicy`. */
+export const make = Effect.fnUntraced(function*(ownPolicy: Policy | undefined) {
+  const sharding = yield* Sharding
+  const calls = yield* OpenCalls
+  const clock = yield* Clock
+  // Effect Cluster interrupts calls at its timeout, or earlier after a defect. Half of the timeout separates the two cases.
+  const overdueAfter = Duration.toMillis((yield* ShardingConfig).entityTerminationTimeout) / 2
+  const policy: Policy = ownPolicy ? Schedule.concat(ownPolicy, defaultPolicy) : defaultPolicy
+  const isClosing = Latch.makeUnsafe()
+  const restarts = new Set<Fiber.Fiber<unknown, unknown>>()
+
+  const recordDefect = (call: Call, cause: Cause.Cause<unknown>) => {
+    const lastAt = clock.currentTimeMillisUnsafe()
+    call.defect = { cause: Cause.die(Cause.squash(cause)), firstAt: call.defect?.firstAt ?? lastAt, lastAt }
+  }
+
+  const failLastingDefects = Effect.fnUntraced(function*({ address, hasStarted }: Activation.Activation) {
+    for (const call of calls.to(address)) {
+      if (call.defect === undefined || call.defect.lastAt - call.defect.firstAt < retryTime) continue
+      yield* call.end(call.defect.cause)
+      if (!hasStarted) continue
+      // remove the call from the mailbox, so that the next handlers do not get it
+      const envelope = new Envelope.Interrupt({ id: yield* sharding.getSnowflake, address, requestId: call.requestId })
+      yield* Effect.ignoreCause(sharding.send(new Message.IncomingEnvelope({ envelope })))
+    }
+  })
+
+  const repeatDroppedCalls = (activation: Activation.Activation) =>
+    Effect.suspend(() => {
+      if (!activation.retired.isOpen()) return Effect.void
+      const dropped = calls.to(activation.address).filter((call) => call.activation === activation)
+      return Effect.forEach(dropped, (call) => call.end(Cause.interrupt(repeatMark)))
+    })
+
+  /** Effect Cluster does not retire an entity during its first build, so that case needs polling. */
+  const awaitMove = ({ address, hasStarted, retired }: Activation.Activation) =>
+    hasStarted ? Effect.raceFirst(retired.await, isClosing.await) : Effect.repeat(Effect.void, {
+      while: () => sharding.hasShardId(address.shardId),
+      schedule: Schedule.spaced(checkInterval)
+    })
+
+  const pause = Effect.fnUntraced(function*(duration: Duration.Duration) {
+    const restart = yield* Effect.fiber
+    restarts.add(restart)
+    restart.addObserver(() => restarts.delete(restart))
+    const activation = yield* Activation.current
+    yield* failLastingDefects(activation)
+    yield* Effect.timeoutOption(awaitMove(activation), duration)
+  })
+
+  return {
+    recordDefect,
+
+    /** The policy for Effect's restarts. It makes each pause itself, so that a move can end the pause. */
+    policy: Schedule.modifyDelay(policy, ({ duration }) => Effect.as(pause(duration), Duration.zero)),
+
+    /** Repeats a build until it succeeds. Returns `None` if the entity must move before. */
+    build: Effect.fnUntraced(function*<A, R>(activation: Activation.Activation, build: Effect.Effect<A, never, R>) {
+      yield* Effect.addFinalizer(() => repeatDroppedCalls(activation))
+      const setOverdue = Effect.sync(() => activation.isOverdue = true)
+      yield* Effect.forkScoped(activation.retired.whenOpen(Effect.delay(setOverdue, overdueAfter)))
+
+      const onDefect = Effect.fnUntraced(function*(cause: Cause.Cause<never>) {
+        yield* Effect.logError("Defect building entity handlers", cause)
+        for (const call of calls.to(activation.address)) recordDefect(call, cause)
+        yield* failLastingDefects(activation)
+      })
+      const attempts = Effect.sandbox(build).pipe(Effect.tapError(onDefect), Effect.retry(policy), Effect.orDie)
+      const built = yield* Effect.raceFirst(Effect.as(awaitMove(activation), Option.none()), Effect.asSome(attempts))
+      activation.hasStarted = true
+      return built
+    }),
+
+    /**
+     * Completes the restarts before the layer of the entities closes. Effect Cluster would interrupt them, and then wait
+     * for their handlers until its timeout.
+     */
+    finish: Effect.andThen(isClosing.open, Effect.suspend(() => Fiber.awaitAll([...restarts])))
+  }
+})
+
+export type Restarts = Effect.Success<ReturnType<typeof make>>

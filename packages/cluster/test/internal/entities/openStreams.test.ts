@@ -1,0 +1,153 @@
+import { it } from "@effect-gossip/testkit/Vitest"
+import { assert } from "@effect/vitest"
+import { Effect, Exit, Fiber, Layer, Queue, Schedule, Schema, Stream } from "effect"
+import { ClusterSchema, Entity, type Sharding } from "effect/cluster"
+import { Rpc } from "effect/rpc"
+import { cluster, ids, nodeName, type Sim, situations, start } from "./moves.ts"
+
+const stream = <const Tag extends string>(tag: Tag) => Rpc.make(tag, { success: Schema.String, stream: true })
+
+const Room = Entity.make("Room", [
+  Rpc.make("Host", { success: Schema.String }),
+  stream("Forked"),
+  stream("Queue"),
+  stream("Endless"),
+  stream("Short"),
+  stream("Wrapped"),
+  stream("Annotated").annotate(ClusterSchema.Uninterruptible, true),
+  stream("Persisted").annotate(ClusterSchema.Persisted, true),
+  stream("Both").annotate(ClusterSchema.Persisted, true).annotate(ClusterSchema.Uninterruptible, true)
+])
+
+/** Emits the name of its node, and stays open. */
+const open = Stream.concat(Stream.fromEffect(nodeName), Stream.never)
+
+const Rooms = Room.toLayer({
+  Host: () => nodeName,
+  Forked: () => Rpc.fork(open),
+  Queue: () => Rpc.fork(Stream.toQueue(open, { capacity: 1 })),
+  Endless: () => Rpc.fork(Stream.fromEffectRepeat(nodeName)),
+  Short: () => Stream.concat(Stream.fromEffect(nodeName), Stream.fromEffect(Effect.delay(nodeName, "300 millis"))),
+  Wrapped: () => Rpc.fork(Rpc.uninterruptible(open)),
+  Annotated: () => Rpc.fork(open),
+  Persisted: () => Rpc.fork(open),
+  Both: () => Rpc.fork(open)
+})
+
+/** Its stream keeps all other calls of the entity waiting. */
+const Desk = Entity.make("Desk", [stream("Follow")])
+const Mailbox = Entity.make("Mailbox", [stream("Follow")])
+
+const Entities = Layer.mergeAll(
+  Rooms,
+  Desk.toLayer({ Follow: () => open }),
+  Mailbox.toLayerQueue(Effect.map(nodeName, (name) => (requests, replier) =>
+    Queue.take(requests).pipe(
+      Effect.flatMap((request) => replier.succeed(request, Stream.concat(Stream.make(name), Stream.never))),
+      Effect.forever
+    )))
+)
+
+type Follow = (id: string) => Stream.Stream<string, unknown, Sharding.Sharding>
+
+const room = (id: string) => Effect.map(Room.client, (room) => room(id))
+const of = (tag: "Forked" | "Queue" | "Endless" | "Wrapped" | "Annotated" | "Persisted" | "Both"): Follow => (id) =>
+  Stream.unwrap(Effect.map(room(id), (room) => room[tag]()))
+
+const inMemory: Record<string, Follow> = {
+  forked: of("Forked"),
+  queue: of("Queue"),
+  wrapped: of("Wrapped"),
+  annotated: of("Annotated"),
+  slow: (id) =>
+    Stream.unwrap(Effect.map(room(id), (room) => room.Endless(undefined, { streamBufferSize: 1 }))).pipe(
+      Stream.schedule(Schedule.spaced("300 millis"))
+    ),
+  asQueue: (id) =>
+    Stream.unwrap(
+      Effect.flatMap(room(id), (room) => Effect.map(room.Forked(undefined, { asQueue: true }), Stream.fromQueue))
+    ),
+  unforked: (id) => Stream.unwrap(Effect.map(Desk.client, (desk) => desk(id).Follow())),
+  toLayerQueue: (id) => Stream.unwrap(Effect.map(Mailbox.client, (mailbox) => mailbox(id).Follow()))
+}
+
+const hosts = Effect.forEach(ids, (id) => Effect.flatMap(room(id), (room) => room.Host()), { concurrency: 4 })
+
+/** Checks that the entities answer from their next owners within 2.5 s, and that each stream follows its entity. */
+const check = Effect.fnUntraced(function*(
+  sim: Sim,
+  { caller, move }: typeof situations[keyof typeof situations],
+  streams: Record<string, Follow>
+) {
+  yield* start(sim, caller)
+  const sources: Record<string, Array<string>> = {}
+  for (const [kind, follow] of Object.entries(streams)) {
+    const seen = sources[kind] = new Array<string>()
+    const run = (id: string, index: number) =>
+      Stream.runForEach(follow(id), (name) => Effect.sync(() => seen[index] = name))
+    yield* sim.on(caller, Effect.forEach(ids, (id, index) => Effect.forkScoped(run(id, index))))
+  }
+  yield* sim.advance("500 millis")
+  yield* Effect.forkChild(move(sim))
+  yield* sim.advance("1 second")
+  const owners = yield* sim.on(caller, Effect.timeout(hosts, "1500 millis"))
+  assert.include(owners, "n1")
+  yield* sim.advance("1500 millis")
+  for (const [kind, seen] of Object.entries(sources)) assert.deepStrictEqual(seen, owners, kind)
+})
+
+for (const [name, situation] of Object.entries(situations)) {
+  for (const storage of ["none", "byo"] as const) {
+    it.simulation(
+      `streams start again at the next owner when ${name}, with the storage ${storage}`,
+      cluster(Entities, storage),
+      (sim) => check(sim, situation, inMemory)
+    )
+  }
+
+  it.simulation(
+    `persisted streams go on at the next owner when ${name}`,
+    cluster(Entities, "messages"),
+    (sim) => check(sim, situation, { persisted: of("Persisted"), uninterruptible: of("Both") })
+  )
+}
+
+it.simulation("a short stream finishes while its runner stops", cluster(Entities), (sim) =>
+  Effect.gen(function*() {
+    yield* start(sim, "client")
+    const collect = Effect.flatMap(room("a"), (room) => Stream.runCollect(room.Short()))
+    const names = yield* Effect.forkChild(sim.on("client", collect))
+    yield* sim.advance("100 millis")
+    yield* situations["the runner stops"].move(sim)
+    assert.deepStrictEqual(yield* Fiber.join(names), ["n0", "n0"])
+  }))
+
+it.simulation(
+  "a runner stops soon, although its consumers take no element",
+  cluster(Entities),
+  (sim) =>
+    Effect.gen(function*() {
+      yield* start(sim, "client")
+      const stuck = Effect.forkDetach(Stream.runForEach(of("Endless")("a"), () => Effect.never))
+      for (const caller of ["n0", "client"]) yield* sim.on(caller, stuck)
+      yield* sim.advance("500 millis")
+      const since = sim.now()
+      yield* sim.stop("n0")
+      assert.isBelow(sim.now() - since, 1500)
+    })
+)
+
+it.simulation(
+  "a stream fails if its caller is on the runner that stops",
+  cluster(Entities),
+  (sim) =>
+    Effect.gen(function*() {
+      yield* start(sim, "n0")
+      const caller = yield* sim.on("n0", Effect.forkDetach(Stream.runDrain(of("Forked")("a"))))
+      yield* sim.advance("100 millis")
+      yield* sim.stop("n0")
+      const exit = caller.pollUnsafe()!
+      assert.isTrue(Exit.isFailure(exit))
+      assert.notInclude(String(exit), "Interrupt(-1)")
+    })
+)
