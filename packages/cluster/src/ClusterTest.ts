@@ -68,11 +68,13 @@ import type * as Exit from "effect/Exit"
 import * as HashRing from "effect/HashRing"
 import * as Layer from "effect/Layer"
 import type { ClusterStatus } from "./ClusterStatus.ts"
+import type { EntityStore } from "./EntityStore.ts"
 import type * as GossipCluster from "./GossipCluster.ts"
 import { lockTimes } from "./internal/locks/locks.ts"
 import { layerLeases, leaseConfig } from "./internal/runner/runner.ts"
 import { RunnerInfo, runnerOf as registeredRunner } from "./internal/runner/runnerInfo.ts"
 import { shardsOf } from "./internal/status/unownedShards.ts"
+import * as SimulatedStore from "./internal/store/simulatedStore.ts"
 import * as EntitySteps from "./internal/testing/entitySteps.ts"
 
 // -----------------------------------------------------------------------------
@@ -125,7 +127,14 @@ export type StartError = GossipCluster.StartError | OpenError | LeaseError<Lease
  * @category models
  * @since 0.1.0
  */
-export type Services = Sharding | Runners | ClusterStatus | MessageStorage.MessageStorage | Lease.Lease | Runner
+export type Services =
+  | Sharding
+  | Runners
+  | ClusterStatus
+  | MessageStorage.MessageStorage
+  | Lease.Lease
+  | EntityStore
+  | Runner
 
 // -----------------------------------------------------------------------------
 // layers
@@ -179,6 +188,11 @@ export const protocol: Layer.Layer<never, GossipError<InvalidOption>> = Swim.lay
 /**
  * Runs your entities, singletons and crons on a simulated node. Use it as the option `layer` of a simulation.
  *
+ * **Details**
+ *
+ * All nodes share one `EntityStore`, which survives their crashes. `Fault.storeOutage` makes it late or absent, together
+ * with the lease store. With `store: "entities"`, that fault leaves the leases alone.
+ *
  * @category layers
  * @since 0.1.0
  */
@@ -196,7 +210,7 @@ export const layer = <R, E>(
   return application.pipe(
     Layer.provideMerge(EntitySteps.layer),
     Layer.provideMerge(Layer.merge(runner, layerLeases(cluster, messages))),
-    Layer.provideMerge(leases)
+    Layer.provideMerge([leases, SimulatedStore.layer])
   )
 }
 

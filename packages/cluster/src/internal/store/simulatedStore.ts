@@ -1,0 +1,28 @@
+/** The entity store of a simulated process: one store in memory for all nodes, behind latency and outages. */
+import { EntityStoreLink } from "@effect-gossip/testkit/SimulatedLeaseStore"
+import * as Simulation from "@effect-gossip/testkit/Simulation"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import { EntityStore, EntityStoreError, makeMemory } from "../../EntityStore.ts"
+
+/** Connects to the store in the context. */
+export const connect = Effect.gen(function*() {
+  const server = yield* EntityStore
+  const link = yield* EntityStoreLink
+  const call = <A>(operation: EntityStoreError["operation"], effect: Effect.Effect<A, EntityStoreError>) =>
+    link.call(effect, (cause) => new EntityStoreError({ operation, cause }))
+
+  return EntityStore.of({
+    claim: (claims, owner) => call("claim", server.claim(claims, owner)),
+    write: (writes) => call("write", server.write(writes)),
+    receipts: (queries) => call("receipts", server.receipts(queries)),
+    events: (query) => call("events", server.events(query)),
+    due: (query) => call("due", server.due(query)),
+    collect: (limit) => call("collect", server.collect(limit)),
+    inspect: (key) => call("inspect", server.inspect(key))
+  })
+})
+
+export const layer = Layer.effect(EntityStore, connect).pipe(
+  Layer.provide(Simulation.shared(Layer.effect(EntityStore, makeMemory)))
+)
