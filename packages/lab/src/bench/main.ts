@@ -213,12 +213,12 @@ const sealed = Command.make(
   })
 ).pipe(Command.withDescription("The costs of sealed and plain nodes side by side: about a minute"))
 
-/** A flag that selects one of the values. Without the flag, all values apply. */
+/** A flag that selects one of the values each time it is given. Without the flag, all values apply. */
 const oneOrAll = <const A extends string>(name: string, about: string, values: ReadonlyArray<A>) =>
   Flag.Literals(name, values).pipe(
     Flag.withDescription(about),
-    Flag.map((value): ReadonlyArray<A> => [value]),
-    Flag.withDefault(values)
+    Flag.atLeast(0),
+    Flag.map((chosen) => chosen.length === 0 ? values : values.filter((value) => chosen.includes(value)))
   )
 
 const calling = Command.make(
@@ -245,8 +245,12 @@ const calling = Command.make(
 const deploying = Command.make(
   "deploys",
   {
-    rows: oneOrAll("only", "Measure this row alone", deployRows),
-    setups: oneOrAll("setup", "Measure this set-up alone. `none` has a lease store, and `plain` has no gossip", setups),
+    rows: oneOrAll("only", "Measure only this row. Repeat the flag for more rows", deployRows),
+    setups: oneOrAll(
+      "setup",
+      "Measure only this set-up, or repeat the flag. `none` has a lease store, and `plain` has no gossip",
+      setups
+    ),
     json
   },
   Effect.fn(function*({ json, rows, setups }) {

@@ -2,7 +2,7 @@
 import { type Cause, Effect, Exit, Fiber, Schedule } from "effect"
 import { Account, type Answer } from "./setups.ts"
 
-const entities = 60
+export const entities = 60
 
 /** Time between an answer and the next call to the same entity, in milliseconds. */
 const pause = 180

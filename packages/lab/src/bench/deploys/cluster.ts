@@ -6,7 +6,8 @@ import * as Processes from "../../../../../examples/processes.ts"
 import { freePort } from "../../../../../scripts/servers/freePort.ts"
 import type * as Postgres from "../../../../../scripts/servers/postgres.ts"
 import * as Callers from "./callers.ts"
-import { layer, type Settings, type Setup } from "./setups.ts"
+import * as Followers from "./followers.ts"
+import { hasStreams, layer, type Settings, type Setup } from "./setups.ts"
 
 export interface Runner extends Processes.Example {
   readonly name: string
@@ -31,11 +32,14 @@ export const start = Effect.fnUntraced(function*(setup: Setup, postgres: Postgre
     return runner
   })
 
-  const callers = yield* Layer.build(layer({ ...common, name: "client", port: clientPort, seedPorts: [] }, "client"))
-    .pipe(
-      Effect.flatMap((client) => Effect.provideContext(Callers.start, client)),
-      Effect.provideService(References.MinimumLogLevel, "Error")
-    )
+  const startClients = Effect.gen(function*() {
+    return { callers: yield* Callers.start, followers: hasStreams(setup) ? yield* Followers.start : undefined }
+  })
+  const client = layer({ ...common, name: "client", port: clientPort, seedPorts: [] }, "client")
+  const { callers, followers } = yield* Layer.build(client).pipe(
+    Effect.flatMap((services) => Effect.provideContext(startClients, services)),
+    Effect.provideService(References.MinimumLogLevel, "Error")
+  )
 
   /** Sends a signal to the oldest runners, which should host no entity from then on. */
   const remove = (count: number, signal: NodeJS.Signals) =>
@@ -58,6 +62,10 @@ export const start = Effect.fnUntraced(function*(setup: Setup, postgres: Postgre
     stop: (count: number) => Effect.flatMap(remove(count, "SIGTERM"), Effect.forEach(({ ended }) => ended)),
     // each process of plain Effect Cluster learns of a change within 3 s
     settle: Effect.suspend(() => callers.settle(running.map(({ name }) => name), setup === "plain" ? 3500 : 1500)),
+    /** Checks that the streams go on. */
+    streamFigures: Effect.gen(function*() {
+      return followers && { lostStreams: yield* followers.countLost(running.map(({ name }) => name)) }
+    }),
     /** The output of all runners. */
     logs: Effect.forEach(
       started,

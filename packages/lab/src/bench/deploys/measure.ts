@@ -2,13 +2,13 @@
  * `pnpm bench deploys`: measures how long entities stall during deploys and faults.
  *
  * Each measurement has new runner processes and an empty database. A client in this process calls the entities all the
- * time, and never repeats a call.
+ * time, and never repeats a call. With gossip, it also has an open stream to each entity.
  */
 import { Console, Effect, Option, Random, Record } from "effect"
 import * as Postgres from "../../../../../scripts/servers/postgres.ts"
 import * as Cluster from "./cluster.ts"
 import { type Figures, type Name, type Row, rows, seconds } from "./rows.ts"
-import type { Setup } from "./setups.ts"
+import { hasStreams, type Setup } from "./setups.ts"
 
 /** How much longer than with plain Effect Cluster an entity may stall with `storage: "sql"`, in seconds. */
 const allowance = 1
@@ -22,8 +22,9 @@ const runEvent = Effect.fnUntraced(function*(row: Row, cluster: Cluster.Cluster)
   const ownFigures = (yield* row.event(cluster)) ?? {}
   yield* cluster.settle
   const { longestCall, ...counts } = yield* cluster.callers.takeCounts
+  const streams = yield* cluster.streamFigures
   const abortedTransactions = (yield* cluster.logs).join().split("transaction aborted").length - 1
-  return { stallSeconds: seconds(longestCall), ...counts, abortedTransactions, ...ownFigures }
+  return { stallSeconds: seconds(longestCall), ...counts, ...streams, abortedTransactions, ...ownFigures }
 })
 
 const exceeded = (figures: Figures, bounds: Figures) =>
@@ -36,7 +37,7 @@ const measureOne = Effect.fnUntraced(function*(row: Row, setup: Setup, postgres:
   const result = yield* Effect.timeoutOption(runEvent(row, cluster), setup === "plain" ? "5 minutes" : "90 seconds")
   const figures: Figures = Option.getOrElse(result, () => ({}))
   const misses = Option.isSome(result)
-    ? exceeded(figures, { abortedTransactions: 0, ...row.bounds[setup] })
+    ? exceeded(figures, { abortedTransactions: 0, ...hasStreams(setup) && { lostStreams: 0 }, ...row.bounds[setup] })
     : ["the entities did not settle"]
   if (misses.length > 0) yield* Console.error((yield* cluster.logs).join("\n"))
   return { figures, misses }

@@ -11,6 +11,8 @@ export interface Figures {
   readonly recoverySeconds?: number
   readonly calls?: number
   readonly failedCalls?: number
+  /** Open streams that do not go on after the event. */
+  readonly lostStreams?: number
   /** How often an entity has started again, on any runner. */
   readonly restarts?: number
   readonly abortedTransactions?: number

@@ -1,7 +1,8 @@
 /** One runner of `pnpm bench deploys`. Its argument is the JSON of its settings. */
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
-import { Console, Effect, Layer, Schedule, Schema } from "effect"
+import { Console, Effect, Layer, Schedule, Schema, Stream } from "effect"
 import { ShardId, Sharding, ShardingConfig } from "effect/cluster"
+import { Rpc } from "effect/rpc"
 import { SqlClient } from "effect/sql"
 import { Account, blockTime, layer, Settings } from "./setups.ts"
 
@@ -15,7 +16,11 @@ const work = Effect.sleep("20 millis")
 const Accounts = Account.toLayer(
   Effect.sync(() => {
     const answer = { runner: settings.name, instance: crypto.randomUUID() }
-    return { Read: () => Effect.as(work, answer), Pay: () => work }
+    return {
+      Read: () => Effect.as(work, answer),
+      Watch: () => Rpc.fork(Stream.map(Stream.tick("1 second"), () => answer)),
+      Pay: () => work
+    }
   }),
   { maxIdleTime: "1 day" }
 )

@@ -15,6 +15,9 @@ export type Setup = typeof setups[number]
 
 export const persistsMessages = (setup: Setup) => setup === "sql" || setup === "plain"
 
+/** Plain Effect Cluster gets no streams, which favours it: each move of a shard with a stream would take 15 s. */
+export const hasStreams = (setup: Setup) => setup !== "plain"
+
 /** How long a runner blocks its event loop when it gets `SIGUSR2`, in milliseconds. */
 export const blockTime = (setup: Setup) => persistsMessages(setup) ? 2000 : 1500
 
@@ -34,6 +37,7 @@ export const Answer = Schema.Struct({ runner: Schema.String, instance: Schema.St
 
 export const Account = Entity.make("Account", [
   Rpc.make("Read", { success: Answer }),
+  Rpc.make("Watch", { success: Answer, stream: true }),
   Rpc.make("Pay").annotate(ClusterSchema.Persisted, true)
 ])
 

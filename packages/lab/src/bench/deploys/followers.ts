@@ -1,0 +1,34 @@
+/** Keeps one stream to each entity open, and never opens it again. Each stream has one element per second. */
+import { Effect, Stream } from "effect"
+import { entities } from "./callers.ts"
+import { Account } from "./setups.ts"
+
+/** How long a stream may take for its next element, in milliseconds. */
+const patience = 3000
+
+export const start = Effect.gen(function*() {
+  const account = yield* Account.client
+  const latest = new Map<number, { readonly runner: string; readonly receivedAt: number }>()
+
+  for (let index = 0; index < entities; index++) {
+    yield* account(`e${index}`).Watch().pipe(
+      Stream.runForEach(({ runner }) =>
+        Effect.sync(() => latest.set(index, { runner, receivedAt: performance.now() }))
+      ),
+      Effect.catchCause((cause) => Effect.logError("a stream has failed", cause)),
+      Effect.forkScoped
+    )
+  }
+
+  return {
+    /** Counts the streams that get no further element from one of these runners. */
+    countLost: Effect.fnUntraced(function*(runners: ReadonlyArray<string>) {
+      const since = performance.now()
+      const lost = () =>
+        entities -
+        [...latest.values()].filter(({ receivedAt, runner }) => receivedAt > since && runners.includes(runner)).length
+      while (lost() > 0 && performance.now() < since + patience) yield* Effect.sleep("100 millis")
+      return lost()
+    })
+  }
+})
