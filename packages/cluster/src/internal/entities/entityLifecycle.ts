@@ -1,7 +1,7 @@
 /** Applies the modules of this folder to all entities of a runner, and to their local and remote calls. */
 import * as Cause from "effect/Cause"
 import { EntityNotAssignedToRunner } from "effect/cluster/ClusterError"
-import { CurrentAddress, KeepAliveLatch } from "effect/cluster/Entity"
+import { CurrentAddress, KeepAliveLatch, KeepAliveRpc } from "effect/cluster/Entity"
 import type { EntityAddress } from "effect/cluster/EntityAddress"
 import * as Message from "effect/cluster/Message"
 import * as Reply from "effect/cluster/Reply"
@@ -46,7 +46,9 @@ export const layerRunners = Layer.effect(
           ...options,
           send: (message) => {
             const { address } = message.envelope
-            if (message._tag === "IncomingEnvelope") return orRefuse(options.send(message), address)
+            // no handler gets the message of `keepAlive`, and no caller waits for its reply
+            const isCall = message._tag !== "IncomingEnvelope" && message.envelope.tag !== KeepAliveRpc._tag
+            if (!isCall) return orRefuse(options.send(message), address)
             const call = calls.add(message.envelope, (reply) => Effect.ignore(message.respond(reply)))
             const respond: typeof message.respond = (reply) => call.reply(reply, message.respond)
             const send = withoutCaller(options.send(new Message.IncomingRequestLocal({ ...message, respond })))

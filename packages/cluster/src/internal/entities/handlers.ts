@@ -23,6 +23,11 @@ interface Options {
   readonly restarts: Restarts
 }
 
+/** Stands in for a defect that this module cannot see, such as that of a middleware. */
+const notStarted = Cause.die(
+  new Error("the entity keeps restarting before it starts this call. The log of its runner has the defect")
+)
+
 const isStream = (rpc: Rpc.AnyWithProps) => RpcSchema.isStreamSchema(rpc.successSchema)
 
 const make = Effect.fnUntraced(function*<R>(build: Effect.Effect<unknown, never, R>, options: Options) {
@@ -41,15 +46,20 @@ const make = Effect.fnUntraced(function*<R>(build: Effect.Effect<unknown, never,
   const observe = (rpc: Rpc.AnyWithProps, handle: Handler): Handler => (request, ...rest) => {
     const call = calls.get(request)
     if (call === undefined) return handle(request, ...rest)
+    if (call.isWaiting) restarts.recordDefect(call, notStarted)
     call.activation = activation
+    call.isWaiting = true
     call.isStream = isStream(rpc)
-    const watch = Effect.map(Effect.fiber, (server) =>
+    const watch = Effect.map(Effect.fiber, (server) => {
+      call.isWaiting = false
       server.addObserver((exit) => {
         if (Exit.isFailure(exit) && Cause.hasDies(exit.cause)) restarts.recordDefect(call, exit.cause)
-      }))
+      })
+    })
     try {
       return Rpc.wrapMap(handle(request, ...rest), (result) => startWith(watch, result))
     } catch (defect) {
+      call.isWaiting = false
       restarts.recordDefect(call, Cause.die(defect))
       throw defect
     }

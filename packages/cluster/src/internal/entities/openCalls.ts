@@ -27,6 +27,8 @@ export class Call {
   /** The entity that has got the call. */
   activation: Activation | undefined
   isStream = false
+  /** Whether the entity has got the call, but its handler has not started. */
+  isWaiting = false
   /** The last defect of the call, and the times of its first and last defect in milliseconds. */
   defect: { readonly cause: Cause.Cause<never>; readonly firstAt: number; readonly lastAt: number } | undefined
 

@@ -15,7 +15,13 @@ const keep = (entity: typeof Auction | typeof Agent | typeof Holder, isKept: boo
 const options = { maxIdleTime: "1 second" } as const
 
 const Entities = Layer.mergeAll(
-  Auction.toLayer({ Keep: ({ payload }) => Entity.keepAlive(payload.isKept) }, options),
+  Auction.toLayer(
+    Effect.map(Entity.CurrentAddress, (address) =>
+      Auction.of({
+        Keep: ({ payload }) => Effect.provideService(Entity.keepAlive(payload.isKept), Entity.CurrentAddress, address)
+      })),
+    options
+  ),
   Agent.toLayer({ Keep: ({ payload }) => Effect.orDie(keep(Auction, payload.isKept)) }, options),
   Holder.toLayer(
     Effect.map(

@@ -1,7 +1,7 @@
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
-import { Effect, Exit, Fiber, Layer, Queue, Schedule, Schema, Stream } from "effect"
-import { ClusterSchema, Entity, type Sharding } from "effect/cluster"
+import { Effect, Fiber, Latch, Layer, Option, Queue, Schedule, Schema, Stream } from "effect"
+import { ClusterError, ClusterSchema, Entity, type Sharding } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import { cluster, ids, nodeName, type Sim, situations, start } from "./moves.ts"
 
@@ -28,7 +28,7 @@ const Rooms = Room.toLayer({
   Queue: () => Rpc.fork(Stream.toQueue(open, { capacity: 1 })),
   Endless: () => Rpc.fork(Stream.fromEffectRepeat(nodeName)),
   Short: () => Stream.concat(Stream.fromEffect(nodeName), Stream.fromEffect(Effect.delay(nodeName, "300 millis"))),
-  Wrapped: () => Rpc.fork(Rpc.uninterruptible(open)),
+  Wrapped: () => Rpc.wrap({ fork: true, uninterruptible: true })(open),
   Annotated: () => Rpc.fork(open),
   Persisted: () => Rpc.fork(open),
   Both: () => Rpc.fork(open)
@@ -38,8 +38,19 @@ const Rooms = Room.toLayer({
 const Desk = Entity.make("Desk", [stream("Follow")])
 const Mailbox = Entity.make("Mailbox", [stream("Follow")])
 
+const Till = Entity.make("Till", [stream("Pay"), Rpc.make("Paid", { success: Schema.Boolean })])
+const Tills = Till.toLayer(Effect.sync(() => {
+  let isPaid = false
+  const pay = Effect.delay(Effect.sync(() => isPaid = true), "1 second")
+  return Till.of({
+    Pay: () => Rpc.uninterruptible(Stream.fromEffect(Effect.as(pay, "paid"))),
+    Paid: () => Effect.sync(() => isPaid)
+  })
+}))
+
 const Entities = Layer.mergeAll(
   Rooms,
+  Tills,
   Desk.toLayer({ Follow: () => open }),
   Mailbox.toLayerQueue(Effect.map(nodeName, (name) => (requests, replier) =>
     Queue.take(requests).pipe(
@@ -123,31 +134,48 @@ it.simulation("a short stream finishes while its runner stops", cluster(Entities
   }))
 
 it.simulation(
-  "a runner stops soon, although its consumers take no element",
+  "a consumer that takes no element delays no stop, and goes on later",
   cluster(Entities),
   (sim) =>
     Effect.gen(function*() {
       yield* start(sim, "client")
-      const stuck = Effect.forkDetach(Stream.runForEach(of("Endless")("a"), () => Effect.never))
-      for (const caller of ["n0", "client"]) yield* sim.on(caller, stuck)
+      const isReading = Latch.makeUnsafe()
+      const read = of("Endless")("a").pipe(
+        Stream.tap(() => isReading.await),
+        Stream.filter((name) => name === "n1"),
+        Stream.runHead
+      )
+      yield* sim.on("n0", Effect.forkDetach(read))
+      const remote = yield* Effect.forkChild(sim.on("client", read))
       yield* sim.advance("500 millis")
-      const since = sim.now()
-      yield* sim.stop("n0")
-      assert.isBelow(sim.now() - since, 1500)
+      yield* Effect.timeout(situations["the runner stops"].move(sim), "1500 millis")
+      yield* sim.advance("5 seconds")
+      yield* isReading.open
+      assert.deepStrictEqual(yield* Effect.timeout(Fiber.join(remote), "2 seconds"), Option.some("n1"))
     })
 )
 
 it.simulation(
-  "a stream fails if its caller is on the runner that stops",
+  "a stream fails with an error if its caller is on the runner that stops",
   cluster(Entities),
   (sim) =>
     Effect.gen(function*() {
       yield* start(sim, "n0")
-      const caller = yield* sim.on("n0", Effect.forkDetach(Stream.runDrain(of("Forked")("a"))))
+      const caller = yield* sim.on("n0", Effect.forkDetach(Effect.flip(Stream.runDrain(of("Forked")("a")))))
       yield* sim.advance("100 millis")
-      yield* sim.stop("n0")
-      const exit = caller.pollUnsafe()!
-      assert.isTrue(Exit.isFailure(exit))
-      assert.notInclude(String(exit), "Interrupt(-1)")
+      yield* Effect.timeout(sim.stop("n0"), "1500 millis")
+      assert.instanceOf(yield* caller.pollUnsafe()!, ClusterError.EntityNotAssignedToRunner)
+    })
+)
+
+it.simulation(
+  "a caller does not interrupt the work of an uninterruptible stream",
+  cluster(Entities),
+  (sim) =>
+    Effect.gen(function*() {
+      yield* start(sim, "n0")
+      const till = (yield* sim.on("n0", Till.client))("a")
+      yield* sim.on("n0", Effect.timeoutOption(Stream.runDrain(till.Pay()), "100 millis"))
+      assert.isTrue(yield* sim.on("n0", till.Paid()))
     })
 )

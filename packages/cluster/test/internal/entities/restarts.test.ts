@@ -1,8 +1,8 @@
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
-import { Effect, Exit, Fiber, Schedule, Schema, Stream } from "effect"
+import { Effect, Exit, Fiber, Layer, Schedule, Schema, Stream } from "effect"
 import { Entity } from "effect/cluster"
-import { Rpc } from "effect/rpc"
+import { Rpc, RpcMiddleware } from "effect/rpc"
 import { cluster, ids, nodeName, situations, start } from "./moves.ts"
 
 const Job = Entity.make("Job", [
@@ -93,7 +93,7 @@ it.simulation(
 
 let attempts = 0
 const Throwing = Job.toLayer({
-  Run: () => {
+  Run: (): Effect.Effect<string> => {
     throw new Error(`attempt ${++attempts}`)
   },
   Follow: () => Stream.empty,
@@ -114,3 +114,19 @@ it.simulation(
       assert.include(String(exit), `attempt ${attempts}`)
     })
 )
+
+class Broken extends RpcMiddleware.Service<Broken>()("test/Broken") {}
+
+const Gate = Entity.make("Gate", [Rpc.make("Pass").middleware(Broken)])
+const Gates = Layer.provide(
+  Gate.toLayer({ Pass: () => Effect.void }),
+  Layer.succeed(Broken, () => Effect.die("broken"))
+)
+
+it.simulation("a call fails if its middleware has a lasting defect", cluster(Gates), (sim) =>
+  Effect.gen(function*() {
+    yield* start(sim, "n0")
+    const pass = Effect.flatMap(Gate.client, (gate) => gate("a").Pass())
+    const exit = yield* sim.on("n0", Effect.timeout(Effect.exit(pass), "50 seconds"))
+    assert.include(String(exit), "the entity keeps restarting")
+  }))
