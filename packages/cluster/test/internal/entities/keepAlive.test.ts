@@ -55,12 +55,12 @@ for (const [name, entity] of Object.entries({ keepAlive: Auction, EntityResource
 }
 
 it.simulation(
-  "keepAlive keeps its own entity, and not a local entity that calls it",
+  "keepAlive acts on its own entity, and not on a local entity that calls it",
   cluster(Entities),
   (sim) =>
     Effect.gen(function*() {
       yield* start(sim, "n0")
-      yield* sim.on("n0", Effect.andThen(keep(Agent, true), keep(Auction, false)))
+      yield* sim.on("n0", Effect.andThen(keep(Auction, true), keep(Agent, false)))
       assert.strictEqual(yield* countAfterIdleTime(sim), 0)
     })
 )
