@@ -63,13 +63,18 @@ import type { Sharding } from "effect/cluster/Sharding"
 import type * as DateTime from "effect/DateTime"
 import type * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
-import * as Layer from "effect/Layer"
+import type * as Layer from "effect/Layer"
 import type * as Rpc from "effect/rpc/Rpc"
 import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type * as Schema from "effect/Schema"
 import type { Scope } from "effect/Scope"
-import * as Stream from "effect/Stream"
+import type * as Stream from "effect/Stream"
 import type { EntityStore } from "./EntityStore.ts"
+import { formatsOf } from "./internal/durable/definition.ts"
+import { makeFollow } from "./internal/durable/feed.ts"
+import * as Host from "./internal/durable/host.ts"
+import { CurrentOrigin } from "./internal/durable/origin.ts"
+import { internalOf } from "./internal/durable/protocol.ts"
 
 // -----------------------------------------------------------------------------
 // declaration
@@ -195,7 +200,7 @@ export type TimerOptions =
  * Only a running call or timer can change the data. Anywhere else, a change is a defect: in a stream handler, under
  * `Rpc.fork`, while the handlers are built, and in a fiber that outlives its call. There, `get` returns the stored state.
  *
- * A handler that waits for a call to its own entity would wait forever, so that call is a defect.
+ * The handler of a call cannot wait for its own entity. Such a call is a defect, unless it has the option `discard`.
  *
  * @category models
  * @since 0.1.0
@@ -384,12 +389,13 @@ export interface DurableEntity<Type extends string, Rpcs extends Rpc.Any, S, T =
  */
 export const make = <Type extends string, Rpcs extends Rpc.Any, S, T = never, E = never>(
   entity: Entity.Entity<Type, Rpcs>,
-  _options: Options<S, T, E>
+  options: Options<S, T, E>
 ): DurableEntity<Type, Rpcs, S, T, E> => ({
   entity,
-  toLayer: () => Layer.effectDiscard(Effect.die("not implemented")),
+  // the interface checks the handlers and collects their services, so the host needs neither type
+  toLayer: (build, layerOptions) => Host.layer(entity as never, options, build as Host.Build<S, T, E>, layerOptions),
   of: (handlers) => handlers,
-  follow: () => Stream.die("not implemented")
+  follow: makeFollow(internalOf(entity), formatsOf(options))
 })
 
 /**
@@ -408,4 +414,5 @@ export const make = <Type extends string, Rpcs extends Rpc.Any, S, T = never, E 
  * @category combinators
  * @since 0.1.0
  */
-export const withKey = (_key: string) => <A, E, R>(effect: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> => effect
+export const withKey = (key: string) => <A, E, R>(effect: Effect.Effect<A, E, R>): Effect.Effect<A, E, R> =>
+  Effect.updateService(effect, CurrentOrigin, (origin) => ({ ...origin, key }))

@@ -7,8 +7,8 @@ import type { MessageStorage } from "effect/cluster/MessageStorage"
 import * as RunnerAddress from "effect/cluster/RunnerAddress"
 import * as RunnerHealth from "effect/cluster/RunnerHealth"
 import * as Runners from "effect/cluster/Runners"
-import * as RunnerServer from "effect/cluster/RunnerServer"
 import type { RunnerStorage } from "effect/cluster/RunnerStorage"
+import * as Sharding from "effect/cluster/Sharding"
 import * as ShardingConfig from "effect/cluster/ShardingConfig"
 import * as ConfigProvider from "effect/ConfigProvider"
 import * as Effect from "effect/Effect"
@@ -20,6 +20,9 @@ import type * as GossipCluster from "../../GossipCluster.ts"
 import * as GossipRunnerStorage from "../../GossipRunnerStorage.ts"
 import * as PingHealth from "../database/pingHealth.ts"
 import * as ShardResets from "../database/shardResets.ts"
+import * as CallIds from "../durable/callIds.ts"
+import * as Placement from "../durable/placement.ts"
+import * as RemoteErrors from "../durable/remoteErrors.ts"
 import * as EntityLifecycle from "../entities/entityLifecycle.ts"
 import { OpenCalls } from "../entities/openCalls.ts"
 import * as AcquisitionClock from "../locks/acquisitionClock.ts"
@@ -71,18 +74,29 @@ export const runner = <E, R>(
 ) => {
   // this layer also provides a `RunnerStorage`, which observes the calls to the underlying storage
   const observed = Layer.provideMerge(ClusterStatus.layer, storage)
+  const guarded = CallIds.layerSharding.pipe(
+    Layer.provide(RemoteErrors.layerSharding),
+    Layer.provide(LockGuard.layerSharding)
+  )
+  const runners = CallIds.layerRunners.pipe(Layer.provide(RemoteErrors.layerRunners), Layer.provide(Runners.layerRpc))
   const sharding = clientOnly
-    ? Layer.provideMerge(LockGuard.layerSharding, RunnerServer.layerClientOnly)
+    // as `RunnerServer.layerClientOnly`, but with these `runners`
+    ? guarded.pipe(
+      Layer.provide(Sharding.layer),
+      Layer.provideMerge(runners),
+      Layer.provide(RunnerHealth.layerNoop),
+      Layer.updateService(ShardingConfig.ShardingConfig, (config) => ({ ...config, runnerAddress: Option.none() }))
+    )
     : QuietServer.layer.pipe(
       Layer.provideMerge(
-        LockGuard.layerSharding.pipe(
+        guarded.pipe(
           Layer.provide(EntityLifecycle.layerSharding),
           Layer.provide(PromptShutdown.layer.pipe(Layer.provide(AcquisitionClock.layer), Layer.provide(LockLog.layer)))
         )
       ),
       Layer.provide(health),
       Layer.provideMerge(
-        LockGuard.layerRunners.pipe(Layer.provide(EntityLifecycle.layerRunners), Layer.provide(Runners.layerRpc))
+        LockGuard.layerRunners.pipe(Layer.provide(EntityLifecycle.layerRunners), Layer.provide(runners))
       ),
       Layer.provide(OpenCalls.layer),
       Layer.provide(MemberRpc.layerServerProtocol({ endpoint: RunnerClients.endpoint }))
@@ -94,6 +108,7 @@ export const runner = <E, R>(
       Layer.provide(RpcSerialization.layerSchemaBinary())
     ),
     UnownedShards.layer,
+    Placement.layerNode,
     Layer.effect(ClusterStatus.ClusterStatus, ClusterStatus.ClusterStatus)
   ).pipe(Layer.provide(observed))
 }

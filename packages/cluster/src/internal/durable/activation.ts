@@ -1,0 +1,218 @@
+/**
+ * An entity between the claim of its row and the loss of that claim.
+ *
+ * A change takes effect in memory at once, so the next handler does not wait for the store. Results wait at the **gate**
+ * instead, until all earlier changes are stored.
+ */
+import * as Cause from "effect/Cause"
+import type { Clock } from "effect/Clock"
+import type { PersistenceError } from "effect/cluster/ClusterError"
+import * as Deferred from "effect/Deferred"
+import * as Effect from "effect/Effect"
+import * as Queue from "effect/Queue"
+import * as Stream from "effect/Stream"
+import { fail, StoreUnavailable, TooLarge } from "../../DurableEntityError.ts"
+import type { Receipt, StoredEvent, Write } from "../../EntityStore.ts"
+import { repeatMark } from "../locks/repeats.ts"
+import type { CallId } from "./callIds.ts"
+import type { Definition } from "./definition.ts"
+import type { Change } from "./draft.ts"
+import { elapsed } from "./elapsed.ts"
+import { readPart } from "./format.ts"
+import { exceeds, maxIdSize, sizeOf, typeOf } from "./names.ts"
+import { RecentCalls } from "./recentCalls.ts"
+import * as Row from "./row.ts"
+import type { StoreClient } from "./storeClient.ts"
+import { Turns } from "./turns.ts"
+
+/** The things that all entities of one type share in a process. */
+export interface Host<S, T, E> {
+  readonly definition: Definition<S, T, E>
+  readonly store: StoreClient
+  readonly clock: Clock
+  /** The size of the changes that wait for the store: see the option `maxUncommitted`. */
+  uncommitted: number
+}
+
+/** All that one handler adds to a commit. */
+export interface Outcome<S> {
+  readonly change?: Change<S> | undefined
+  readonly call?: { readonly id: CallId; readonly reply: string | null } | undefined
+  readonly receipt?: Omit<Receipt, "expires"> | undefined
+}
+
+/** The outcomes between two attempts to write. */
+interface Group {
+  readonly isStored: Deferred.Deferred<void, PersistenceError>
+  readonly events: Array<StoredEvent>
+  readonly receipts: Array<Receipt>
+  size: number
+}
+
+/** Ends a call so that its caller repeats it. */
+export const repeat: Effect.Effect<never> = Effect.failCause(Cause.interrupt(repeatMark))
+
+/** The memory of a waiting call, roughly. */
+const callSize = 1024
+
+/** Claims the row of an entity. The activation ends with the scope. */
+export const make = Effect.fnUntraced(function*<S, T, E>(
+  host: Host<S, T, E>,
+  key: string,
+  shard: string,
+  onStored: () => void
+) {
+  const { clock, definition, store } = host
+  const { callRetention, timeout } = definition
+  if (exceeds(key, maxIdSize)) {
+    return yield* fail(new TooLarge({ entity: key.slice(0, 100), part: "id", size: sizeOf(key), limit: maxIdSize }))
+  }
+
+  const askedAt = elapsed(clock)
+  const claimed = yield* store.claim({ key, type: typeOf(key), keepFor: Math.ceil(2 * callRetention) }, timeout)
+  const answeredAt = elapsed(clock)
+  /** The store's clock lies between these two times. */
+  const earliestNow = () => claimed.now + elapsed(clock) - answeredAt
+  const latestNow = () => claimed.now + elapsed(clock) - askedAt
+
+  const calls = yield* readPart(key, "row", () => new RecentCalls(claimed.calls))
+  const turns = new Turns()
+  const lost = Deferred.makeUnsafe<never>()
+  const listeners = new Set<Queue.Queue<Change<S>>>()
+  const groups: Array<Group> = []
+  let current = yield* Row.read(definition, key, claimed.value)
+  let stored = current
+  let version = claimed.version
+  let usedAt = askedAt
+  /** The newest attempt to write. It contains this number of groups. */
+  let sent = { row: current, groups: 0 }
+
+  const isLost = () => Deferred.isDoneUnsafe(lost)
+
+  const endGroups = (ended: ReadonlyArray<Group>, result: Effect.Effect<void, PersistenceError>) => {
+    for (const { size } of ended) host.uncommitted -= size
+    for (const { isStored } of ended) Deferred.doneUnsafe(isStored, result)
+  }
+
+  /** Gives up the claim. The calls at the gate end with `result`. */
+  const lose = (result: Effect.Effect<never, PersistenceError> = repeat) => {
+    const open = groups.splice(0)
+    Deferred.doneUnsafe(lost, repeat)
+    endGroups(open, result)
+  }
+  yield* Effect.addFinalizer(() => Effect.sync(() => lose()))
+
+  const toWrite = (): Write => {
+    sent = { row: current, groups: groups.length }
+    calls.prune(earliestNow(), definition.maxSize)
+    const trim = current.history.trimmed
+    const expires = Math.max(calls.expires, latestNow() + 2 * callRetention)
+    const receipts = new Map(groups.flatMap(({ receipts }) => receipts).map((receipt) => [receipt.id, receipt]))
+    return {
+      key,
+      owner: claimed.owner,
+      version,
+      value: current.text,
+      calls: calls.encode(),
+      isEmpty: Row.isEmpty(current),
+      // a value that rarely changes spares the database an update of its index
+      expires: Math.ceil(Math.ceil(expires / callRetention) * callRetention),
+      shard,
+      wake: Row.earliest(current.timers),
+      events: groups.flatMap(({ events }) => events).filter(({ position }) => position > trim),
+      trim,
+      receipts: [...receipts.values()]
+    }
+  }
+
+  const onResult = (isWritten: boolean) => {
+    if (!isWritten || isLost()) return lose()
+    const written = groups.splice(0, sent.groups)
+    stored = sent.row
+    sent = { row: stored, groups: 0 }
+    if (groups.length > 0) submit()
+    const change = { row: stored, events: written.flatMap(({ events }) => events) }
+    for (const listener of listeners) Queue.offerUnsafe(listener, change)
+    onStored()
+    endGroups(written, Effect.void)
+  }
+
+  const submit = (): void =>
+    store.writes.submit({
+      timeout,
+      input: () => isLost() ? undefined : toWrite(),
+      onResult,
+      onTimeout: () => lose(fail(new StoreUnavailable({ entity: key })))
+    })
+
+  /** Applies an outcome, and starts its write. Call this function in a turn. */
+  const commit = ({ call, change, receipt }: Outcome<S>): void => {
+    if (isLost()) return
+    current = change?.row ?? current
+    version++
+    usedAt = elapsed(clock)
+    if (call !== undefined) calls.add(call.id, call.reply, Math.ceil(latestNow() + 2 * callRetention))
+
+    const isFirst = groups.length === 0
+    if (groups.length === sent.groups) {
+      groups.push({ isStored: Deferred.makeUnsafe(), events: [], receipts: [], size: 0 })
+    }
+    const group = groups.at(-1)!
+    let size = callSize + (isFirst ? current.text.length : 0) + (call?.reply?.length ?? 0)
+    for (const event of change?.events ?? []) {
+      group.events.push(event)
+      size += event.value.length
+    }
+    if (receipt !== undefined) {
+      group.receipts.push({ ...receipt, expires: Math.ceil(latestNow() + definition.keyRetention) })
+      size += receipt.value.length
+    }
+    group.size += size
+    host.uncommitted += size
+    if (isFirst) submit()
+  }
+
+  /** Returns an effect that waits until all changes up to now are stored. */
+  const gate = (): Effect.Effect<void, PersistenceError> => {
+    const newest = groups.at(-1)
+    return isLost() ? repeat : newest === undefined ? Effect.void : Deferred.await(newest.isStored)
+  }
+
+  /** Call this function in a turn, so that no new receipt can appear meanwhile. */
+  const findReceipt = (id: string): Effect.Effect<string | undefined, PersistenceError> => {
+    const waiting = groups.flatMap(({ receipts }) => receipts).findLast((receipt) => receipt.id === id)
+    return waiting === undefined ? store.receipt({ key, id }, timeout) : Effect.succeed(waiting.value)
+  }
+
+  /** The stored row, and then each commit. A slow reader skips the older ones. */
+  const commits: Stream.Stream<Change<S>> = Stream.unwrap(Effect.gen(function*() {
+    const queue = yield* Queue.sliding<Change<S>>(16)
+    yield* Effect.acquireRelease(
+      Effect.sync(() => listeners.add(queue) && Queue.offerUnsafe(queue, { row: stored, events: [] })),
+      () => Effect.sync(() => listeners.delete(queue))
+    )
+    return Stream.fromQueue(queue)
+  }))
+
+  return {
+    host,
+    key,
+    turns,
+    calls,
+    commit,
+    gate,
+    findReceipt,
+    commits,
+    lose,
+    isLost,
+    /** Ends as `repeat` does, when the claim is lost. */
+    awaitLoss: Deferred.await(lost),
+    current: () => current,
+    stored: () => stored,
+    /** Whether the store may soon collect the row. The entity then needs a new claim before its next write. */
+    isExpiring: () =>
+      Row.isEmpty(current) && !turns.isTaken && groups.length === 0 && elapsed(clock) - usedAt > callRetention
+  }
+})
+
+export type Activation<S, T, E> = Effect.Success<ReturnType<typeof make<S, T, E>>>

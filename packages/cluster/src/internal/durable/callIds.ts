@@ -1,0 +1,215 @@
+/**
+ * Gives each call an id that stays the same when the cluster repeats the call, and passes its idempotency key.
+ *
+ * A client cannot know whether an entity is durable, so all calls get an id. Effect's request id is not enough, because
+ * `repeats.ts` makes a new request.
+ */
+import * as Cause from "effect/Cause"
+import { Clock } from "effect/Clock"
+import * as ClusterError from "effect/cluster/ClusterError"
+import { Persisted } from "effect/cluster/ClusterSchema"
+import * as Envelope from "effect/cluster/Envelope"
+import * as Message from "effect/cluster/Message"
+import { Runners } from "effect/cluster/Runners"
+import { Sharding } from "effect/cluster/Sharding"
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Headers from "effect/http/Headers"
+import * as Layer from "effect/Layer"
+import { PreventSchedulerYield } from "effect/References"
+import type * as Rpc from "effect/rpc/Rpc"
+import * as RpcSchema from "effect/rpc/RpcSchema"
+import { elapsed } from "./elapsed.ts"
+import { escape, keyOf, makeIds } from "./names.ts"
+import { CurrentOrigin, noOrigin, type Origin, type TimerAttempt } from "./origin.ts"
+
+// -----------------------------------------------------------------------------
+// headers
+// -----------------------------------------------------------------------------
+
+const idHeader = "gossip-call"
+const ageHeader = "gossip-call-age"
+const keyHeader = "gossip-key"
+const attemptHeader = "gossip-key-attempt"
+
+export interface CallId {
+  /** The process that calls. */
+  readonly caller: string
+  readonly number: number
+  /** The number of the caller's oldest open call to the same entity. */
+  readonly oldest: number
+  /** Milliseconds since the start of the call, by the caller's clock. Only a repeat has an age. */
+  readonly age: number | undefined
+}
+
+export interface Key {
+  /** The id of the receipt. */
+  readonly id: string
+  /** Only the key of a timer has this field. It counts the failures of the timer. */
+  readonly attempt: number | undefined
+}
+
+const numberOf = (header: string | undefined) => header === undefined ? undefined : Number(header)
+
+export const readId = (headers: Headers.Headers): CallId | undefined => {
+  const [caller, number, oldest] = headers[idHeader]?.split(" ") ?? []
+  if (caller === undefined) return undefined
+  return { caller, number: Number(number), oldest: Number(oldest), age: numberOf(headers[ageHeader]) }
+}
+
+const userKey = (key: string) => `key:${escape(key)}`
+
+/** Effect's test clients send no such headers, but their handlers inherit the `origin` of the caller. */
+export const readKey = (headers: Headers.Headers, origin: Origin): Key | undefined => {
+  const id = headers[keyHeader] ?? (origin.key === undefined ? undefined : userKey(origin.key))
+  return id === undefined ? undefined : { id, attempt: numberOf(headers[attemptHeader]) }
+}
+
+// -----------------------------------------------------------------------------
+// clients
+// -----------------------------------------------------------------------------
+
+/** The calls of this process that have not ended, by their header. */
+class Attempts extends Context.Service<Attempts, Map<string, { readonly startedAt: number; count: number }>>()(
+  "@effect-gossip/cluster/internal/durable/callIds/Attempts"
+) {
+  static readonly layer = Layer.sync(Attempts, () => new Map())
+}
+
+/** Errors pass unchanged, so their types do not matter. */
+type Call = Effect.Effect<unknown>
+type Send = (headers: Record<string, string>) => Call
+type Options = { readonly headers?: Headers.Input | undefined; readonly discard?: boolean | undefined }
+
+const clusterErrors = [
+  ClusterError.PersistenceError,
+  ClusterError.MailboxFull,
+  ClusterError.AlreadyProcessingMessage,
+  ClusterError.EntityNotAssignedToRunner
+]
+
+/** Whether a call has ended with a reply or an error of its handler. */
+export const isAnswer = (exit: Exit.Exit<unknown, unknown>): boolean =>
+  Exit.isSuccess(exit) ||
+  exit.cause.reasons.every((reason) =>
+    Cause.isFailReason(reason) && !clusterErrors.some((type) => reason.error instanceof type)
+  )
+
+/** Numbers the calls of a timer to one RPC of one entity. A retry after an unknown result gets the same number. */
+const withTimerKey = ({ failures, id, keys }: TimerAttempt, entity: string, tag: string, send: Send): Call => {
+  let number = 0
+  while (keys.has(`${entity} ${tag} ${number}`)) number++
+  const name = `${entity} ${tag} ${number}`
+  keys.add(name)
+  return send({ [keyHeader]: `timer:${id}/${escape(tag)}/${number}`, [attemptHeader]: String(failures) }).pipe(
+    Effect.onExit((exit) => Effect.sync(() => isAnswer(exit) || keys.delete(name)))
+  )
+}
+
+const fromOrigin = ({ key, run, timer }: Origin, entity: string, tag: string, options: Options, send: Send): Call => {
+  if (run?.occupies === entity && options.discard !== true) {
+    return Effect.die(new Error(`a handler of ${entity} calls its own entity, and would wait forever: use a timer`))
+  }
+  const call = key !== undefined
+    ? send({ [keyHeader]: userKey(key) })
+    : timer !== undefined
+    ? withTimerKey(timer, entity, tag, send)
+    : send({})
+  // a handler in this process inherits the context of its caller
+  return call.pipe(Effect.provideService(CurrentOrigin, noOrigin), Effect.provideService(PreventSchedulerYield, false))
+}
+
+const hasId = (rpc: Rpc.Any): boolean =>
+  !Context.get(rpc.annotations, Persisted) && !RpcSchema.isStreamSchema((rpc as Rpc.AnyWithProps).successSchema)
+
+/** Adds the headers. This layer must be outside of the layer that repeats calls. */
+export const layerSharding = Layer.effect(
+  Sharding,
+  Effect.gen(function*() {
+    const sharding = yield* Sharding
+    const attempts = yield* Attempts
+    const clock = yield* Clock
+    const caller = (yield* makeIds)()
+    /** The numbers of the open calls to each entity, in rising order. */
+    const open = new Map<string, Set<number>>()
+    let count = 0
+
+    const begin = (entity: string) => {
+      const number = ++count
+      const numbers = open.get(entity) ?? new Set()
+      open.set(entity, numbers.add(number))
+      const [oldest] = numbers
+      const id = `${caller} ${number} ${oldest}`
+      attempts.set(id, { startedAt: elapsed(clock), count: 0 })
+      const end = () => {
+        attempts.delete(id)
+        numbers.delete(number)
+        if (numbers.size === 0) open.delete(entity)
+      }
+      return { id, end }
+    }
+
+    const wrap =
+      (entity: string, tag: string, method: (payload: unknown, options: Options) => Call) =>
+      (payload: unknown, options: Options = {}) => {
+        const send: Send = (headers) =>
+          Effect.acquireUseRelease(
+            Effect.sync(() => begin(entity)),
+            ({ id }) =>
+              method(payload, {
+                ...options,
+                headers: { ...Headers.fromInput(options.headers), ...headers, [idHeader]: id }
+              }),
+            ({ end }) => Effect.sync(end)
+          )
+        return Effect.withFiber((fiber) => {
+          const origin = fiber.getRef(CurrentOrigin)
+          return origin === noOrigin ? send({}) : fromOrigin(origin, entity, tag, options, send)
+        })
+      }
+
+    return Sharding.of({
+      ...sharding,
+      makeClient: (entity) =>
+        Effect.map(sharding.makeClient(entity), (clientOf) => (id) => {
+          const key = keyOf(entity.type, id)
+          return new Proxy(clientOf(id), {
+            get: (client, tag) => {
+              const rpc = entity.protocol.requests.get(String(tag))
+              const method = Reflect.get(client, tag) as Parameters<typeof wrap>[2]
+              return rpc !== undefined && hasId(rpc) ? wrap(key, rpc._tag, method) : method
+            }
+          })
+        })
+    })
+  })
+).pipe(Layer.provide(Attempts.layer))
+
+/** Adds the age to each repeat. Effect Cluster also repeats calls by itself, and only `Runners` sees each attempt. */
+export const layerRunners = Layer.effect(
+  Runners,
+  Effect.gen(function*() {
+    const runners = yield* Runners
+    const attempts = yield* Attempts
+    const clock = yield* Clock
+
+    const stamp = <R extends Rpc.Any>(message: Message.Outgoing<R>): Message.Outgoing<R> => {
+      if (message._tag === "OutgoingEnvelope") return message
+      const { annotations, context, envelope: first, lastReceivedReply, respond, rpc } = message
+      const call = attempts.get(first.headers[idHeader] ?? "")
+      if (call === undefined || call.count++ === 0) return message
+      const headers = Headers.set(first.headers, ageHeader, String(Math.ceil(elapsed(clock) - call.startedAt)))
+      const envelope = Envelope.makeRequest<R>({ ...first, headers })
+      // a copy of all fields would include the cached encoding
+      return new Message.OutgoingRequest({ annotations, context, envelope, lastReceivedReply, respond, rpc })
+    }
+
+    return Runners.of({
+      ...runners,
+      send: (options) => Effect.suspend(() => runners.send({ ...options, message: stamp(options.message) })),
+      sendLocal: (options) => Effect.suspend(() => runners.sendLocal({ ...options, message: stamp(options.message) })),
+      notify: (options) => Effect.suspend(() => runners.notify({ ...options, message: stamp(options.message) }))
+    })
+  })
+).pipe(Layer.provide(Attempts.layer))

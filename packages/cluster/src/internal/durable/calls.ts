@@ -1,0 +1,141 @@
+/** Runs the calls of an entity: atomically, once, and with a result that waits at the gate. */
+import * as Cause from "effect/Cause"
+import type { PersistenceError } from "effect/cluster/ClusterError"
+import * as Deferred from "effect/Deferred"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import type * as Headers from "effect/http/Headers"
+import * as Rpc from "effect/rpc/Rpc"
+import * as Schema from "effect/Schema"
+import * as Stream from "effect/Stream"
+import * as Errors from "../../DurableEntityError.ts"
+import { type Activation, repeat } from "./activation.ts"
+import * as CallIds from "./callIds.ts"
+import { type Change, Draft } from "./draft.ts"
+import { elapsed } from "./elapsed.ts"
+import { CurrentOrigin, type Run } from "./origin.ts"
+import * as Receipts from "./receipts.ts"
+import type { Editors } from "./state.ts"
+
+/** The errors of handlers pass unchanged, so only those of this module have a type. */
+export type Result = Effect.Effect<unknown, PersistenceError>
+type Ending = Exit.Exit<unknown, PersistenceError>
+
+/** The codecs of one RPC. The layer's type demands their services, and the context of a handler has them. */
+export const codecsOf = (rpc: Rpc.AnyWithProps) => {
+  const jsonOf = <A>(schema: Schema.Top) => Schema.toCodecJson(schema as Schema.Codec<A, unknown>)
+  const reply = Schema.fromJsonString(jsonOf<Ending>(Rpc.exitSchema(rpc)))
+  const encodePayload = Schema.encodeEffect(jsonOf<unknown>(rpc.payloadSchema))
+  return {
+    encodeReply: Schema.encodeEffect(reply),
+    decodeReply: Schema.decodeEffect(reply),
+    fingerprint: (payload: unknown) =>
+      Effect.map(Effect.orDie(encodePayload(payload)), (json) => Receipts.fingerprint([rpc._tag, json]))
+  }
+}
+
+export interface Call {
+  readonly codecs: ReturnType<typeof codecsOf>
+  readonly headers: Headers.Headers
+  readonly payload: unknown
+  /** The monotonic time at which the call has reached this runner. */
+  readonly arrivedAt: number
+  readonly handler: Result
+}
+
+/** Waits until the running handler has ended, and until all changes are stored. */
+const settle = <S, T, E>({ gate, turns }: Activation<S, T, E>) => Effect.flatten(turns.run(Effect.sync(gate)))
+
+/** Runs a handler that takes no turn, and so cannot change the state. */
+export const runForked = <S, T, E>(activation: Activation<S, T, E>, handler: Result): Result =>
+  Effect.flatMap(Effect.exit(handler), (exit) => Effect.andThen(settle(activation), exit))
+
+export const runStream = <S, T, E>(activation: Activation<S, T, E>, stream: Stream.Stream<unknown, PersistenceError>) =>
+  stream.pipe(
+    Stream.catch((error) => Stream.fromEffect(Effect.andThen(settle(activation), Effect.fail(error)))),
+    Stream.mapArrayEffect((elements) => Effect.as(settle(activation), elements)),
+    Stream.onEnd(settle(activation)),
+    Stream.interruptWhen(activation.awaitLoss)
+  )
+
+export const make = <S, T, E>(activation: Activation<S, T, E>, editors: Editors<S>) => {
+  const { host, key: entity } = activation
+  const { clock, definition, store } = host
+
+  const runHandler = (handler: Result, draft: Draft<S>) =>
+    Effect.suspend(() => {
+      const run: Run = { occupies: entity }
+      editors.set(run, (operation) => Effect.sync(() => operation(draft)))
+      return Effect.ensuring(
+        Effect.provideService(handler, CurrentOrigin, { run }),
+        Effect.sync(() => {
+          editors.delete(run)
+          run.occupies = undefined
+        })
+      )
+    })
+
+  /** Returns the result of the handler, with its change if it has succeeded. */
+  const attempt = Effect.fnUntraced(function*(handler: Result, isRepeat: boolean) {
+    const draft = new Draft(activation.current())
+    const value = yield* runHandler(handler, draft)
+    if (Deferred.isDeferred(value)) {
+      return yield* Effect.die(new Error(`a handler of ${entity} has returned a Deferred`))
+    }
+    if (!draft.isChanged) return { value, change: undefined }
+    if (store.writes.isFailing() && host.uncommitted >= definition.maxUncommitted) {
+      // an earlier attempt of a repeated call can still arrive, so its result is unknown
+      return yield* Errors.fail(isRepeat ? new Errors.StoreUnavailable({ entity }) : new Errors.Overloaded({ entity }))
+    }
+    const change: Change<S> | Errors.TooLarge = draft.finish(definition, entity, store.newId)
+    return change instanceof Errors.TooLarge ? yield* Errors.fail(change) : { value, change }
+  })
+
+  const replay = ({ codecs }: Call, reply: string): Result =>
+    Effect.flatten(Effect.catch(
+      codecs.decodeReply(reply),
+      ({ message }) => Errors.fail(new Errors.Unreadable({ entity, part: "reply", problem: message }))
+    ))
+
+  const runOnce = Effect.fnUntraced(function*(call: Call, id: CallIds.CallId | undefined) {
+    if (activation.isLost()) return yield* repeat
+    if (id !== undefined) {
+      const age = (id.age ?? 0) + elapsed(clock) - call.arrivedAt
+      const reply = age > definition.callRetention ? null : activation.calls.find(id)
+      if (reply === null) return yield* Errors.fail(new Errors.CallExpired({ entity }))
+      if (reply !== undefined) return yield* replay(call, reply)
+    }
+
+    const key = CallIds.readKey(call.headers, yield* CurrentOrigin)
+    const request = key === undefined || key.attempt !== undefined ? "" : yield* call.codecs.fingerprint(call.payload)
+    const earlier = key && (yield* Receipts.findReply(activation, key, request))
+    if (earlier !== undefined) return yield* replay(call, earlier)
+
+    const isRepeat = id?.age !== undefined
+    const ended = yield* Effect.exit(attempt(call.handler, isRepeat))
+    const exit: Ending = Exit.map(ended, ({ value }) => value)
+    const change = Exit.isSuccess(ended) ? ended.value.change : undefined
+    if (Exit.isFailure(exit) && Cause.hasDies(exit.cause)) {
+      yield* Effect.logError(`a call to ${entity} has died`, exit.cause)
+    }
+    // a call without a change needs a record only if another attempt can exist, which could succeed later
+    if (change === undefined && !isRepeat && key === undefined || Exit.hasInterrupts(exit)) return yield* exit
+
+    const reply = CallIds.isAnswer(exit) ? yield* Effect.orDie(call.codecs.encodeReply(exit)) : null
+    const receipt = key && reply !== null ? Receipts.make(key, request, reply, change !== undefined) : undefined
+    if (reply !== null || isRepeat) activation.commit({ change, call: id && { id, reply }, receipt })
+    return yield* exit
+  })
+
+  return (call: Call): Result => {
+    const id = CallIds.readId(call.headers)
+    const limit = Effect.timeoutOrElse({
+      duration: definition.timeout,
+      orElse: () =>
+        Errors.fail(id?.age === undefined ? new Errors.EntityBusy({ entity }) : new Errors.CallExpired({ entity }))
+    })
+    // the turn ends before the wait for the store, so one commit can carry many calls
+    const turn = Effect.map(Effect.exit(runOnce(call, id)), (exit) => Effect.andThen(activation.gate(), exit))
+    return Effect.flatten(activation.turns.run(turn, limit))
+  }
+}

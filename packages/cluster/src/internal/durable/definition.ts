@@ -1,0 +1,81 @@
+/** Checks the declaration of a durable entity, and fills in its defaults. */
+import * as GossipError from "@effect-gossip/core/GossipError"
+import * as OptionSchema from "@effect-gossip/core/OptionSchema"
+import * as ClusterSchema from "effect/cluster/ClusterSchema"
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import type * as Rpc from "effect/rpc/Rpc"
+import * as Schema from "effect/Schema"
+import type { Options, Versions } from "../../DurableEntity.ts"
+import * as Format from "./format.ts"
+
+const mebibyte = 1024 * 1024
+const retention = { minimum: "1 second", maximum: "3650 days" } as const
+
+const Limits = Schema.Struct({
+  maxEvents: OptionSchema.integer(1000, { minimum: 1, maximum: 1_000_000_000 }),
+  maxSize: OptionSchema.integer(mebibyte, { minimum: 1, maximum: 64 * mebibyte }),
+  maxUncommitted: OptionSchema.integer(16 * mebibyte, { minimum: 1, maximum: 4096 * mebibyte }),
+  callRetention: OptionSchema.duration("10 minutes", retention),
+  keyRetention: OptionSchema.duration("1 day", retention),
+  timeout: OptionSchema.duration("30 seconds", { minimum: "100 millis", maximum: "1 day" }),
+  timerTimeout: OptionSchema.duration("5 minutes", { minimum: "100 millis", maximum: "1 day" })
+})
+
+/** Durations are in milliseconds. */
+export type Limits = typeof Limits.Type
+
+export interface Formats<S, T, E> {
+  readonly initial: S
+  readonly state: Format.Format<S>
+  readonly timer: Format.Format<T>
+  readonly event: Format.Format<E>
+}
+
+export interface Definition<S, T, E> extends Formats<S, T, E>, Limits {}
+
+export const formatsOf = <S, T, E>(options: Options<S, T, E>): Formats<S, T, E> => ({
+  initial: options.initial,
+  state: Format.make("state", options.state, options.versions?.state),
+  timer: Format.make<T>("timer", options.timer ?? Schema.Never, options.versions?.timer),
+  event: Format.make<E>("event", options.event ?? Schema.Never, options.versions?.event)
+})
+
+const refuse = (option: string, problem: string) => GossipError.fail(new GossipError.InvalidOption({ option, problem }))
+
+const checkVersions = (part: string, { migrations, write = migrations.length + 1 }: Versions) => {
+  const option = `versions.${part}.write`
+  if (!Number.isInteger(write) || write < 1 || write > migrations.length + 1) {
+    return refuse(option, `got ${write}, expected a version from 1 to ${migrations.length + 1}`)
+  }
+  return migrations.slice(write - 1).every((migration) => migration.down !== undefined)
+    ? Effect.void
+    : refuse(option, `each migration after version ${write} needs the function down`)
+}
+
+const checkRpc = (type: string, { _tag, annotations }: Rpc.AnyWithProps) => {
+  for (const name of ["Persisted", "WithTransaction"] as const) {
+    if (!Context.get(annotations, ClusterSchema[name])) continue
+    const remedy = "Remove the annotation, and use a timer for a call that must not be lost"
+    return refuse("entity", `a durable entity does not support ${name}, which ${type}.${_tag} has. ${remedy}`)
+  }
+  return Effect.void
+}
+
+export const make = Effect.fnUntraced(function*<S, T, E>(
+  type: string,
+  rpcs: ReadonlyArray<Rpc.AnyWithProps>,
+  options: Options<S, T, E>
+) {
+  const limits = yield* OptionSchema.decode(Limits, options)
+  for (const rpc of rpcs) yield* checkRpc(type, rpc)
+  for (const [part, versions] of Object.entries(options.versions ?? {})) {
+    if (versions !== undefined) yield* checkVersions(part, versions)
+  }
+  const definition: Definition<S, T, E> = { ...formatsOf(options), ...limits }
+  yield* Effect.catchDefect(
+    Effect.sync(() => definition.state.toJson(options.initial)),
+    (error) => refuse("initial", `the state does not match its schema: ${String(error)}`)
+  )
+  return definition
+})

@@ -1,0 +1,78 @@
+/** The changes of one handler, before they take effect. */
+import { TooLarge } from "../../DurableEntityError.ts"
+import type { StoredEvent } from "../../EntityStore.ts"
+import type { Definition } from "./definition.ts"
+import { exceeds, sizeOf } from "./names.ts"
+import { deletion } from "./protocol.ts"
+import * as Row from "./row.ts"
+import * as UnknownFields from "./unknownFields.ts"
+
+export interface Change<S> {
+  readonly row: Row.Row<S>
+  readonly events: ReadonlyArray<StoredEvent>
+}
+
+export class Draft<S> {
+  readonly base: Row.Row<S>
+  value: S
+  timers: Row.Row<S>["timers"]
+  /** New events, as JSON. */
+  readonly events: Array<string> = []
+  /** The state from which `value` derives. */
+  #state: Row.State<S>
+
+  constructor(base: Row.Row<S>) {
+    this.base = base
+    this.value = base.state.value
+    this.timers = base.timers
+    this.#state = base.state
+  }
+
+  removeTimer(matches: (timer: Row.StoredTimer) => boolean): void {
+    if (this.timers.some(matches)) this.timers = this.timers.filter((timer) => !matches(timer))
+  }
+
+  delete(initial: S): void {
+    if (Row.isEmpty(this.base) && !this.isChanged) return
+    this.#state = { value: initial, stored: null }
+    this.value = initial
+    this.timers = []
+    this.events.push(deletion)
+  }
+
+  get isChanged(): boolean {
+    return this.value !== this.base.state.value || this.timers !== this.base.timers || this.events.length > 0
+  }
+
+  /** Returns the new row, unless it breaks a limit. Throws if the state does not match its schema. */
+  finish<T, E>(definition: Definition<S, T, E>, entity: string, newId: () => string): Change<S> | TooLarge {
+    const { base, events } = this
+    const { maxEvents, maxSize: limit } = definition
+    const large = events.find((event) => exceeds(event, limit))
+    if (large !== undefined) return new TooLarge({ entity, part: "event", size: sizeOf(large), limit })
+
+    const before = base.history
+    const last = before.last + events.length
+    const row = Row.make(this.#encodeState(definition), this.timers, {
+      epoch: before.epoch === "" && last > 0 ? newId() : before.epoch,
+      last,
+      // the events before a deletion stay for late followers, but only until the entity is used again
+      trimmed: Math.max(before.trimmed, before.deleted, last - maxEvents),
+      deleted: events.includes(deletion) ? before.last + events.lastIndexOf(deletion) + 1 : before.deleted
+    })
+    // a state may still shrink after its limit was lowered
+    if (exceeds(row.text, limit) && sizeOf(row.text) > sizeOf(base.text)) {
+      return new TooLarge({ entity, part: "state", size: sizeOf(row.text), limit })
+    }
+    return { row, events: events.map((value, index) => ({ position: before.last + index + 1, value })) }
+  }
+
+  #encodeState<T, E>({ state: format }: Definition<S, T, E>): Row.State<S> {
+    const { value } = this
+    if (value === this.#state.value) return this.#state
+    const former = this.#state.fields
+    const known = format.toJson(value)
+    const all = former === undefined ? known : UnknownFields.keep(former.all, former.known, known)
+    return { value, stored: format.toStored(all), fields: former && { all, known } }
+  }
+}

@@ -1,0 +1,61 @@
+/** The pauses of timers that fail, and the problem that they raise. */
+import type { Status } from "@effect-gossip/core/node/Status"
+import { Clock } from "effect/Clock"
+import * as Effect from "effect/Effect"
+import { typeOf } from "./names.ts"
+
+/** Milliseconds until the next attempt. */
+export const pauseAfter = (failures: number): number => Math.min(1000 * 2 ** (failures - 1), 600_000)
+
+/** Number of failures after which the node reports a problem. */
+const patience = 3
+
+const maxEntries = 10_000
+
+/** An entry ends this long after its next attempt was due. Its timer is then cancelled, or on another runner. */
+const grace = 30_000
+
+export interface Failure {
+  /** The key of the entity. */
+  readonly key: string
+  readonly failures: number
+  readonly nextAttempt: number
+}
+
+export const make = Effect.fnUntraced(function*(node: { id: string; status: Status["Service"] } | undefined) {
+  const clock = yield* Clock
+  /** The name of an entry is the id of a timer, or the key of an entity that does not load. */
+  const entries = new Map<string, Failure>()
+
+  const prune = () => {
+    const now = clock.currentTimeMillisUnsafe()
+    for (const [name, { nextAttempt }] of entries) if (nextAttempt + grace < now) entries.delete(name)
+  }
+
+  if (node !== undefined) {
+    yield* node.status.addProblems({ kind: "TimersFail", severity: "Warning" }, () => {
+      prune()
+      const failing = [...entries.values()].filter(({ failures }) => failures >= patience)
+      if (failing.length === 0) return []
+      const types = [...new Set(failing.map(({ key }) => typeOf(key)))].sort().join(", ")
+      return [{
+        nodes: [node.id],
+        message: `Timers of ${types} have failed at least ${patience} times. Number of such timers: ${failing.length}.`,
+        remedy: "Find the entities and their errors in the log of this node. The timers go on, with growing pauses."
+      }]
+    })
+  }
+
+  return {
+    get: (name: string) => entries.get(name),
+    set: (name: string, failure: Failure) => {
+      entries.delete(name)
+      const [oldest] = entries.keys()
+      if (oldest !== undefined && entries.size >= maxEntries) entries.delete(oldest)
+      entries.set(name, failure)
+    },
+    delete: (name: string) => entries.delete(name)
+  }
+})
+
+export type FailingTimers = Effect.Success<ReturnType<typeof make>>

@@ -1,0 +1,200 @@
+/**
+ * Follows entities. The followers of an entity in one process share a **feed**: one stream, and a cache of its events.
+ *
+ * A follower holds only its cursor, so a slow one delays nobody. If the cache lacks its next event, it reads the history.
+ * So the stream may skip events or start again at any time.
+ */
+import * as Arr from "effect/Array"
+import * as Cause from "effect/Cause"
+import { EntityNotAssignedToRunner, type PersistenceError } from "effect/cluster/ClusterError"
+import { Sharding } from "effect/cluster/Sharding"
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Fiber from "effect/Fiber"
+import * as Latch from "effect/Latch"
+import * as Schema from "effect/Schema"
+import * as Semaphore from "effect/Semaphore"
+import * as Stream from "effect/Stream"
+import * as Tracer from "effect/Tracer"
+import type { FollowOptions, Update } from "../../DurableEntity.ts"
+import { reasonOf } from "../../DurableEntityError.ts"
+import type { Formats } from "./definition.ts"
+import { readPart, Versioned } from "./format.ts"
+import { keyOf } from "./names.ts"
+import { CurrentOrigin, noOrigin } from "./origin.ts"
+import { type Internal, type Page, Read, Snapshot, Watch } from "./protocol.ts"
+
+type FollowError = PersistenceError | EntityNotAssignedToRunner
+
+/** The cache keeps this many events, and this many characters. One page always fits. */
+const maxCached = 1024
+const maxCachedLength = 2_000_000
+
+/** Number of followers of one entity that can ask for their start at once. The others must not fill its mailbox. */
+const maxStarting = 16
+
+const retryInterval = "500 millis"
+
+const decodeStored = Schema.decodeSync(Schema.fromJsonString(Schema.NullOr(Versioned)))
+
+/** Repeats a call until it succeeds, unless another attempt cannot help. */
+const persist = <A, X, R>(call: Effect.Effect<A, X, R>): Effect.Effect<A, FollowError, R> =>
+  Effect.catchCause(call, (cause) => {
+    const error = Cause.squash(cause)
+    const reason = reasonOf(error)
+    const isFinal = Cause.hasDies(cause) || error instanceof EntityNotAssignedToRunner ||
+      reason !== undefined && reason._tag !== "StoreUnavailable"
+    return isFinal ? Effect.failCause(cause as Cause.Cause<FollowError>) : Effect.delay(persist(call), retryInterval)
+  })
+
+const makeFeed = <S, T, E>(
+  formats: Formats<S, T, E>,
+  key: string,
+  client: ReturnType<Effect.Success<Internal["client"]>>
+) => {
+  type Updates = Arr.NonEmptyReadonlyArray<Update<S, E>>
+  /** Maps a cursor to the event after it. */
+  const cache = new Map<string, { cursor: string; length: number; update: Exit.Exit<Update<S, E>, PersistenceError> }>()
+  const reading = Semaphore.makeUnsafe(1)
+  const starting = Semaphore.makeUnsafe(maxStarting)
+  let cachedLength = 0
+  let head: string | undefined
+  let failure: Cause.Cause<FollowError> | undefined
+  /** Opens at the next page of the stream. */
+  let changed = Latch.makeUnsafe()
+
+  const notify = Effect.suspend(() => {
+    const latch = changed
+    changed = Latch.makeUnsafe()
+    return latch.open
+  })
+
+  const decodeEvent = Effect.fnUntraced(function*({ cursor, value }: Page["events"][number]) {
+    const stored = yield* readPart(key, "event", () => decodeStored(value))
+    if (stored === null) return { _tag: "Deleted", cursor } as const
+    return { _tag: "Event", cursor, event: (yield* formats.event.read(key, stored)).value } as const
+  })
+
+  const forget = (cursor: string) => {
+    cachedLength -= cache.get(cursor)?.length ?? 0
+    cache.delete(cursor)
+  }
+
+  const remember = Effect.fnUntraced(function*({ after, events }: Page) {
+    const updates = yield* Effect.forEach(events, (event) => Effect.exit(decodeEvent(event)))
+    for (const oldest of cache.keys()) {
+      if (cache.size < maxCached && cachedLength < maxCachedLength) break
+      forget(oldest)
+    }
+    for (const [index, { cursor, value: { length } }] of events.entries()) {
+      const previous = events[index - 1]?.cursor ?? after
+      forget(previous)
+      cache.set(previous, { cursor, length, update: updates[index]! })
+      cachedLength += length
+    }
+  })
+
+  /** Returns the cached events after a cursor. An event that does not decode fails after those before it. */
+  const cached = (cursor: string): Effect.Effect<Updates, PersistenceError> | undefined => {
+    const updates: Array<Update<S, E>> = []
+    let next = cache.get(cursor)
+    for (; next !== undefined && Exit.isSuccess(next.update); next = cache.get(next.cursor)) {
+      updates.push(next.update.value)
+    }
+    return Arr.isArrayNonEmpty(updates) ? Effect.succeed(updates) : next && Effect.map(next.update, Arr.of)
+  }
+
+  const onPage = Effect.fnUntraced(function*(page: Page) {
+    // the stream has started again, maybe for a new row, whose first event also follows the cursor 0
+    if (page.events.length === 0) forget("0")
+    yield* remember(page)
+    head = page.head
+    yield* notify
+  })
+
+  const watch = Stream.runForEach(Stream.suspend(() => client[Watch._tag]()), onPage).pipe(
+    persist,
+    Effect.andThen(Effect.sleep(retryInterval)),
+    Effect.forever,
+    Effect.catchCause((cause) => Effect.andThen(Effect.sync(() => failure = cause), notify))
+  )
+
+  const read = (after: string | null) =>
+    Effect.tap(persist(client[Read._tag]({ after })), (page) => page === null ? Effect.void : remember(page))
+
+  const snapshot = Effect.gen(function*() {
+    const { cursor, state: text } = yield* starting.withPermit(persist(client[Snapshot._tag]()))
+    const stored = yield* readPart(key, "state", () => decodeStored(text))
+    const state = stored === null ? formats.initial : (yield* formats.state.read(key, stored)).value
+    return { _tag: "State", cursor, state } as const
+  })
+
+  /** Waits for the updates after a cursor. The empty cursor stands for the start. */
+  const next = Effect.fnUntraced(function*(start: string, from: FollowOptions["from"]) {
+    if (start === "" && from !== "history") return Arr.of(yield* snapshot)
+    const cursor = start !== "" ? start : (yield* starting.withPermit(read(null)))?.after ?? "0"
+    while (true) {
+      const hit = cached(cursor)
+      if (hit !== undefined) return yield* hit
+      if (failure !== undefined) return yield* Effect.failCause(failure)
+      const nextPage = changed.await
+      if (cursor !== head) {
+        // most followers miss the same events, so only the first one reads them
+        const page = yield* reading.withPermit(
+          Effect.suspend(() => cache.has(cursor) || cursor === head ? Effect.undefined : read(cursor))
+        )
+        if (page === null) return Arr.of({ _tag: "Gap", cursor: "" } as const)
+        if (page === undefined || page.events.length > 0) continue
+      }
+      yield* nextPage
+    }
+  })
+
+  const updates = ({ after = "", from }: FollowOptions) =>
+    Stream.fromPull(Effect.sync(() => {
+      let cursor = after
+      return Effect.map(Effect.suspend((): Effect.Effect<Updates, FollowError> => next(cursor, from)), (updates) => {
+        cursor = Arr.lastNonEmpty(updates).cursor
+        return updates
+      })
+    }))
+
+  return { watch, updates, hasFailed: () => failure !== undefined }
+}
+
+export const makeFollow = <S, T, E>(entity: Internal, formats: Formats<S, T, E>) => {
+  type Shared = ReturnType<typeof makeFeed<S, T, E>> & { readonly fiber: Fiber.Fiber<unknown>; followers: number }
+  // a simulation runs several processes, and each has its own `Sharding`
+  const processes = new WeakMap<Sharding["Service"], Map<string, Shared>>()
+
+  const join = Effect.fnUntraced(function*(id: string) {
+    const sharding = yield* Sharding
+    const clientOf = yield* sharding.makeClient(entity)
+    const feeds = processes.get(sharding) ?? new Map<string, Shared>()
+    processes.set(sharding, feeds)
+
+    // the stream outlives its first follower, so it must not belong to that follower's trace
+    const context = Context.omit(Tracer.ParentSpan)(yield* Effect.context<never>())
+    const acquire = Effect.sync(() => {
+      let shared = feeds.get(id)
+      if (shared === undefined || shared.hasFailed()) {
+        const feed = makeFeed(formats, keyOf(entity.type, id), clientOf(id))
+        shared = { ...feed, fiber: Effect.runForkWith(context)(feed.watch), followers: 0 }
+        feeds.set(id, shared)
+      }
+      shared.followers++
+      return shared
+    })
+    return yield* Effect.acquireRelease(acquire, (shared) => {
+      if (--shared.followers > 0) return Effect.void
+      if (feeds.get(id) === shared) feeds.delete(id)
+      return Fiber.interrupt(shared.fiber)
+    })
+  })
+
+  return (id: string, options: FollowOptions = {}): Stream.Stream<Update<S, E>, FollowError, Sharding> =>
+    Stream.unwrap(Effect.map(join(id), (feed) => feed.updates(options))).pipe(
+      Stream.provideService(CurrentOrigin, noOrigin)
+    )
+}

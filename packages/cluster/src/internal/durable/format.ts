@@ -1,0 +1,45 @@
+/** Converts a state, a timer or an event to JSON with a version, and back. */
+import type { PersistenceError } from "effect/cluster/ClusterError"
+import * as Effect from "effect/Effect"
+import * as Schema from "effect/Schema"
+import type { Versions } from "../../DurableEntity.ts"
+import { fail, NewerVersion, Unreadable } from "../../DurableEntityError.ts"
+
+export const Versioned = Schema.Struct({ version: Schema.Int, data: Schema.Unknown })
+export type Versioned = typeof Versioned.Type
+
+export interface Format<A> {
+  /** Returns JSON in the newest version. Throws if the value does not match the schema. */
+  readonly toJson: (value: A) => unknown
+  /** Converts JSON from the newest version to the one that this code stores. */
+  readonly toStored: (json: unknown) => Versioned
+  /** Also returns the JSON in the newest version, which still has the unknown fields. */
+  readonly read: (entity: string, stored: Versioned) => Effect.Effect<{ value: A; json: unknown }, PersistenceError>
+}
+
+/** Runs a function that throws if stored data is invalid. */
+export const readPart = <A>(entity: string, part: Unreadable["part"], read: () => A) =>
+  Effect.catchDefect(Effect.sync(read), (error) => fail(new Unreadable({ entity, part, problem: String(error) })))
+
+export const make = <A>(
+  part: NewerVersion["part"],
+  schema: Schema.Codec<A, unknown>,
+  { migrations, write = migrations.length + 1 }: Versions = { migrations: [] }
+): Format<A> => {
+  const codec = Schema.toCodecJson(schema)
+  const decode = Schema.decodeUnknownSync(codec)
+  const known = migrations.length + 1
+  const unwritten = migrations.slice(write - 1)
+  return {
+    toJson: Schema.encodeSync(codec),
+    toStored: (json) => ({ version: write, data: unwritten.reduceRight((data, step) => step.down?.(data), json) }),
+    read: (entity, { data, version }) =>
+      version > known ? fail(new NewerVersion({ entity, part, version, known })) : readPart(entity, part, () => {
+        // a migration may modify its argument, but the stored data must stay as it is
+        const json = migrations.slice(version - 1).reduce((older, step) => step.up(copy(older)), data)
+        return { value: decode(json), json }
+      })
+  }
+}
+
+const copy = (json: unknown): unknown => JSON.parse(JSON.stringify(json))

@@ -1,0 +1,60 @@
+/** Serves the stored state and the events of an entity to its followers. `feed.ts` is the other side. */
+import * as Effect from "effect/Effect"
+import * as Stream from "effect/Stream"
+import type { StoredEvent } from "../../EntityStore.ts"
+import type { Activation } from "./activation.ts"
+import type { Page } from "./protocol.ts"
+import type { History } from "./row.ts"
+
+const maxEvents = 256
+
+/** A page takes no further event after this many characters. */
+const maxLength = 128 * 1024
+
+/** The cursor before the first event needs no epoch, because it stands for no event. */
+const cursorOf = ({ epoch }: History, position: number): string => position === 0 ? "0" : `${epoch}-${position}`
+
+/** Returns `undefined` if the cursor is invalid, belongs to a former row, or lies outside of the history. */
+const positionOf = (history: History, cursor: string): number | undefined => {
+  const position = Number(cursor.slice(cursor.lastIndexOf("-") + 1))
+  const isKept = Number.isInteger(position) && position >= history.trimmed && position <= history.last
+  return isKept && cursorOf(history, position) === cursor ? position : undefined
+}
+
+const pageOf = (history: History, stored: ReadonlyArray<StoredEvent>): Page => {
+  const events = []
+  let length = 0
+  for (const { position, value } of stored) {
+    if (length >= maxLength || events.length >= maxEvents) break
+    events.push({ cursor: cursorOf(history, position), value })
+    length += value.length
+  }
+  const after = stored[0] === undefined ? history.last : stored[0].position - 1
+  return { after: cursorOf(history, after), events, head: cursorOf(history, history.last) }
+}
+
+export const snapshot = <S, T, E>(activation: Activation<S, T, E>) => {
+  const { history, state } = activation.stored()
+  return { cursor: cursorOf(history, history.last), state: JSON.stringify(state.stored) }
+}
+
+export const read = Effect.fnUntraced(function*<S, T, E>(activation: Activation<S, T, E>, cursor: string | null) {
+  const { host: { definition, store }, key } = activation
+  const { history } = activation.stored()
+  const after = cursor === null ? Math.max(history.trimmed, history.deleted) : positionOf(history, cursor)
+  if (after === undefined) return null
+  if (after === history.last) return pageOf(history, [])
+  const events = yield* store.events(
+    { key, after, limit: Math.min(maxEvents, history.last - after) },
+    definition.timeout
+  )
+  // a newer commit may have trimmed the history meanwhile
+  return cursor !== null && events[0]?.position !== after + 1 ? null : pageOf(history, events)
+})
+
+export const watch = <S, T, E>(activation: Activation<S, T, E>): Stream.Stream<Page> =>
+  activation.commits.pipe(
+    Stream.changesWith((a, b) => a.row.history.last === b.row.history.last),
+    Stream.map(({ events, row }) => pageOf(row.history, events)),
+    Stream.interruptWhen(activation.awaitLoss)
+  )

@@ -1,0 +1,184 @@
+/** Registers a durable entity with Effect Cluster, and connects its handlers to the other files of this folder. */
+import { Clock } from "effect/Clock"
+import type { PersistenceError } from "effect/cluster/ClusterError"
+import * as Entity from "effect/cluster/Entity"
+import * as EntityAddress from "effect/cluster/EntityAddress"
+import * as EntityId from "effect/cluster/EntityId"
+import * as ShardId from "effect/cluster/ShardId"
+import { Sharding } from "effect/cluster/Sharding"
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import type * as Queue from "effect/Queue"
+import * as Rpc from "effect/rpc/Rpc"
+import * as RpcSchema from "effect/rpc/RpcSchema"
+import type * as Scope from "effect/Scope"
+import * as Stream from "effect/Stream"
+import type { LayerOptions, Options, State } from "../../DurableEntity.ts"
+import { EntityStore } from "../../EntityStore.ts"
+import { HoldsLock } from "../locks/holdsLock.ts"
+import * as Activation from "./activation.ts"
+import * as Calls from "./calls.ts"
+import * as Definition from "./definition.ts"
+import { elapsed } from "./elapsed.ts"
+import * as History from "./history.ts"
+import { idOf, keyOf } from "./names.ts"
+import { isTestClient, makeWake } from "./placement.ts"
+import * as Protocol from "./protocol.ts"
+import * as Residents from "./residents.ts"
+import * as States from "./state.ts"
+import * as StoreClient from "./storeClient.ts"
+import * as Timers from "./timers.ts"
+import * as Wakeups from "./wakeups.ts"
+
+type Request = Pick<Entity.Request<Rpc.AnyWithProps>, "headers"> & { readonly payload: unknown }
+type StreamResult = Stream.Stream<unknown, PersistenceError> | Effect.Effect<Queue.Dequeue<unknown>, never, Scope.Scope>
+
+/** The handlers of the application. The type of `toLayer` has checked them, and demands their services. */
+export interface Handlers<T> {
+  readonly onTimer?: Timers.OnTimer<T>
+}
+export type Build<S, T, E> = (state: State<S, T, E>) => Handlers<T> | Effect.Effect<Handlers<T>, never, Scope.Scope>
+
+const callHandler = <A extends object>(handlers: object, tag: string, request: Request): Rpc.WrapperOr<A> =>
+  (handlers as Record<string, (request: Request) => Rpc.WrapperOr<A>>)[tag]!(request)
+
+/** The parts that all types with the same store share in one process. */
+class Shared extends Context.Service<Shared, {
+  readonly store: StoreClient.StoreClient
+  readonly wakeups: Wakeups.Wakeups
+}>()("@effect-gossip/cluster/internal/durable/host/Shared") {}
+
+/** Effect builds a layer once, whatever it is provided with. So each store needs a layer of its own. */
+const sharedLayers = new WeakMap<EntityStore["Service"], Layer.Layer<Shared, never, Sharding>>()
+
+const sharedFor = (store: EntityStore["Service"]) => {
+  const layer = sharedLayers.get(store) ?? Layer.effect(
+    Shared,
+    Effect.gen(function*() {
+      return { store: yield* StoreClient.make(store), wakeups: yield* Wakeups.make(store, yield* Sharding) }
+    })
+  )
+  sharedLayers.set(store, layer)
+  return layer
+}
+
+/** Claims an entity, and builds its handlers. */
+const load = Effect.fnUntraced(function*<S, T, E>(
+  host: Activation.Host<S, T, E>,
+  wakeups: Wakeups.Wakeups,
+  build: Build<S, T, E>,
+  key: string
+) {
+  const { shardId } = yield* Entity.CurrentAddress
+  const activation = yield* Activation.make(host, key, shardId.toString(), () => timers?.schedule())
+  // a claim without the lock can be newer than that of the real owner, which would then serve an outdated state
+  if (!(yield* HoldsLock)(shardId)) return yield* Activation.repeat
+
+  const editors: States.Editors<S> = new Map()
+  const built = build(States.make(activation, editors))
+  const handlers: Handlers<T> = Effect.isEffect(built) ? yield* built : built
+  const context = yield* Effect.context<Entity.CurrentAddress>()
+  const timers: ReturnType<typeof Timers.make> | undefined = handlers.onTimer &&
+    Timers.make(activation, editors, wakeups, handlers.onTimer)
+  timers?.schedule()
+  return {
+    activation,
+    handlers,
+    call: Calls.make(activation, editors),
+    wake: timers === undefined ? Effect.void : Effect.provideContext(timers.wake, context)
+  }
+})
+
+const register = Effect.fnUntraced(function*<S, T, E>(
+  entity: Entity.Entity<string, Rpc.AnyWithProps>,
+  declared: Options<S, T, E>,
+  build: Build<S, T, E>,
+  options: LayerOptions | undefined
+) {
+  const rpcs = [...entity.protocol.requests.values()]
+  const definition = yield* Definition.make(entity.type, rpcs, declared)
+  const sharding = yield* Sharding
+  const clock = yield* Clock
+  const { store, wakeups } = yield* Shared
+  const host = { definition, store, clock, uncommitted: 0 }
+  const residents = Residents.make((key) => load(host, wakeups, build, key))
+  const codecs = new Map(
+    rpcs.map((rpc) => [rpc, RpcSchema.isStreamSchema(rpc.successSchema) ? undefined : Calls.codecsOf(rpc)])
+  )
+
+  /** Holds an entity only while its timers run. The context belongs to another entity of the same shard. */
+  const wake = (key: string, shardId: ShardId.ShardId, context: Context.Context<never>) => {
+    const address = EntityAddress.make({ entityType: entity.type, entityId: EntityId.make(idOf(key)), shardId })
+    const own = context.pipe(
+      Context.omit(Entity.KeepAliveLatch, Entity.KeepAliveHandler),
+      Context.add(Entity.CurrentAddress, address)
+    )
+    return Effect.acquireUseRelease(
+      Effect.sync(() => residents.hold(key, own)),
+      ({ get }) => Effect.flatMap(get, (resident) => resident.wake),
+      ({ release }) => release
+    )
+  }
+
+  const handlers = Effect.gen(function*() {
+    const context = yield* Effect.context<Entity.CurrentAddress>()
+    const address = yield* Entity.CurrentAddress
+    // an entity that only passes wake-ups on does not hold itself
+    let hold: ReturnType<typeof residents.hold> | undefined
+    yield* Effect.addFinalizer(() => hold?.release ?? Effect.void)
+    const get = Effect.suspend(() => (hold ??= residents.hold(keyOf(entity.type, address.entityId), context)).get)
+
+    const serveStream = (tag: string) => (request: Request) =>
+      Stream.unwrap(Effect.map(get, ({ activation, handlers }) => {
+        const result = Rpc.unwrap(callHandler<StreamResult>(handlers, tag, request))
+        const stream = Effect.isEffect(result) ? Stream.unwrap(Effect.map(result, Stream.fromQueue)) : result
+        return Calls.runStream(activation, Stream.provideService(stream, Entity.CurrentAddress, address))
+      }))
+
+    const serveCall = (tag: string, codecs: Calls.Call["codecs"]) => (request: Request) => {
+      const arrivedAt = elapsed(clock)
+      return Effect.flatMap(get, ({ activation, call, handlers }) => {
+        const result = callHandler<Calls.Result>(handlers, tag, request)
+        const { fork, uninterruptible } = Rpc.wrap({})(result)
+        // a handler inherits the context of a caller in this process, which can be another entity
+        const handler = Effect.provideService(Rpc.unwrap(result), Entity.CurrentAddress, address)
+        const { headers, payload } = request
+        const run = fork ? Calls.runForked(activation, handler) : call({ codecs, headers, payload, arrivedAt, handler })
+        return uninterruptible ? Effect.uninterruptible(run) : run
+      })
+    }
+
+    return {
+      ...Object.fromEntries(
+        [...codecs].map(([{ _tag }, each]) => [_tag, each ? serveCall(_tag, each) : serveStream(_tag)])
+      ),
+      [Protocol.Wake._tag]: ({ payload }: Entity.Request<typeof Protocol.Wake>) =>
+        wake(payload.key, address.shardId, context),
+      [Protocol.Snapshot._tag]: () => Effect.map(get, ({ activation }) => History.snapshot(activation)),
+      [Protocol.Read._tag]: ({ payload }: Entity.Request<typeof Protocol.Read>) =>
+        Effect.flatMap(get, ({ activation }) => History.read(activation, payload.after)),
+      [Protocol.Watch._tag]: () => Stream.unwrap(Effect.map(get, ({ activation }) => History.watch(activation)))
+    }
+  })
+
+  // the handlers also fail with `PersistenceError`, which `remoteErrors.ts` carries past the schemas of the RPCs
+  const extended = Entity.fromRpcGroup(entity.type, entity.protocol.add(...Protocol.rpcs))
+  yield* sharding.registerEntity(extended as unknown as Entity.Entity<string, never>, handlers, {
+    ...options,
+    concurrency: "unbounded",
+    disableFatalDefects: true
+  })
+
+  if (declared.timer === undefined) return
+  const context = yield* Effect.context<never>()
+  yield* wakeups.register(
+    entity.type,
+    isTestClient(sharding)
+      ? (key) => wake(key, ShardId.make("default", 1), context)
+      : yield* makeWake(sharding, Protocol.internalOf(entity))
+  )
+})
+
+export const layer = <S, T, E>(...args: Parameters<typeof register<S, T, E>>) =>
+  Layer.provide(Layer.effectDiscard(register(...args)), Layer.unwrap(Effect.map(EntityStore, sharedFor)))

@@ -1,0 +1,40 @@
+/** Texts that any database accepts: the keys of rows, and ids that are never used twice. */
+// oxlint-disable-next-line determinism/same-every-run -- the simulator provides a seeded SecureRandom
+import * as SecureRandom from "effect/crypto/SecureRandom"
+import * as Effect from "effect/Effect"
+import * as Hex from "effect/encoding/Hex"
+import * as Option from "effect/Option"
+
+/** The limit of `EntityStore` for keys and ids, in bytes. */
+export const maxIdSize = 1024
+
+const encoder = new TextEncoder()
+
+export const sizeOf = (text: string): number => encoder.encode(text).length
+
+/** Most texts are far below their limit, and need no encoding. */
+export const exceeds = (text: string, limit: number): boolean => text.length * 3 > limit && sizeOf(text) > limit
+
+/** JSON escapes NUL and lone surrogates, which PostgreSQL refuses. */
+export const escape = (text: string): string => JSON.stringify(text).slice(1, -1)
+
+const unescape = (text: string): string => String(JSON.parse(`"${text}"`))
+
+/** The result contains no slash, so the first slash of a key ends the type. */
+export const escapeType = (type: string): string => escape(type).replaceAll("/", "\\u002f")
+
+export const keyOf = (type: string, id: string): string => `${escapeType(type)}/${escape(id)}`
+
+/** Returns the escaped type. */
+export const typeOf = (key: string): string => key.slice(0, key.indexOf("/"))
+
+export const idOf = (key: string): string => unescape(key.slice(key.indexOf("/") + 1))
+
+/** Creates a function that returns a new id in each call. */
+export const makeIds: Effect.Effect<() => string> = Effect.gen(function*() {
+  const random = yield* Effect.serviceOption(SecureRandom.SecureRandom)
+  const bytes = Option.isSome(random) ? yield* random.value.randomBytes(10) : SecureRandom.randomBytesUnsafe(10)
+  const prefix = Hex.encode(bytes)
+  let count = 0
+  return () => `${prefix}${(count++).toString(36)}`
+})

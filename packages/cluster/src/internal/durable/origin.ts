@@ -1,0 +1,29 @@
+import * as Context from "effect/Context"
+
+/** One run of a handler. The object is also its identity. */
+export interface Run {
+  /** The key of the entity, while this run is a call that holds the turn. */
+  occupies: string | undefined
+}
+
+/** One attempt of a timer. */
+export interface TimerAttempt {
+  readonly id: string
+  readonly failures: number
+  /** The idempotency keys of its calls that are open, or have a known result. */
+  readonly keys: Set<string>
+}
+
+export interface Origin {
+  readonly run?: Run
+  readonly timer?: TimerAttempt
+  /** The idempotency key of `withKey`. */
+  readonly key?: string
+}
+
+export const noOrigin: Origin = {}
+
+/** Tells the state and the clients of entities on whose behalf a fiber runs. */
+export const CurrentOrigin = Context.Reference<Origin>("@effect-gossip/cluster/CurrentOrigin", {
+  defaultValue: () => noOrigin
+})

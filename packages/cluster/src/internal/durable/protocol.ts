@@ -1,0 +1,45 @@
+/** The RPCs that each durable entity has besides its own. Stored data travels as JSON, and its receiver decodes it. */
+import * as Entity from "effect/cluster/Entity"
+import * as Rpc from "effect/rpc/Rpc"
+import * as RpcGroup from "effect/rpc/RpcGroup"
+import * as Schema from "effect/Schema"
+
+/** The value of the event that marks a deletion. Each other event is a `Versioned`. */
+export const deletion = "null"
+
+export const Page = Schema.Struct({
+  /** The cursor before the first event. */
+  after: Schema.String,
+  events: Schema.Array(Schema.Struct({ cursor: Schema.String, value: Schema.String })),
+  /** The cursor of the entity's newest event. */
+  head: Schema.String
+})
+export type Page = typeof Page.Type
+
+/** Runs the due timers of the entity with this key. It goes to any entity of the same shard: see `placement.ts`. */
+export const Wake = Rpc.make("effect-gossip/Wake", { payload: { key: Schema.String } })
+
+/** Returns the stored state as a `Versioned`, or `null` for the initial state. */
+export const Snapshot = Rpc.make("effect-gossip/Snapshot", {
+  success: Schema.Struct({ cursor: Schema.String, state: Schema.String })
+})
+
+/** Returns the events after a cursor, or the oldest ones. The reply is `null` if the cursor is outside of the history. */
+export const Read = Rpc.make("effect-gossip/Read", {
+  payload: { after: Schema.NullOr(Schema.String) },
+  success: Schema.NullOr(Page)
+})
+
+/** Sends an empty page at once, and then a page for each commit with events. It skips pages for a slow receiver. */
+export const Watch = Rpc.make("effect-gossip/Watch", { success: Page, stream: true })
+
+export const rpcs = [Wake, Snapshot, Read, Watch] as const
+
+export type Internal = Entity.Entity<string, (typeof rpcs)[number]>
+
+/** Returns an entity with the same type and shards, but only with the internal RPCs. */
+export const internalOf = <Type extends string, Rpcs extends Rpc.Any>(entity: Entity.Entity<Type, Rpcs>): Internal =>
+  Entity.fromRpcGroup<string, (typeof rpcs)[number]>(
+    entity.type,
+    RpcGroup.make(...rpcs).annotateMerge(entity.protocol.annotations)
+  )

@@ -1,0 +1,71 @@
+/**
+ * Carries the `PersistenceError` of a durable entity to a caller in another process.
+ *
+ * Each client has this error in its type, but the schema of the RPC does not. So it travels as a defect with a prefix.
+ */
+import * as Cause from "effect/Cause"
+import { PersistenceError } from "effect/cluster/ClusterError"
+import * as Message from "effect/cluster/Message"
+import * as Reply from "effect/cluster/Reply"
+import { Runners } from "effect/cluster/Runners"
+import { Sharding } from "effect/cluster/Sharding"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Layer from "effect/Layer"
+import * as Option from "effect/Option"
+import type * as Rpc from "effect/rpc/Rpc"
+import * as Schema from "effect/Schema"
+import { Reason, reasonOf } from "../../DurableEntityError.ts"
+
+const prefix = "effect-gossip/PersistenceError "
+const Text = Schema.fromJsonString(Schema.toCodecJson(Reason))
+const encode = Schema.encodeSync(Text)
+const decode = Schema.decodeOption(Text)
+
+const toDefect = (error: unknown) => {
+  const reason = reasonOf(error)
+  return reason && Cause.die(prefix + encode(reason))
+}
+
+const fromDefect = (defect: unknown) => {
+  if (typeof defect !== "string" || !defect.startsWith(prefix)) return undefined
+  // a newer runner can send a reason that this process does not know
+  const cause = Option.getOrElse(decode(defect.slice(prefix.length)), () => defect)
+  return Cause.fail(new PersistenceError({ cause }))
+}
+
+const convert = <R extends Rpc.Any>(reply: Reply.Reply<R>, f: (error: unknown) => Cause.Cause<unknown> | undefined) => {
+  if (reply._tag !== "WithExit" || Exit.isSuccess(reply.exit)) return reply
+  const cause = f(Cause.squash(reply.exit.cause))
+  if (cause === undefined) return reply
+  return new Reply.WithExit<R>({ id: reply.id, requestId: reply.requestId, exit: Exit.failCause(cause) as Rpc.Exit<R> })
+}
+
+/** Converts the replies that leave this process. */
+export const layerSharding = Layer.effect(
+  Sharding,
+  Effect.map(Sharding, (sharding) =>
+    Sharding.of({
+      ...sharding,
+      send: (message) => {
+        if (message._tag === "IncomingEnvelope") return sharding.send(message)
+        const respond: typeof message.respond = (sent) =>
+          message.respond(new Reply.ReplyWithContext({ ...sent, reply: convert(sent.reply, toDefect) }))
+        return sharding.send(new Message.IncomingRequest({ ...message, respond }))
+      }
+    }))
+)
+
+/** Converts the replies that arrive. */
+export const layerRunners = Layer.effect(
+  Runners,
+  Effect.map(Runners, (runners) =>
+    Runners.of({
+      ...runners,
+      send: ({ address, message }) => {
+        if (message._tag === "OutgoingEnvelope") return runners.send({ address, message })
+        const respond: typeof message.respond = (reply) => message.respond(convert(reply, fromDefect))
+        return runners.send({ address, message: new Message.OutgoingRequest({ ...message, respond }) })
+      }
+    }))
+)

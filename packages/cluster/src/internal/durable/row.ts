@@ -1,0 +1,74 @@
+/** The data of one entity: its state, its timers, and the bounds of its history. */
+import * as Effect from "effect/Effect"
+import * as Schema from "effect/Schema"
+import type { Formats } from "./definition.ts"
+import { readPart, Versioned } from "./format.ts"
+
+const StoredTimer = Schema.Struct({
+  id: Schema.String,
+  name: Schema.optional(Schema.String),
+  at: Schema.Int,
+  failures: Schema.Int,
+  payload: Versioned
+})
+export type StoredTimer = typeof StoredTimer.Type
+
+/** The numbers are positions of events. */
+const History = Schema.Struct({
+  /** A new id for each row, from its first event on. It is a part of each cursor, so cursors are never reused. */
+  epoch: Schema.String,
+  last: Schema.Int,
+  /** The last event that is gone. */
+  trimmed: Schema.Int,
+  /** The last deletion of the entity, which counts as an event. */
+  deleted: Schema.Int
+})
+export type History = typeof History.Type
+
+/** The column `value`. */
+const Value = Schema.Struct({
+  /** `null` stands for the initial state. */
+  state: Schema.NullOr(Versioned),
+  timers: Schema.Array(StoredTimer),
+  history: History
+})
+export type Value = typeof Value.Type
+
+export interface State<S> {
+  readonly value: S
+  readonly stored: Versioned | null
+  /** The state as JSON, with and without its unknown fields. Absent if there are none. */
+  readonly fields?: { readonly all: unknown; readonly known: unknown } | undefined
+}
+
+export interface Row<S> extends Omit<Value, "state"> {
+  readonly state: State<S>
+  /** The `Value` as JSON. */
+  readonly text: string
+}
+
+export const make = <S>(state: State<S>, timers: Value["timers"], history: History): Row<S> => ({
+  state,
+  timers,
+  history,
+  text: JSON.stringify({ state: state.stored, timers, history } satisfies Value)
+})
+
+export const isEmpty = ({ history, state, timers }: Omit<Row<unknown>, "text">): boolean =>
+  state.stored === null && timers.length === 0 && history.last === history.deleted
+
+export const earliest = (timers: ReadonlyArray<StoredTimer>): number | null =>
+  timers.length === 0 ? null : timers.reduce((first, { at }) => Math.min(first, at), Infinity)
+
+const decodeValue = Schema.decodeSync(Schema.fromJsonString(Value))
+
+export const read = Effect.fnUntraced(function*<S, T, E>(formats: Formats<S, T, E>, key: string, text: string | null) {
+  const initial: State<S> = { value: formats.initial, stored: null }
+  if (text === null) return make(initial, [], { epoch: "", last: 0, trimmed: 0, deleted: 0 })
+  const { history, state: stored, timers } = yield* readPart(key, "row", () => decodeValue(text))
+  if (stored === null) return make(initial, timers, history)
+  const { json: all, value } = yield* formats.state.read(key, stored)
+  const known = yield* readPart(key, "state", () => formats.state.toJson(value))
+  const fields = JSON.stringify(all) === JSON.stringify(known) ? undefined : { all, known }
+  return make({ value, stored, fields }, timers, history)
+})

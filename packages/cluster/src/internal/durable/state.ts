@@ -1,0 +1,75 @@
+/** The `State` that handlers use. Each operation goes to the draft of the handler in whose fiber it runs. */
+import * as DateTime from "effect/DateTime"
+import * as Duration from "effect/Duration"
+import * as Effect from "effect/Effect"
+import * as Stream from "effect/Stream"
+import type { State, TimerOptions } from "../../DurableEntity.ts"
+import type { Activation } from "./activation.ts"
+import type { Draft } from "./draft.ts"
+import { idOf } from "./names.ts"
+import { CurrentOrigin, type Run } from "./origin.ts"
+import type { StoredTimer } from "./row.ts"
+
+/** Applies an operation to a draft. A timer can apply it again later, so it must have no other effect. */
+export type Editor<S> = <A>(operation: (draft: Draft<S>) => A) => Effect.Effect<A>
+
+/** The editors of the handlers that are running. */
+export type Editors<S> = Map<Run | undefined, Editor<S>>
+
+const timeOf = ({ after = 0, at }: TimerOptions, now: number): number => {
+  const time = at === undefined
+    ? now + Duration.toMillis(after)
+    : DateTime.isDateTime(at)
+    ? DateTime.toEpochMillis(at)
+    : Number(at)
+  if (Number.isNaN(time)) throw new RangeError("the time of a timer is not a valid date")
+  return Math.ceil(Math.min(Math.max(time, 0), Number.MAX_SAFE_INTEGER))
+}
+
+export const make = <S, T, E>(activation: Activation<S, T, E>, editors: Editors<S>): State<S, T, E> => {
+  const { clock, definition: { event: eventFormat, initial, timer: timerFormat }, store } = activation.host
+
+  const withEditor = <A>(use: (edit: Editor<S> | undefined) => Effect.Effect<A>) =>
+    Effect.withFiber((fiber) => use(editors.get(fiber.getRef(CurrentOrigin).run)))
+
+  const change = <A>(operation: (draft: Draft<S>) => A) =>
+    withEditor((edit) =>
+      edit?.(operation) ??
+        Effect.die(
+          new Error(`only a running call or timer can change ${activation.key}: set a timer, or call the entity`)
+        )
+    )
+
+  return {
+    id: idOf(activation.key),
+    get: withEditor((edit) => edit?.((draft) => draft.value) ?? Effect.succeed(activation.stored().state.value)),
+    update: (f) => change((draft) => draft.value = f(draft.value)),
+    emit: (event) =>
+      Effect.suspend(() => {
+        const text = JSON.stringify(eventFormat.toStored(eventFormat.toJson(event)))
+        return change((draft) => void draft.events.push(text))
+      }),
+    setTimer: (payload, options = {}) =>
+      Effect.suspend(() => {
+        const { name } = options
+        const timer: StoredTimer = {
+          id: store.newId(),
+          name,
+          at: timeOf(options, clock.currentTimeMillisUnsafe()),
+          failures: 0,
+          payload: timerFormat.toStored(timerFormat.toJson(payload))
+        }
+        return change((draft) => {
+          if (name !== undefined) draft.removeTimer((other) => other.name === name)
+          draft.timers = [...draft.timers, timer]
+        })
+      }),
+    cancelTimer: (name) => change((draft) => draft.removeTimer((timer) => timer.name === name)),
+    delete: change((draft) => draft.delete(initial)),
+    changes: activation.commits.pipe(
+      Stream.mapArray((commits) => [(commits.at(-1) ?? commits[0]).row.state]),
+      Stream.changesWith((a, b) => a === b),
+      Stream.map(({ value }) => value)
+    )
+  }
+}

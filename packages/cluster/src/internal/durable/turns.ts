@@ -1,0 +1,46 @@
+/**
+ * Lets the handlers of an entity run one at a time, strictly in the order of their arrival.
+ *
+ * Unlike a permit of a `Semaphore`, a ticket can be given up from any fiber, and before or after its turn has come.
+ */
+import * as Effect from "effect/Effect"
+import * as Latch from "effect/Latch"
+
+export interface Ticket {
+  readonly isFirst: boolean
+  readonly awaitTurn: Effect.Effect<void>
+  readonly leave: Effect.Effect<unknown>
+}
+
+export class Turns {
+  readonly #queue = new Set<Latch.Latch>()
+
+  get isTaken(): boolean {
+    return this.#queue.size > 0
+  }
+
+  join(): Ticket {
+    const isFirst = !this.isTaken
+    const latch = Latch.makeUnsafe(isFirst)
+    this.#queue.add(latch)
+    const leave = Effect.suspend(() => {
+      this.#queue.delete(latch)
+      const [next] = this.#queue
+      return next?.open ?? Effect.void
+    })
+    return { isFirst, awaitTurn: latch.await, leave }
+  }
+
+  /** Runs an effect in a turn. `limit` can bound the wait for it. */
+  run<A, E, R, E2 = never>(
+    effect: Effect.Effect<A, E, R>,
+    limit: (wait: Effect.Effect<void>) => Effect.Effect<void, E2> = (wait) => wait
+  ): Effect.Effect<A, E | E2, R> {
+    return Effect.acquireUseRelease(
+      Effect.sync(() => this.join()),
+      ({ awaitTurn, isFirst }): Effect.Effect<A, E | E2, R> =>
+        isFirst ? effect : Effect.andThen(limit(awaitTurn), effect),
+      ({ leave }) => Effect.asVoid(leave)
+    )
+  }
+}

@@ -1,0 +1,56 @@
+/**
+ * Keeps the fields of a state that this code does not know. A schema drops them when it decodes.
+ *
+ * This is a three-way merge of JSON. `stored` has all fields, `known` is the same state without the unknown ones, and
+ * `next` is the changed state.
+ */
+import * as Predicate from "effect/Predicate"
+
+type List = ReadonlyArray<unknown>
+
+const isList = (json: unknown): json is List => Array.isArray(json)
+
+/** A map is a list of pairs in JSON, so the first item of an inner list also counts as an id. */
+const idOf = (element: unknown): string | undefined =>
+  JSON.stringify(isList(element) ? element[0] : Predicate.isObject(element) ? element.id : undefined)
+
+/** Returns for each element of `next` the index of the same element in `known`. */
+const matchElements = (known: List, next: List): ReadonlyArray<number | undefined> => {
+  const unmatched = new Set(known.keys())
+  const matches: Array<number | undefined> = []
+  const matchBy = (identify: (element: unknown, index: number) => string | undefined) => {
+    const candidates = new Map<string | undefined, Array<number>>()
+    for (const index of unmatched) {
+      const identity = identify(known[index], index)
+      if (identity === undefined) continue
+      if (!candidates.has(identity)) candidates.set(identity, [])
+      candidates.get(identity)?.push(index)
+    }
+    for (const [index, element] of next.entries()) {
+      const match = matches[index] ??= candidates.get(identify(element, index))?.shift()
+      if (match !== undefined) unmatched.delete(match)
+    }
+  }
+  matchBy((element) => JSON.stringify(element))
+  matchBy(idOf)
+  matchBy((element, index) => idOf(element) === undefined ? String(index) : undefined)
+  return matches
+}
+
+export const keep = (stored: unknown, known: unknown, next: unknown): unknown => {
+  if (isList(stored) && isList(known) && isList(next) && stored.length === known.length) {
+    const matches = matchElements(known, next)
+    return next.map((element, index) => {
+      const match = matches[index]
+      return match === undefined ? element : keep(stored[match], known[match], element)
+    })
+  }
+  if (!Predicate.isObject(stored) || !Predicate.isObject(known) || !Predicate.isObject(next)) return next
+  if (known._tag !== next._tag) return next
+  return Object.fromEntries([
+    ...Object.entries(stored).filter(([name]) => !Object.hasOwn(known, name)),
+    ...Object.entries(next).map((
+      [name, value]
+    ) => [name, Object.hasOwn(known, name) ? keep(stored[name], known[name], value) : value])
+  ])
+}

@@ -1,0 +1,368 @@
+import { Status } from "@effect-gossip/core"
+import { Fault } from "@effect-gossip/testkit"
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, Layer, Stream } from "effect"
+import { Sharding } from "effect/cluster"
+import * as DurableEntity from "../../../src/DurableEntity.ts"
+import { EntityStore } from "../../../src/EntityStore.ts"
+import { changeStore, inCluster } from "./cluster.ts"
+import { add, Box, boxes, call, declare, type Scripts } from "./scripts.ts"
+
+const numbers = (count: number) => Array.from({ length: count }, (_, index) => String(index))
+
+const slowAdd: Scripts = {
+  slowAdd: Effect.fnUntraced(function*(state, text) {
+    const before = yield* state.get
+    yield* Effect.sleep("50 millis")
+    yield* state.update(() => [...before, text])
+  })
+}
+
+describe("state", () => {
+  it("keeps its acknowledged writes when its former runner resumes", () =>
+    inCluster(
+      boxes(slowAdd),
+      Effect.fnUntraced(function*({ owner, run, sim }) {
+        yield* sim.inject(Fault.pause(owner, { at: "30 millis", for: "12 seconds" }))
+        for (const text of numbers(12)) yield* Effect.andThen(run("slowAdd", text), sim.advance("500 millis"))
+        yield* sim.advance("10 seconds")
+        assert.strictEqual(yield* run("get"), numbers(12).join())
+      })
+    ))
+
+  it("keeps its acknowledged writes through a partition", () =>
+    inCluster(
+      boxes(),
+      Effect.fnUntraced(function*({ other, owner, run, sim }) {
+        yield* sim.inject(Fault.partition([owner], { at: "1 second", for: "12 seconds" }))
+        const end = sim.now() + 20_000
+        const accepted: Array<string> = []
+        let count = 0
+        yield* Effect.forEach(
+          [other, owner],
+          Effect.fnUntraced(function*(node) {
+            while (sim.now() < end) {
+              const text = String(count++)
+              if (yield* Effect.isSuccess(sim.on(node, call("a", "add", text)))) accepted.push(text)
+              yield* Effect.sleep("200 millis")
+            }
+          }),
+          { concurrency: 2 }
+        )
+        assert.isAbove(accepted.length, 50)
+        assert.sameMembers((yield* run("get")).split(","), accepted)
+      })
+    ))
+
+  it("passes typed causes and any text between processes", () =>
+    inCluster(
+      boxes({}, { maxSize: 300 }),
+      Effect.fnUntraced(function*({ run, sim }) {
+        assert.strictEqual(yield* run("add", "x".repeat(300)), "TooLarge")
+        for (const node of sim.running()) yield* sim.on(node, call("a/\0\"\\é", "add", "\0"))
+        assert.deepStrictEqual(yield* sim.on("n0", call("a/\0\"\\é", "get")), ["\0", "\0", "\0"])
+      })
+    ))
+})
+
+describe("call ids", () => {
+  /** The reply of the first call is lost, and the caller cannot repeat the call for the given time. */
+  const loseReply = (limits: DurableEntity.Limits, seconds: number, expected: string) =>
+    inCluster(
+      boxes(slowAdd, limits),
+      Effect.fnUntraced(function*({ other, owner, run, sim }) {
+        yield* sim.inject([
+          Fault.clockJump(other, "2 hours"),
+          Fault.clockJump(owner, "-2 hours"),
+          Fault.pause(other, { at: "30 millis", for: `${seconds} seconds` }),
+          Fault.partition([other], { at: "30 millis", for: `${seconds} seconds` }),
+          Fault.crash(owner, { at: "500 millis" })
+        ])
+        assert.strictEqual(yield* run("slowAdd", "x"), expected)
+        assert.strictEqual(yield* run("get"), "x")
+      })
+    )
+
+  it("a repeated call gets its first reply from the next owner", () => loseReply({}, 2, "x"))
+
+  it("a repeat after the retention fails, also with wrong clocks", () =>
+    loseReply({ callRetention: "10 seconds" }, 100, "CallExpired"))
+
+  it("the store collects the rows of unknown and deleted entities, and old call ids", () =>
+    inCluster(
+      boxes({}, { callRetention: "5 seconds" }),
+      Effect.fnUntraced(function*({ other, run, sim }) {
+        yield* run("add", "x")
+        yield* sim.on(other, Effect.all([call("unknown", "get"), call("gone", "add"), call("gone", "delete")]))
+        yield* sim.advance("65 seconds")
+        const store = yield* sim.peek(other, EntityStore)
+        assert.isUndefined(yield* sim.on(other, store.inspect("Box/unknown")))
+        assert.isUndefined(yield* sim.on(other, store.inspect("Box/gone")))
+        const [row] = yield* sim.on(other, store.claim([{ key: "Box/a", type: "Box", keepFor: 0 }], "test"))
+        assert.isNull(row!.calls)
+        assert.strictEqual(yield* run("add", "y"), "x,y")
+      }),
+      { nodes: 1 }
+    ))
+
+  it("a call of a handler to its own entity is a defect, unless it is discarded", () =>
+    inCluster(
+      boxes({
+        self: () => call("a", "add", "x"),
+        tell: () =>
+          Effect.orDie(Effect.flatMap(Box.client, (box) => box("a").Run({ name: "add", text: "y" }, { discard: true })))
+      }),
+      Effect.fnUntraced(function*({ run }) {
+        assert.include(yield* run("self"), "calls its own entity")
+        yield* run("tell")
+        assert.strictEqual(yield* run("get"), "y")
+      }),
+      { nodes: 1 }
+    ))
+
+  it("a key does not pass on to the calls that the handler makes", () =>
+    inCluster(
+      boxes({ twice: () => Effect.andThen(call("b", "add", "x"), call("b", "add", "x")) }),
+      Effect.fnUntraced(function*({ other, sim }) {
+        const twice = DurableEntity.withKey("k")(call("a", "twice"))
+        yield* sim.on(other, Effect.andThen(twice, twice))
+        assert.deepStrictEqual(yield* sim.on(other, call("b", "get")), ["x", "x"])
+      }),
+      { nodes: 1 }
+    ))
+})
+
+describe("timers", () => {
+  it("a timer fires once after the crash of its runner", () =>
+    inCluster(
+      boxes({ set: (state) => state.setTimer("fire", { after: "2 seconds" }), fire: (state) => add(state, "x") }),
+      Effect.fnUntraced(function*({ other, owner, run, sim }) {
+        yield* run("set")
+        yield* sim.crash(owner)
+        yield* sim.advance("7 seconds")
+        assert.isNull((yield* sim.on(other, EntityStore.use((store) => store.inspect("Box/a"))))?.wake)
+        assert.strictEqual(yield* run("get"), "x")
+      })
+    ))
+
+  it("a deploy waits for a running timer, so its mail is sent once", () => {
+    let mails = 0
+    const mail = () => Effect.andThen(Effect.sync(() => mails++), Effect.sleep("2 seconds"))
+    inCluster(
+      boxes({ set: (state) => state.setTimer("mail"), mail }),
+      Effect.fnUntraced(function*({ owner, run, sim }) {
+        yield* Effect.andThen(run("set"), sim.advance("500 millis"))
+        yield* Effect.andThen(sim.stop(owner), sim.advance("10 seconds"))
+        assert.strictEqual(mails, 1)
+      })
+    )
+  })
+
+  it("two entities that call each other from timers do not deadlock", () =>
+    inCluster(
+      boxes({
+        set: (state) => state.setTimer("visit", { after: "1 second" }),
+        visit: Effect.fnUntraced(function*(state) {
+          yield* add(state, "before")
+          yield* Effect.sleep("100 millis")
+          yield* call(state.id === "a" ? "b" : "a", "add", "visitor")
+          yield* add(state, "after")
+        })
+      }),
+      Effect.fnUntraced(function*({ other, sim }) {
+        yield* sim.on(other, Effect.all([call("a", "set"), call("b", "set")], { concurrency: 2 }))
+        yield* sim.advance("2 seconds")
+        for (const id of ["a", "b"]) {
+          assert.sameMembers([...yield* sim.on(other, call(id, "get"))], ["before", "visitor", "after"])
+        }
+      })
+    ))
+
+  it("the calls of a repeated timer apply once, also with another payload", () => {
+    let attempts = 0
+    inCluster(
+      boxes({
+        set: (state) => state.setTimer("pay"),
+        pay: Effect.fnUntraced(function*() {
+          yield* call("b", "add", `first ${++attempts}`)
+          yield* call("b", "add", `second ${attempts}`)
+          if (attempts < 3) return yield* Effect.fail("not yet")
+        })
+      }),
+      Effect.fnUntraced(function*({ other, run, sim }) {
+        yield* Effect.andThen(run("set"), sim.advance("5 seconds"))
+        assert.strictEqual(attempts, 3)
+        assert.deepStrictEqual(yield* sim.on(other, call("b", "get")), ["first 1", "second 1"])
+      })
+    )
+  })
+
+  it("a later attempt of a timer repeats a call that has changed nothing", () =>
+    inCluster(
+      boxes({
+        set: (state) => state.setTimer("poll"),
+        poll: (state) =>
+          Effect.flatMap(call("b", "get"), (list) => list.length > 0 ? add(state, "seen") : Effect.fail("empty"))
+      }),
+      Effect.fnUntraced(function*({ other, run, sim }) {
+        yield* Effect.andThen(run("set"), sim.advance("500 millis"))
+        yield* Effect.andThen(sim.on(other, call("b", "add", "x")), sim.advance("1 second"))
+        assert.strictEqual(yield* run("get"), "seen")
+      }),
+      { nodes: 1 }
+    ))
+
+  it("a timer that keeps failing raises a problem until it succeeds", () => {
+    let failures = 0
+    const flaky = () => failures++ < 4 ? Effect.fail("secret") : Effect.void
+    inCluster(
+      boxes({ set: (state) => state.setTimer("flaky"), flaky }),
+      Effect.fnUntraced(function*({ owner, run, sim }) {
+        const problems = Effect.map(
+          sim.on(owner, Status.Status.use(({ get }) => get)),
+          ({ problems }) => problems.filter(({ kind }) => kind === "TimersFail")
+        )
+        yield* Effect.andThen(run("set"), sim.advance("2 seconds"))
+        assert.isEmpty(yield* problems)
+        yield* sim.advance("2 seconds")
+        assert.match((yield* problems)[0]!.message, /^Timers of Box have failed/)
+        yield* sim.advance("12 seconds")
+        assert.isEmpty(yield* problems)
+      }),
+      { nodes: 1 }
+    )
+  })
+
+  it("stored timers fire past a page of broken rows, and their entities do not stay [slow]", () => {
+    let fired = 0
+    inCluster(
+      boxes({ fire: () => Effect.sync(() => fired++) }),
+      Effect.fnUntraced(function*({ owner, sim }) {
+        const timers = [{ id: "t", at: 0, failures: 0, payload: { version: 1, data: "fire" } }]
+        const value = JSON.stringify({ state: null, timers, history: { epoch: "", last: 0, trimmed: 0, deleted: 0 } })
+        const keys = numbers(1100).map((number) => `Box/${number}`)
+        const row = {
+          owner: "test",
+          version: 1,
+          calls: "[]",
+          isEmpty: false,
+          expires: 0,
+          shard: "default:1",
+          events: [],
+          trim: 0,
+          receipts: []
+        }
+        yield* sim.on(
+          owner,
+          Effect.gen(function*() {
+            const store = yield* EntityStore
+            yield* store.claim(keys.map((key) => ({ key, type: "Box", keepFor: 1000 })), "test")
+            yield* store.write(
+              keys.map((key, index) => ({ ...row, key, wake: index, value: index < 1000 ? "broken" : value }))
+            )
+          })
+        )
+        yield* sim.until(Effect.sync(() => fired >= 100), { atMost: "6 seconds" })
+        assert.strictEqual(fired, 100)
+        assert.isAtMost(yield* sim.on(owner, Sharding.Sharding.use((sharding) => sharding.activeEntityCount)), 12)
+      }),
+      { nodes: 1, shardingConfig: { maxResidentEntities: 20 } }
+    )
+  })
+})
+
+describe("followers", () => {
+  const show = (update: DurableEntity.Update<ReadonlyArray<string>, string>) =>
+    update._tag === "Event" ? update.event : update._tag === "State" ? `[${update.state}]` : update._tag
+
+  const take = (count: number, options?: DurableEntity.FollowOptions) =>
+    Stream.runCollect(Stream.take(declare().follow("a", options), count))
+
+  it("get each event once and in order, through a crash, a deploy and an outage", () =>
+    inCluster(
+      boxes(),
+      Effect.fnUntraced(function*({ other, owner, run, sim, start }) {
+        const seen: Array<string> = []
+        yield* run("add", "first")
+        yield* start(
+          other,
+          Stream.runForEach(declare().follow("a"), (update) => Effect.sync(() => seen.push(show(update))))
+        )
+        yield* sim.advance("100 millis")
+        yield* sim.inject([
+          Fault.crash(owner, { at: "1 second", for: "6 seconds" }),
+          Fault.storeOutage({ store: "entities", at: "9 seconds", for: "2 seconds" })
+        ])
+        for (const text of numbers(40)) {
+          if (text === "35") yield* Effect.forkChild(sim.stop(owner))
+          yield* Effect.andThen(run("add", text), sim.advance("250 millis"))
+        }
+        yield* sim.advance("1 second")
+        assert.deepStrictEqual(seen, ["[first]", ...numbers(40)])
+      })
+    ))
+
+  it("resume from a cursor, and learn of a cursor before or beyond the history", () =>
+    inCluster(
+      boxes({}, { maxEvents: 3 }),
+      Effect.fnUntraced(function*({ other, run, sim }) {
+        const follow = (count: number, options?: DurableEntity.FollowOptions) =>
+          Effect.map(sim.on(other, take(count, options)), (all) => all.map(show))
+        for (const text of numbers(3)) yield* run("add", text)
+        const [zero, one] = yield* sim.on(other, take(2, { from: "history" }))
+        for (const text of ["3", "4"]) yield* run("add", text)
+        assert.deepStrictEqual(yield* follow(3, { after: one!.cursor }), ["2", "3", "4"])
+        assert.deepStrictEqual(yield* follow(2, { after: zero!.cursor }), ["Gap", "[0,1,2,3,4]"])
+        for (const after of [one!.cursor + "0", "nonsense"]) {
+          assert.deepStrictEqual(yield* follow(2, { after, from: "history" }), ["Gap", "2"])
+        }
+      })
+    ))
+
+  it("learn of a deletion, and never see a cursor again", () =>
+    inCluster(
+      boxes({}, { callRetention: "5 seconds" }),
+      Effect.fnUntraced(function*({ other, run, sim }) {
+        yield* Effect.andThen(run("add", "old"), run("delete"))
+        const before = yield* sim.on(other, take(2, { after: "0" }))
+        assert.deepStrictEqual(before.map(show), ["old", "Deleted"])
+        yield* sim.advance("65 seconds")
+        yield* Effect.andThen(run("add", "new"), run("add", "newer"))
+        const after = yield* sim.on(other, take(3, { after: before[0]!.cursor, from: "history" }))
+        assert.deepStrictEqual(after.map(show), ["Gap", "new", "newer"])
+        assert.strictEqual(new Set([...before, ...after].map(({ cursor }) => cursor)).size, 5)
+      }),
+      { nodes: 1 }
+    ))
+
+  it("share one stream, and a slow one delays nobody", () => {
+    let reads = 0
+    const counted = changeStore((store) => ({
+      events: (query) => Effect.suspend(() => (reads++, store.events(query)))
+    }))
+    const burst: Scripts = { burst: (state) => Effect.forEach(numbers(600), state.emit) }
+    inCluster(
+      Layer.provide(boxes(burst, { maxEvents: 5000 }), counted),
+      Effect.fnUntraced(function*({ other, run, sim, start }) {
+        const follow = declare().follow
+        const counts = numbers(20).map(() => 0)
+        const pauseOf = (index: number) => index === 0 && counts[0] === 1 ? Effect.sleep("10 seconds") : Effect.void
+        for (const index of counts.keys()) {
+          yield* start(
+            other,
+            Stream.runForEachArray(
+              follow("a"),
+              (all) => Effect.suspend(() => (counts[index]! += all.length, pauseOf(index)))
+            )
+          )
+        }
+        yield* sim.advance("100 millis")
+        yield* Effect.replicateEffect(Effect.andThen(run("burst"), sim.advance("200 millis")), 4)
+        assert.deepStrictEqual(counts, [1, ...numbers(19).map(() => 2401)])
+        assert.isAtMost(reads, 8)
+        yield* sim.advance("10 seconds")
+        assert.strictEqual(counts[0], 2401)
+      })
+    )
+  })
+})
