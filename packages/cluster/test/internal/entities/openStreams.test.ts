@@ -1,8 +1,11 @@
+import { Simulation } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import { Effect, Fiber, Latch, Layer, Option, Queue, Schedule, Schema, Stream } from "effect"
 import { ClusterError, ClusterSchema, Entity, type Sharding } from "effect/cluster"
 import { Rpc } from "effect/rpc"
+import * as DurableEntity from "../../../src/DurableEntity.ts"
+import * as EntityStore from "../../../src/EntityStore.ts"
 import { cluster, ids, nodeName, type Sim, situations, start } from "./moves.ts"
 
 const stream = <const Tag extends string>(tag: Tag) => Rpc.make(tag, { success: Schema.String, stream: true })
@@ -48,7 +51,13 @@ const Tills = Till.toLayer(Effect.sync(() => {
   })
 }))
 
+const Ledger = Entity.make("Ledger", [stream("Follow")])
+const Ledgers = DurableEntity.make(Ledger, { state: Schema.Int, initial: 0 })
+  .toLayer((state) => ({ Follow: () => Stream.mapEffect(state.changes, () => nodeName) }))
+  .pipe(Layer.provide(Simulation.shared(EntityStore.layerMemory)), Layer.orDie)
+
 const Entities = Layer.mergeAll(
+  Ledgers,
   Rooms,
   Tills,
   Desk.toLayer({ Follow: () => open }),
@@ -78,6 +87,7 @@ const inMemory: Record<string, Follow> = {
     Stream.unwrap(
       Effect.flatMap(room(id), (room) => Effect.map(room.Forked(undefined, { asQueue: true }), Stream.fromQueue))
     ),
+  durable: (id) => Stream.unwrap(Effect.map(Ledger.client, (ledger) => ledger(id).Follow())),
   unforked: (id) => Stream.unwrap(Effect.map(Desk.client, (desk) => desk(id).Follow())),
   toLayerQueue: (id) => Stream.unwrap(Effect.map(Mailbox.client, (mailbox) => mailbox(id).Follow()))
 }
@@ -110,7 +120,7 @@ const check = Effect.fnUntraced(function*(
 for (const [name, situation] of Object.entries(situations)) {
   for (const storage of ["none", "byo"] as const) {
     it.simulation(
-      `streams start again at the next owner when ${name}, with the storage ${storage}`,
+      `streams start again at the next owner when ${name}, with the storage ${storage} [slow]`,
       cluster(Entities, storage),
       (sim) => check(sim, situation, inMemory)
     )
