@@ -77,19 +77,19 @@ describe("where", () => {
   })
 
   const stored = (nextTimerAt: number | null) => ({
-    "/lookup/stored-entity": { status: "Stored", version: 42, size: 1234, nextTimerAt, readAt: 600_000 }
+    "/lookup/stored-entity%3ARoom": { status: "Stored", version: 42, size: 1234, nextTimerAt, readAt: 600_000 }
   })
 
   it.live("shows the version, the size and the next timer, by the clock of the node", () =>
     Effect.gen(function*() {
       assert.match((yield* where(stored(900_000))).out, /Version +42\n +Size +1.2 kB\n +Next timer +in 5 min/)
-      assert.match((yield* where(stored(570_000))).out, /Next timer +overdue by 30 s/)
+      assert.match((yield* where(stored(570_000))).out, /Next timer +due 30 s ago/)
       assert.match((yield* where(stored(null))).out, /Next timer +none$/)
     }))
 
   it.live("still names the node while the store is away", () =>
     Effect.gen(function*() {
-      const { code, err, out } = yield* where({ "/lookup/stored-entity": { status: "StoreUnavailable" } })
+      const { code, err, out } = yield* where({ "/lookup/stored-entity%3ARoom": { status: "StoreUnavailable" } })
       assert.include(out, "Room/lobby belongs to a")
       assert.include(err, "The entity store does not answer")
       assert.strictEqual(code, 1)

@@ -2,7 +2,7 @@
 import * as Schema from "effect/Schema"
 import { bytes, duration, padEnd, type Screen, wrap } from "./layout.ts"
 
-/** The answer of the lookup `stored-entity`. Times are Unix times in milliseconds, by the clock of the asked node. */
+/** The answer of the lookup `stored-entity:TYPE`. Times are Unix times in milliseconds, by the asked node's clock. */
 export const Stored = Schema.Union([
   Schema.Struct({
     status: Schema.Literal("Stored"),
@@ -17,16 +17,9 @@ export const Stored = Schema.Union([
 
 export type Stored = typeof Stored.Type
 
-/** A timer that is this many milliseconds late counts as overdue, as in the metric. */
-const overdueAfter = 5000
-
 const showTimer = (at: number | null, now: number, { paint }: Screen): string => {
   if (at === null) return paint("dim", "none")
-  const distance = at > now
-    ? `in ${duration(at - now)}`
-    : now - at < overdueAfter
-    ? "now"
-    : paint("yellow", `overdue by ${duration(now - at)}`)
+  const distance = at > now ? `in ${duration(at - now)}` : paint("yellow", `due ${duration(now - at)} ago`)
   // the Swedish format is that of ISO 8601
   return `${distance}  ${paint("dim", new Date(at).toLocaleString("sv-SE"))}`
 }

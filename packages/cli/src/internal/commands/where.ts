@@ -21,6 +21,8 @@ const Location = Schema.Union([
 
 interface Place {
   readonly entity: string
+  /** A node of the previous release does not send the type. */
+  readonly type?: string
   readonly group: string
   readonly shard: number
   /** The nodes that host the shard. A moving shard can have none, or appear at two. */
@@ -71,12 +73,13 @@ const noReader = (hosts: ReadonlyArray<string>) =>
     remedy: `Add --url for one of these nodes: ${some(hosts)}.`
   })
 
-const pathOf = (lookup: string, entity: string) => `/lookup/${lookup}?${new URLSearchParams({ key: entity })}`
+const pathOf = (lookup: string, key: string) => `/lookup/${encodeURIComponent(lookup)}?${new URLSearchParams({ key })}`
 
 /** One node reads the store, if possible the node of the entity. */
-const readStored = (readers: ReadonlyArray<Answer>, { entity, nodes }: Place, timeout: number) => {
+const readStored = (readers: ReadonlyArray<Answer>, { entity, nodes, type = "" }: Place, timeout: number) => {
   const { target } = readers.find(({ document }) => nodes.includes(document.name)) ?? readers[0]!
-  return send(target, { path: pathOf("stored-entity", entity), answer: Schema.NullOr(Stored), timeout })
+  const path = pathOf(`stored-entity:${type}`, entity.slice(type.length + 1))
+  return send(target, { path, answer: Schema.NullOr(Stored), timeout })
 }
 
 export const where = Command.make(

@@ -1,0 +1,75 @@
+/**
+ * Counts the entities whose timers are late. It asks the store, so the count does not depend on the code that wakes them.
+ * The query also shows an idle runner that its store is away.
+ */
+import { Clock } from "effect/Clock"
+import { Sharding } from "effect/cluster/Sharding"
+import * as Effect from "effect/Effect"
+import type { FailingTimers } from "../durable/failingTimers.ts"
+import { escapeType, typeOf } from "../durable/names.ts"
+import { CurrentNode } from "../durable/placement.ts"
+import type { WatchedStore } from "./watchedStore.ts"
+
+/** Milliseconds between two counts, and the lateness from which a timer counts. */
+const interval = 5000
+const limit = 1000
+
+/** Number of successive counts after which late timers are a problem. After a restart, they are late for a moment. */
+const patience = 3
+
+export const make = Effect.fnUntraced(function*(store: WatchedStore, failing: FailingTimers) {
+  const clock = yield* Clock
+  const sharding = yield* Sharding
+  const node = yield* CurrentNode
+  const types = new Map<string, { readonly type: string; count: number; streak: number }>()
+  /** The running timers that have started in time. Their rows keep the old time until they commit. */
+  const punctual = new Set<{ readonly key: string; readonly at: number }>()
+
+  const count = Effect.gen(function*() {
+    const shards = node?.shards.filter(sharding.hasShardId).map(String) ?? []
+    const until = Math.floor(clock.currentTimeMillisUnsafe() - interval)
+    const running = new Set(Array.from(punctual, ({ at, key }) => `${at} ${key}`))
+    const query = { types: [...types.keys()], shards, until, after: undefined, limit }
+    const rows = shards.length === 0 || types.size === 0 ? [] : yield* store.due(query)
+    const late = rows.filter(({ key, wake }) => !running.has(`${wake} ${key}`))
+    for (const [name, entry] of types) {
+      const own = late.filter(({ key }) => typeOf(key) === name)
+      entry.count = own.length
+      // an entity that does not load has a problem of its own
+      entry.streak = own.some(({ key }) => failing.get(key) === undefined) ? entry.streak + 1 : 0
+    }
+  })
+
+  if (node !== undefined) {
+    yield* count.pipe(Effect.timeout(2 * interval), Effect.exit, Effect.delay(interval), Effect.forever, Effect.forkScoped)
+    yield* node.status.addProblems(
+      { kind: "TimersOverdue", severity: "Warning" },
+      () =>
+        [...types.values()].filter(({ streak }) => streak >= patience && !store.isFailing()).map(({ type }) => ({
+          nodes: [node.id],
+          about: type,
+          message: `Timers of ${type} keep starting more than ${interval / 1000} s late.`,
+          remedy: "Check the commit time and the load of the runners, and look for slow handlers."
+        }))
+    )
+  }
+
+  return {
+    /** Counts the entities of a type until the scope closes. Returns a function that reads their number. */
+    add: Effect.fnUntraced(function*(type: string) {
+      const entry = { type, count: 0, streak: 0 }
+      types.set(escapeType(type), entry)
+      yield* Effect.addFinalizer(() => Effect.sync(() => types.delete(escapeType(type))))
+      return () => entry.count
+    }),
+    /** Runs a timer that is set for the time `at`. */
+    track: <A, E, R>(key: string, at: number, timer: Effect.Effect<A, E, R>) =>
+      Effect.suspend(() => {
+        const entry = { key, at }
+        if (clock.currentTimeMillisUnsafe() - at < interval) punctual.add(entry)
+        return Effect.ensuring(timer, Effect.sync(() => punctual.delete(entry)))
+      })
+  }
+})
+
+export type OverdueTimers = Effect.Success<ReturnType<typeof make>>
