@@ -6,6 +6,7 @@
 export * as ClusterStatus from "./ClusterStatus.ts"
 export * as DurableEntity from "./DurableEntity.ts"
 export * as DurableEntityError from "./DurableEntityError.ts"
+export * as DurableEntityMetrics from "./DurableEntityMetrics.ts"
 export * as EntityRegistry from "./EntityRegistry.ts"
 export * as EntityStore from "./EntityStore.ts"
 export * as EntityTopic from "./EntityTopic.ts"

@@ -14,6 +14,7 @@ import * as Stream from "effect/Stream"
 import { fail, StoreUnavailable, TooLarge } from "../../DurableEntityError.ts"
 import type { Receipt, StoredEvent, Write } from "../../EntityStore.ts"
 import { repeatMark } from "../locks/repeats.ts"
+import type { EntityMonitor } from "../status/entityMonitor.ts"
 import type { CallId } from "./callIds.ts"
 import type { Definition } from "./definition.ts"
 import type { Change } from "./draft.ts"
@@ -30,6 +31,7 @@ export interface Host<S, T, E> {
   readonly definition: Definition<S, T, E>
   readonly store: StoreClient
   readonly clock: Clock
+  readonly monitor: EntityMonitor
   /** The size of the changes that wait for the store: see the option `maxUncommitted`. */
   uncommitted: number
 }
@@ -84,6 +86,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
   let stored = current
   let version = claimed.version
   let usedAt = askedAt
+  let submittedAt = askedAt
   /** The newest attempt to write. It contains this number of groups. */
   let sent = { row: current, groups: 0 }
 
@@ -126,6 +129,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
   }
 
   const onResult = (isWritten: boolean) => {
+    host.monitor.onWrite(isWritten, submittedAt)
     if (!isWritten || isLost()) return lose()
     const written = groups.splice(0, sent.groups)
     stored = sent.row
@@ -137,13 +141,15 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
     endGroups(written, Effect.void)
   }
 
-  const submit = (): void =>
+  const submit = (): void => {
+    submittedAt = elapsed(clock)
     store.writes.submit({
       timeout,
       input: () => isLost() ? undefined : toWrite(),
       onResult,
       onTimeout: () => lose(fail(new StoreUnavailable({ entity: key })))
     })
+  }
 
   /** Applies an outcome, and starts its write. Call this function in a turn. */
   const commit = ({ call, change, receipt }: Outcome<S>): void => {

@@ -36,13 +36,12 @@ export const make = Effect.fnUntraced(function*(node: { id: string; status: Stat
     yield* node.status.addProblems({ kind: "TimersFail", severity: "Warning" }, () => {
       prune()
       const failing = [...entries.values()].filter(({ failures }) => failures >= patience)
-      if (failing.length === 0) return []
-      const types = [...new Set(failing.map(({ key }) => typeOf(key)))].sort().join(", ")
-      return [{
+      return [...new Set(failing.map(({ key }) => typeOf(key)))].map((type) => ({
         nodes: [node.id],
-        message: `Timers of ${types} have failed at least ${patience} times. Number of such timers: ${failing.length}.`,
-        remedy: "Find the entities and their errors in the log of this node. The timers go on, with growing pauses."
-      }]
+        about: type,
+        message: `Timers of ${type} have failed at least ${patience} times, and run again with growing pauses.`,
+        remedy: "Find the entities and their errors in the log of this node."
+      }))
     })
   }
 

@@ -17,6 +17,9 @@ import * as Stream from "effect/Stream"
 import type { LayerOptions, Options, State } from "../../DurableEntity.ts"
 import { EntityStore } from "../../EntityStore.ts"
 import { HoldsLock } from "../locks/holdsLock.ts"
+import * as EntityMonitor from "../status/entityMonitor.ts"
+import * as OverdueTimers from "../status/overdueTimers.ts"
+import * as WatchedStore from "../status/watchedStore.ts"
 import * as Activation from "./activation.ts"
 import * as Calls from "./calls.ts"
 import * as Definition from "./definition.ts"
@@ -47,6 +50,8 @@ const callHandler = <A extends object>(handlers: object, tag: string, request: R
 class Shared extends Context.Service<Shared, {
   readonly store: StoreClient.StoreClient
   readonly wakeups: Wakeups.Wakeups
+  readonly watched: WatchedStore.WatchedStore
+  readonly overdue: OverdueTimers.OverdueTimers
 }>()("@effect-gossip/cluster/internal/durable/host/Shared") {}
 
 /** Effect builds a layer once, whatever it is provided with. So each store needs a layer of its own. */
@@ -56,7 +61,10 @@ const sharedFor = (store: EntityStore["Service"]) => {
   const layer = sharedLayers.get(store) ?? Layer.effect(
     Shared,
     Effect.gen(function*() {
-      return { store: yield* StoreClient.make(store), wakeups: yield* Wakeups.make(store, yield* Sharding) }
+      const watched = yield* WatchedStore.make(store)
+      const wakeups = yield* Wakeups.make(watched, yield* Sharding)
+      const overdue = yield* OverdueTimers.make(watched, wakeups.failing)
+      return { store: yield* StoreClient.make(watched), wakeups, watched, overdue }
     })
   )
   sharedLayers.set(store, layer)
@@ -100,9 +108,10 @@ const register = Effect.fnUntraced(function*<S, T, E>(
   const definition = yield* Definition.make(entity.type, rpcs, declared)
   const sharding = yield* Sharding
   const clock = yield* Clock
-  const { store, wakeups } = yield* Shared
-  const host = { definition, store, clock, uncommitted: 0 }
-  const residents = Residents.make((key) => load(host, wakeups, build, key))
+  const { overdue, store, wakeups, watched } = yield* Shared
+  const residents = Residents.make((key) => monitor.traceLoad(key, load(host, wakeups, build, key)))
+  const monitor: EntityMonitor.EntityMonitor = yield* EntityMonitor.make(entity.type, watched, overdue, residents.size)
+  const host: Activation.Host<S, T, E> = { definition, store, clock, monitor, uncommitted: 0 }
   const codecs = new Map(
     rpcs.map((rpc) => [rpc, RpcSchema.isStreamSchema(rpc.successSchema) ? undefined : Calls.codecsOf(rpc)])
   )

@@ -31,7 +31,7 @@ export const make = <S, T, E>(
   wakeups: Wakeups,
   onTimer: OnTimer<T>
 ) => {
-  const { host: { clock, definition, store }, key, turns } = activation
+  const { host: { clock, definition, monitor, store }, key, turns } = activation
   const running = new Set<Row.StoredTimer>()
   const isSet = (timer: Row.StoredTimer) => !activation.isLost() && activation.current().timers.includes(timer)
 
@@ -120,7 +120,7 @@ export const make = <S, T, E>(
   }
 
   const fire = (timer: Row.StoredTimer) =>
-    Effect.suspend(() => isSet(timer) ? attempt(timer) : Effect.void).pipe(
+    Effect.suspend(() => isSet(timer) ? monitor.traceTimer(key, timer, attempt(timer)) : Effect.void).pipe(
       Effect.timeout(definition.timerTimeout),
       Effect.catchCause((cause) => postpone(timer, cause)),
       Effect.andThen(Effect.suspend(activation.gate)),

@@ -42,7 +42,11 @@ export const make = Effect.fnUntraced(function*(
 
   const attributes = { type, ...node && { node: node.id } }
   const register = <State>(metric: Metric.Metric<number, State>, get: () => State) =>
-    Metric.registerUnsafe(Metric.withAttributes(metric, attributes), context, { get, update: constVoid, modify: constVoid })
+    Metric.registerUnsafe(Metric.withAttributes(metric, attributes), context, {
+      get,
+      update: constVoid,
+      modify: constVoid
+    })
   const registrations = [
     register(Metrics.active, () => ({ value: countActive() })),
     register(Metrics.overdueTimers, () => ({ value: countOverdue() })),

@@ -41,7 +41,13 @@ export const make = Effect.fnUntraced(function*(store: WatchedStore, failing: Fa
   })
 
   if (node !== undefined) {
-    yield* count.pipe(Effect.timeout(2 * interval), Effect.exit, Effect.delay(interval), Effect.forever, Effect.forkScoped)
+    yield* count.pipe(
+      Effect.timeout(2 * interval),
+      Effect.exit,
+      Effect.delay(interval),
+      Effect.forever,
+      Effect.forkScoped
+    )
     yield* node.status.addProblems(
       { kind: "TimersOverdue", severity: "Warning" },
       () =>

@@ -51,7 +51,10 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"]) {
 
   const write: typeof store.write = (writes) =>
     Effect.withSpan(
-      Effect.tap(store.write(writes), (keys) => Effect.annotateCurrentSpan("commits.refused", writes.length - keys.length)),
+      Effect.tap(
+        store.write(writes),
+        (keys) => Effect.annotateCurrentSpan("commits.refused", writes.length - keys.length)
+      ),
       "DurableEntity.commit",
       { root: true, attributes: { commits: writes.length }, captureStackTrace: false }
     )

@@ -18,7 +18,9 @@ const Rooms = DurableEntity.make(Room, { state: Schema.String, initial: "", time
   Say: () => Effect.asVoid(state.update(() => "secret-state")),
   Plan: ({ payload }) => state.setTimer(payload.job, { after: payload.after, name: "secret-name" }),
   onTimer: ({ payload }) =>
-    payload === "secret-failing" ? Effect.fail("secret-error") : Effect.sleep(payload === "secret-slow" ? "1 minute" : 0)
+    payload === "secret-failing"
+      ? Effect.fail("secret-error")
+      : Effect.sleep(payload === "secret-slow" ? "1 minute" : 0)
 }))
 
 const key = "Room/secret-id"
@@ -55,8 +57,11 @@ const statusOf = Effect.fnUntraced(function*(sim: Sim) {
 const test = <E>(title: string, body: (sim: Sim, spans: ReadonlyArray<Tracer.Span>) => Effect.Effect<void, E>) =>
   it(title, () => {
     const spans: Array<Tracer.Span> = []
-    const tracer = Tracer.make({ span: (options) => spans[spans.push(new Tracer.NativeSpan(options)) - 1]! })
-    const layer = Layer.provide(Rooms, Layer.succeed(Tracer.Tracer, tracer))
+    const recording = Effect.map(
+      Effect.tracer,
+      (tracer) => Tracer.make({ span: (options) => spans[spans.push(tracer.span(options)) - 1]! })
+    )
+    const layer = Layer.provide(Rooms, Layer.effect(Tracer.Tracer, recording))
     const exit = ClusterTest.run(
       { nodes: 1, seed: 1, layer, shardingConfig: { shardsPerGroup: 1 } },
       (sim) => Effect.andThen(sim.until(ClusterTest.isServed(sim), { atMost: "10 seconds" }), body(sim, spans))
@@ -73,10 +78,10 @@ test(
     assert.deepStrictEqual({ active, commits, problems }, { active: 1, commits: 2, problems: [] })
     assert.closeTo(commitMillis, 600, 50)
 
-    const attributes = { node: "n0", type: "Room" }
-    const gauge = yield* sim.peek("n0", Metric.value(Metric.withAttributes(Metrics.active, attributes)))
-    const histogram = yield* sim.peek("n0", Metric.value(Metric.withAttributes(Metrics.commitTime, attributes)))
-    assert.deepStrictEqual([gauge.value, histogram.count, histogram.sum], [1, 2, commitMillis])
+    const series = (yield* sim.on("n0", Metric.snapshot)).filter(({ attributes }) => attributes?.["type"] === "Room")
+    const stateOf = (metric: { readonly id: string }) => series.find(({ id }) => id === metric.id)?.state
+    assert.include(stateOf(Metrics.active), { value: 1 })
+    assert.include(stateOf(Metrics.commitTime), { count: 2, sum: commitMillis })
   })
 )
 
@@ -106,7 +111,7 @@ test(
   })
 )
 
-for (const mode of ["stall", "fail"] as const) {
+for (const mode of ["stall", "refuse"] as const) {
   test(
     `an idle runner reports an outage of the store in the mode ${mode}, until it ends`,
     Effect.fnUntraced(function*(sim) {
@@ -122,7 +127,7 @@ for (const mode of ["stall", "fail"] as const) {
 }
 
 test(
-  "a row that does not decode is a problem for a minute",
+  "a row that does not decode is a problem for a minute [slow]",
   Effect.fnUntraced(function*(sim) {
     yield* sim.on("n0", Effect.andThen(plant("secret-garbage", null), Effect.flip(say)))
     assert.deepStrictEqual((yield* statusOf(sim)).problems, ["UnreadableEntities"])
