@@ -4,6 +4,7 @@
  * A change takes effect in memory at once, so the next handler does not wait for the store. Results wait at the **gate**
  * instead, until all earlier changes are stored.
  */
+import type { ActionObserver } from "@effect-gossip/core/testing"
 import * as Cause from "effect/Cause"
 import type { Clock } from "effect/Clock"
 import type { PersistenceError } from "effect/cluster/ClusterError"
@@ -23,6 +24,7 @@ import { readPart } from "./format.ts"
 import { exceeds, maxIdSize, sizeOf, typeOf } from "./names.ts"
 import { RecentCalls } from "./recentCalls.ts"
 import * as Row from "./row.ts"
+import * as Steps from "./steps.ts"
 import type { StoreClient } from "./storeClient.ts"
 import { Turns } from "./turns.ts"
 
@@ -32,6 +34,7 @@ export interface Host<S, T, E> {
   readonly store: StoreClient
   readonly clock: Clock
   readonly monitor: EntityMonitor
+  readonly observer: ActionObserver | undefined
   /** The size of the changes that wait for the store: see the option `maxUncommitted`. */
   uncommitted: number
 }
@@ -64,7 +67,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
   shard: string,
   onStored: () => void
 ) {
-  const { clock, definition, store } = host
+  const { clock, definition, observer, store } = host
   const { callRetention, timeout } = definition
   if (exceeds(key, maxIdSize)) {
     return yield* fail(new TooLarge({ entity: key.slice(0, 100), part: "id", size: sizeOf(key), limit: maxIdSize }))
@@ -130,12 +133,14 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
 
   const onResult = (isWritten: boolean) => {
     host.monitor.onWrite(isWritten, submittedAt)
+    if (!isWritten && observer !== undefined) Steps.refusal(observer, key)
     if (!isWritten || isLost()) return lose()
     const written = groups.splice(0, sent.groups)
     stored = sent.row
     sent = { row: stored, groups: 0 }
     if (groups.length > 0) submit()
     const change = { row: stored, events: written.flatMap(({ events }) => events) }
+    if (observer !== undefined) Steps.commit(observer, key, change)
     for (const listener of listeners) Queue.offerUnsafe(listener, change)
     onStored()
     endGroups(written, Effect.void)

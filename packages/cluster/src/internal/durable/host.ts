@@ -1,4 +1,5 @@
 /** Registers a durable entity with Effect Cluster, and connects its handlers to the other files of this folder. */
+import { ActionObserver } from "@effect-gossip/core/testing"
 import { Clock } from "effect/Clock"
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import * as Entity from "effect/cluster/Entity"
@@ -30,6 +31,7 @@ import { isTestClient, makeWake } from "./placement.ts"
 import * as Protocol from "./protocol.ts"
 import * as Residents from "./residents.ts"
 import * as States from "./state.ts"
+import * as Steps from "./steps.ts"
 import * as StoreClient from "./storeClient.ts"
 import * as Timers from "./timers.ts"
 import * as Wakeups from "./wakeups.ts"
@@ -88,7 +90,7 @@ const load = Effect.fnUntraced(function*<S, T, E>(
   const handlers: Handlers<T> = Effect.isEffect(built) ? yield* built : built
   const context = yield* Effect.context<Entity.CurrentAddress>()
   const timers: ReturnType<typeof Timers.make> | undefined = handlers.onTimer &&
-    Timers.make(activation, editors, wakeups, handlers.onTimer)
+    Timers.make(activation, editors, wakeups, Steps.timers(host.observer, key, handlers.onTimer))
   timers?.schedule()
   return {
     activation,
@@ -111,7 +113,8 @@ const register = Effect.fnUntraced(function*<S, T, E>(
   const { overdue, store, wakeups, watched } = yield* Shared
   const residents = Residents.make((key) => monitor.traceLoad(key, load(host, wakeups, build, key)))
   const monitor: EntityMonitor.EntityMonitor = yield* EntityMonitor.make(entity.type, watched, overdue, residents.size)
-  const host: Activation.Host<S, T, E> = { definition, store, clock, monitor, uncommitted: 0 }
+  const observer = yield* ActionObserver
+  const host: Activation.Host<S, T, E> = { definition, store, clock, monitor, observer, uncommitted: 0 }
   const codecs = new Map(
     rpcs.map((rpc) => [rpc, RpcSchema.isStreamSchema(rpc.successSchema) ? undefined : Calls.codecsOf(rpc)])
   )

@@ -35,6 +35,8 @@ export const Watch = Rpc.make("effect-gossip/Watch", { success: Page, stream: tr
 
 export const rpcs = [Wake, Snapshot, Read, Watch] as const
 
+export const isInternal = (tag: string): boolean => rpcs.some(({ _tag }) => _tag === tag)
+
 export type Internal = Entity.Entity<string, (typeof rpcs)[number]>
 
 /** Returns an entity with the same type and shards, but only with the internal RPCs. */

@@ -8,6 +8,7 @@ import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Stream from "effect/Stream"
+import { isInternal } from "../durable/protocol.ts"
 
 /** The node that has last started each entity. */
 class Hosts extends Context.Service<Hosts, Map<string, string>>()("@effect-gossip/cluster/ClusterTest/Hosts") {
@@ -20,7 +21,7 @@ const observeCalls = <Client extends object>(observer: ActionObserver, entity: s
   new Proxy(client, {
     get: (_, tag) => {
       const method = Reflect.get(client, tag) as Method | undefined
-      if (method === undefined || typeof tag !== "string") return method
+      if (method === undefined || typeof tag !== "string" || isInternal(tag)) return method
       return (payload: unknown, options: unknown) => {
         const action = (verb: string): CustomAction => ({
           kind: "Call",

@@ -1,0 +1,26 @@
+/** Describes commits and timers for the timeline of a simulation. In production there is no observer, so nothing runs. */
+import type { ActionObserver } from "@effect-gossip/core/testing"
+import type { Change } from "./draft.ts"
+import type { OnTimer } from "./timers.ts"
+
+const count = (items: ReadonlyArray<unknown>, noun: string) =>
+  items.length === 0 ? [] : [`${items.length} ${noun}${items.length === 1 ? "" : "s"}`]
+
+export const commit = <S>(observer: ActionObserver, key: string, { events, row }: Change<S>): void =>
+  observer.report({
+    kind: "Write",
+    describe: (preview) => {
+      const parts = [...count(events, "new event"), ...count(row.timers, "timer")]
+      return `commits ${key}${parts.length === 0 ? "" : ` with ${parts.join(" and ")}`}: ${preview(row.state.value)}`
+    }
+  })
+
+export const refusal = (observer: ActionObserver, key: string): void =>
+  observer.report({ kind: "Write", describe: () => `cannot commit ${key}, because it has a newer owner` })
+
+export const timers = <T>(observer: ActionObserver | undefined, key: string, onTimer: OnTimer<T>): OnTimer<T> =>
+  observer === undefined ? onTimer : (timer) =>
+    observer.perform(
+      { kind: "Timer", describe: (preview) => `runs the timer ${preview(timer.payload)} of ${key}` },
+      onTimer(timer)
+    )
