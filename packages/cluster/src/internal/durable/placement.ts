@@ -33,8 +33,8 @@ export const layerNode = Layer.effect(
   })
 )
 
-/** The `Sharding` of `Entity.makeTestClient` can only register entities. */
-export const isTestClient = (sharding: Sharding["Service"]): boolean => !Object.hasOwn(sharding, "makeClient")
+/** The `Sharding` of `Entity.makeTestClient` or `EntityTest` has no shards. */
+export const isTestClient = (sharding: Sharding["Service"]): boolean => !Object.hasOwn(sharding, "hasShardId")
 
 /**
  * Returns a function that wakes an entity, if this runner has its shard.

@@ -1,0 +1,86 @@
+/**
+ * The `Sharding` of `EntityTest`. It hosts each type with `Entity.makeTestClient`.
+ *
+ * Effect's own `TestRunner` has loops, so each skipped day would cost many thousands of steps.
+ */
+import * as Cause from "effect/Cause"
+import * as Entity from "effect/cluster/Entity"
+import { Sharding } from "effect/cluster/Sharding"
+import * as ShardingConfig from "effect/cluster/ShardingConfig"
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Latch from "effect/Latch"
+import * as Layer from "effect/Layer"
+import type * as Rpc from "effect/rpc/Rpc"
+import * as RpcSchema from "effect/rpc/RpcSchema"
+import * as Stream from "effect/Stream"
+import * as CallIds from "../durable/callIds.ts"
+import { type Call, repeat, repeatMark } from "../locks/repeats.ts"
+
+type Method = (payload: unknown, options?: { readonly asQueue?: boolean }) => Call
+type Client = Record<string, Method>
+type AnyEntity = Entity.Entity<string, Rpc.AnyWithProps>
+
+/** Lets other fibers do the work that needs no time, such as a timer without a delay. */
+const settle = Effect.repeat(Effect.yieldNow, { times: 200 })
+
+export const make = Effect.gen(function*() {
+  const types = new Map<string, (id: string) => Effect.Effect<unknown>>()
+  const isUp = Latch.makeUnsafe()
+
+  const registerEntity = Effect.fnUntraced(function*(...args: Parameters<Sharding["Service"]["registerEntity"]>) {
+    const [entity] = args
+    // the handlers must get this `Sharding`, and not that of the test client, which cannot make calls
+    const register = Sharding.use((test) => Effect.provideService(test.registerEntity(...args), Sharding, inside))
+    types.set(entity.type, yield* Entity.makeTestClient(entity, Layer.effectDiscard(register)))
+    yield* Effect.addFinalizer(() => Effect.sync(() => types.delete(entity.type)))
+  }, Effect.provideService(ShardingConfig.ShardingConfig, ShardingConfig.defaults))
+
+  /** Makes one attempt. If the entity stops meanwhile, the call ends with the mark for a repeat. */
+  const attempt = Effect.fnUntraced(function*(type: string, id: string, send: (client: Client) => Call) {
+    if (!types.has(type)) yield* isUp.await
+    const clientOf = types.get(type)
+    if (clientOf === undefined) {
+      return yield* Effect.die(new Error(`no layer hosts the entity ${type}: pass its layer to EntityTest.layer`))
+    }
+    const call = send((yield* clientOf(id)) as Client)
+    const mark = (cause: Cause.Cause<never>) =>
+      types.get(type) !== clientOf && Cause.hasInterrupts(cause) ? Cause.interrupt(repeatMark) : cause
+    return Effect.isEffect(call)
+      ? Effect.catchCause(call, (cause) => Effect.failCause(mark(cause)))
+      : Stream.catchCause(call, (cause) => Stream.failCause(mark(cause)))
+  })
+
+  const methodOf =
+    (type: string, id: string, rpc: Rpc.AnyWithProps, after: Effect.Effect<unknown>): Method => (payload, options) => {
+      const call = attempt(type, id, (client) => client[rpc._tag]!(payload, options))
+      if (RpcSchema.isStreamSchema(rpc.successSchema) && options?.asQueue !== true) {
+        return repeat(() => Stream.unwrap(call as Effect.Effect<Stream.Stream<unknown>>), options)
+      }
+      const repeated = repeat(() => Effect.flatten(call as Effect.Effect<Effect.Effect<unknown>>), options)
+      return Effect.ensuring(repeated as Effect.Effect<unknown>, after)
+    }
+
+  /** `after` runs at the end of each call. */
+  const shardingWith = (after: Effect.Effect<unknown>) => {
+    const makeClient = ({ protocol, type }: AnyEntity) =>
+      Effect.succeed((id: string): Client =>
+        Object.fromEntries(Array.from(protocol.requests, ([tag, rpc]) => [tag, methodOf(type, id, rpc, after)]))
+      )
+    const registerSingleton = () => Effect.die(new Error("EntityTest runs no singletons: use ClusterTest"))
+    const parts = { registerEntity, registerSingleton, makeClient } as unknown as Sharding["Service"]
+    const layer = Layer.fresh(Layer.provide(CallIds.layerSharding, Layer.succeed(Sharding, parts)))
+    return Effect.map(Layer.build(layer), Context.get(Sharding))
+  }
+  const inside: Sharding["Service"] = yield* shardingWith(Effect.void)
+
+  return {
+    /** For the entities. */
+    inside,
+    /** For the test, which may advance the clock right after a call. */
+    outside: yield* shardingWith(settle),
+    /** Makes calls to missing types wait during an effect that starts the entities. */
+    whileDown: <A, E>(start: Effect.Effect<A, E>) =>
+      isUp.close.pipe(Effect.andThen(start), Effect.ensuring(isUp.open), Effect.andThen(settle), Effect.asVoid)
+  }
+})
