@@ -47,7 +47,9 @@ import type { LeaseError, LeaseLayerConflict } from "@effect-gossip/core/lease/L
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import * as Swim from "@effect-gossip/core/membership/Swim"
 import type { OpenError } from "@effect-gossip/core/replication/ReplicationError"
+import type * as Fault from "@effect-gossip/testkit/Fault"
 import * as Invariant from "@effect-gossip/testkit/Invariant"
+import * as Operation from "@effect-gossip/testkit/Operation"
 import type { SimulatedNetworkError } from "@effect-gossip/testkit/SimulatedNetwork"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import * as Cause from "effect/Cause"
@@ -67,6 +69,7 @@ import * as Effect from "effect/Effect"
 import type * as Exit from "effect/Exit"
 import * as HashRing from "effect/HashRing"
 import * as Layer from "effect/Layer"
+import type * as Scope from "effect/Scope"
 import type { ClusterStatus } from "./ClusterStatus.ts"
 import type { EntityStore } from "./EntityStore.ts"
 import type * as GossipCluster from "./GossipCluster.ts"
@@ -76,6 +79,7 @@ import { RunnerInfo, runnerOf as registeredRunner } from "./internal/runner/runn
 import { shardsOf } from "./internal/status/unownedShards.ts"
 import * as SimulatedStore from "./internal/store/simulatedStore.ts"
 import * as EntitySteps from "./internal/testing/entitySteps.ts"
+import * as Workload from "./internal/testing/workload.ts"
 
 // -----------------------------------------------------------------------------
 // options
@@ -233,6 +237,94 @@ export const run = <A, E, R = never, E2 = never>(
     ...options,
     layer: layer(application, options)
   }, program)
+
+// -----------------------------------------------------------------------------
+// searching
+// -----------------------------------------------------------------------------
+
+/**
+ * Bounds for a search over entities: crashes, pauses, partitions, outages of the stores, wrong clocks and deploys. The
+ * faults start within 20 s and last up to 6 s, so they fit the defaults of {@link workload}.
+ *
+ * @category searching
+ * @since 0.1.0
+ */
+export const faults: Fault.Bounds = {
+  kinds: [
+    "Crash",
+    "Pause",
+    "Partition",
+    "OneWayPartition",
+    "ResetConnections",
+    "StoreOutage",
+    "ClockJump",
+    "ClockDrift"
+  ],
+  operations: Operation.kinds,
+  maxOperations: 1,
+  minFaults: 0,
+  maxFaults: 8,
+  from: "2 seconds",
+  within: "20 seconds",
+  longest: "6 seconds",
+  stayAway: false,
+  clockJumps: ["-5 seconds", "5 seconds"],
+  // leases need similar speeds
+  driftRates: [0.96, 1.04]
+}
+
+/**
+ * Options of {@link workload}.
+ *
+ * @category searching
+ * @since 0.1.0
+ */
+export interface WorkloadOptions {
+  /** Number of calls. Default: 100. */
+  readonly calls?: number | undefined
+  /** Time between the starts of two calls. Default: 250 ms. */
+  readonly every?: Duration.Input | undefined
+  /** How long a call may stay open after the faults and deploys have ended. Default: 2 minutes. */
+  readonly endsWithin?: Duration.Input | undefined
+}
+
+/**
+ * One call of a {@link workload}. Times are milliseconds since the start of the simulation.
+ *
+ * @category searching
+ * @since 0.1.0
+ */
+export interface Outcome<A, E> {
+  readonly index: number
+  /** The node that has made the call. */
+  readonly node: string
+  readonly start: number
+  readonly end: number
+  /** If the caller's process has ended first, the error is a `SimulationError`. The call may then have taken effect. */
+  readonly exit: Exit.Exit<A, E | Simulation.SimulationError>
+}
+
+/**
+ * Acts as the users of your application: starts calls at a fixed rate on all running nodes, while the faults happen.
+ * Returns the outcome of each call, in the order of their starts.
+ *
+ * **Details**
+ *
+ * A call does not wait for earlier ones. After the last call and the last fault have started, this function ends the
+ * faults, and waits for the deploys and the calls. It fails with `TimeoutError` if a call does not end.
+ *
+ * @category searching
+ * @since 0.1.0
+ */
+export const workload: <A, E, R, R2>(
+  simulation: Simulation.Simulation<R>,
+  call: (index: number) => Effect.Effect<A, E, R2>,
+  options?: WorkloadOptions
+) => Effect.Effect<
+  ReadonlyArray<Outcome<A, E>>,
+  Cause.TimeoutError | Simulation.SimulationError,
+  Exclude<R2, Simulation.Services | R | Scope.Scope>
+> = Workload.run
 
 // -----------------------------------------------------------------------------
 // observations

@@ -1,0 +1,58 @@
+/** Makes calls from all nodes of a simulation, and waits for their ends. */
+import type { Simulation } from "@effect-gossip/testkit/Simulation"
+import * as Cause from "effect/Cause"
+import * as Duration from "effect/Duration"
+import * as Effect from "effect/Effect"
+import type * as Fiber from "effect/Fiber"
+import type { Outcome, WorkloadOptions } from "../../ClusterTest.ts"
+
+interface Call<A, E> {
+  readonly index: number
+  readonly node: string
+  readonly start: number
+  readonly fiber: Fiber.Fiber<Outcome<A, E>>
+}
+
+const millis = (input: Duration.Input) => Duration.toMillis(Duration.fromInputUnsafe(input))
+
+/** The limit of each wait for faults and deploys. */
+const atMost = "1 hour"
+
+export const run = Effect.fnUntraced(function*<A, E, R, R2>(
+  sim: Simulation<R>,
+  makeCall: (index: number) => Effect.Effect<A, E, R2>,
+  { calls: count = 100, endsWithin = "2 minutes", every = "250 millis" }: WorkloadOptions = {}
+) {
+  const waitUntil = (condition: () => boolean, atMost: Duration.Input) =>
+    sim.until(Effect.sync(condition), { atMost, every: "100 millis" })
+
+  const calls: Array<Call<A, E>> = []
+  for (let index = 0; index < count; index++) {
+    yield* waitUntil(() => sim.running().length > 0, atMost)
+    const nodes = sim.running()
+    // the extra step keeps `index % 3` from choosing both the node and the entity
+    const node = nodes[(index + Math.floor(index / 7)) % nodes.length]!
+    const start = sim.now()
+    const outcome = Effect.map(
+      Effect.exit(sim.on(node, makeCall(index))),
+      (exit): Outcome<A, E> => ({ index, node, start, end: sim.now(), exit })
+    )
+    calls.push({ index, node, start, fiber: yield* Effect.forkChild(outcome) })
+    yield* sim.advance(every)
+  }
+
+  yield* waitUntil(() => sim.pending().length === 0, atMost)
+  yield* sim.heal
+  yield* waitUntil(() => sim.quietFor() > 0, atMost)
+  yield* Effect.ignore(waitUntil(() => calls.every(({ fiber }) => fiber.pollUnsafe() !== undefined), endsWithin))
+  const outcomes: Array<Outcome<A, E>> = []
+  for (const { fiber, index, node, start } of calls) {
+    const exit = fiber.pollUnsafe()
+    if (exit === undefined) {
+      const call = `call ${index} has started on ${node} at ${Math.round(start) / 1000} s`
+      return yield* new Cause.TimeoutError(`${call}, and has not ended ${millis(endsWithin) / 1000} s after the faults`)
+    }
+    outcomes.push(yield* exit)
+  }
+  return outcomes
+})
