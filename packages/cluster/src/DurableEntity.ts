@@ -219,8 +219,8 @@ export interface State<S, T = never, E = never> {
   /** Removes the timer with this name, if there is one. If it is already running, its changes are dropped. */
   readonly cancelTimer: (name: string) => Effect.Effect<void>
   /**
-   * Deletes the state, the timers and the history. Followers get the earlier events, and then `Deleted`. A later call
-   * finds the initial state. The store removes the row and its events after at most three times `callRetention`.
+   * Deletes the state, the timers and the history. Followers get the events of this handler, and then `Deleted`. A later
+   * call finds the initial state. The store removes the row and its events about three times `callRetention` later.
    */
   readonly delete: Effect.Effect<void>
   /** The stored state, and then each newer one, for stream handlers. A slow reader skips states. */

@@ -22,7 +22,7 @@ import type * as Rpc from "effect/rpc/Rpc"
 import * as RpcSchema from "effect/rpc/RpcSchema"
 import { elapsed } from "./elapsed.ts"
 import { escape, keyOf, makeIds } from "./names.ts"
-import { CurrentOrigin, noOrigin, type Origin, type TimerAttempt } from "./origin.ts"
+import { CurrentOrigin, noOrigin, type Origin, selfCall, type TimerAttempt } from "./origin.ts"
 
 // -----------------------------------------------------------------------------
 // headers
@@ -71,10 +71,16 @@ export const readKey = (headers: Headers.Headers, origin: Origin): Key | undefin
 // -----------------------------------------------------------------------------
 
 /** The calls of this process that have not ended, by their header. */
-class Attempts extends Context.Service<Attempts, Map<string, { readonly startedAt: number; count: number }>>()(
+class Attempts extends Context.Service<Attempts, Map<string, { readonly age: () => number; count: number }>>()(
   "@effect-gossip/cluster/internal/durable/callIds/Attempts"
 ) {
   static readonly layer = Layer.sync(Attempts, () => new Map())
+}
+
+/** The wall clock can jump back, and the monotonic clock stops while the machine sleeps. So the longer time counts. */
+const stopwatch = (clock: Clock) => {
+  const [wall, monotonic] = [clock.currentTimeMillisUnsafe(), elapsed(clock)]
+  return () => Math.max(clock.currentTimeMillisUnsafe() - wall, elapsed(clock) - monotonic)
 }
 
 /** Errors pass unchanged, so their types do not matter. */
@@ -108,9 +114,7 @@ const withTimerKey = ({ failures, id, keys }: TimerAttempt, entity: string, tag:
 }
 
 const fromOrigin = ({ key, run, timer }: Origin, entity: string, tag: string, options: Options, send: Send): Call => {
-  if (run?.occupies === entity && options.discard !== true) {
-    return Effect.die(new Error(`a handler of ${entity} calls its own entity, and would wait forever: use a timer`))
-  }
+  if (run?.occupies === entity && options.discard !== true) return selfCall(entity)
   const call = key !== undefined
     ? send({ [keyHeader]: userKey(key) })
     : timer !== undefined
@@ -141,7 +145,7 @@ export const layerSharding = Layer.effect(
       open.set(entity, numbers.add(number))
       const [oldest] = numbers
       const id = `${caller} ${number} ${oldest}`
-      attempts.set(id, { startedAt: elapsed(clock), count: 0 })
+      attempts.set(id, { age: stopwatch(clock), count: 0 })
       const end = () => {
         attempts.delete(id)
         numbers.delete(number)
@@ -192,14 +196,13 @@ export const layerRunners = Layer.effect(
   Effect.gen(function*() {
     const runners = yield* Runners
     const attempts = yield* Attempts
-    const clock = yield* Clock
 
     const stamp = <R extends Rpc.Any>(message: Message.Outgoing<R>): Message.Outgoing<R> => {
       if (message._tag === "OutgoingEnvelope") return message
       const { annotations, context, envelope: first, lastReceivedReply, respond, rpc } = message
       const call = attempts.get(first.headers[idHeader] ?? "")
       if (call === undefined || call.count++ === 0) return message
-      const headers = Headers.set(first.headers, ageHeader, String(Math.ceil(elapsed(clock) - call.startedAt)))
+      const headers = Headers.set(first.headers, ageHeader, String(Math.ceil(call.age())))
       const envelope = Envelope.makeRequest<R>({ ...first, headers })
       // a copy of all fields would include the cached encoding
       return new Message.OutgoingRequest({ annotations, context, envelope, lastReceivedReply, respond, rpc })

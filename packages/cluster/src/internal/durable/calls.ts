@@ -13,7 +13,7 @@ import { type Activation, repeat } from "./activation.ts"
 import * as CallIds from "./callIds.ts"
 import { type Change, Draft } from "./draft.ts"
 import { elapsed } from "./elapsed.ts"
-import { CurrentOrigin, type Run } from "./origin.ts"
+import { CurrentOrigin, noOrigin, type Run, selfCall } from "./origin.ts"
 import * as Receipts from "./receipts.ts"
 import type { Editors } from "./state.ts"
 
@@ -50,13 +50,23 @@ const settle = <S, T, E>({ gate, turns }: Activation<S, T, E>) => Effect.flatten
 export const runForked = <S, T, E>(activation: Activation<S, T, E>, handler: Result): Result =>
   Effect.flatMap(Effect.exit(handler), (exit) => Effect.andThen(settle(activation), exit))
 
-export const runStream = <S, T, E>(activation: Activation<S, T, E>, stream: Stream.Stream<unknown, PersistenceError>) =>
-  stream.pipe(
+export const runStream = <S, T, E>(
+  activation: Activation<S, T, E>,
+  stream: Stream.Stream<unknown, PersistenceError>
+) => {
+  const gated = stream.pipe(
+    Stream.provideService(CurrentOrigin, noOrigin),
     Stream.catch((error) => Stream.fromEffect(Effect.andThen(settle(activation), Effect.fail(error)))),
     Stream.mapArrayEffect((elements) => Effect.as(settle(activation), elements)),
     Stream.onEnd(settle(activation)),
     Stream.interruptWhen(activation.awaitLoss)
   )
+  // a handler inherits the origin of a caller in this process
+  return Stream.onStart(
+    gated,
+    CurrentOrigin.use(({ run }) => run?.occupies === activation.key ? selfCall(activation.key) : Effect.void)
+  )
+}
 
 export const make = <S, T, E>(activation: Activation<S, T, E>, editors: Editors<S>) => {
   const { host, key: entity } = activation

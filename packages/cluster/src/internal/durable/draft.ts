@@ -46,7 +46,8 @@ export class Draft<S> {
 
   /** Returns the new row, unless it breaks a limit. Throws if the state does not match its schema. */
   finish<T, E>(definition: Definition<S, T, E>, entity: string, newId: () => string): Change<S> | TooLarge {
-    const { base, events } = this
+    const { base } = this
+    const events = this.#orderedEvents()
     const { maxEvents, maxSize: limit } = definition
     const large = events.find((event) => exceeds(event, limit))
     if (large !== undefined) return new TooLarge({ entity, part: "event", size: sizeOf(large), limit })
@@ -65,6 +66,12 @@ export class Draft<S> {
       return new TooLarge({ entity, part: "state", size: sizeOf(row.text), limit })
     }
     return { row, events: events.map((value, index) => ({ position: before.last + index + 1, value })) }
+  }
+
+  /** A last event after a deletion must not keep the row alive, so the deletion moves behind it. */
+  #orderedEvents(): ReadonlyArray<string> {
+    const isDeleted = this.events.includes(deletion) && this.value === this.#state.value && this.timers.length === 0
+    return isDeleted ? [...this.events.filter((event) => event !== deletion), deletion] : this.events
   }
 
   #encodeState<T, E>({ state: format }: Definition<S, T, E>): Row.State<S> {

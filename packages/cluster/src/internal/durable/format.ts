@@ -17,6 +17,9 @@ export interface Format<A> {
   readonly read: (entity: string, stored: Versioned) => Effect.Effect<{ value: A; json: unknown }, PersistenceError>
 }
 
+/** A migration may modify its argument. */
+const copy = (json: unknown): unknown => JSON.parse(JSON.stringify(json))
+
 /** Runs a function that throws if stored data is invalid. */
 export const readPart = <A>(entity: string, part: Unreadable["part"], read: () => A) =>
   Effect.catchDefect(Effect.sync(read), (error) => fail(new Unreadable({ entity, part, problem: String(error) })))
@@ -32,14 +35,14 @@ export const make = <A>(
   const unwritten = migrations.slice(write - 1)
   return {
     toJson: Schema.encodeSync(codec),
-    toStored: (json) => ({ version: write, data: unwritten.reduceRight((data, step) => step.down?.(data), json) }),
+    toStored: (json) => ({
+      version: write,
+      data: unwritten.reduceRight((data, step) => step.down?.(copy(data)), json)
+    }),
     read: (entity, { data, version }) =>
       version > known ? fail(new NewerVersion({ entity, part, version, known })) : readPart(entity, part, () => {
-        // a migration may modify its argument, but the stored data must stay as it is
         const json = migrations.slice(version - 1).reduce((older, step) => step.up(copy(older)), data)
         return { value: decode(json), json }
       })
   }
 }
-
-const copy = (json: unknown): unknown => JSON.parse(JSON.stringify(json))

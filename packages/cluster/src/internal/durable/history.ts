@@ -49,7 +49,8 @@ export const read = Effect.fnUntraced(function*<S, T, E>(activation: Activation<
     definition.timeout
   )
   // a newer commit may have trimmed the history meanwhile
-  return cursor !== null && events[0]?.position !== after + 1 ? null : pageOf(history, events)
+  if (cursor !== null && events[0]?.position !== after + 1) return null
+  return pageOf(history, events.filter(({ position }) => position <= history.last))
 })
 
 export const watch = <S, T, E>(activation: Activation<S, T, E>): Stream.Stream<Page> =>

@@ -91,7 +91,6 @@ const load = Effect.fnUntraced(function*<S, T, E>(
   const context = yield* Effect.context<Entity.CurrentAddress>()
   const timers: ReturnType<typeof Timers.make> | undefined = handlers.onTimer &&
     Timers.make(activation, editors, wakeups, Steps.timers(host.observer, key, handlers.onTimer))
-  timers?.schedule()
   return {
     activation,
     handlers,
@@ -145,7 +144,7 @@ const register = Effect.fnUntraced(function*<S, T, E>(
       Stream.unwrap(Effect.map(get, ({ activation, handlers }) => {
         const result = Rpc.unwrap(callHandler<StreamResult>(handlers, tag, request))
         const stream = Effect.isEffect(result) ? Stream.unwrap(Effect.map(result, Stream.fromQueue)) : result
-        return Calls.runStream(activation, Stream.provideService(stream, Entity.CurrentAddress, address))
+        return Calls.runStream(activation, stream)
       }))
 
     const serveCall = (tag: string, codecs: Calls.Call["codecs"]) => (request: Request) => {
@@ -153,8 +152,7 @@ const register = Effect.fnUntraced(function*<S, T, E>(
       return Effect.flatMap(get, ({ activation, call, handlers }) => {
         const result = callHandler<Calls.Result>(handlers, tag, request)
         const { fork, uninterruptible } = Rpc.wrap({})(result)
-        // a handler inherits the context of a caller in this process, which can be another entity
-        const handler = Effect.provideService(Rpc.unwrap(result), Entity.CurrentAddress, address)
+        const handler = Rpc.unwrap(result)
         const { headers, payload } = request
         const run = fork ? Calls.runForked(activation, handler) : call({ codecs, headers, payload, arrivedAt, handler })
         return uninterruptible ? Effect.uninterruptible(run) : run

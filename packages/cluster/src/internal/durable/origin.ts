@@ -1,4 +1,5 @@
 import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
 
 /** One run of a handler. The object is also its identity. */
 export interface Run {
@@ -27,3 +28,7 @@ export const noOrigin: Origin = {}
 export const CurrentOrigin = Context.Reference<Origin>("@effect-gossip/cluster/CurrentOrigin", {
   defaultValue: () => noOrigin
 })
+
+/** Ends a call that would wait for the turn of its own caller. */
+export const selfCall = (entity: string): Effect.Effect<never> =>
+  Effect.die(new Error(`a handler of ${entity} calls its own entity, and would wait forever: use a timer`))

@@ -55,8 +55,9 @@ export const make = <S, T, E>(
           Effect.sync(() => turns.join()),
           (ticket) =>
             Effect.flatMap(Effect.andThen(ticket.awaitTurn, before), () => {
+              if (!isSet(timer)) return Effect.interrupt
               held = ticket
-              return isSet(timer) ? use() : Effect.interrupt
+              return use()
             }),
           // the new fiber starts when this one waits
           (ticket) =>

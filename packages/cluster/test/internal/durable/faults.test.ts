@@ -59,8 +59,8 @@ describe("state", () => {
       boxes({}, { maxSize: 300 }),
       Effect.fnUntraced(function*({ run, sim }) {
         assert.strictEqual(yield* run("add", "x".repeat(300)), "TooLarge")
-        for (const node of sim.running()) yield* sim.on(node, call("a/\0\"\\é", "add", "\0"))
-        assert.deepStrictEqual(yield* sim.on("n0", call("a/\0\"\\é", "get")), ["\0", "\0", "\0"])
+        for (const node of sim.running()) yield* sim.on(node, call("a/\0\"\\é\ud800", "add", "\0"))
+        assert.deepStrictEqual(yield* sim.on("n0", call("a/\0\"\\é\ud800", "get")), ["\0", "\0", "\0"])
       })
     ))
 })
@@ -109,11 +109,13 @@ describe("call ids", () => {
     inCluster(
       boxes({
         self: () => call("a", "add", "x"),
+        stream: () => Effect.orDie(Effect.flatMap(Box.client, (box) => Stream.runHead(box("a").Changes()))),
         tell: () =>
           Effect.orDie(Effect.flatMap(Box.client, (box) => box("a").Run({ name: "add", text: "y" }, { discard: true })))
       }),
       Effect.fnUntraced(function*({ run }) {
         assert.include(yield* run("self"), "calls its own entity")
+        assert.include(yield* run("stream"), "calls its own entity")
         yield* run("tell")
         assert.strictEqual(yield* run("get"), "y")
       }),
