@@ -132,16 +132,16 @@ export interface Limits {
    */
   readonly maxSize?: number | undefined
   /**
-   * How long the cluster may repeat a call. A later repeat fails with `CallExpired`. The entity keeps the ids of calls
-   * two to three times as long, and so does the row of a deleted entity stay. The network must not delay a single
-   * message for longer than this time. At least 1 s. Default: 10 minutes.
+   * How long the cluster may repeat a call. A later repeat fails with `CallExpired`. The store keeps the ids of calls
+   * and the rows of deleted entities for two to three such periods. Clocks may differ, but the network must not delay a
+   * single message for longer than this time. At least 1 s. Default: 10 minutes.
    */
   readonly callRetention?: Duration.Input | undefined
   /** How long the entity remembers an idempotency key. Later, the key counts as new. At least 1 s. Default: 1 day. */
   readonly keyRetention?: Duration.Input | undefined
   /**
-   * How long a call waits for the store before it fails with `StoreUnavailable`. It waits as long for other handlers of
-   * its entity, and then fails with `EntityBusy`. Default: 30 s.
+   * How long a call waits for the store before it fails with `StoreUnavailable`. After the same wait for other
+   * handlers of its entity, it fails with `EntityBusy`. Default: 30 s.
    */
   readonly timeout?: Duration.Input | undefined
   /** How long the handler of a timer may run. It is then interrupted, and counts as failed. Default: 5 minutes. */
@@ -240,7 +240,7 @@ export interface State<S, T = never, E = never> {
  *
  * Other effects happen at least once. Pass `id` to other systems as the idempotency key. Calls to durable entities get
  * such a key automatically, from `id`, the RPC, and their order. So each of them changes its entity once, even if a
- * later attempt has another payload.
+ * later attempt has another payload. A call that has changed nothing runs again after a failure of the timer.
  *
  * A timer that fails runs again after 1 s. The pause doubles up to 10 minutes. After three failures, the node reports
  * the problem `TimersFail`. Timers start in the order of their times, and up to 64 of one entity run at once.
@@ -265,7 +265,8 @@ export interface Timer<T> {
  */
 export type Handlers<Rpcs extends Rpc.Any, T> =
   & Entity.HandlersFrom<Rpcs>
-  & ([T] extends [never] ? unknown : { readonly onTimer: (timer: Timer<T>) => Effect.Effect<unknown, unknown, any> })
+  & ([T] extends [never] ? unknown
+    : { readonly onTimer: (timer: Timer<T>) => Effect.Effect<unknown, unknown, unknown> })
 
 /**
  * The services that `onTimer` needs.
@@ -382,7 +383,12 @@ export interface DurableEntity<Type extends string, Rpcs extends Rpc.Any, S, T =
 }
 
 /**
- * Declares the data of an entity. The id of an entity can have any content, and about 1,000 bytes.
+ * Declares the data of an entity.
+ *
+ * **Details**
+ *
+ * The type and the id of an entity can have 1,023 bytes together, and any characters. A lone surrogate in an id counts
+ * as U+FFFD.
  *
  * @category constructors
  * @since 0.1.0
@@ -405,7 +411,7 @@ export const make = <Type extends string, Rpcs extends Rpc.Any, S, T = never, E 
  *
  * An entity runs the first call with a key, and stores its reply or its error. For `keyRetention`, each further call
  * with this key gets the same result. If its RPC or payload differs, it fails with `KeyReused`. Each entity has its own
- * keys, and they outlast its deletion.
+ * keys, and they outlast its deletion. A key can have 1,020 bytes.
  *
  * **When to use**
  *

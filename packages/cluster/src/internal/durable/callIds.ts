@@ -176,7 +176,9 @@ export const layerSharding = Layer.effect(
     return Sharding.of({
       ...sharding,
       makeClient: (entity) =>
-        Effect.map(sharding.makeClient(entity), (clientOf) => (id) => {
+        Effect.map(sharding.makeClient(entity), (clientOf) => (given) => {
+          // the wire replaces lone surrogates, so a local and a remote call would otherwise reach different entities
+          const id = given.replace(/\p{Surrogate}/gu, "\ufffd")
           const key = keyOf(entity.type, id)
           return new Proxy(clientOf(id), {
             get: (client, tag) => {

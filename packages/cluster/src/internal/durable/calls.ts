@@ -43,6 +43,12 @@ export interface Call {
   readonly handler: Result
 }
 
+/** Whether a call has failed because the store is away. Such a result tells nothing about the state, and cannot be stored. */
+const isOutage = (exit: Ending): boolean => {
+  const reason = Exit.isFailure(exit) ? Errors.reasonOf(Cause.squash(exit.cause)) : undefined
+  return reason?._tag === "Overloaded" || reason?._tag === "StoreUnavailable"
+}
+
 /** Waits until the running handler has ended, and until all changes are stored. */
 const settle = <S, T, E>({ gate, turns }: Activation<S, T, E>) => Effect.flatten(turns.run(Effect.sync(gate)))
 
@@ -128,8 +134,9 @@ export const make = <S, T, E>(activation: Activation<S, T, E>, editors: Editors<
     if (Exit.isFailure(exit) && Cause.hasDies(exit.cause)) {
       yield* Effect.logError(`a call to ${entity} has died`, exit.cause)
     }
+    if (Exit.hasInterrupts(exit) || isOutage(exit)) return yield* exit
     // a call without a change needs a record only if another attempt can exist, which could succeed later
-    if (change === undefined && !isRepeat && key === undefined || Exit.hasInterrupts(exit)) return yield* exit
+    if (change === undefined && !isRepeat && key === undefined) return yield* exit
 
     const reply = CallIds.isAnswer(exit) ? yield* Effect.orDie(call.codecs.encodeReply(exit)) : null
     const receipt = key && reply !== null ? Receipts.make(key, request, reply, change !== undefined) : undefined
@@ -145,7 +152,10 @@ export const make = <S, T, E>(activation: Activation<S, T, E>, editors: Editors<
         Errors.fail(id?.age === undefined ? new Errors.EntityBusy({ entity }) : new Errors.CallExpired({ entity }))
     })
     // the turn ends before the wait for the store, so one commit can carry many calls
-    const turn = Effect.map(Effect.exit(runOnce(call, id)), (exit) => Effect.andThen(activation.gate(), exit))
+    const turn = Effect.map(
+      Effect.exit(runOnce(call, id)),
+      (exit): Result => isOutage(exit) ? exit : Effect.andThen(activation.gate(), exit)
+    )
     return Effect.flatten(activation.turns.run(turn, limit))
   }
 }

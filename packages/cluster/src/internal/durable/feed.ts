@@ -106,7 +106,7 @@ const makeFeed = <S, T, E>(
   }
 
   const onPage = Effect.fnUntraced(function*(page: Page) {
-    // the stream has started again, maybe for a new row, whose first event also follows the cursor 0
+    // the stream has started again, maybe for a new row. The first event of each row follows the cursor 0.
     if (page.events.length === 0) forget("0")
     yield* remember(page)
     head = page.head

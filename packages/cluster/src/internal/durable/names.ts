@@ -1,5 +1,4 @@
 /** Texts that any database accepts: the keys of rows, and ids that are never used twice. */
-// oxlint-disable-next-line determinism/same-every-run -- the simulator provides a seeded SecureRandom
 import * as SecureRandom from "effect/crypto/SecureRandom"
 import * as Effect from "effect/Effect"
 import * as Hex from "effect/encoding/Hex"

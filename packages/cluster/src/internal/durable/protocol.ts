@@ -1,4 +1,4 @@
-/** The RPCs that each durable entity has besides its own. Stored data travels as JSON, and its receiver decodes it. */
+/** The RPCs that each durable entity has in addition to its own. Stored data travels as JSON, and its receiver decodes it. */
 import * as Entity from "effect/cluster/Entity"
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"

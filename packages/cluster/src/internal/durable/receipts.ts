@@ -10,7 +10,7 @@ import { exceeds, maxIdSize, sizeOf } from "./names.ts"
 
 const Value = Schema.Struct({
   reply: Schema.String,
-  /** The fingerprint of the RPC and its payload. It is empty for a timer, whose next attempt may have another payload. */
+  /** The fingerprint of the RPC and its payload. It is empty for a timer, because its payload may change. */
   request: Schema.String,
   /** The attempt of the timer, if its call has changed nothing. A later attempt runs that call again. */
   attempt: Schema.optional(Schema.Int)

@@ -85,8 +85,9 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
   }
 
   const poll = Effect.fnUntraced(function*(shards: ReadonlyArray<string> | undefined, until: number) {
+    if (shards?.length === 0) return
     let after: Due | undefined
-    while (types.size > 0 && shards?.length !== 0) {
+    while (types.size > 0) {
       const query = { types: [...types.keys()], shards, until: Math.floor(until), after, limit: pageSize }
       const page = yield* Effect.timeout(store.due(query), queryTimeout)
       for (const { key, wake } of page) schedule(key, wake)

@@ -19,7 +19,7 @@ const slowAdd: Scripts = {
 }
 
 describe("state", () => {
-  it("keeps its acknowledged writes when its former runner resumes", () =>
+  it("keeps its acknowledged writes when its former runner resumes [slow]", () =>
     inCluster(
       boxes(slowAdd),
       Effect.fnUntraced(function*({ owner, run, sim }) {
@@ -30,7 +30,7 @@ describe("state", () => {
       })
     ))
 
-  it("keeps its acknowledged writes through a partition", () =>
+  it("keeps its acknowledged writes through a partition [slow]", () =>
     inCluster(
       boxes(),
       Effect.fnUntraced(function*({ other, owner, run, sim }) {

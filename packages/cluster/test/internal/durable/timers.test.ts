@@ -76,7 +76,7 @@ describe("a timer", () => {
         busy: (state) => Effect.andThen(Effect.yieldNow, add(state, "call")),
         count: Effect.fnUntraced(function*(state) {
           const { length } = yield* state.get
-          // Effect would normally let other fibers run during so many steps
+          // Effect would normally let other fibers run during this loop
           for (let step = 0; step < 20_000; step++) yield* Effect.sync(() => step)
           yield* add(state, String(length))
         })

@@ -10,7 +10,7 @@ import { outcome } from "./scripts.ts"
 const Doc = Entity.make("Doc", [Rpc.make("Edit", { success: Schema.Array(Schema.String) }), Rpc.make("Remind")])
 
 /** Starts one version of the application. `Edit` applies `edit`, and returns the state as JSON. A timer replaces the state. */
-const deploy = Effect.fnUntraced(function*<S>(
+const deploy = Effect.fnUntraced(function*<S extends object>(
   store: Store,
   options: Pick<DurableEntity.Options<S>, "state" | "initial">,
   edit: (state: S) => S,
@@ -18,7 +18,7 @@ const deploy = Effect.fnUntraced(function*<S>(
 ) {
   const durable = DurableEntity.make(Doc, {
     ...options,
-    timer: options.state,
+    timer: options.state as Schema.Codec<object, unknown>,
     versions: { state: versions, timer: versions }
   })
   const clientOf = yield* start(
@@ -26,7 +26,7 @@ const deploy = Effect.fnUntraced(function*<S>(
     durable.toLayer((state) => ({
       Edit: () => Effect.map(state.update(edit), (value) => [JSON.stringify(value)]),
       Remind: () => Effect.flatMap(state.get, (value) => state.setTimer(edit(value), { after: "1 minute" })),
-      onTimer: ({ payload }) => state.update(() => payload)
+      onTimer: ({ payload }) => state.update(() => payload as S)
     })),
     store
   )
