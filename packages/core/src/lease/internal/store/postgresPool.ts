@@ -7,8 +7,10 @@
 import * as Clock from "effect/Clock"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
 import * as Predicate from "effect/Predicate"
+import * as Scope from "effect/Scope"
 import type { SqlClient } from "effect/sql/SqlClient"
 import type { Connection } from "effect/sql/SqlConnection"
 import { ConnectionError, SqlError } from "effect/sql/SqlError"
@@ -114,14 +116,23 @@ export const make = Effect.fnUntraced(function*(sql: Client, patience: number) {
   /** After this, the connection is in a transaction or still has a statement. The driver closes it in both cases. */
   const discard = Effect.fnUntraced(function*(connection: Connection) {
     const begin = yield* Effect.forkDetach(connection.executeValuesUnprepared("BEGIN", []), { startImmediately: true })
-    const answer = yield* Effect.interruptible(Effect.timeoutOption(Fiber.await(begin), cancelTime))
+    const answer = yield* Effect.timeoutOption(Fiber.await(begin), cancelTime)
     if (answer._tag === "None") needsInspection = true
   })
 
   const connect = Effect.gen(function*() {
-    const connection = yield* sql.reserve
+    const reservation = Scope.makeUnsafe()
+    const release = Scope.close(reservation, Exit.void)
+    let end = release
+    yield* Effect.addFinalizer(() => end)
+    const connection = yield* Scope.provide(sql.reserve, reservation)
     const checkout: Checkout = { since: now(), state: "Usable" }
-    yield* Effect.addFinalizer(() => checkout.state === "Usable" ? Effect.void : discard(connection))
+    // an interrupted caller does not wait. But if the connection closed at once, the server would never get the cancellation.
+    const close = Effect.flatMap(
+      Effect.forkDetach(Effect.ensuring(discard(connection), release), { startImmediately: true }),
+      (fiber) => Effect.interruptible(Fiber.join(fiber))
+    )
+    end = Effect.suspend(() => checkout.state === "Usable" ? release : close)
     const watched: Connection = {
       execute: (...args) => watch(checkout, connection.execute(...args)),
       executeRaw: (...args) => watch(checkout, connection.executeRaw(...args)),
