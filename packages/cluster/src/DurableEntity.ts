@@ -69,7 +69,6 @@ import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type * as Schema from "effect/Schema"
 import type { Scope } from "effect/Scope"
 import type * as Stream from "effect/Stream"
-import type { EntityStore } from "./EntityStore.ts"
 import { formatsOf } from "./internal/durable/definition.ts"
 import { makeFollow } from "./internal/durable/feed.ts"
 import * as Host from "./internal/durable/host.ts"
@@ -344,6 +343,9 @@ export interface DurableEntity<Type extends string, Rpcs extends Rpc.Any, S, T =
   /**
    * Hosts the entity. `build` runs each time that an entity is loaded from the store.
    *
+   * Give an `EntityStore` to this layer with `Layer.provide`. With local discovery, the default is a SQLite file. Anywhere
+   * else, a missing store fails the start with `InvalidOption`.
+   *
    * Fails with `InvalidOption` if an option is invalid, or if an RPC is `Persisted` or `WithTransaction`. A defect in a
    * handler fails only its own call. A handler must not return a `Deferred`.
    */
@@ -361,7 +363,6 @@ export interface DurableEntity<Type extends string, Rpcs extends Rpc.Any, S, T =
     | Rpc.ServicesServer<Rpcs>
     | Rpc.Middleware<Rpcs>
     | Sharding
-    | EntityStore
   >
 
   /** Returns its argument. It gives types to handlers that are defined outside of `toLayer`. */

@@ -101,7 +101,7 @@ export class CallExpired extends Schema.TaggedError<CallExpired>()("CallExpired"
  */
 export class StoreUnavailable extends Schema.TaggedError<StoreUnavailable>()("StoreUnavailable", { entity }) {
   override get message() {
-    return `the entity store has not answered in time, so the result of the call to ${this.entity} is unknown`
+    return `the entity store has rejected the data or has not answered in time, so the result of the call to ${this.entity} is unknown`
   }
 }
 

@@ -6,6 +6,10 @@
  * Provide one of these layers to the layer of a `DurableEntity`. All runners must use the same database. Applications
  * do not call the operations. Read their contracts only if you write a store of your own.
  *
+ * With local discovery, the default is a SQLite file that the processes of the cluster share. A process logs its path.
+ * Anywhere else, a durable entity without a store fails at the start with `InvalidOption`. So does an application that
+ * builds one of these layers, but does not give it to all durable entities.
+ *
  * **Details**
  *
  * A store keeps three kinds of records: one **row** for each entity, its **events**, and the **receipts** of calls with
@@ -22,11 +26,18 @@
  *
  * @since 0.1.0
  */
+import { fail, type GossipError, InvalidOption } from "@effect-gossip/core/GossipError"
+import * as Names from "@effect-gossip/core/Names"
+import { LocalMachine } from "@effect-gossip/core/node/LocalMachine"
+import { Status } from "@effect-gossip/core/node/Status"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import * as Schema from "effect/Schema"
+import { SqlClient } from "effect/sql/SqlClient"
 import * as MemoryStore from "./internal/durable/memoryStore.ts"
+import * as Choice from "./internal/store/choice.ts"
+import * as SqlStore from "./internal/store/sqlStore.ts"
+import type { EntityStoreError } from "./internal/store/storeError.ts"
 
 // -----------------------------------------------------------------------------
 // models
@@ -169,20 +180,15 @@ export interface Summary {
 // service
 // -----------------------------------------------------------------------------
 
-/**
- * An operation of the store has failed. It may still take effect.
- *
- * @category errors
- * @since 0.1.0
- */
-export class EntityStoreError extends Schema.TaggedError<EntityStoreError>()("EntityStoreError", {
-  operation: Schema.Literals(["open", "claim", "write", "receipts", "events", "due", "collect", "inspect"]),
-  cause: Schema.Defect()
-}) {
-  override get message() {
-    return `the operation ${this.operation} of the entity store failed: ${String(this.cause)}`
-  }
-}
+export {
+  /**
+   * An operation of the store has failed. It may still take effect.
+   *
+   * @category errors
+   * @since 0.1.0
+   */
+  EntityStoreError
+} from "./internal/store/storeError.ts"
 
 /**
  * The operations of a store.
@@ -265,4 +271,87 @@ export const makeMemory: Effect.Effect<EntityStore["Service"]> = Effect.clockWit
  * @category layers
  * @since 0.1.0
  */
-export const layerMemory: Layer.Layer<EntityStore> = Layer.effect(EntityStore, makeMemory)
+export const layerMemory: Layer.Layer<EntityStore> = Layer.effect(EntityStore, makeMemory).pipe(
+  Layer.provide(Layer.orDie(Choice.layer("provided")))
+)
+
+const makeSql = Effect.fnUntraced(function*(cluster: string) {
+  const sql = yield* SqlClient
+  if ((yield* LocalMachine).isOnNetwork && sql.onDialectOrElse({ sqlite: () => true, orElse: () => false })) {
+    const problem = "the SqlClient uses SQLite, so each machine would have its own entities. Use PostgreSQL. "
+      + "If all processes run on this machine, set GOSSIP_HOST=127.0.0.1"
+    return yield* fail(new InvalidOption({ option: "EntityStore", problem }))
+  }
+  const store = yield* SqlStore.make(sql, cluster)
+  yield* Effect.logInfo(`durable entities are stored in the table ${Names.table("gossip_entities", cluster)}`)
+  return store
+})
+
+/**
+ * Like {@link layerSql}, with the tables of the given cluster. It needs no node. Use it to keep the data when you rename a
+ * cluster. Two clusters must never use the same tables at once.
+ *
+ * @category layers
+ * @since 0.1.0
+ */
+export const layerSqlWith = (
+  options: { readonly cluster: string }
+): Layer.Layer<EntityStore, EntityStoreError | GossipError<InvalidOption>, SqlClient> =>
+  Layer.provide(Layer.effect(EntityStore, makeSql(options.cluster)), Choice.layer("provided"))
+
+/**
+ * A store in PostgreSQL, or in SQLite 3.43 or later. It takes the name of the cluster from the node, so provide the node's
+ * layer to it. Fails with `EntityStoreError` if it cannot create its tables. Fails with `InvalidOption` for SQLite if
+ * other machines can reach the node.
+ *
+ * **Details**
+ *
+ * For the cluster `shop`, the tables are `gossip_entities_shop`, `gossip_events_shop` and `gossip_receipts_shop`. The
+ * cluster `default` has no suffix. The store creates missing tables. You can read them, but must not change them while a
+ * runner runs. These columns describe an entity:
+ *
+ * | column     | content                                                              |
+ * | ---------- | -------------------------------------------------------------------- |
+ * | `key`      | the type and the id, such as `Room/lobby`                            |
+ * | `type`     | the type                                                             |
+ * | `is_empty` | true if the entity was deleted or only read. Such a row expires soon |
+ * | `wake`     | the time of the next timer, in milliseconds since 1970               |
+ * | `value`    | the state and the timers, as JSON text                               |
+ *
+ * The store never takes part in a transaction of the application.
+ *
+ * With PostgreSQL, it works through every mode of a pooler, and through a failover to a synchronous standby. It keeps one
+ * connection of the pool, if the pool has at least five. The database needs the encoding `UTF8`, and
+ * `synchronous_commit` must stay `on`.
+ *
+ * With SQLite, each commit reaches the disk. The store waits for other writers without blocking the event loop.
+ *
+ * **Gotchas**
+ *
+ * A SQLite client has one connection. So a transaction of that client must not wait for a durable entity.
+ *
+ * **Example** (Durable entities in PostgreSQL)
+ *
+ * ```ts import.meta.vitest check
+ * import { EntityStore, GossipCluster } from "@effect-gossip/cluster"
+ * import { NodeGossip } from "@effect-gossip/node"
+ * import * as PgClient from "@effect/sql-pg/PgClient"
+ * import { Config, Layer } from "effect"
+ * import type { Sharding } from "effect/cluster"
+ *
+ * declare const Carts: Layer.Layer<never, never, Sharding.Sharding>
+ *
+ * const Main = Carts.pipe(
+ *   Layer.provide(EntityStore.layerSql),
+ *   Layer.provideMerge(GossipCluster.layer({ storage: "none" })),
+ *   Layer.provide(NodeGossip.layer({ cluster: "shop" })),
+ *   Layer.provide(PgClient.layerConfig({ url: Config.Redacted("DATABASE_URL") }))
+ * )
+ * ```
+ *
+ * @category layers
+ * @since 0.1.0
+ */
+export const layerSql: Layer.Layer<EntityStore, EntityStoreError | GossipError<InvalidOption>, SqlClient | Status> =
+  Layer
+    .unwrap(Status.use((status) => Effect.map(status.get, ({ cluster }) => layerSqlWith({ cluster }))))

@@ -1,9 +1,10 @@
 /** Group commit: one attempt is in flight at a time, and it carries the jobs that were waiting when it began. */
+import * as Cause from "effect/Cause"
 import { Clock } from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Latch from "effect/Latch"
-import type { EntityStoreError } from "../../EntityStore.ts"
+import { EntityStoreError } from "../../EntityStore.ts"
 import { elapsed } from "./elapsed.ts"
 
 export interface Job<I, O> {
@@ -12,6 +13,7 @@ export interface Job<I, O> {
   /** Runs for each attempt. `undefined` withdraws the job. */
   readonly input: () => I | undefined
   readonly onResult: (output: O) => void
+  /** Also runs if the store rejects the input. */
   readonly onTimeout: () => void
 }
 
@@ -36,18 +38,25 @@ const maxSize = 4_000_000
 const attemptTimeout = (failures: number) => Math.min(2000 * 2 ** failures, 8000)
 const pause = (failures: number) => Math.min(10 * 2 ** failures, 500)
 
+const isRejected = (cause: Cause.Cause<unknown>): boolean => {
+  const error = Cause.squash(cause)
+  return error instanceof EntityStoreError && error.isRejected === true
+}
+
 export const make = Effect.fnUntraced(function*<I, O>({ maxJobs, run, sizeOf }: Options<I, O>) {
   const clock = yield* Clock
   const hasWork = Latch.makeUnsafe()
   let waiting: Array<{ readonly job: Job<I, O>; readonly deadline: number }> = []
   let failures = 0
+  /** Falls while the store rejects batches, until the job with the bad data is alone. */
+  let batchLength = maxJobs
 
   const takeBatch = () => {
     const batch = []
     let taken = 0
     let size = 0
     for (const { deadline, job } of waiting) {
-      if (batch.length >= maxJobs || size >= maxSize) break
+      if (batch.length >= batchLength || size >= maxSize) break
       taken++
       const input = job.input()
       if (input === undefined) continue
@@ -66,6 +75,16 @@ export const make = Effect.fnUntraced(function*<I, O>({ maxJobs, run, sizeOf }: 
     for (const { job } of expired) job.onTimeout()
   }
 
+  const isolate = (batch: typeof waiting, cause: Cause.Cause<unknown>) => {
+    if (batch.length === 1) {
+      batch[0]?.job.onTimeout()
+      return Effect.logError("the entity store has rejected the data of an entity", cause)
+    }
+    batchLength = Math.ceil(batch.length / 2)
+    waiting = [...batch, ...waiting]
+    return hasWork.open
+  }
+
   const attempt = Effect.gen(function*() {
     yield* hasWork.await
     // further jobs of the same tick join the batch
@@ -78,9 +97,11 @@ export const make = Effect.fnUntraced(function*<I, O>({ maxJobs, run, sizeOf }: 
     if (Exit.isSuccess(exit)) {
       if (failures > 0) yield* Effect.logInfo("the entity store answers again")
       failures = 0
+      batchLength = Math.min(2 * batchLength, maxJobs)
       for (const { input, job } of batch) job.onResult(exit.value(input))
       return
     }
+    if (isRejected(exit.cause)) return yield* isolate(batch, exit.cause)
     if (failures++ === 0) yield* Effect.logWarning("the entity store has failed, so calls wait", exit.cause)
     waiting = [...batch, ...waiting]
     hasWork.openUnsafe()

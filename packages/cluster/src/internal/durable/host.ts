@@ -21,6 +21,7 @@ import { HoldsLock } from "../locks/holdsLock.ts"
 import * as EntityMonitor from "../status/entityMonitor.ts"
 import * as OverdueTimers from "../status/overdueTimers.ts"
 import * as WatchedStore from "../status/watchedStore.ts"
+import * as DefaultStore from "../store/defaultStore.ts"
 import * as Activation from "./activation.ts"
 import * as Calls from "./calls.ts"
 import * as Definition from "./definition.ts"
@@ -191,4 +192,7 @@ const register = Effect.fnUntraced(function*<S, T, E>(
 })
 
 export const layer = <S, T, E>(...args: Parameters<typeof register<S, T, E>>) =>
-  Layer.provide(Layer.effectDiscard(register(...args)), Layer.unwrap(Effect.map(EntityStore, sharedFor)))
+  Layer.effectDiscard(register(...args)).pipe(
+    Layer.provide(Layer.unwrap(Effect.map(EntityStore, sharedFor))),
+    Layer.provide(DefaultStore.orProvided())
+  )

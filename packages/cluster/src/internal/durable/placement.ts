@@ -1,5 +1,6 @@
 /** Tells durable entities about the runner that hosts them, and sends wake-ups to that runner. */
 import { Membership } from "@effect-gossip/core/membership/Membership"
+import { LocalMachine } from "@effect-gossip/core/node/LocalMachine"
 import { Status } from "@effect-gossip/core/node/Status"
 import * as EntityId from "effect/cluster/EntityId"
 import type { ShardId } from "effect/cluster/ShardId"
@@ -15,6 +16,7 @@ import { type Internal, Wake } from "./protocol.ts"
 export interface Node {
   readonly id: string
   readonly status: Status["Service"]
+  readonly machine: LocalMachine
   /** The shards that this runner can host. */
   readonly shards: ReadonlyArray<ShardId>
 }
@@ -29,7 +31,12 @@ export const layerNode = Layer.effect(
   Effect.gen(function*() {
     const { id } = yield* (yield* Membership).self
     const { assignedShardGroups, shardsPerGroup } = yield* ShardingConfig
-    return { id, status: yield* Status, shards: shardsOf(assignedShardGroups, shardsPerGroup) }
+    return {
+      id,
+      status: yield* Status,
+      machine: yield* LocalMachine,
+      shards: shardsOf(assignedShardGroups, shardsPerGroup)
+    }
   })
 )
 

@@ -1,0 +1,36 @@
+/** The store of a durable entity to which the application has given none. */
+import { fail, InvalidOption } from "@effect-gossip/core/GossipError"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Option from "effect/Option"
+import { EntityStore } from "../../EntityStore.ts"
+import { CurrentNode } from "../durable/placement.ts"
+import * as Choice from "./choice.ts"
+import * as SqlStore from "./sqlStore.ts"
+
+const invalid = (problem: string) => fail(new InvalidOption({ option: "EntityStore", problem }))
+
+const open = Effect.gen(function*() {
+  const openDatabase = (yield* CurrentNode)?.machine.openDatabase
+  if (openDatabase === undefined) {
+    return yield* invalid(
+      "durable entities need a database, and only local discovery has a default. Give EntityStore.layerSql to their "
+        + "layers with Layer.provide, or EntityStore.layerMemory in a test"
+    )
+  }
+  const { filename, sql } = yield* openDatabase("entities")
+  // each cluster has its own file
+  const store = yield* Effect.catch(SqlStore.make(sql, "default"), ({ message }) => invalid(`${filename}: ${message}`))
+  yield* Effect.logInfo(`durable entities are stored in ${filename}`)
+  return store
+})
+
+/** One layer for all types of entities, so that a process opens the file once. */
+const layerLocal = Layer.provide(Layer.effect(EntityStore, open), Choice.layer("default"))
+
+/** Passes on the store in the context, or else opens the default. Each call returns a layer that looks for itself. */
+export const orProvided = () =>
+  Layer.unwrap(Effect.map(
+    Effect.serviceOption(EntityStore),
+    Option.match({ onNone: () => layerLocal, onSome: (store) => Layer.succeed(EntityStore, store) })
+  ))

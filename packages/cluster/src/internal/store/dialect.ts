@@ -1,0 +1,57 @@
+/** The tables of the SQL store, and the parts of its statements that differ between databases. */
+import { table } from "@effect-gossip/core/Names"
+import type * as Effect from "effect/Effect"
+import type { SqlClient } from "effect/sql/SqlClient"
+import type { SqlError } from "effect/sql/SqlError"
+import type { Fragment, Statement } from "effect/sql/Statement"
+
+/** Each row is a list of values. */
+export type Result = Effect.Effect<ReadonlyArray<ReadonlyArray<unknown>>, SqlError>
+
+/** The names and types of the columns of a batch. */
+export type Columns = Readonly<Record<string, "TEXT" | "BIGINT" | "BOOLEAN">>
+
+export interface Dialect {
+  /** The type of a key. Keys are ordered by their bytes. */
+  readonly keyType: Fragment
+  /** The clock of the database, in milliseconds since 1970. */
+  readonly now: Fragment
+  /** A table of the elements of a JSON array, with the column `value`. */
+  readonly elements: (json: string) => Fragment
+  /** Locks the rows of the entities in a batch in its order, so that two batches cannot deadlock. Returns the batch. */
+  readonly lockInOrder: (batch: Fragment) => Fragment
+  /** Ends a `SELECT`, so that it locks its rows, and waits for no other statement. */
+  readonly skipLocked: Fragment
+  /** Deletes the events of each `key` in `bounds`, up to the position `last`. */
+  readonly deleteEvents: (bounds: Fragment) => Statement<unknown>
+
+  /** Runs all statements that create the tables in one transaction. */
+  readonly create: (statements: ReadonlyArray<Statement<unknown>>) => Result
+  /** Runs a query whose result is neither outdated, nor lost in a failover. */
+  readonly read: (query: Statement<unknown>) => Result
+  /** Runs a query without these guarantees. */
+  readonly peek: (query: Statement<unknown>) => Result
+  /**
+   * Runs a statement whose result starts with the column `key`. The statements of `followUps` are part of the same
+   * commit, and get a query for these keys.
+   */
+  readonly change: (
+    statement: Statement<unknown>,
+    followUps?: (keys: Fragment) => ReadonlyArray<Statement<unknown>>
+  ) => Result
+}
+
+/** The names of the tables and indexes of a cluster. With the longest cluster name, each still has under 64 characters. */
+export const namesOf = (sql: SqlClient, cluster: string) => {
+  const name = (stem: string) => sql(table(`gossip_${stem}`, cluster))
+  return {
+    entities: name("entities"),
+    events: name("events"),
+    receipts: name("receipts"),
+    byWake: name("wake"),
+    byExpiry: name("expiry"),
+    receiptsByExpiry: name("keyexpiry")
+  }
+}
+
+export type Names = ReturnType<typeof namesOf>

@@ -1,0 +1,152 @@
+/** The operations of the entity store as SQL statements. A batch is one JSON parameter, whatever its size is. */
+import * as Effect from "effect/Effect"
+import type { SqlClient } from "effect/sql/SqlClient"
+import type { Fragment } from "effect/sql/Statement"
+import type { Claim, DueQuery, Write } from "../../EntityStore.ts"
+import type { Columns, Dialect, Names, Result } from "./dialect.ts"
+
+const orNull = <A>(value: unknown, convert: (value: unknown) => A) => value === null ? null : convert(value)
+
+const mapRows = <A>(result: Result, convert: (row: ReadonlyArray<unknown>) => A) =>
+  Effect.map(result, (rows) => rows.map(convert))
+
+export const make = (sql: SqlClient, { entities, events, receipts }: Names, dialect: Dialect) => {
+  const { change, now, read, skipLocked } = dialect
+  // a driver may send a number as a float, which no index on integers can find
+  const integer = (value: number) => sql`CAST(${value} AS BIGINT)`
+
+  /** Returns a function that turns objects with these fields into a table. */
+  const batchOf = <C extends Columns>(columns: C) => {
+    const names = Object.keys(columns)
+    const list = names.map((name, index) => `CAST(item.value ->> ${index} AS ${columns[name]}) AS "${name}"`).join()
+    return (rows: ReadonlyArray<{ readonly [Name in keyof C]: string | number | boolean | null }>): Fragment => {
+      const json = JSON.stringify(rows.map((row) => names.map((name) => row[name])))
+      // the limit tells the planner the size of the batch
+      return sql`(SELECT ${sql.literal(list)} FROM ${dialect.elements(json)} AS item LIMIT ${integer(rows.length)})`
+    }
+  }
+
+  const claimBatch = batchOf({ key: "TEXT", type: "TEXT", keepFor: "BIGINT" })
+  const writeBatch = batchOf({
+    key: "TEXT",
+    owner: "TEXT",
+    version: "BIGINT",
+    value: "TEXT",
+    calls: "TEXT",
+    isEmpty: "BOOLEAN",
+    expires: "BIGINT",
+    shard: "TEXT",
+    wake: "BIGINT"
+  })
+  const eventBatch = batchOf({ key: "TEXT", position: "BIGINT", value: "TEXT" })
+  const trimBatch = batchOf({ key: "TEXT", last: "BIGINT" })
+  const receiptBatch = batchOf({ key: "TEXT", id: "TEXT", value: "TEXT", expires: "BIGINT" })
+  const queryBatch = batchOf({ key: "TEXT", id: "TEXT" })
+
+  const claim = (claims: ReadonlyArray<Claim>, owner: string) =>
+    mapRows(
+      // SQLite needs a `WHERE` before `ON CONFLICT`
+      change(sql`INSERT INTO ${entities} (key, type, is_empty, version, owner, expires)
+        SELECT key, type, TRUE, 0, ${owner}, ${now} + "keepFor" FROM ${claimBatch(claims)} AS batch WHERE TRUE
+        ON CONFLICT (key) DO UPDATE SET owner = excluded.owner, expires = CASE
+          WHEN ${entities}.is_empty AND ${entities}.expires < excluded.expires THEN excluded.expires
+          ELSE ${entities}.expires
+        END
+        RETURNING key, version, value, calls, ${now}`),
+      ([key, version, value, calls, now]) => ({
+        key: String(key),
+        version: Number(version),
+        value: orNull(value, String),
+        calls: orNull(calls, String),
+        now: Number(now)
+      })
+    )
+
+  /** The statements for the events and receipts of those writes whose keys are `applied`. */
+  const followUpsOf = (writes: ReadonlyArray<Write>) => {
+    const added = writes.flatMap(({ events, key }) => events.map((event) => ({ key, ...event })))
+    const trims = writes.flatMap(({ key, trim }) => trim > 0 ? [{ key, last: trim }] : [])
+    const replies = writes.flatMap(({ key, receipts }) => receipts.map((receipt) => ({ key, ...receipt })))
+    if (added.length + trims.length + replies.length === 0) return undefined
+    return (applied: Fragment) => {
+      const ofApplied = (batch: Fragment) => sql`SELECT * FROM ${batch} AS batch WHERE key IN (${applied})`
+      const statements = []
+      if (added.length > 0) {
+        statements.push(sql`INSERT INTO ${events} (key, position, value) ${ofApplied(eventBatch(added))}
+          ON CONFLICT (key, position) DO UPDATE SET value = excluded.value`)
+      }
+      if (trims.length > 0) statements.push(dialect.deleteEvents(sql`(${ofApplied(trimBatch(trims))})`))
+      if (replies.length > 0) {
+        statements.push(sql`INSERT INTO ${receipts} (key, id, value, expires) ${ofApplied(receiptBatch(replies))}
+          ON CONFLICT (key, id) DO UPDATE SET value = excluded.value, expires = excluded.expires`)
+      }
+      return statements
+    }
+  }
+
+  const write = (writes: ReadonlyArray<Write>) => {
+    const batch = writes.length === 1 ? writeBatch(writes) : dialect.lockInOrder(writeBatch(writes))
+    const update = sql`UPDATE ${entities} SET version = batch.version, value = batch.value, calls = batch.calls,
+        is_empty = batch."isEmpty", expires = batch.expires, shard = batch.shard, wake = batch.wake
+      FROM ${batch} AS batch
+      WHERE ${entities}.key = batch.key AND ${entities}.owner = batch.owner AND ${entities}.version <= batch.version
+      RETURNING ${entities}.key`
+    return mapRows(change(update, followUpsOf(writes)), ([key]) => String(key))
+  }
+
+  const findReceipts = (queries: ReadonlyArray<{ readonly key: string; readonly id: string }>) =>
+    mapRows(
+      read(sql`SELECT found.key, found.id, found.value FROM ${queryBatch(queries)} AS batch
+        CROSS JOIN ${receipts} AS found
+        WHERE found.key = batch.key AND found.id = batch.id AND found.expires > ${now}`),
+      ([key, id, value]) => ({ key: String(key), id: String(id), value: String(value) })
+    )
+
+  const findEvents = (
+    { after, key, limit }: { readonly key: string; readonly after: number; readonly limit: number }
+  ) =>
+    mapRows(
+      read(sql`SELECT position, value FROM ${events} WHERE key = ${key} AND position > ${integer(after)}
+        ORDER BY position LIMIT ${integer(limit)}`),
+      ([position, value]) => ({ position: Number(position), value: String(value) })
+    )
+
+  const due = ({ after, limit, shards, types, until }: DueQuery) => {
+    const conditions = [sql`wake <= ${integer(until)}`, sql`type IN ${sql.in(types)}`]
+    if (shards !== undefined) conditions.push(sql`shard IN ${sql.in(shards)}`)
+    if (after !== undefined) conditions.push(sql`(wake, key) > (${integer(after.wake)}, ${after.key})`)
+    return mapRows(
+      read(sql`SELECT key, wake FROM ${entities} WHERE ${sql.and(conditions)}
+        ORDER BY wake, key LIMIT ${integer(limit)}`),
+      ([key, wake]) => ({ key: String(key), wake: Number(wake) })
+    )
+  }
+
+  const collect = Effect.fnUntraced(function*(limit: number) {
+    const expired = (count: number) =>
+      sql`WHERE expires <= ${now} ORDER BY expires LIMIT ${integer(count)} ${skipLocked}`
+    const oldest = (count: number) => sql`(SELECT key, is_empty FROM ${entities} ${expired(count)}) AS oldest`
+    const deleted = yield* change(
+      sql`DELETE FROM ${entities} WHERE key IN (SELECT key FROM ${oldest(limit)} WHERE is_empty) RETURNING key`,
+      (keys) => [sql`DELETE FROM ${events} WHERE key IN (${keys})`]
+    )
+    const cleaned = yield* change(sql`UPDATE ${entities} SET calls = NULL, expires = NULL
+      WHERE key IN (SELECT key FROM ${oldest(limit - deleted.length)} WHERE NOT is_empty) RETURNING key`)
+    const forgotten = yield* change(sql`DELETE FROM ${receipts}
+      WHERE (key, id) IN (SELECT key, id FROM ${receipts} ${expired(limit)}) RETURNING key`)
+    return Math.max(deleted.length + cleaned.length, forgotten.length)
+  })
+
+  const inspect = (key: string) =>
+    mapRows(
+      dialect.peek(sql`SELECT version, octet_length(value), wake, is_empty FROM ${entities} WHERE key = ${key}`),
+      ([version, size, wake, isEmpty]) => ({
+        version: Number(version),
+        size: Number(size),
+        wake: orNull(wake, Number),
+        isEmpty: Boolean(isEmpty)
+      })
+    ).pipe(Effect.map((rows) => rows[0]))
+
+  return { claim, write, receipts: findReceipts, events: findEvents, due, collect, inspect }
+}

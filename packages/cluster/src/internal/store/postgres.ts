@@ -1,0 +1,66 @@
+/**
+ * The entity store on PostgreSQL. Each commit is one statement without a name, so it works through every pooler, and a
+ * frozen runner holds no lock.
+ *
+ * With a synchronous standby, a cancelled commit becomes visible before the standby has it. A former primary also answers
+ * with old data. But a commit that writes something waits until the standby has all earlier commits. So no result is
+ * used without such a commit: claims and repeated writes change their rows again, and queries contain a **barrier**.
+ */
+import * as SqlConnections from "@effect-gossip/core/lease/SqlConnections"
+import * as Duration from "effect/Duration"
+import * as Effect from "effect/Effect"
+import type { SqlClient } from "effect/sql/SqlClient"
+import type { Statement } from "effect/sql/Statement"
+import type { Dialect, Names } from "./dialect.ts"
+
+/** Connections that the store leaves to the shard locks, the lease store and the application. */
+const spare = 4
+
+/** After this many milliseconds, somebody may have seen the statement wait, and cancelled it. */
+const slowStatement = 50
+
+export const make = Effect.fnUntraced(function*(sql: SqlClient, { entities, events, receipts }: Names) {
+  const { kept, pooled } = yield* SqlConnections.postgres(sql, { spare })
+
+  /** Writes an expired receipt if the server has a synchronous standby. A read-only server always refuses it. */
+  const barrier = sql`INSERT INTO ${receipts} (key, id, value, expires)
+    SELECT '', pg_backend_pid(), '', 0 WHERE current_setting('synchronous_standby_names') <> ''
+    ON CONFLICT (key, id) DO UPDATE SET expires = 0`
+
+  /** A commit reports success if an administrator cancels its wait for the standby. So a barrier follows a slow one. */
+  const commit = (statement: Statement<unknown>) =>
+    kept(Effect.fnUntraced(function*(connection) {
+      const [duration, rows] = yield* Effect.timed(connection.executeValuesUnprepared(...statement.compile()))
+      if (Duration.toMillis(duration) > slowStatement) yield* connection.executeValuesUnprepared(...barrier.compile())
+      return rows
+    }))
+
+  const peek: Dialect["peek"] = (query) =>
+    pooled((connection) => connection.executeValuesUnprepared(...query.compile()))
+
+  const dialect: Dialect = {
+    keyType: sql`TEXT COLLATE "C"`,
+    now: sql`CAST(extract(epoch FROM statement_timestamp()) * 1000 AS BIGINT)`,
+    elements: (json) => sql`jsonb_array_elements(CAST(CAST(${json} AS TEXT) AS JSONB))`,
+    // `LATERAL` and `OFFSET 0` fix the plan: one lookup in the index for each key
+    lockInOrder: (batch) => sql`(SELECT batch.* FROM ${batch} AS batch,
+        LATERAL (SELECT FROM ${entities} WHERE key = batch.key FOR NO KEY UPDATE) AS locked OFFSET 0)`,
+    skipLocked: sql`FOR UPDATE SKIP LOCKED`,
+    deleteEvents: (bounds) => sql`DELETE FROM ${events} WHERE ctid = ANY (ARRAY(
+        SELECT old.ctid FROM ${bounds} AS bound,
+        LATERAL (SELECT ctid FROM ${events} WHERE key = bound.key AND position <= bound.last OFFSET 0) AS old
+      ))`,
+
+    create: (statements) => peek(sql`DO $$ BEGIN ${sql.join("; ", false)(statements)}; END $$`),
+    read: (query) => commit(sql`WITH barrier AS (${barrier}) ${query}`),
+    peek,
+    change: (statement, followUps) => {
+      if (followUps === undefined) return commit(statement)
+      const steps = followUps(sql`SELECT key FROM changed`).map((step, index) =>
+        sql`${sql(`step${index}`)} AS (${step})`
+      )
+      return commit(sql`WITH ${sql.csv([sql`changed AS (${statement})`, ...steps])} SELECT * FROM changed`)
+    }
+  }
+  return dialect
+})

@@ -1,0 +1,49 @@
+/** Opens the entity store in the database of a `SqlClient`. */
+import * as Effect from "effect/Effect"
+import * as Predicate from "effect/Predicate"
+import type { SqlClient } from "effect/sql/SqlClient"
+import type { SqlError } from "effect/sql/SqlError"
+import type { EntityStore } from "../../EntityStore.ts"
+import { namesOf } from "./dialect.ts"
+import * as Operations from "./operations.ts"
+import * as Postgres from "./postgres.ts"
+import * as Sqlite from "./sqlite.ts"
+import { EntityStoreError } from "./storeError.ts"
+import * as Tables from "./tables.ts"
+
+/** The classes of PostgreSQL's errors for invalid data, exceeded limits and triggers. */
+const dataErrors = /^(22|54|P0)/
+
+const isRejected = ({ reason: { _tag, cause } }: SqlError): boolean =>
+  _tag === "ConstraintError" || _tag === "UniqueViolation" ||
+  Predicate.hasProperty(cause, "code") && dataErrors.test(String(cause.code))
+
+const attempt = <A>(operation: EntityStoreError["operation"], effect: Effect.Effect<A, SqlError>) =>
+  Effect.mapError(
+    effect,
+    (error) => new EntityStoreError({ operation, cause: error.reason.cause ?? error, isRejected: isRejected(error) })
+  )
+
+export const make = Effect.fnUntraced(function*(client: SqlClient, cluster: string) {
+  const sql = client.withoutTransforms()
+  const names = namesOf(sql, cluster)
+  const cause = `use PostgreSQL or SQLite instead of ${client.driver}`
+  const dialect = yield* sql.onDialectOrElse({
+    pg: () => Postgres.make(sql, names),
+    sqlite: () => Effect.succeed(Sqlite.make(sql, names)),
+    orElse: () => Effect.fail(new EntityStoreError({ operation: "open", cause }))
+  })
+  yield* attempt("open", Tables.ensure(sql, names, dialect))
+  const operations = Operations.make(sql, names, dialect)
+
+  const store: EntityStore["Service"] = {
+    claim: (claims, owner) => attempt("claim", operations.claim(claims, owner)),
+    write: (writes) => attempt("write", operations.write(writes)),
+    receipts: (queries) => attempt("receipts", operations.receipts(queries)),
+    events: (query) => attempt("events", operations.events(query)),
+    due: (query) => attempt("due", operations.due(query)),
+    collect: (limit) => attempt("collect", operations.collect(limit)),
+    inspect: (key) => attempt("inspect", operations.inspect(key))
+  }
+  return store
+})

@@ -1,0 +1,54 @@
+/** The entity store on SQLite. A file has one writer at a time, so rows need no locks. */
+import * as SqlConnections from "@effect-gossip/core/lease/SqlConnections"
+import * as Effect from "effect/Effect"
+import type { SqlClient } from "effect/sql/SqlClient"
+import type { Connection } from "effect/sql/SqlConnection"
+import type { Statement } from "effect/sql/Statement"
+import type { Dialect, Names, Result } from "./dialect.ts"
+
+const run = (connection: Connection, statement: Statement<unknown>) => connection.executeValues(...statement.compile())
+
+const runAll = (connection: Connection, statements: ReadonlyArray<Statement<unknown>>) =>
+  Effect.forEach(statements, (statement) => run(connection, statement), { discard: true })
+
+/** SQLite reports a busy file at the start of this transaction, so a further attempt repeats nothing. */
+const inTransaction = (connection: Connection, statements: Result) =>
+  connection.executeValues("BEGIN IMMEDIATE", []).pipe(
+    Effect.andThen(statements.pipe(
+      Effect.tap(() => connection.executeValues("COMMIT", [])),
+      Effect.onError(() => Effect.ignore(connection.executeValues("ROLLBACK", [])))
+    )),
+    Effect.uninterruptible
+  )
+
+export const make = (sql: SqlClient, { events }: Names): Dialect => {
+  const reading = SqlConnections.sqlite(sql)
+  const writing = SqlConnections.sqlite(sql, { fsync: true })
+  const read: Dialect["read"] = (query) => reading((connection) => run(connection, query))
+  const keysOf = (rows: Effect.Success<Result>) =>
+    sql`SELECT value FROM json_each(${JSON.stringify(rows.map(([key]) => key))})`
+
+  return {
+    keyType: sql`TEXT`,
+    now: sql`CAST(unixepoch('subsec') * 1000 AS BIGINT)`,
+    elements: (json) => sql`json_each(${json})`,
+    lockInOrder: (batch) => batch,
+    skipLocked: sql``,
+    // `CROSS JOIN` fixes the order of the loops
+    deleteEvents: (bounds) => sql`DELETE FROM ${events} WHERE rowid IN (
+        SELECT old.rowid FROM ${bounds} AS bound
+        CROSS JOIN ${events} AS old ON old.key = bound.key AND old.position <= bound.last
+      )`,
+
+    create: (statements) =>
+      writing((connection) => inTransaction(connection, Effect.as(runAll(connection, statements), []))),
+    read,
+    peek: read,
+    change: (statement, followUps) =>
+      writing((connection) => {
+        const first = run(connection, statement)
+        if (followUps === undefined) return first
+        return inTransaction(connection, Effect.tap(first, (rows) => runAll(connection, followUps(keysOf(rows)))))
+      })
+  }
+}
