@@ -28,9 +28,15 @@ class Calls extends RpcGroup.make(Rpc.make("Ping")) {}
 const Room = Entity.fromRpcGroup("Room", Calls)
 const handlers = { Ping: () => Effect.void }
 
+const Desks = Cluster.DurableEntity.make(Entity.fromRpcGroup("Desk", Calls), { state: Schema.Int, initial: 0 })
+
 const Features = Layer.mergeAll(
   Layer.mergeAll(Prices.layer, Online.layer, Visits.layer, Sales.layer, Zone.layer, News.layer),
   Layer.provideMerge(Room.toLayer(Effect.as(Open.use((open) => open.register(1)), handlers)), Open.layer),
+  Layer.provide(
+    Desks.toLayer((state) => ({ Ping: () => Effect.asVoid(state.update(() => 1)) })),
+    Cluster.EntityStore.layerMemory
+  ),
   Layer.provide(MemberRpc.layerServer(Calls), Calls.toLayer(handlers)),
   Layer.provide(GossipHttp.layer(), HttpRouter.layer),
   Layer.provide(RateLimiter.layer, Services.GossipRateLimiter.layerStore),
@@ -55,6 +61,7 @@ const write = Effect.gen(function*() {
   yield* Reactivity.invalidate(["a"])
   yield* consume
   yield* Core.Lease.withLease("a", (yield* Room.client)("a").Ping())
+  yield* (yield* Desks.entity.client)("a").Ping()
   yield* (yield* Sales).publish(1)
   yield* (yield* News).publish("a", 1)
 })
@@ -68,6 +75,7 @@ const read = Effect.gen(function*() {
   assert.lengthOf(yield* (yield* Online).entries, 1)
   assert.lengthOf(yield* (yield* Open).entries, 1)
   assert.strictEqual(yield* (yield* Visits).value, 1)
+  assert.deepInclude(Option.getOrThrow(yield* Stream.runHead(Desks.follow("a"))), { state: 1 })
   assert.strictEqual(yield* (yield* KeyValueStore.KeyValueStore).get("a"), "1")
   assert.strictEqual(yield* Config.Int("SIZE"), 1)
   assert.strictEqual((yield* consume).remaining, 7)
@@ -164,5 +172,6 @@ it("uses each exported module that has a layer", () => {
     .filter((name) => !new RegExp(`\\b${name}\\.(layer|Service)`).test(source))
   // the layers of `Gossip` and `GossipCluster` contain these
   const ofGossip = ["Broadcast", "Membership", "Replication", "SealedTransport"]
-  assert.sameMembers(unused, [...ofGossip, "ClusterStatus", "GossipRunnerStorage"])
+  // `EntityTest` replaces the node, and all its own tests run under `TestClock`
+  assert.sameMembers(unused, [...ofGossip, "ClusterStatus", "GossipRunnerStorage", "EntityTest"])
 })

@@ -1,9 +1,8 @@
 import { assert, describe, expectTypeOf, it } from "@effect/vitest"
-import { Context, Deferred, Effect, Fiber, type Layer, Schema, Stream } from "effect"
+import { Context, Deferred, Effect, Fiber, type Layer, Option, PubSub, Schema, Stream } from "effect"
 import { ClusterSchema, Entity, type Sharding } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import * as DurableEntity from "../../../src/DurableEntity.ts"
-import type { EntityStore } from "../../../src/EntityStore.ts"
 import { advance, makeStore, settle, start, startBox } from "./alone.ts"
 import { add, boxes, outcome, type Scripts } from "./scripts.ts"
 
@@ -145,6 +144,43 @@ describe("a call", () => {
   )
 })
 
+describe("a handler without a turn", () => {
+  const Tap = Entity.make("Tap", [
+    Rpc.make("Put"),
+    Rpc.make("Next", { success: Schema.Int }),
+    Rpc.make("All", { success: Schema.Int, stream: true })
+  ])
+  const taps = DurableEntity.make(Tap, { state: Schema.Int, initial: 0 }).toLayer(Effect.fnUntraced(function*(state) {
+    const counts = yield* PubSub.unbounded<number>()
+    const all = Stream.fromPubSub(counts)
+    return {
+      Put: () =>
+        state.update((count) => count + 1).pipe(
+          Effect.tap((count) => PubSub.publish(counts, count)),
+          Effect.andThen(settle)
+        ),
+      Next: () => Rpc.fork(Effect.map(Stream.runHead(all), Option.getOrThrow)),
+      All: () => Stream.toQueue(all, { capacity: 1 })
+    }
+  }))
+
+  it.effect(
+    "passes on a value from a running call only after its commit",
+    Effect.fnUntraced(function*() {
+      const store = yield* makeStore
+      const client = yield* (yield* start(Tap, taps, store))("a")
+      const readers = [
+        yield* fork(client.Next()),
+        yield* fork(Effect.map(Stream.runHead(client.All()), Option.getOrThrow))
+      ]
+      yield* Effect.all([settle, store.writes.close, fork(client.Put()), settle, settle])
+      assert.isEmpty(readers.filter((reader) => reader.pollUnsafe() !== undefined))
+      yield* store.writes.open
+      assert.deepStrictEqual(yield* Fiber.joinAll(readers), [1, 1])
+    })
+  )
+})
+
 describe("a call id", () => {
   const startCaller = Effect.gen(function*() {
     const { client, run, store } = yield* startBox(boxes(scripts, { maxSize: 300 }))
@@ -247,7 +283,7 @@ describe("the layer", () => {
         onTimer: ({ payload }) => Effect.andThen(C, state.update((count) => count + payload.length))
       }
     }))
-    expectTypeOf<Layer.Services<typeof layer>>().toEqualTypeOf<A | B | C | Sharding.Sharding | EntityStore>()
+    expectTypeOf<Layer.Services<typeof layer>>().toEqualTypeOf<A | B | C | Sharding.Sharding>()
     // @ts-expect-error -- an entity with timers needs `onTimer`
     durable.toLayer(() => ({ Ping: () => Effect.void }))
   })

@@ -1,12 +1,15 @@
-import { Status } from "@effect-gossip/core"
+import { Lease, Status } from "@effect-gossip/core"
 import { Fault } from "@effect-gossip/testkit"
-import { assert, describe, it } from "@effect/vitest"
-import { Effect, Layer, Stream } from "effect"
+import { it } from "@effect-gossip/testkit/Vitest"
+import { assert, describe } from "@effect/vitest"
+import { Effect, Layer, Schema, Stream } from "effect"
 import { Sharding } from "effect/cluster"
 import * as DurableEntity from "../../../src/DurableEntity.ts"
-import { EntityStore } from "../../../src/EntityStore.ts"
+import { reasonOf } from "../../../src/DurableEntityError.ts"
+import { EntityStore, layerMemory } from "../../../src/EntityStore.ts"
+import * as GossipCluster from "../../../src/GossipCluster.ts"
 import { changeStore, inCluster } from "./cluster.ts"
-import { add, Box, boxes, call, declare, type Scripts } from "./scripts.ts"
+import { add, Box, boxes, call, declare, outcome, type Scripts } from "./scripts.ts"
 
 const numbers = (count: number) => Array.from({ length: count }, (_, index) => String(index))
 
@@ -335,6 +338,43 @@ describe("followers", () => {
         assert.strictEqual(new Set([...before, ...after].map(({ cursor }) => cursor)).size, 5)
       }),
       { nodes: 1 }
+    ))
+
+  it("migrate old events, and fail at an event that does not decode", () =>
+    inCluster(
+      boxes(),
+      Effect.fnUntraced(function*({ other, run, sim }) {
+        yield* run("add", "x")
+        const follow = <E>(event: Schema.Codec<E, unknown>, migrations: ReadonlyArray<DurableEntity.Migration>) =>
+          DurableEntity.make(Box, { state: Schema.Unknown, initial: [], event, versions: { event: { migrations } } })
+            .follow("a", { from: "history" }).pipe(Stream.take(1), Stream.runCollect)
+        const [migrated] = yield* sim.on(other, follow(Schema.Int, [{ up: (text: string) => text.length }]))
+        assert.deepInclude(migrated, { event: 1 })
+        assert.strictEqual(reasonOf(yield* sim.on(other, Effect.flip(follow(Schema.Int, []))))?._tag, "Unreadable")
+      }),
+      { nodes: 1 }
+    ))
+
+  it.simulation("need no store in a process that is only a client", {
+    nodes: 2,
+    layer: ({ name }) => {
+      const clientOnly = name === "n1"
+      return (clientOnly ? Layer.empty : Layer.provide(boxes({}, { maxSize: 300 }), layerMemory)).pipe(
+        Layer.provideMerge(GossipCluster.layer({ storage: "none", clientOnly, shardingConfig: { shardsPerGroup: 4 } })),
+        Layer.provide(Lease.layerStore())
+      )
+    }
+  }, (sim) =>
+    sim.on(
+      "n1",
+      Effect.gen(function*() {
+        yield* call("a", "add", "x")
+        assert.strictEqual(yield* outcome(call("a", "add", "x".repeat(300))), "TooLarge")
+        const [updates] = yield* Effect.all([take(2), Effect.delay(call("a", "add", "y"), "100 millis")], {
+          concurrency: 2
+        })
+        assert.deepStrictEqual(updates.map(show), ["[x]", "y"])
+      })
     ))
 
   it("share one stream, and a slow one delays nobody", () => {
