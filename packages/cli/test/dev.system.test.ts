@@ -52,6 +52,7 @@ test(
     const small = yield* until((_, code) => code === 0, "where", "Room/lobby")
     assert.strictEqual(small.group, "default")
     assert.notInclude(small.nodes, "node-2")
+    assert.deepStrictEqual(small.stored, { status: "Empty" })
     assert.include((yield* run("where", "Rom/lobby")).err, "one of these types: Room")
     assert.include((yield* until((leases) => leases.length > 0, "leases"))[0].name, "job")
     yield* command.wrote(/this node got the lease job\n/)
