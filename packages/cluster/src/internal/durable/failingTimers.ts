@@ -2,7 +2,7 @@
 import type { Status } from "@effect-gossip/core/node/Status"
 import { Clock } from "effect/Clock"
 import * as Effect from "effect/Effect"
-import { typeOf } from "./names.ts"
+import { typeOf, unescape } from "./names.ts"
 
 /** Milliseconds until the next attempt. */
 export const pauseAfter = (failures: number): number => Math.min(1000 * 2 ** (failures - 1), 600_000)
@@ -36,7 +36,7 @@ export const make = Effect.fnUntraced(function*(node: { id: string; status: Stat
     yield* node.status.addProblems({ kind: "TimersFail", severity: "Warning" }, () => {
       prune()
       const failing = [...entries.values()].filter(({ failures }) => failures >= patience)
-      return [...new Set(failing.map(({ key }) => typeOf(key)))].map((type) => ({
+      return [...new Set(failing.map(({ key }) => unescape(typeOf(key))))].map((type) => ({
         nodes: [node.id],
         about: type,
         message: `Timers of ${type} have failed at least ${patience} times, and run again with growing pauses.`,

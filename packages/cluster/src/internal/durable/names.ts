@@ -17,7 +17,7 @@ export const exceeds = (text: string, limit: number): boolean => text.length * 3
 /** JSON escapes NUL and lone surrogates, which PostgreSQL refuses. */
 export const escape = (text: string): string => JSON.stringify(text).slice(1, -1)
 
-const unescape = (text: string): string => String(JSON.parse(`"${text}"`))
+export const unescape = (text: string): string => String(JSON.parse(`"${text}"`))
 
 /** The result contains no slash, so the first slash of a key ends the type. */
 export const escapeType = (type: string): string => escape(type).replaceAll("/", "\\u002f")
