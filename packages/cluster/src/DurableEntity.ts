@@ -69,7 +69,8 @@ import type * as RpcGroup from "effect/rpc/RpcGroup"
 import type * as Schema from "effect/Schema"
 import type { Scope } from "effect/Scope"
 import type * as Stream from "effect/Stream"
-import { formatsOf } from "./internal/durable/definition.ts"
+import { timeouts } from "./internal/durable/deadlines.ts"
+import { formatsOf, timeoutOf } from "./internal/durable/definition.ts"
 import { makeFollow } from "./internal/durable/feed.ts"
 import * as Host from "./internal/durable/host.ts"
 import { CurrentOrigin } from "./internal/durable/origin.ts"
@@ -141,6 +142,9 @@ export interface Limits {
   /**
    * How long a call waits for the store before it fails with `StoreUnavailable`. After the same wait for other
    * handlers of its entity, it fails with `EntityBusy`. Default: 30 s.
+   *
+   * An outage of the database can also leave the entity without a runner. After this time, such a call fails with
+   * `StoreUnavailable` too, if the caller's process has this declaration.
    */
   readonly timeout?: Duration.Input | undefined
   /** How long the handler of a timer may run. It is then interrupted, and counts as failed. Default: 5 minutes. */
@@ -397,13 +401,16 @@ export interface DurableEntity<Type extends string, Rpcs extends Rpc.Any, S, T =
 export const make = <Type extends string, Rpcs extends Rpc.Any, S, T = never, E = never>(
   entity: Entity.Entity<Type, Rpcs>,
   options: Options<S, T, E>
-): DurableEntity<Type, Rpcs, S, T, E> => ({
-  entity,
-  // the interface checks the handlers and collects their services, so the host needs neither type
-  toLayer: (build, layerOptions) => Host.layer(entity as never, options, build as Host.Build<S, T, E>, layerOptions),
-  of: (handlers) => handlers,
-  follow: makeFollow(internalOf(entity), formatsOf(options))
-})
+): DurableEntity<Type, Rpcs, S, T, E> => {
+  timeouts.set(entity, timeoutOf(options))
+  return {
+    entity,
+    // the interface checks the handlers and collects their services, so the host needs neither type
+    toLayer: (build, layerOptions) => Host.layer(entity as never, options, build as Host.Build<S, T, E>, layerOptions),
+    of: (handlers) => handlers,
+    follow: makeFollow(internalOf(entity), formatsOf(options))
+  }
+}
 
 /**
  * Gives an idempotency key to the calls that an effect makes to durable entities.

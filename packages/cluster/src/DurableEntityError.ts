@@ -94,14 +94,15 @@ export class CallExpired extends Schema.TaggedError<CallExpired>()("CallExpired"
 }
 
 /**
- * The store has not answered within `timeout`. The result is unknown: the change may still be stored.
+ * The store has not answered within `timeout`, or the entity has no runner after that time. The result is unknown: the
+ * change may still be stored. A call also fails in this way if the database rejects its data, which the runner logs.
  *
  * @category errors
  * @since 0.1.0
  */
 export class StoreUnavailable extends Schema.TaggedError<StoreUnavailable>()("StoreUnavailable", { entity }) {
   override get message() {
-    return `the entity store has rejected the data or has not answered in time, so the result of the call to ${this.entity} is unknown`
+    return `the result of the call to ${this.entity} is unknown, because its store or its runner is not available`
   }
 }
 

@@ -123,7 +123,10 @@ export interface Options<
   readonly directory?: string | undefined
   /** Whether a damaged store in `directory` opens with its intact data: see `ReplicaStore.Options`. Default: `fail`. */
   readonly onDamage?: "fail" | "recover" | undefined
-  /** Where local discovery keeps a private folder for each cluster. Default: `~/.local/state/effect-gossip`. */
+  /**
+   * Where local discovery keeps a private folder for each cluster. A second folder, whose name ends with `.data`, has the
+   * default store of durable entities. Both names contain the host name. Default: `~/.local/state/effect-gossip`.
+   */
   readonly localDirectory?: string | undefined
   /** The directory with `token`, `namespace` and `ca.crt` for Kubernetes. Default: the one that each pod has. */
   readonly serviceAccountDirectory?: string | undefined

@@ -8,6 +8,7 @@ import * as Cause from "effect/Cause"
 import { Clock } from "effect/Clock"
 import * as ClusterError from "effect/cluster/ClusterError"
 import { Persisted } from "effect/cluster/ClusterSchema"
+import * as EntityId from "effect/cluster/EntityId"
 import * as Envelope from "effect/cluster/Envelope"
 import * as Message from "effect/cluster/Message"
 import { Runners } from "effect/cluster/Runners"
@@ -20,6 +21,7 @@ import * as Layer from "effect/Layer"
 import { PreventSchedulerYield } from "effect/References"
 import type * as Rpc from "effect/rpc/Rpc"
 import * as RpcSchema from "effect/rpc/RpcSchema"
+import { timeouts, withDeadline } from "./deadlines.ts"
 import { elapsed } from "./elapsed.ts"
 import { escape, keyOf, makeIds } from "./names.ts"
 import { CurrentOrigin, noOrigin, type Origin, selfCall, type TimerAttempt } from "./origin.ts"
@@ -70,8 +72,15 @@ export const readKey = (headers: Headers.Headers, origin: Origin): Key | undefin
 // clients
 // -----------------------------------------------------------------------------
 
+interface OpenCall {
+  readonly age: () => number
+  /** The attempts so far, and those of them that wait for another runner. */
+  count: number
+  remote: number
+}
+
 /** The calls of this process that have not ended, by their header. */
-class Attempts extends Context.Service<Attempts, Map<string, { readonly age: () => number; count: number }>>()(
+class Attempts extends Context.Service<Attempts, Map<string, OpenCall>>()(
   "@effect-gossip/cluster/internal/durable/callIds/Attempts"
 ) {
   static readonly layer = Layer.sync(Attempts, () => new Map())
@@ -84,7 +93,8 @@ const stopwatch = (clock: Clock) => {
 }
 
 /** Errors pass unchanged, so their types do not matter. */
-type Call = Effect.Effect<unknown>
+type Call = Effect.Effect<unknown, ClusterError.PersistenceError>
+type Limit = (id: string, call: Call) => Call
 type Send = (headers: Record<string, string>) => Call
 type Options = { readonly headers?: Headers.Input | undefined; readonly discard?: boolean | undefined }
 
@@ -145,7 +155,7 @@ export const layerSharding = Layer.effect(
       open.set(entity, numbers.add(number))
       const [oldest] = numbers
       const id = `${caller} ${number} ${oldest}`
-      attempts.set(id, { age: stopwatch(clock), count: 0 })
+      attempts.set(id, { age: stopwatch(clock), count: 0, remote: 0 })
       const end = () => {
         attempts.delete(id)
         numbers.delete(number)
@@ -155,16 +165,15 @@ export const layerSharding = Layer.effect(
     }
 
     const wrap =
-      (entity: string, tag: string, method: (payload: unknown, options: Options) => Call) =>
+      (entity: string, tag: string, method: (payload: unknown, options: Options) => Call, limit: Limit) =>
       (payload: unknown, options: Options = {}) => {
         const send: Send = (headers) =>
           Effect.acquireUseRelease(
             Effect.sync(() => begin(entity)),
-            ({ id }) =>
-              method(payload, {
-                ...options,
-                headers: { ...Headers.fromInput(options.headers), ...headers, [idHeader]: id }
-              }),
+            ({ id }) => {
+              const all = { ...Headers.fromInput(options.headers), ...headers, [idHeader]: id }
+              return limit(id, method(payload, { ...options, headers: all }))
+            },
             ({ end }) => Effect.sync(end)
           )
         return Effect.withFiber((fiber) => {
@@ -180,11 +189,18 @@ export const layerSharding = Layer.effect(
           // the wire replaces lone surrogates, so a local and a remote call would otherwise reach different entities
           const id = given.replace(/\p{Surrogate}/gu, "\ufffd")
           const key = keyOf(entity.type, id)
+          const timeout = timeouts.get(entity)
+          const entityId = EntityId.make(id)
+          const isLocal = () => sharding.hasShardId(sharding.getShardId(entityId, entity.getShardGroup(entityId)))
+          const limit: Limit = (callId, call) =>
+            timeout === undefined
+              ? call
+              : withDeadline(call, key, timeout, () => attempts.get(callId)?.remote !== 0 || isLocal())
           return new Proxy(clientOf(id), {
             get: (client, tag) => {
               const rpc = entity.protocol.requests.get(String(tag))
               const method = Reflect.get(client, tag) as Parameters<typeof wrap>[2]
-              return rpc !== undefined && hasId(rpc) ? wrap(key, rpc._tag, method) : method
+              return rpc !== undefined && hasId(rpc) ? wrap(key, rpc._tag, method, limit) : method
             }
           })
         })
@@ -199,10 +215,13 @@ export const layerRunners = Layer.effect(
     const runners = yield* Runners
     const attempts = yield* Attempts
 
+    const callOf = <R extends Rpc.Any>(message: Message.Outgoing<R>) =>
+      message._tag === "OutgoingRequest" ? attempts.get(message.envelope.headers[idHeader] ?? "") : undefined
+
     const stamp = <R extends Rpc.Any>(message: Message.Outgoing<R>): Message.Outgoing<R> => {
       if (message._tag === "OutgoingEnvelope") return message
       const { annotations, context, envelope: first, lastReceivedReply, respond, rpc } = message
-      const call = attempts.get(first.headers[idHeader] ?? "")
+      const call = callOf(message)
       if (call === undefined || call.count++ === 0) return message
       const headers = Headers.set(first.headers, ageHeader, String(Math.ceil(call.age())))
       const envelope = Envelope.makeRequest<R>({ ...first, headers })
@@ -212,7 +231,14 @@ export const layerRunners = Layer.effect(
 
     return Runners.of({
       ...runners,
-      send: (options) => Effect.suspend(() => runners.send({ ...options, message: stamp(options.message) })),
+      send: (options) =>
+        Effect.suspend(() => {
+          const sent = runners.send({ ...options, message: stamp(options.message) })
+          const call = callOf(options.message)
+          if (call === undefined) return sent
+          call.remote++
+          return Effect.ensuring(sent, Effect.sync(() => call.remote--))
+        }),
       sendLocal: (options) => Effect.suspend(() => runners.sendLocal({ ...options, message: stamp(options.message) })),
       notify: (options) => Effect.suspend(() => runners.notify({ ...options, message: stamp(options.message) }))
     })

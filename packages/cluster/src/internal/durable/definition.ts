@@ -4,6 +4,7 @@ import * as OptionSchema from "@effect-gossip/core/OptionSchema"
 import * as ClusterSchema from "effect/cluster/ClusterSchema"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
 import type * as Rpc from "effect/rpc/Rpc"
 import * as Schema from "effect/Schema"
 import type { Options, Versions } from "../../DurableEntity.ts"
@@ -24,6 +25,10 @@ const Limits = Schema.Struct({
 
 /** Durations are in milliseconds. */
 export type Limits = typeof Limits.Type
+
+/** The option `timeout` in milliseconds. A runner refuses an invalid one at its start. */
+export const timeoutOf = ({ timeout }: Pick<Options<unknown>, "timeout">): number | undefined =>
+  Option.getOrUndefined(Schema.decodeUnknownOption(Limits)({ timeout }))?.timeout
 
 export interface Formats<S, T, E> {
   readonly initial: S

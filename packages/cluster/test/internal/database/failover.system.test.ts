@@ -10,6 +10,7 @@ import * as Postgres from "../../../../../scripts/servers/postgres.ts"
 import * as Relay from "../../../../../scripts/servers/relay.ts"
 import * as PostgresSession from "../../../src/internal/database/postgresSession.ts"
 import * as Times from "../../../src/internal/database/times.ts"
+import { keepAdding } from "./counters.ts"
 import { callAll, keepCalling, makeCluster, type Options, shareShards, until } from "./probes.ts"
 
 const lockTimeout = 7000
@@ -87,6 +88,18 @@ describe.skipIf(Postgres.isSkipped)("a failover of PostgreSQL", { concurrent: tr
       Effect.fnUntraced(function*(cluster) {
         const running = yield* cluster.a.on(callers)
         yield* assertGaps(running, yield* silentFailover(cluster))
+      })
+    )
+  }
+
+  for (const storage of ["sql", "none"] as const) {
+    test(
+      `loses and repeats no call to a durable entity: ${storage}`,
+      // on a busy machine, the failover can take longer than the default
+      { storage, counters: { timeout: "2 minutes" } },
+      Effect.fnUntraced(function*(cluster) {
+        const { check } = yield* cluster.a.on(keepAdding)
+        yield* Effect.all([check, silentFailover(cluster), check])
       })
     )
   }

@@ -9,7 +9,10 @@ import * as PgBouncer from "../../../../../scripts/servers/pgbouncer.ts"
 import * as Postgres from "../../../../../scripts/servers/postgres.ts"
 import * as Relay from "../../../../../scripts/servers/relay.ts"
 import { shareServer } from "../../../../../scripts/servers/shareServer.ts"
+import * as DurableEntity from "../../../src/DurableEntity.ts"
+import { reasonOf } from "../../../src/DurableEntityError.ts"
 import * as SharedSessions from "../../../src/internal/database/sharedSessions.ts"
+import { add } from "./counters.ts"
 import { callAll, ids, keepCalling, makeCluster, shareShards, until } from "./probes.ts"
 
 /** The advisory locks in the database of one test. */
@@ -123,6 +126,29 @@ describe.skipIf(PgBouncer.isSkipped)("pools", { concurrent: true, timeout: 120_0
       })
     )
   }
+
+  test(
+    "PgBouncer in transaction mode carries durable entities with leases, whose calls fail while it is away",
+    Effect.gen(function*() {
+      const { direct, pooler } = yield* start({ pool_mode: "transaction", default_pool_size: 3, server_round_robin: 1 })
+      const relay = yield* Relay.start(pooler.port)
+      const cluster = makeCluster()
+      const options = { storage: "none", counters: { timeout: "4 seconds" } } as const
+      const onA = yield* cluster.start("a", Relay.through(relay, direct), options)
+      yield* cluster.start("b", Relay.through(relay, direct), options)
+      yield* onA(shareShards(2))
+      const addToAll = (key: string) =>
+        onA(Effect.forEach(ids, (id) => Effect.eventually(DurableEntity.withKey(key)(add(id))), { concurrency: 12 }))
+      assert.deepStrictEqual(yield* addToAll("first"), ids.map(() => 1))
+
+      yield* Effect.andThen(relay.silence, relay.leadTo(undefined))
+      const failures = Effect.forEach(ids, (id) => Effect.flip(add(id)), { concurrency: 12 })
+      const errors = yield* onA(Effect.timeout(DurableEntity.withKey("second")(failures), "15 seconds"))
+      for (const error of errors) assert.strictEqual(reasonOf(error)?._tag, "StoreUnavailable")
+      yield* Effect.andThen(relay.leadTo(pooler.port), relay.reset)
+      assert.deepStrictEqual(yield* addToAll("second"), ids.map(() => 2))
+    })
+  )
 
   for (const names of [["a"], ["a", "b"]]) {
     const title = `a change to transaction mode stops the entities until it is undone: ${names.join(" and ")}`

@@ -1,13 +1,16 @@
-/** Runners with `storage: "sql"` in this process, and entities that record their owners. */
-import { Gossip, Swim } from "@effect-gossip/core"
+/** Runners on PostgreSQL in this process, and entities that record their owners. */
+import { Gossip, Lease, SqlLeaseStore, Swim } from "@effect-gossip/core"
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import * as PgClient from "@effect/sql-pg/PgClient"
 import { Context, Effect, Layer, Redacted, Schedule, Schema } from "effect"
-import { ClusterSchema, Entity } from "effect/cluster"
+import { ClusterSchema, Entity, type Sharding } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import { SqlClient } from "effect/sql"
+import type { ClusterStatus } from "../../../src/ClusterStatus.ts"
+import type * as DurableEntity from "../../../src/DurableEntity.ts"
 import * as GossipCluster from "../../../src/GossipCluster.ts"
+import * as Counters from "./counters.ts"
 
 /** Each call returns the name of the runner. */
 export const Probe = Entity.make("Probe", [
@@ -27,6 +30,10 @@ export const until = <E, R>(condition: Effect.Effect<boolean, E, R>) =>
 
 export interface Options extends Omit<GossipCluster.Options<"sql">, "storage"> {
   readonly pool?: PgClient.PgPoolConfig
+  /** With `none`, the shard locks are leases in the database. Default: `sql`. */
+  readonly storage?: "sql" | "none"
+  /** Adds the durable entities of `counters.ts`. */
+  readonly counters?: DurableEntity.Limits
 }
 
 /** Returns a cluster without runners. */
@@ -47,10 +54,17 @@ export const makeCluster = () => {
       return { Call: name, Keep: name, Commit: () => Effect.orDie(sql.withTransaction(name())) }
     }))
 
-  const start = Effect.fnUntraced(function*(name: string, url: string, { pool, ...options }: Options = {}) {
+  const start = Effect.fnUntraced(function*(name: string, url: string, given: Options = {}) {
+    const { counters, pool, storage, ...options } = given
     const shardingConfig = { shardsPerGroup, entityTerminationTimeout: 100, ...options.shardingConfig }
+    const Leases = Layer.provide(Lease.layerStore(), SqlLeaseStore.layer)
+    const Cluster: Layer.Layer<Sharding.Sharding | ClusterStatus, Error, Gossip.Services | SqlClient.SqlClient> =
+      storage === "none"
+        ? Layer.provide(GossipCluster.layer({ storage, shardingConfig }), Leases)
+        : GossipCluster.layer({ ...options, storage: "sql", shardingConfig })
     const services = yield* entities(name).pipe(
-      Layer.provideMerge(GossipCluster.layer({ ...options, storage: "sql", shardingConfig })),
+      Layer.merge(counters === undefined ? Layer.empty : Counters.layer(counters)),
+      Layer.provideMerge(Cluster),
       Layer.provideMerge(Gossip.layer({ name, seeds: [...seeds] })),
       Layer.provide([Swim.layer(), UdpTransport.layer({ host: "127.0.0.1", port: 0 })]),
       Layer.provideMerge(PgClient.layer({ ...pool, url: Redacted.make(url) })),

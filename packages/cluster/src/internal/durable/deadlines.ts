@@ -1,0 +1,28 @@
+/**
+ * Ends calls that find no runner. If the shard locks are in the same database as the entities, an outage leaves all shards
+ * without a runner, and Effect Cluster would repeat each call forever.
+ */
+import type { PersistenceError } from "effect/cluster/ClusterError"
+import * as Effect from "effect/Effect"
+import { fail, StoreUnavailable } from "../../DurableEntityError.ts"
+
+/** The option `timeout` of each entity that this process has declared as durable, in milliseconds. */
+export const timeouts = new WeakMap<object, number | undefined>()
+
+/** In milliseconds. */
+const checkInterval = 250
+
+/** A runner that has the call keeps the time limit itself, and its handler may take longer. */
+export const withDeadline = <A, E>(
+  call: Effect.Effect<A, E>,
+  entity: string,
+  timeout: number,
+  hasRunner: () => boolean
+) => {
+  const check = (delay: number): Effect.Effect<never, PersistenceError> =>
+    Effect.flatMap(
+      Effect.sleep(delay),
+      () => hasRunner() ? check(checkInterval) : fail(new StoreUnavailable({ entity }))
+    )
+  return Effect.raceFirst(call, check(timeout))
+}

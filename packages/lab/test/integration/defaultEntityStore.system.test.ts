@@ -1,0 +1,93 @@
+/** Durable entities whose application names no store. */
+import { DurableEntity, EntityStore, GossipCluster } from "@effect-gossip/cluster"
+import { LeaseStore } from "@effect-gossip/core"
+import { NodeGossip } from "@effect-gossip/node"
+import * as NodeFileSystem from "@effect/platform-node/NodeFileSystem"
+import * as SqliteClient from "@effect/sql-sqlite-node/SqliteClient"
+import { assert, describe, it } from "@effect/vitest"
+import { Effect, FileSystem, Layer, Logger, Schema } from "effect"
+import { Entity, type Sharding } from "effect/cluster"
+import { Rpc } from "effect/rpc"
+import * as Fs from "node:fs"
+import * as Path from "node:path"
+
+const counter = (type: string) => {
+  const entity = Entity.make(type, [Rpc.make("Add", { success: Schema.Int })])
+  return {
+    layer: DurableEntity.make(entity, { state: Schema.Int, initial: 0 })
+      .toLayer((state) => ({ Add: () => state.update((count) => count + 1) })),
+    add: Effect.flatMap(entity.client, (client) => client("a").Add())
+  }
+}
+const [visits, likes] = [counter("Visits"), counter("Likes")]
+
+const Cluster = GossipCluster.layer({ storage: "none", shardingConfig: { shardsPerGroup: 4 } })
+
+const machine = Effect.gen(function*() {
+  const localDirectory = yield* FileSystem.FileSystem.use((fs) => fs.makeTempDirectoryScoped())
+  const lines: Array<string> = []
+  const Node = NodeGossip.layer({ localDirectory, socket: false })
+  return {
+    Node,
+    files: () => Fs.globSync(Path.join(localDirectory, "*", "*.sqlite")).toSorted(),
+    lines,
+    run: <A, E, E2>(program: Effect.Effect<A, E, Sharding.Sharding>, layer: Layer.Layer<Sharding.Sharding, E2>) =>
+      program.pipe(
+        Effect.provide(layer),
+        Effect.provide(Logger.layer([Logger.make(({ message }) => lines.push(String(message)))]))
+      )
+  }
+}).pipe(Effect.provide(NodeFileSystem.layer))
+
+describe("the default store", { timeout: 30_000 }, () => {
+  it.live("is one logged file, which outlasts the process, its key and its leases", () =>
+    Effect.gen(function*() {
+      const { files, lines, Node, run } = yield* machine
+      // the entities do not see the node
+      const App = Layer.provideMerge(Layer.merge(visits.layer, likes.layer), Layer.provide(Cluster, Node))
+      assert.strictEqual(yield* run(visits.add, App), 1)
+      const [entities, leases] = ["entities", "leases"].map((name) =>
+        files().find((file) => file.endsWith(`${name}.sqlite`))!
+      )
+      assert.lengthOf(lines.filter((line) => line.includes(entities!)), 1)
+      Fs.rmSync(Path.dirname(leases!), { recursive: true })
+      assert.strictEqual(yield* run(visits.add, App), 2)
+    }))
+
+  it.live("is not opened if the application provides a store", () =>
+    Effect.gen(function*() {
+      const { files, Node, run } = yield* machine
+      const Store = Layer.provide(EntityStore.layerSql, SqliteClient.layer({ filename: ":memory:" }))
+      yield* run(visits.add, visits.layer.pipe(Layer.provide(Store), Layer.provideMerge(Cluster), Layer.provide(Node)))
+      assert.deepStrictEqual(files().map((file) => Path.basename(file)), ["leases.sqlite"])
+    }))
+
+  const Store = Layer.provide(
+    EntityStore.layerSqlWith({ cluster: "default" }),
+    SqliteClient.layer({ filename: ":memory:" })
+  )
+  const mistakes = {
+    "beside the entities": Layer.provideMerge(Layer.merge(visits.layer, Store), Cluster),
+    "only to the cluster": Layer.provideMerge(visits.layer, Layer.provide(Cluster, Store)),
+    "only to some entities": Layer.provideMerge(Layer.merge(visits.layer, Layer.provide(likes.layer, Store)), Cluster)
+  }
+  for (const [place, App] of Object.entries(mistakes)) {
+    it.live(`does not replace a store that is given ${place}`, () =>
+      Effect.gen(function*() {
+        const { Node, run } = yield* machine
+        const { message } = yield* Effect.flip(run(Effect.void, Layer.provide(App, Node)))
+        assert.include(message, "a durable entity does not get it")
+      }))
+  }
+
+  it.live("exists only with local discovery", () =>
+    Effect.gen(function*() {
+      const Node = NodeGossip.layer({ discovery: "seeds", host: "127.0.0.1", port: 0, socket: false })
+      const App = visits.layer.pipe(
+        Layer.provideMerge(Cluster),
+        Layer.provide(Node),
+        Layer.provide(LeaseStore.layerMemory)
+      )
+      assert.include((yield* Effect.flip((yield* machine).run(Effect.void, App))).message, "EntityStore.layerSql")
+    }))
+})
