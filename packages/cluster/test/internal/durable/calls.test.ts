@@ -85,7 +85,8 @@ describe("a call", () => {
       const { run, store } = yield* startBox(
         boxes({ close: (state) => Effect.andThen(state.delete, state.emit("closed")) })
       )
-      yield* Effect.all([run("add"), run("close"), advance(3600), store.memory.collect(10)])
+      assert.deepStrictEqual(yield* Effect.all([run("add", "x"), run("close")]), ["x", ""])
+      yield* Effect.andThen(advance(3600), store.memory.collect(10))
       assert.isUndefined(yield* store.memory.inspect("Box/a"))
     })
   )
