@@ -1,0 +1,30 @@
+/** A few seeds of the search, and the proof that it can find bugs. `search.scale.ts` has more seeds. */
+import * as Simulation from "@effect-gossip/testkit/Simulation"
+import { assert, it } from "@effect/vitest"
+import * as Effect from "effect/Effect"
+import * as Plant from "../../../core/test/planted/plant.ts"
+import { bugs } from "./bugs.ts"
+import { makeTotals, program } from "./program.ts"
+import { cluster, faults, layerOf } from "./search.ts"
+
+it("durable entities lose and repeat nothing through faults and deploys", () => {
+  const totals = makeTotals()
+  const found = Simulation.explore({ ...cluster, faults, seeds: 4, maxShrinks: 20, program: program(totals) })
+  assert.strictEqual(found._tag, "Held", Simulation.format(found))
+  assert.isAbove(totals.answers, totals.calls / 2)
+  assert.isAbove(totals.timers, 10)
+  assert.isAbove(totals.deletions, 0)
+  assert.isAbove(totals.updates, 50)
+})
+
+it.each(Object.entries(bugs))("the search finds that %s", (_, { plant = Plant.all(), problem, store }) => {
+  const problems: Array<string> = []
+  // a failed run would start further runs that shrink its faults
+  const collect: ReturnType<typeof program> = (sim) =>
+    Effect.catch(program()(sim), (error) => Effect.sync(() => void problems.push(String(error))))
+  for (let seed = 0; seed < 30 && problems.length === 0; seed++) {
+    const search = { ...cluster, layer: layerOf(store), faults, seeds: [seed], program: collect }
+    Plant.during(plant, () => Simulation.explore(search))
+  }
+  assert.match(problems[0] ?? "no problem", problem)
+})

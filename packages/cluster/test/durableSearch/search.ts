@@ -1,0 +1,48 @@
+/** The search for faults and deploys that break a guarantee of durable entities. */
+import * as Fault from "@effect-gossip/testkit/Fault"
+import type * as Simulation from "@effect-gossip/testkit/Simulation"
+import * as Arbitrary from "effect/Arbitrary"
+import * as Layer from "effect/Layer"
+import { TracerEnabled } from "effect/References"
+import * as ClusterTest from "../../src/ClusterTest.ts"
+import type { EntityStore } from "../../src/EntityStore.ts"
+import * as Ledger from "./ledger.ts"
+
+const nodes = ["n0", "n1", "n2"]
+
+const times = { from: "1 second", within: "9 seconds", shortest: "500 millis", longest: "5 seconds" } as const
+
+/** A slow start would only add idle time. */
+const quick = (fault: Fault.Fault): Fault.Fault => "startup" in fault ? { ...fault, startup: 2000 } : fault
+
+/** Leases keep working during these outages, so the entities notice them. */
+const atEntityStore = (fault: Fault.Fault): Fault.Fault =>
+  fault._tag === "StoreOutage" ? { ...fault, store: "entities" } : fault
+
+/** One node loses its shards, and its writes arrive only after another node has taken over. */
+const lateWrites = (fault: Fault.Fault): Fault.Fault =>
+  fault._tag === "Pause" ? Fault.storeOutage({ at: fault.at, for: fault.for, group: [fault.node] }) : fault
+
+export const faults = Arbitrary.map(
+  Arbitrary.all([
+    // these clocks break the leases, so an entity can have two owners
+    Fault.arbitraryUnsafe(nodes, { ...ClusterTest.faults, ...times, minFaults: 3, driftRates: [0.3, 3] }),
+    Fault.arbitraryUnsafe(nodes, { ...times, kinds: ["StoreOutage"], minFaults: 1, maxFaults: 3 }),
+    Fault.arbitraryUnsafe(nodes, { ...times, kinds: ["Pause"], maxFaults: 2, within: "6 seconds", shortest: "3 seconds" })
+  ]),
+  ([any, outages, pauses]): Fault.Schedule => [...any.map(quick), ...outages.map(atEntityStore), ...pauses.map(lateWrites)]
+)
+
+/** `store` can replace the store that the ledgers use. */
+export const layerOf = (store: Layer.Layer<never, never, EntityStore> = Layer.empty) =>
+  ClusterTest.layer(Layer.provide(Ledger.layer, store), {
+    leaseDuration: "1500 millis",
+    shardingConfig: { shardsPerGroup: 6, refreshAssignmentsInterval: "300 millis" }
+  }).pipe(Layer.provideMerge(Layer.succeed(TracerEnabled, false)))
+
+export const cluster = {
+  nodes,
+  layer: layerOf(),
+  link: { latency: { _tag: "Uniform", min: 1, max: 30 } },
+  settle: 0
+} satisfies Simulation.RunOptions<ClusterTest.Services, unknown>
