@@ -19,9 +19,16 @@ const quick = (fault: Fault.Fault): Fault.Fault => "startup" in fault ? { ...fau
 const atEntityStore = (fault: Fault.Fault): Fault.Fault =>
   fault._tag === "StoreOutage" ? { ...fault, store: "entities" } : fault
 
-/** One node loses its shards, and its writes arrive only after another node has taken over. */
-const lateWrites = (fault: Fault.Fault): Fault.Fault =>
-  fault._tag === "Pause" ? Fault.storeOutage({ at: fault.at, for: fault.for, group: [fault.node] }) : fault
+/**
+ * One node loses its shards, and its writes arrive only after others have taken over. One of these then crashes. Otherwise
+ * its next commit would repair the damage of a late write.
+ */
+const lateWrites = (fault: Fault.Fault): Fault.Schedule => {
+  if (fault._tag !== "Pause") return [fault]
+  const { at, for: span = 0, node } = fault
+  const other = nodes.filter((name) => name !== node)[at % 2]!
+  return [Fault.storeOutage({ at, for: span, group: [node] }), Fault.crash(other, { at: at + span + 5, for: 500 })]
+}
 
 export const faults = Arbitrary.map(
   Arbitrary.all([
@@ -30,7 +37,7 @@ export const faults = Arbitrary.map(
     Fault.arbitraryUnsafe(nodes, { ...times, kinds: ["StoreOutage"], minFaults: 1, maxFaults: 3 }),
     Fault.arbitraryUnsafe(nodes, { ...times, kinds: ["Pause"], maxFaults: 2, within: "6 seconds", shortest: "3 seconds" })
   ]),
-  ([any, outages, pauses]): Fault.Schedule => [...any.map(quick), ...outages.map(atEntityStore), ...pauses.map(lateWrites)]
+  ([any, outages, pauses]): Fault.Schedule => [...any.map(quick), ...outages.map(atEntityStore), ...pauses.flatMap(lateWrites)]
 )
 
 /** `store` can replace the store that the ledgers use. */
