@@ -57,7 +57,7 @@ export const forApplications: ReadonlyArray<ModuleGroup> = [
   { title: "Run a node", modules: named("NodeGossip", "Membership", "Metadata") },
   { title: "Send and share", modules: named("Topic", "ReplicatedMap", "ReplicatedCrdt", "Crdt", "Presence") },
   { title: "Divide the work", modules: named("Lease", "MemberRpc", "GossipCluster", "DurableEntity", "EntityStore") },
-  { title: "Test", modules: named("Simulation", "Vitest", "TestNodes") },
+  { title: "Test", modules: named("Simulation", "Vitest", "TestNodes", "ClusterTest", "EntityTest") },
   {
     title: "Effect's services",
     modules: modules.filter(({ packageName }) => packageName === "@effect-gossip/services")

@@ -11,7 +11,9 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Rpc from "effect/rpc/Rpc"
 import * as Schema from "effect/Schema"
+import * as Stream from "effect/Stream"
 import * as ClusterTest from "../src/ClusterTest.ts"
+import * as DurableEntity from "../src/DurableEntity.ts"
 
 const Counter = Entity.make("Counter", [Rpc.make("Next", { success: Schema.Int })])
 const Counters = Counter.toLayer(Effect.sync(() => {
@@ -94,8 +96,14 @@ it("oneOwner finds two owners if each side of a partition has its own voters", (
   assert.match(String(exit), /host the shard/)
 })
 
+const few = { shardingConfig: { shardsPerGroup: 4 } }
+
+/** Returns the steps without their times. */
+const stepsOf = (timeline: Timeline.Timeline) =>
+  Timeline.text(timeline).split("\n").slice(1).map((line) => line.replace(/^ +\S+ s +/, ""))
+
 it("the steps of a timeline show the calls and moves of entities, and no internal calls", () => {
-  const layer = ClusterTest.layer(Counters, { shardingConfig: { shardsPerGroup: 4 } })
+  const layer = ClusterTest.layer(Counters, few)
   const { timeline } = Simulation.record({ nodes: 2, layer }, (sim) =>
     Effect.gen(function*() {
       yield* sim.advance("5 seconds")
@@ -105,7 +113,7 @@ it("the steps of a timeline show the calls and moves of entities, and no interna
       yield* sim.advance("2 seconds")
       yield* sim.on(sim.running()[0]!, next)
     }))
-  assert.deepStrictEqual(Timeline.text(timeline).split("\n").slice(1).map((line) => line.replace(/^ +\S+ s +/, "")), [
+  assert.deepStrictEqual(stepsOf(timeline), [
     "n0 calls Next() at Counter/a → 1",
     "n0 starts Counter/a",
     "n0 leaves",
@@ -113,4 +121,67 @@ it("the steps of a timeline show the calls and moves of entities, and no interna
     "n1 calls Next() at Counter/a → 1",
     "n1 takes over Counter/a from n0"
   ])
+})
+
+it("the steps of a timeline show the commits and timers of a durable entity, and no internal calls", () => {
+  const Durable = DurableEntity.make(Counter, {
+    state: Schema.Int,
+    initial: 0,
+    timer: Schema.String,
+    event: Schema.Int
+  })
+  const entities = Durable.toLayer((state) => ({
+    Next: () => Effect.andThen(state.setTimer("reset", { after: 1000 }), state.update((count) => count + 1)),
+    onTimer: () => Effect.flatMap(state.update(() => 0), state.emit)
+  }))
+  const { timeline } = Simulation.record(
+    { nodes: 1, layer: ClusterTest.layer(entities, few) },
+    (sim) =>
+      Effect.gen(function*() {
+        yield* sim.advance("3 seconds")
+        yield* sim.on("n0", next)
+        yield* sim.on("n0", Stream.runDrain(Stream.take(Durable.follow("a"), 2)))
+      })
+  )
+  assert.deepStrictEqual(stepsOf(timeline), [
+    "n0 calls Next() at Counter/a → 1",
+    "n0 starts Counter/a",
+    "n0 commits Counter/a with 1 timer: 1",
+    `n0 runs the timer "reset" of Counter/a`,
+    "n0 commits Counter/a with 1 new event: 0"
+  ])
+})
+
+it("a search with a workload finds that an ordinary entity forgets its state [slow]", () => {
+  const found = Simulation.explore({
+    nodes: 2,
+    layer: ClusterTest.layer(Counters, few),
+    seeds: 10,
+    maxShrinks: 0,
+    faults: ClusterTest.faults,
+    program: Effect.fnUntraced(function*(sim) {
+      const outcomes = yield* ClusterTest.workload(sim, () => next, { calls: 25, every: "1 second" })
+      const numbers = outcomes.flatMap(({ exit }) => exit._tag === "Success" ? [exit.value] : [])
+      if (new Set(numbers).size < numbers.length) return yield* Effect.fail("a number comes twice")
+    })
+  })
+  assert.match(Simulation.format(found), /^a number comes twice/)
+})
+
+it("a workload returns the outcomes of all nodes, also of one that crashes", () => {
+  const options = { nodes: 2, faults: [Fault.crash("n1", { at: 500 })] }
+  const outcomes = Simulation.runUnsafe(
+    options,
+    (sim) => ClusterTest.workload(sim, () => Effect.sleep(1000), { calls: 4, every: 200 })
+  )
+  assert.deepStrictEqual(
+    outcomes.map(({ exit, node }) => `${node} ${exit._tag}`),
+    ["n0 Success", "n1 Failure", "n0 Success", "n0 Success"]
+  )
+})
+
+it("a workload fails if a call never ends", () => {
+  const call = (index: number) => index === 1 ? Effect.never : Effect.void
+  const exit = Simulation.run({ nodes: 1 }, (sim) => ClusterTest.workload(sim, call, { calls: 3, endsWithin: 5000 }))
+  assert.include(String(exit), "call 1 has started on n0 at 0.25 s, and has not ended 5 s after the faults")
 })

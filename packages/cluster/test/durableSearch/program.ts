@@ -158,7 +158,9 @@ export const program = (totals = makeTotals()) =>
       const [problem] = [
         ...History.repeats(history),
         ...History.wrongAnswers(history, own),
-        ...busy.flatMap(({ id }) => history.includes(id) ? [`refused: ${id} has met a busy entity, but is stored`] : []),
+        ...busy.flatMap(({ id }) =>
+          history.includes(id) ? [`refused: ${id} has met a busy entity, but is stored`] : []
+        ),
         ...History.staleAnswers(history, own, mayBeStale),
         ...History.wrongTimers(history, timers, historyOf)
       ]

@@ -35,9 +35,17 @@ export const faults = Arbitrary.map(
     // these clocks break the leases, so an entity can have two owners
     Fault.arbitraryUnsafe(nodes, { ...ClusterTest.faults, ...times, minFaults: 3, driftRates: [0.3, 3] }),
     Fault.arbitraryUnsafe(nodes, { ...times, kinds: ["StoreOutage"], minFaults: 1, maxFaults: 3 }),
-    Fault.arbitraryUnsafe(nodes, { ...times, kinds: ["Pause"], maxFaults: 2, within: "6 seconds", shortest: "3 seconds" })
+    Fault.arbitraryUnsafe(nodes, {
+      ...times,
+      kinds: ["Pause"],
+      maxFaults: 2,
+      within: "6 seconds",
+      shortest: "3 seconds"
+    })
   ]),
-  ([any, outages, pauses]): Fault.Schedule => [...any.map(quick), ...outages.map(atEntityStore), ...pauses.flatMap(lateWrites)]
+  (
+    [any, outages, pauses]
+  ): Fault.Schedule => [...any.map(quick), ...outages.map(atEntityStore), ...pauses.flatMap(lateWrites)]
 )
 
 /** `store` can replace the store that the ledgers use. */
