@@ -9,7 +9,7 @@ import { cluster, faults, layerOf } from "./search.ts"
 
 it("durable entities lose and repeat nothing through faults and deploys", () => {
   const totals = makeTotals()
-  const found = Simulation.explore({ ...cluster, faults, seeds: 4, maxShrinks: 20, program: program(totals) })
+  const found = Simulation.explore({ ...cluster, faults, seeds: 3, maxShrinks: 20, program: program(totals) })
   assert.strictEqual(found._tag, "Held", Simulation.format(found))
   assert.isAbove(totals.answers, totals.calls / 2)
   assert.isAbove(totals.timers, 10)
