@@ -8,7 +8,7 @@
  * **When to use**
  *
  * Test what your entities do when a runner crashes, pauses or loses its connection. To test the handlers of one entity
- * alone, `Entity.makeTestClient` is enough.
+ * alone, `EntityTest` is enough.
  *
  * **Gotchas**
  *

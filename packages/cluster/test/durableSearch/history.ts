@@ -81,7 +81,8 @@ export function* wrongUpdates(history: History, updates: ReadonlyArray<Seen>) {
       positions = positions.filter((position) => history[position] === entry).map((position) => position + 1)
     }
     if (positions.length === 0) {
-      return yield `wrong event: a follower has got ${JSON.stringify(update)} in place of "${history[earliest]}"`
+      yield `wrong event: a follower has got ${JSON.stringify(update)} in place of "${history[earliest]}"`
+      return
     }
   }
   if (!positions.includes(history.length)) {
