@@ -15,6 +15,9 @@ export const make = (sql: SqlClient, { entities, events, receipts }: Names, dial
   // a driver may send a number as a float, which no index on integers can find
   const integer = (value: number) => sql`CAST(${value} AS BIGINT)`
 
+  /** With two bounds, PostgreSQL also chooses the index before it has statistics. */
+  const upTo = (time: Fragment) => sql`BETWEEN ${integer(Number.MIN_SAFE_INTEGER)} AND ${time}`
+
   /** Returns a function that turns objects with these fields into a table. */
   const batchOf = <C extends Columns>(columns: C) => {
     const names = Object.keys(columns)
@@ -112,7 +115,7 @@ export const make = (sql: SqlClient, { entities, events, receipts }: Names, dial
     )
 
   const due = ({ after, limit, shards, types, until }: DueQuery) => {
-    const conditions = [sql`wake <= ${integer(until)}`, sql`type IN ${sql.in(types)}`]
+    const conditions = [sql`wake ${upTo(integer(until))}`, sql`type IN ${sql.in(types)}`]
     if (shards !== undefined) conditions.push(sql`shard IN ${sql.in(shards)}`)
     if (after !== undefined) conditions.push(sql`(wake, key) > (${integer(after.wake)}, ${after.key})`)
     return mapRows(
@@ -124,7 +127,7 @@ export const make = (sql: SqlClient, { entities, events, receipts }: Names, dial
 
   const collect = Effect.fnUntraced(function*(limit: number) {
     const expired = (count: number) =>
-      sql`WHERE expires <= ${now} ORDER BY expires LIMIT ${integer(count)} ${skipLocked}`
+      sql`WHERE expires ${upTo(now)} ORDER BY expires LIMIT ${integer(count)} ${skipLocked}`
     const oldest = (count: number) => sql`(SELECT key, is_empty FROM ${entities} ${expired(count)}) AS oldest`
     const deleted = yield* change(
       sql`DELETE FROM ${entities} WHERE key IN (SELECT key FROM ${oldest(limit)} WHERE is_empty) RETURNING key`,

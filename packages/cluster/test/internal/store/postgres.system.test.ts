@@ -58,6 +58,23 @@ describe.skipIf(Postgres.isSkipped)("one server", { timeout: 60_000 }, () => {
       assert.lengthOf(yield* soon(put(store, writeOf("A/1"))), 1)
     }))
 
+  it.live("polls read no row that is not due, also before the table has statistics", () =>
+    Effect.gen(function*() {
+      const url = yield* (yield* database).server.create("polls")
+      // the statistics of one connection are complete after its next statement
+      const single = PgClient.layer({ url: Redacted.make(url), maxConnections: 1 })
+      const sql = Context.get(yield* Layer.build(single), SqlClient.SqlClient)
+      const store = yield* openOn(sql, "default")
+      yield* sql`ALTER TABLE gossip_entities SET (autovacuum_enabled = off)`
+      yield* sql`INSERT INTO gossip_entities (key, type, is_empty, version, owner, shard, wake, expires)
+        SELECT 'A/' || n, 'A', FALSE, 1, '', 'default:1', 9e12 + n, 9e12 + n FROM generate_series(1, 20000) AS n`
+      yield* store.due({ ...allDue, shards: ["default:1"], until: Date.now(), limit: 1000 })
+      yield* store.collect(1000)
+      yield* sql`SELECT pg_stat_force_next_flush()::text`
+      const read = sql`SELECT (seq_tup_read + idx_tup_fetch)::int FROM pg_stat_user_tables WHERE n_tup_ins = 20000`
+      assert.deepStrictEqual(yield* read.values, [[0]])
+    }))
+
   it.live("a batch locks its rows in the order of their keys, so that batches cannot deadlock", () =>
     Effect.gen(function*() {
       const sql = yield* connect((yield* database).url)
