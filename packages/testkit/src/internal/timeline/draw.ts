@@ -679,7 +679,9 @@ export const draw = (model: Model, view: View): Drawing => {
     const limits = new Array<number>(labelRows).fill(right)
     for (const of of groups[lane]!.reverse()) {
       const members = of.map((i) => model.actions[i]!)
-      const { colour: c, glyph: g, text } = members.find(({ colour }) => colour === "violation") ?? members.at(-1)!
+      // a commit follows each move and timer at once, and must not hide them
+      const { colour: c, glyph: g, text } = members.find(({ colour }) => colour === "violation") ??
+        members.find(({ kind }) => kind === "Move" || kind === "Timer") ?? members.at(-1)!
       const at = Math.max(x(members[0]!.at), left)
       acts.push({ k: "rect", c: "paper", a: 1, x: at - 6, y: y(lane) - 6, w: 12, h: 12, r: 3 })
       acts.push({ k: "glyph", c, a: 1, x: at, y: y(lane), g, scale: 1.05 })
