@@ -3,7 +3,7 @@ FROM node:24-slim AS build
 WORKDIR /source
 COPY . .
 RUN npx --yes pnpm@12.21.0 install --frozen-lockfile
-RUN npx rolldown examples/chat/main.ts --platform node --dir /bundle && cp examples/chat/page.html /bundle
+RUN npx rolldown examples/chat/main.ts --platform node --dir /bundle && cp examples/chat/page.* /bundle
 
 FROM node:24-slim
 WORKDIR /app

@@ -1,4 +1,4 @@
-# The chat in three containers, which find each other through PostgreSQL: see docs/deploying.md.
+# The chat in three containers, which find each other through PostgreSQL, and keep their rooms there: see docs/deploying.md.
 name: chat
 services:
   chat:
@@ -25,8 +25,12 @@ services:
     image: postgres:17
     environment:
       POSTGRES_PASSWORD: ${DATABASE_PASSWORD:?make a password with openssl rand -hex 16}
+    volumes: ["database:/var/lib/postgresql/data"]
     restart: unless-stopped
     healthcheck:
       test: ["CMD", "pg_isready", "--host", "127.0.0.1", "--username", "postgres"]
       interval: 2s
       start_period: 60s
+
+volumes:
+  database:

@@ -43,7 +43,7 @@ spec:
       serviceAccountName: chat
       # longer than preStop (5 s) and leaveTimeout (20 s) together
       terminationGracePeriodSeconds: 45
-      # the data is in memory, so the pods should not share a machine
+      # maps and counters are in memory, so the pods should not share a machine
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -57,6 +57,9 @@ spec:
             - { name: GOSSIP_DISCOVERY, value: kubernetes }
             - name: GOSSIP_KEYS
               valueFrom: { secretKeyRef: { name: chat, key: keys } }
+            # PostgreSQL, for the messages of the rooms
+            - name: DATABASE_URL
+              valueFrom: { secretKeyRef: { name: chat, key: database } }
             - name: GOSSIP_HOST
               valueFrom: { fieldRef: { fieldPath: status.podIP } }
             # a fixed port, for network policies

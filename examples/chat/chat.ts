@@ -1,19 +1,24 @@
 /** The chat. It knows neither HTTP nor sockets, so the same layer runs in production and in the simulator. */
-import { Lease, Presence, ReplicatedCrdt, ReplicatedMap, Topic } from "@effect-gossip/core"
-import type { GossipError } from "@effect-gossip/core/GossipError"
+import { DurableEntity } from "@effect-gossip/cluster"
+import { Lease, Membership, Presence, ReplicatedCrdt, ReplicatedMap, Topic } from "@effect-gossip/core"
 import { GCounter } from "@effect-gossip/core/replication/Crdt"
-import type { ReplicationError } from "@effect-gossip/core/replication/ReplicationError"
 import { GossipRateLimiter } from "@effect-gossip/services"
-import { Array, Context, DateTime, Effect, Layer, Option, Queue, Schema, Stream } from "effect"
+import { Context, DateTime, Effect, Layer, Option, Schema, Stream } from "effect"
+import { Sharding } from "effect/cluster"
 import { RateLimiter } from "effect/persistence"
-import { Message, Name, Seat, Text, type Update, type Whisper } from "./model.ts"
-import { makeRecorder, Room, Rooms } from "./rooms.ts"
+import { type Message, Name, Seat, Text, type Update, type Whisper } from "./model.ts"
+import { Hosts, Room, Rooms, RoomsLive } from "./rooms.ts"
 import { Settings } from "./settings.ts"
 import { Whispers } from "./whispers.ts"
 
-export class Messages extends Topic.Service<Messages>()("chat/Messages", { payload: Message }) {}
+/** A user is typing. This news is useful only for a moment, so it needs no store. */
+export class Typing extends Topic.Service<Typing>()("chat/Typing", { payload: Seat }) {}
 
-export class Online extends Presence.Service<Online>()("chat/Online", { key: Seat, value: Schema.Null }) {}
+export class Online extends Presence.Service<Online>()("chat/Online", {
+  key: Seat,
+  value: Schema.Null,
+  group: ({ room }) => room
+}) {}
 
 /** The subject of each room. */
 export class Subjects extends ReplicatedMap.Service<Subjects>()("chat/Subjects", { key: Name, value: Text }) {}
@@ -25,7 +30,8 @@ export class Visits extends ReplicatedCrdt.Service<Visits>()("chat/Visits", { cr
 export const clock = "clock"
 
 const make = Effect.gen(function*() {
-  const messages = yield* Messages
+  const typing = yield* Typing
+  const hosts = yield* Hosts
   const online = yield* Online
   const subjects = yield* Subjects
   const visits = yield* Visits
@@ -33,24 +39,31 @@ const make = Effect.gen(function*() {
   const roomOf = yield* Room.client
   const limiter = yield* RateLimiter.RateLimiter
   const settings = yield* Settings
-  const recorder = yield* makeRecorder
+  const sharding = yield* Sharding.Sharding
+  const self = yield* Membership.Membership.use(({ self }) => self)
+
+  // the key lets the room recognise a message that is sent again
+  const send = (message: Message) =>
+    roomOf(message.room).Say(message).pipe(DurableEntity.withKey(`${message.user}/${message.id}`))
 
   // all processes start this job, and one of them runs it
   yield* Effect.forkScoped(Lease.cron("chime", settings.chimes, ({ scheduledAt }) => {
-    const time = DateTime.formatIso(scheduledAt).slice(11, 16)
-    return messages.publish({ room: "lobby", user: clock, text: `It is ${time} UTC.` })
+    const id = DateTime.formatIso(scheduledAt)
+    return send({ room: "lobby", user: clock, id, text: `It is ${id.slice(11, 16)} UTC.` })
   }))
 
-  const recentIn = (room: string) =>
-    Stream.fromEffect(roomOf(room).Recent()).pipe(
-      Stream.map((messages): Update => ({ _tag: "Recent", messages })),
-      Stream.ignore
+  const saidIn = (room: string, after: string | undefined) =>
+    Rooms.follow(room, { after, from: "history" }).pipe(
+      Stream.map((update): Update =>
+        update._tag === "Event" ? { _tag: "Said", cursor: update.cursor, ...update.event } : { _tag: "Missed" }
+      ),
+      Stream.provideService(Sharding.Sharding, sharding)
     )
 
-  const saidIn = (room: string) =>
-    messages.messages.pipe(
+  const typingIn = (room: string) =>
+    typing.messages.pipe(
       Stream.filter(({ payload }) => payload.room === room),
-      Stream.map(({ payload: { text, user } }): Update => ({ _tag: "Said", user, text }))
+      Stream.map(({ payload: { user } }): Update => ({ _tag: "Typing", user }))
     )
 
   const whisperedTo = (seat: Seat) =>
@@ -67,41 +80,52 @@ const make = Effect.gen(function*() {
     )
 
   const usersIn = (room: string) =>
-    online.changes.pipe(
-      Stream.filter(({ key }) => key.room === room),
-      Stream.chunks,
-      Stream.mapEffect(() => online.entries),
-      Stream.map((entries) => entries.filter(({ key }) => key.room === room).map(({ key }) => key.user)),
-      Stream.map((users): Update => ({ _tag: "Users", users: Array.dedupe(users).sort() }))
+    online.group(room).liveEntries.pipe(
+      Stream.map((entries): Update => ({ _tag: "Users", users: entries.map(({ key }) => key.user).sort() }))
+    )
+
+  const hostOf = (room: string) =>
+    hosts.group(room).liveEntries.pipe(
+      Stream.map((entries) => entries.toSorted((a, b) => a.key.since - b.key.since).at(-1)),
+      Stream.map((newest): Update => ({ _tag: "Host", name: newest?.owner }))
     )
 
   const visitCount = Stream.map(visits.changes, (visits): Update => ({ _tag: "Visits", visits }))
 
   return {
-    /** Puts a user into a room until the scope closes, and returns the updates of the user's page. */
-    enter: Effect.fn("Chat.enter")(function*(seat: Seat) {
+    /** The name of this process. */
+    name: self.id,
+
+    /**
+     * Puts a user into a room until the scope closes, and returns the updates of the user's page. The messages start after
+     * the cursor `after`, or with the room's history.
+     */
+    enter: Effect.fn("Chat.enter")(function*(seat: Seat, after?: string) {
       const { room, user } = seat
       // in a new process, `get` waits for the data of the cluster
       if (Option.isNone(yield* subjects.get(room))) yield* subjects.set(room, `Opened by ${user}`)
       yield* visits.update(GCounter.increment)
       yield* online.track(seat, null)
-      const updates: ReadonlyArray<Stream.Stream<Update, ReplicationError | GossipError>> = [
-        recentIn(room),
-        saidIn(room),
+      const updates: ReadonlyArray<Stream.Stream<Update, Error>> = [
+        saidIn(room, after),
+        typingIn(room),
         whisperedTo(seat),
         subjectOf(room),
         usersIn(room),
+        hostOf(room),
         visitCount
       ]
       return Stream.mergeAll(updates, { concurrency: "unbounded" })
     }),
 
-    /** Sends a message to all users who are in its room now. Fails if the user is over the rate limit. */
+    /** Stores a message in its room. Fails if the user is over the rate limit. */
     say: Effect.fn("Chat.say")(function*(message: Message) {
       yield* limiter.consume({ key: message.user, limit: settings.messagesPerMinute, window: "1 minute" })
-      yield* messages.publish(message)
-      yield* Queue.offer(recorder, message)
+      yield* send(message)
     }),
+
+    /** Tells a room that a user is typing. */
+    type: (seat: Seat) => typing.publish(seat),
 
     /** Sends a message to all tabs of one user. */
     whisper: Effect.fn("Chat.whisper")(function*(whisper: Whisper) {
@@ -112,9 +136,6 @@ const make = Effect.gen(function*() {
     /** Changes the subject of a room. With `GOSSIP_DIRECTORY`, it completes when the subject is on disk. */
     setSubject: (room: string, subject: string) => Effect.asVoid(subjects.set(room, subject)),
 
-    /** Asks the entity of a room for its last messages. */
-    recent: (room: string) => roomOf(room).Recent(),
-
     /** All rooms, with their subjects. */
     rooms: Effect.map(subjects.entries, (entries) => new Map(entries.filter(ReplicatedMap.isReadable)))
   }
@@ -122,7 +143,7 @@ const make = Effect.gen(function*() {
 
 export class Chat extends Context.Service<Chat>()("chat/Chat", { make }) {
   static readonly layer = Layer.effect(this, this.make).pipe(
-    Layer.provide([Rooms, Layer.provide(RateLimiter.layer, GossipRateLimiter.layerStore)]),
-    Layer.provideMerge(Layer.mergeAll(Messages.layer, Online.layer, Subjects.layer, Visits.layer, Whispers.layer))
+    Layer.provide([RoomsLive, Layer.provide(RateLimiter.layer, GossipRateLimiter.layerStore)]),
+    Layer.provideMerge([Typing.layer, Online.layer, Hosts.layer, Subjects.layer, Visits.layer, Whispers.layer])
   )
 }

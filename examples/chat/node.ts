@@ -1,16 +1,16 @@
-/** The gossip node of a chat process, with entities. `README.md` lists its environment variables. */
-import { GossipCluster } from "@effect-gossip/cluster"
+/** The gossip node of a chat process, with entities and their store. `README.md` lists its environment variables. */
+import { EntityStore, GossipCluster } from "@effect-gossip/cluster"
 import { NodeGossip } from "@effect-gossip/node"
 import { PgClient } from "@effect/sql-pg"
-import { Config, Effect, Layer, Option } from "effect"
+import { Config, Effect, Layer, Option, type Redacted } from "effect"
 
-/** Only `GOSSIP_DISCOVERY=sql` needs a database. */
-const Database = Layer.unwrap(Effect.map(
+/** With local discovery, the rooms need no store of ours: the default is a SQLite file. */
+const Cluster = GossipCluster.layer({ storage: "none" }).pipe(Layer.provideMerge(NodeGossip.layer({ cluster: "chat" })))
+
+const withPostgres = (url: Redacted.Redacted) =>
+  EntityStore.layerSql.pipe(Layer.provideMerge(Cluster), Layer.provide(PgClient.layer({ url })))
+
+export const Node = Layer.unwrap(Effect.map(
   Config.option(Config.Redacted("DATABASE_URL")),
-  (url) => Option.isSome(url) ? PgClient.layer({ url: url.value }) : Layer.empty
+  (url) => Option.isSome(url) ? withPostgres(url.value) : Cluster
 ))
-
-export const Node = GossipCluster.layer({ storage: "none" }).pipe(
-  Layer.provideMerge(NodeGossip.layer({ cluster: "chat" })),
-  Layer.provide(Database)
-)

@@ -1,39 +1,39 @@
-/** Each room is an entity at one process, and remembers its last messages. It forgets them when it moves. */
-import { Array, Effect, Queue, Schema } from "effect"
+/**
+ * Each room is a durable entity. It runs at one process, and its messages are stored events. When that process dies, the
+ * room goes on at another one.
+ */
+import { DurableEntity } from "@effect-gossip/cluster"
+import { Presence } from "@effect-gossip/core"
+import { Clock, Effect, Schema } from "effect"
 import { Entity } from "effect/cluster"
 import { Rpc } from "effect/rpc"
-import { Message } from "./model.ts"
+import { Message, Name, Said } from "./model.ts"
 
-const kept = 20
+export const Room = Entity.make("Room", [Rpc.make("Say", { payload: Message })])
 
-export const Room = Entity.make("Room", [
-  Rpc.make("Remember", { payload: { messages: Schema.Array(Message) } }),
-  Rpc.make("Recent", { success: Schema.Array(Message) })
-])
-
-export const Rooms = Room.toLayer(
-  Effect.sync(() => {
-    let recent: ReadonlyArray<Message> = []
-    return {
-      Remember: ({ payload }) => Effect.sync(() => void (recent = [...recent, ...payload.messages].slice(-kept))),
-      Recent: () => Effect.sync(() => recent)
-    }
-  }),
-  { maxIdleTime: "1 hour" }
-)
-
-/** Returns a queue that passes messages to their rooms in batches. Users can go on talking while a room moves. */
-export const makeRecorder = Effect.gen(function*() {
-  const roomOf = yield* Room.client
-  const queue = yield* Queue.sliding<Message>(1024)
-  const remember = (batch: ReadonlyArray<Message>, room: string) =>
-    roomOf(room).Remember({ messages: batch.filter((message) => message.room === room).slice(-kept) })
-
-  yield* Effect.gen(function*() {
-    const batch = yield* Queue.takeAll(queue)
-    const calls = Array.dedupe(batch.map(({ room }) => room)).map((room) => Effect.ignore(remember(batch, room)))
-    yield* Effect.timeoutOption(Effect.all(calls, { concurrency: "unbounded" }), "5 seconds")
-    yield* Effect.sleep("100 millis")
-  }).pipe(Effect.forever, Effect.forkScoped)
-  return queue
+export const Rooms = DurableEntity.make(Room, {
+  state: Schema.Struct({ count: Schema.Int }),
+  initial: { count: 0 },
+  event: Said,
+  maxEvents: 1000
 })
+
+/** Tells the pages which process hosts their room. A crashed host stays listed for a moment, so the newest one counts. */
+export class Hosts extends Presence.Service<Hosts>()("chat/Hosts", {
+  key: Schema.Struct({ room: Name, since: Schema.Int }),
+  value: Schema.Null,
+  group: ({ room }) => room
+}) {}
+
+export const RoomsLive = Rooms.toLayer(Effect.fnUntraced(function*(state) {
+  const hosts = yield* Hosts
+  yield* Effect.ignore(hosts.track({ room: state.id, since: yield* Clock.currentTimeMillis }, null))
+
+  return Rooms.of({
+    // the reply and the event leave only after the store has them
+    Say: Effect.fnUntraced(function*({ payload: { id, text, user } }) {
+      const { count } = yield* state.update(({ count }) => ({ count: count + 1 }))
+      yield* state.emit({ number: count, at: yield* Clock.currentTimeMillis, id, user, text })
+    })
+  })
+}))

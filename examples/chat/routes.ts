@@ -1,67 +1,68 @@
 /** The chat over HTTP. Any process can answer any request, so a load balancer needs no sticky sessions. */
-import type { BroadcastError } from "@effect-gossip/core/broadcast/BroadcastError"
-import type { GossipError } from "@effect-gossip/core/GossipError"
-import type { ReplicationError } from "@effect-gossip/core/replication/ReplicationError"
+import { DurableEntityError } from "@effect-gossip/cluster"
 import { Effect, Layer, Schema, Stream } from "effect"
 import { HttpRouter, HttpServerRequest, HttpServerResponse } from "effect/http"
-import type { RateLimiter } from "effect/persistence"
 import * as Path from "node:path"
 import { Chat } from "./chat.ts"
-import { Message, Name, type NotReached, Seat, Text, Whisper } from "./model.ts"
+import { Message, Name, Seat, Text, type Update, Whisper } from "./model.ts"
 
-const refuse = (status: number) => ({ message }: Error) => Effect.succeed(HttpServerResponse.text(message, { status }))
+type Failure = Error & { readonly _tag: string }
 
-const post = <A>(
-  path: `/${string}`,
-  body: Schema.Codec<A>,
-  handle: (
-    body: A
-  ) => Effect.Effect<void, BroadcastError | ReplicationError | GossipError | NotReached | RateLimiter.RateLimiterError>
-) =>
+const statuses: Record<string, number> = { SchemaError: 400, NotReached: 404, KeyReused: 409, RateLimiterError: 429 }
+
+/** After 503, the result of a request is unknown. */
+const refuse = (error: Failure) => {
+  const { _tag, message } = DurableEntityError.reasonOf(error) ?? error
+  return Effect.succeed(HttpServerResponse.text(message, { status: statuses[_tag] ?? 503 }))
+}
+
+const post = <A>(path: `/${string}`, body: Schema.Codec<A>, handle: (body: A) => Effect.Effect<void, Failure>) =>
   HttpRouter.add(
     "POST",
     path,
     HttpServerRequest.schemaBodyJson(body).pipe(
       Effect.flatMap(handle),
       Effect.as(HttpServerResponse.empty()),
-      Effect.catchTags({
-        SchemaError: refuse(400),
-        NotReached: refuse(404),
-        RateLimiterError: refuse(429),
-        BroadcastError: refuse(503),
-        ReplicationError: refuse(503),
-        GossipError: refuse(503)
-      })
+      Effect.catch(refuse)
     )
   )
 
+const file = (name: string) => HttpServerResponse.file(Path.join(import.meta.dirname, name))
+
+/** A browser that has lost its stream reconnects after `retry` milliseconds, and sends the last `id`. */
+const toServerSentEvent = (update: Update) =>
+  `${update._tag === "Said" ? `id: ${update.cursor}` : "retry: 500"}\ndata: ${JSON.stringify(update)}\n\n`
+
+const Query = Schema.Struct({ ...Seat.fields, after: Schema.optional(Schema.String) })
+
 export const Routes = Layer.unwrap(Effect.gen(function*() {
   const chat = yield* Chat
+  const heartbeat = Stream.map(Stream.tick("1 second"), (): Update => ({ _tag: "Server", name: chat.name }))
 
   // the user is in the room as long as this response is open
-  const updates = Effect.map(HttpServerRequest.schemaSearchParams(Seat), (seat) =>
-    Stream.unwrap(chat.enter(seat)).pipe(
-      Stream.map((update) => `data: ${JSON.stringify(update)}\n\n`),
-      Stream.encodeText,
-      (body) => HttpServerResponse.stream(body, { contentType: "text/event-stream" })
-    ))
+  const updates = Effect.gen(function*() {
+    const { headers } = yield* HttpServerRequest.HttpServerRequest
+    const { after, ...seat } = yield* HttpServerRequest.schemaSearchParams(Query)
+    const body = Stream.unwrap(chat.enter(seat, headers["last-event-id"] ?? after)).pipe(
+      Stream.merge(heartbeat),
+      Stream.map(toServerSentEvent),
+      Stream.encodeText
+    )
+    return HttpServerResponse.stream(body, {
+      contentType: "text/event-stream",
+      headers: { "cache-control": "no-store" }
+    })
+  })
 
-  const recent = HttpServerRequest.schemaSearchParams(Schema.Struct({ room: Name })).pipe(
-    Effect.flatMap(({ room }) => chat.recent(room)),
-    Effect.flatMap((messages) => HttpServerResponse.json(messages)),
-    Effect.catch((error) => refuse(error._tag === "SchemaError" ? 400 : 503)(error))
-  )
+  const rooms = Effect.flatMap(chat.rooms, (rooms) => HttpServerResponse.json(Object.fromEntries(rooms)))
 
   return Layer.mergeAll(
-    HttpRouter.add("GET", "/", HttpServerResponse.file(Path.join(import.meta.dirname, "page.html"))),
-    HttpRouter.add("GET", "/updates", Effect.catch(updates, refuse(400))),
-    HttpRouter.add(
-      "GET",
-      "/rooms",
-      Effect.flatMap(chat.rooms, (rooms) => HttpServerResponse.json(Object.fromEntries(rooms)))
-    ),
-    HttpRouter.add("GET", "/recent", recent),
+    HttpRouter.add("GET", "/", file("page.html")),
+    HttpRouter.add("GET", "/page.css", file("page.css")),
+    HttpRouter.add("GET", "/updates", Effect.catch(updates, refuse)),
+    HttpRouter.add("GET", "/rooms", rooms),
     post("/say", Message, chat.say),
+    post("/typing", Seat, chat.type),
     post("/whisper", Whisper, chat.whisper),
     post("/subject", Schema.Struct({ room: Name, text: Text }), ({ room, text }) => chat.setSubject(room, text))
   )

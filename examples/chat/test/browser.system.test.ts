@@ -1,32 +1,30 @@
 import * as NodeServices from "@effect/platform-node/NodeServices"
-import { it, vi } from "@effect/vitest"
+import { assert, it } from "@effect/vitest"
 import { Effect } from "effect"
-import * as Path from "node:path"
 import type { Page } from "playwright-core"
 import { hasBrowser, launchBrowser } from "../../browser.ts"
-import { start } from "../../processes.ts"
+import { startChat } from "./dev.ts"
 
 const send = async (page: Page, line: string) => {
   await page.getByLabel("Message").fill(line)
   await page.getByRole("button").click()
 }
 
-it.live.runIf(hasBrowser)("three users chat through three processes", () =>
+it.live.runIf(hasBrowser)("three users chat through the one port of `dev`", () =>
   Effect.gen(function*() {
-    const example = yield* start(Path.join(import.meta.dirname, "../../../packages/cli/src/internal/main.ts"), [
-      "dev",
-      Path.join(import.meta.dirname, "../main.ts")
-    ])
-    yield* Effect.addFinalizer(() => Effect.andThen(example.signal("SIGINT"), example.ended))
-    const [, ...urls] = yield* example.wrote(new RegExp("Listening on (http\\S+)\\n[^]*?".repeat(3)))
+    const { url } = yield* startChat
     const browser = yield* launchBrowser
 
     yield* Effect.promise(async () => {
       const [ada, bob, cleo] = await Promise.all([browser.newPage(), browser.newPage(), browser.newPage()])
-      for (const [user, page] of Object.entries({ ada, bob, cleo })) await page.goto(`${urls.pop()}/?user=${user}`)
+      for (const [user, page] of Object.entries({ ada, bob, cleo })) await page.goto(`${url}/?user=${user}`)
       for (const page of [ada, bob, cleo]) await page.getByRole("listitem").nth(2).waitFor()
-      await ada.getByText("Visits: 3").waitFor()
+      await ada.getByText(/\d+ visits/).waitFor()
+      await ada.locator("#host", { hasText: /^node-\d$/ }).waitFor()
+      await ada.locator("#server", { hasText: /^node-\d$/ }).waitFor()
 
+      await bob.getByLabel("Message").fill("Is")
+      await ada.getByText("bob is typing").waitFor()
       await send(bob, "Is <b> escaped?")
       await ada.getByText("Is <b> escaped?").waitFor()
       await send(cleo, "/subject Plans for Friday")
@@ -34,9 +32,17 @@ it.live.runIf(hasBrowser)("three users chat through three processes", () =>
       await send(cleo, "@ada I bring a cake")
       await ada.getByText("I bring a cake").waitFor()
 
-      // the room remembers its last messages
-      const reload = () => cleo.reload().then(() => cleo.getByText("Is <b> escaped?").waitFor({ timeout: 2000 }))
-      await vi.waitFor(reload, { timeout: 30_000 })
+      // the room has stored this message, but its answer is lost
+      const isRepeated = cleo.waitForResponse("**/say")
+      await cleo.route("**/say", (route) => route.fetch().then(() => route.abort()), { times: 1 })
+      await send(cleo, "Only once")
+      await isRepeated
+      await send(cleo, "Bye")
+      await ada.getByText("Bye").waitFor()
+
+      await bob.reload()
+      await bob.getByText("Bye").waitFor()
+      assert.deepStrictEqual(await bob.locator("#log p").allInnerTexts(), ["Is <b> escaped?", "Only once", "Bye"])
 
       await cleo.close()
       await ada.getByRole("listitem").getByText("cleo").waitFor({ state: "detached" })

@@ -40,9 +40,9 @@ it.simulation(
   { ...cluster, settle: 0 },
   (sim) =>
     Effect.gen(function*() {
-      const say = Chat.use(({ say }) => say({ room: "lobby", user: "ada", text: "hello" }))
+      const say = (id: number) => Chat.use(({ say }) => say({ room: "lobby", user: "ada", id: `${id}`, text: "hello" }))
       yield* sim.advance("3 seconds")
-      for (let index = 0; index < 60; index++) yield* sim.on(`n${index % 3}`, say)
-      assert.strictEqual((yield* sim.on("n0", Effect.flip(say)))._tag, "RateLimiterError")
+      for (let index = 0; index < 60; index++) yield* sim.on(`n${index % 3}`, say(index))
+      assert.strictEqual((yield* sim.on("n0", Effect.flip(say(60))))._tag, "RateLimiterError")
     })
 )

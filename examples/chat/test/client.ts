@@ -12,6 +12,24 @@ export const request = (url: string, body?: object) =>
     return text
   })
 
+/** Enters a room, and waits until its history shows a text. */
+export const awaitMessage = (url: string, room: string, text: string) =>
+  Effect.promise(async (signal) => {
+    const response = await fetch(`${url}/updates?room=${room}&user=reader`, {
+      signal,
+      headers: { connection: "close" }
+    })
+    let received = ""
+    for await (const chunk of response.body!.pipeThrough(new TextDecoderStream())) {
+      received += chunk
+      if (received.includes(`"text":"${text}"`)) return
+    }
+    assert.fail(`${url} has ended its stream without ${text}: ${received}`)
+  }).pipe(Effect.timeout("1 minute"), Effect.orDie)
+
+const say = (url: string, room: string) =>
+  request(`${url}/say`, { room, user: crypto.randomUUID(), id: "1", text: "Hello" })
+
 /** Repeats an assertion until it holds. */
 export const eventually = <A>(check: Effect.Effect<A>) =>
   Effect.retry(Effect.sandbox(check), { schedule: Schedule.spaced(100), times: 600 }).pipe(
@@ -26,17 +44,14 @@ export const assertRooms = (url: string, expected: ReadonlyArray<string>) =>
     assert.deepStrictEqual(expected.filter((room) => !(room in rooms)), [])
   })
 
-/** Checks that all processes share one map and one entity. Returns the rooms that it has opened. */
+/** Checks that all processes share one map and one entity. Returns the opened rooms. The first has "Hello". */
 export const assertOneChat = Effect.fnUntraced(function*(urls: ReadonlyArray<string>) {
   yield* Effect.forEach(urls, awaitReady)
   const rooms = urls.map(() => crypto.randomUUID())
   for (const [index, url] of urls.entries()) yield* request(`${url}/subject`, { room: rooms[index], text: "Plans" })
   yield* eventually(Effect.forEach(urls, (url) => assertRooms(url, rooms)))
-  // a room forgets its messages if it still moves
-  yield* eventually(Effect.gen(function*() {
-    yield* request(`${urls[0]}/say`, { room: rooms[0], user: crypto.randomUUID(), text: "Hello" })
-    for (const url of urls) assert.include(yield* request(`${url}/recent?room=${rooms[0]}`), "Hello")
-  }))
+  yield* say(urls[0]!, rooms[0]!)
+  for (const url of urls) yield* awaitMessage(url, rooms[0]!, "Hello")
   return rooms
 })
 
@@ -48,7 +63,7 @@ export const underLoad = Effect.fnUntraced(function*<E, R>(url: string, action: 
     const room = crypto.randomUUID()
     yield* request(`${url}/subject`, { room, text: "Plans" })
     rooms.push(room)
-    yield* request(`${url}/recent?room=room${rooms.length % 50}`)
+    yield* say(url, `room${rooms.length % 50}`)
   }).pipe(Effect.repeat({ schedule: Schedule.spaced(50), until: () => isOver }))
   const users = yield* Effect.forkChild(Effect.replicateEffect(user, 8, { concurrency: "unbounded" }))
   yield* action

@@ -9,7 +9,7 @@ import { freePort } from "../../../scripts/servers/freePort.ts"
 import * as Kubernetes from "../../../scripts/servers/kubernetes.ts"
 import * as Postgres from "../../../scripts/servers/postgres.ts"
 import { type Example, start } from "../../processes.ts"
-import { assertOneChat, assertRooms, eventually, request, underLoad } from "./client.ts"
+import { assertOneChat, assertRooms, awaitMessage, eventually, request, underLoad } from "./client.ts"
 import * as Manifests from "./manifests.ts"
 
 type Env = Record<string, string>
@@ -48,6 +48,7 @@ const assertDeploys = Effect.fnUntraced(function*(env: Env, file?: string) {
   const { url } = yield* startChat({ ...production, ...env }, file)
   yield* assertRooms(url, rooms)
   yield* assertRooms(url, yield* underLoad(url, stopAll(chats, "SIGTERM")))
+  yield* awaitMessage(url, rooms[0]!, "Hello")
   return url
 })
 
@@ -58,6 +59,7 @@ it.live("three terminals form one chat, also after kill -9 of all, and end with 
     yield* stopAll(killed.chats, "SIGKILL")
     const { chats } = yield* startThree(env)
     for (const { url } of chats) yield* assertRooms(url, killed.rooms)
+    yield* awaitMessage(chats[0]!.url, killed.rooms[0]!, "Hello")
     assert.deepStrictEqual(yield* stopAll(chats, "SIGINT"), [interrupted, interrupted, interrupted])
     for (const { stdout } of chats) assert.notMatch(yield* stdout, /ERROR|goes on alone/)
   })))
@@ -103,14 +105,15 @@ it.live.skipIf(Postgres.isSkipped)("processes find each other through PostgreSQL
     yield* assertDeploys({ GOSSIP_DISCOVERY: "sql", DATABASE_URL: yield* postgres.create("chat") })
   })))
 
-it.live.skipIf(Kubernetes.isSkipped)(
+it.live.skipIf(Kubernetes.isSkipped || Postgres.isSkipped)(
   "Kubernetes accepts the manifests, and the bundle runs with their role",
   () =>
     onNode(Effect.gen(function*() {
-      const pod = yield* Manifests.apply(yield* Kubernetes.start, production)
+      const DATABASE_URL = yield* (yield* Postgres.start).create("chat")
+      const pod = yield* Manifests.apply(yield* Kubernetes.start, { ...production, DATABASE_URL })
       // unlike pods, the processes share one address
       const url = yield* assertDeploys({ ...pod.env, GOSSIP_PORT: "0" }, yield* Manifests.bundle)
-      for (const path of ["/", ...pod.probes]) yield* eventually(request(url + path))
+      for (const path of ["/", "/page.css", ...pod.probes]) yield* eventually(request(url + path))
     }))
 )
 

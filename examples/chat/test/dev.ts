@@ -3,6 +3,7 @@ import * as Path from "node:path"
 import { start } from "../../processes.ts"
 
 const Ready = Schema.fromJsonString(Schema.Struct({
+  url: Schema.String,
   dashboard: Schema.String,
   nodes: Schema.Array(Schema.Struct({ name: Schema.String, pid: Schema.Int, url: Schema.optionalKey(Schema.String) }))
 }))

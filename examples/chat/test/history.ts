@@ -1,6 +1,7 @@
 /** The record of one simulated run: the actions of the users, and the content of their pages. */
 import type { Simulation } from "@effect-gossip/testkit"
 import type { Chat, Visits } from "../chat.ts"
+import type { Message, Said } from "../model.ts"
 import { Risks } from "./risks.ts"
 
 export type Sim = Simulation.Simulation<Chat | Visits>
@@ -13,16 +14,19 @@ export interface Tab {
   readonly node: string
   readonly user: string
   readonly openedAt: number
+  /** The typing signals and whispers. */
   readonly lines: Array<string>
+  /** The messages of the room, including those that the tab got before it reconnected. */
+  readonly messages: Array<Said & { readonly cursor: string }>
+  hasMissed?: boolean
+  host?: string | undefined
   subject?: string
   users?: ReadonlyArray<string>
   visits?: number
-  /** Whether the entity of the lobby has answered. */
-  hasRecent?: boolean
   chimedAt?: number
 }
 
-/** A message or a whisper that the chat has acknowledged. Each text is unique. */
+/** A typing signal or a whisper that the chat has acknowledged. Each text is unique. */
 export interface Line {
   readonly text: string
   readonly at: number
@@ -31,10 +35,25 @@ export interface Line {
   readonly to?: Tab
 }
 
+/** A message that a user has sent. Its text is unique. */
+export interface Sent {
+  readonly message: Message
+  /** The time of the first attempt. */
+  readonly at: number
+  /** The time of the first acknowledgement. */
+  acceptedAt?: number
+}
+
 export class History {
   /** The open tabs. */
   readonly tabs = new Set<Tab>()
+  /** The tab that was opened last. It may be closed. */
+  newestTab: Tab | undefined
   readonly lines: Array<Line> = []
+  /** The messages, by their text. */
+  readonly sent = new Map<string, Sent>()
+  /** The text that any tab has first seen at each place of the room. */
+  readonly order: Array<string> = []
   /** The acknowledged subject of each room, and the node that wrote it. */
   readonly subjects = new Map<string, { readonly subject: string; readonly node: string }>()
   readonly visits = { tried: 0, acknowledged: 0 }

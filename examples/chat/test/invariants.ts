@@ -8,7 +8,7 @@ import { recovery } from "./users.ts"
 /** Time after the last action by which all pages must be right, in milliseconds. The last guest leaves after 15 s. */
 export const settle = 30_000
 
-/** Time for which the nodes keep a message, in milliseconds. */
+/** Time for which the nodes keep a message of a topic, in milliseconds. */
 const retention = 60_000
 
 /** Returns a description of the problem, or `false`. */
@@ -27,7 +27,37 @@ const always = (name: string, check: Check) =>
 const inTheEnd = (name: string, check: Check) =>
   always(name, (tab, history, now) => now >= history.overAt + settle && check(tab, history, now))
 
-const noDuplicates = always("no line appears twice", ({ lines }) => {
+const messagesOnce = always("no message appears twice", ({ messages }) => {
+  const seen = new Set<string>()
+  const twice = messages.find(({ id }) => seen.size === seen.add(id).size)
+  return twice !== undefined && `sees ${twice.text} twice`
+})
+
+const oneOrder = always("all tabs show the same messages, without a gap", ({ hasMissed, messages }, { order }) => {
+  if (hasMissed) return "was told that it has missed messages"
+  const index = messages.findIndex(({ id, number }, index) => number !== index + 1 || id !== (order[index] ??= id))
+  return index >= 0 && `sees ${messages[index]!.id} at place ${index + 1}, but another tab has seen ${order[index]}`
+})
+
+const sentOrder = always("a message follows those that were accepted before it", ({ messages }, { sent }) => {
+  let latest = -Infinity
+  for (const { text } of messages) {
+    const { acceptedAt = Infinity, at = -Infinity } = sent.get(text) ?? {}
+    if (acceptedAt < latest) return `sees ${text} after a message that was sent later`
+    latest = Math.max(latest, at)
+  }
+  return false
+})
+
+/** Unlike a signal, a message survives the end of all processes, and reaches tabs that open later. */
+const allMessages = always("each accepted message reaches each tab", (tab, { sent, troubledAt }, now) => {
+  const texts = new Set(tab.messages.map(({ text }) => text))
+  const isDue = (acceptedAt: number) => Math.max(acceptedAt, troubledAt, tab.openedAt) + recovery < now
+  const missed = [...sent].find(([text, { acceptedAt = Infinity }]) => isDue(acceptedAt) && !texts.has(text))
+  return missed !== undefined && `has missed ${missed[0]}, which was accepted at ${missed[1].acceptedAt} ms`
+})
+
+const noDuplicates = always("no signal or whisper appears twice", ({ lines }) => {
   const twice = lines.find((line, index) => lines.indexOf(line) < index)
   return twice !== undefined && `sees ${twice} twice`
 })
@@ -37,14 +67,18 @@ const privacy = always("only its recipient sees a whisper", (tab, { lines }) => 
   return overheard !== undefined && `sees ${overheard.text}`
 })
 
-const delivery = always("each line reaches the tabs that were open", (tab, { lines, risks, tabs, troubledAt }, now) => {
-  const isDue = ({ at }: Line) => Math.max(at, troubledAt) + recovery < now && now < at + retention
-  const isMissing = ({ at, text, to = tab }: Line) => to === tab && tab.openedAt + 100 < at && !tab.lines.includes(text)
-  const hasSurvived = ({ at, from, text }: Line) =>
-    tabs.has(from) || risks.lastAt < at || [...tabs].some(({ lines }) => lines.includes(text))
-  const missed = lines.find((line) => isDue(line) && isMissing(line) && hasSurvived(line))
-  return missed !== undefined && `has missed ${missed.text}, which was sent at ${missed.at} ms`
-})
+const delivery = always(
+  "each signal and whisper reaches the tabs that were open",
+  (tab, { lines, risks, tabs, troubledAt }, now) => {
+    const isDue = ({ at }: Line) => Math.max(at, troubledAt) + recovery < now && now < at + retention
+    const isMissing = ({ at, text, to = tab }: Line) =>
+      to === tab && tab.openedAt + 100 < at && !tab.lines.includes(text)
+    const hasSurvived = ({ at, from, text }: Line) =>
+      tabs.has(from) || risks.lastAt < at || [...tabs].some(({ lines }) => lines.includes(text))
+    const missed = lines.find((line) => isDue(line) && isMissing(line) && hasSurvived(line))
+    return missed !== undefined && `has missed ${missed.text}, which was sent at ${missed.at} ms`
+  }
+)
 
 const keptSubject = always(
   "a new process does not reset the subject",
@@ -96,6 +130,10 @@ const noErrors = Invariant.always<Chat | Visits>("only faults cause errors", (si
 })
 
 export const invariants = {
+  messagesOnce,
+  oneOrder,
+  sentOrder,
+  allMessages,
   noDuplicates,
   privacy,
   delivery,

@@ -2,7 +2,8 @@
 import * as ClusterTest from "@effect-gossip/cluster/ClusterTest"
 import { Fault, Invariant, Operation, type Simulation } from "@effect-gossip/testkit"
 import { Arbitrary, Effect } from "effect"
-import { historyOf } from "./history.ts"
+import { Room } from "../rooms.ts"
+import { historyOf, lobby } from "./history.ts"
 import { settle } from "./invariants.ts"
 import { cluster, faults, layerOf, type Services } from "./search.ts"
 
@@ -13,13 +14,15 @@ const hasGrantor = (sim: Simulation.Simulation<Services>, voters: ReadonlyArray<
 
 const recovers = (voters: ReadonlyArray<string> | undefined) =>
   Invariant.always<Services>(
-    "in the end, each shard has its owner, the lobby answers, and the cron job runs",
+    "in the end, each shard has its owner, the pages know the host of the lobby, and the cron job runs",
     Effect.fnUntraced(function*(sim) {
       const { overAt, tabs } = historyOf(sim)
       if (sim.now() < overAt + settle || !hasGrantor(sim, voters)) return
       if (!(yield* ClusterTest.isServed(sim))) return yield* Effect.fail("a shard is not at its runner")
-      for (const { chimedAt = 0, hasRecent, node } of tabs) {
-        if (hasRecent !== true) return yield* Effect.fail(`the lobby has not answered a tab at ${node}`)
+      const runner = yield* Effect.orDie(ClusterTest.runnerOf(sim, Room, lobby))
+      const { id } = sim.nodes.find(({ name }) => name === runner)!
+      for (const { chimedAt = 0, host, node } of tabs) {
+        if (host !== id) return yield* Effect.fail(`a tab at ${node} shows the host ${host} instead of ${id}`)
         if (chimedAt < overAt) return yield* Effect.fail(`a tab at ${node} has had no chime since ${chimedAt} ms`)
       }
     })

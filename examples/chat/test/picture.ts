@@ -20,7 +20,7 @@ const chatAs = (user: string, url: string) =>
     yield* Effect.tryPromise(() => fetch(`${url}/updates?room=${room}&user=${user}`, { signal }))
     for (let left = yield* Random.nextIntBetween(2, 12); left > 0; left--) {
       yield* Effect.sleep(yield* Random.nextIntBetween(600, 2000))
-      const body = JSON.stringify({ room, user, text: "Hello" })
+      const body = JSON.stringify({ room, user, id: crypto.randomUUID(), text: "Hello" })
       yield* Effect.tryPromise(() => fetch(`${url}/say`, { method: "POST", body }))
     }
   }).pipe(Effect.scoped, Effect.forever, Effect.ignore)

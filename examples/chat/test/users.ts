@@ -2,7 +2,7 @@
 import { Effect, Exit, Random, Schedule, Stream } from "effect"
 import { Chat, clock } from "../chat.ts"
 import type { Update } from "../model.ts"
-import { historyOf, lobby, type Sim, type Tab } from "./history.ts"
+import { historyOf, lobby, type Sent, type Sim, type Tab } from "./history.ts"
 
 /** Time after a fault from which all requests must succeed, in milliseconds. */
 export const recovery = 20_000
@@ -11,9 +11,14 @@ const show = (tab: Tab, update: Update, now: number) => {
   if (update._tag === "Subject") tab.subject = update.subject
   else if (update._tag === "Users") tab.users = update.users
   else if (update._tag === "Visits") tab.visits = update.visits
-  else if (update._tag === "Recent") tab.hasRecent = true
-  else if (update.user === clock) tab.chimedAt = now
-  else tab.lines.push(update.text)
+  else if (update._tag === "Host") tab.host = update.name
+  else if (update._tag === "Missed") tab.hasMissed = true
+  else if (update._tag === "Typing") tab.lines.push(update.user)
+  else if (update._tag === "Whispered") tab.lines.push(update.text)
+  else if (update._tag === "Said") {
+    tab.messages.push(update)
+    if (update.user === clock) tab.chimedAt = now
+  }
 }
 
 const pause = (least: number, most: number) => Effect.flatMap(Random.nextIntBetween(least, most), Effect.sleep)
@@ -28,18 +33,40 @@ export const actionsAt = Effect.fnUntraced(function*(sim: Sim, node: string) {
 
   const open = Effect.fnUntraced(function*(user: string) {
     history.visits.tried++
-    const updates = yield* chat.enter({ room: lobby, user })
+    // half of the tabs reconnect: they go on where another tab was, usually at another process
+    const messages = (yield* Random.nextBoolean) ? [...history.newestTab?.messages ?? []] : []
+    const updates = yield* chat.enter({ room: lobby, user }, messages.at(-1)?.cursor)
     history.visits.acknowledged++
-    const tab: Tab = { node, user, openedAt: sim.now(), lines: [] }
+    const tab: Tab = { node, user, openedAt: sim.now(), lines: [], messages }
+    history.newestTab = tab
     yield* Effect.forkScoped(Stream.runForEach(updates, (update) => Effect.sync(() => show(tab, update, sim.now()))))
     history.tabs.add(tab)
     yield* Effect.addFinalizer(() => Effect.sync(() => history.tabs.delete(tab)))
     return tab
   })
 
-  const say = Effect.fnUntraced(function*(from: Tab) {
-    const line = { text: unique("message"), at: sim.now(), from }
-    yield* chat.say({ room: lobby, user: from.user, text: line.text })
+  const send = Effect.fnUntraced(function*(sent: Sent) {
+    history.sent.set(sent.message.text, sent)
+    yield* chat.say(sent.message)
+    sent.acceptedAt ??= sim.now()
+  })
+
+  const say = ({ user }: Tab) =>
+    Effect.suspend(() =>
+      send({ message: { room: lobby, user, id: unique("id"), text: unique("message") }, at: sim.now() })
+    )
+
+  /** Sends a message of any process again, as a page does that has got no answer. */
+  const sayAgain = Effect.suspend(() => {
+    const all = [...history.sent.values()]
+    const sent = all.find(({ acceptedAt }) => acceptedAt === undefined) ?? all.at(-1)
+    return sent === undefined ? Effect.void : send(sent)
+  })
+
+  /** Each signal has its own user, so that the invariants can tell the signals apart. */
+  const type = Effect.fnUntraced(function*(from: Tab) {
+    const line = { text: unique("typist"), at: sim.now(), from }
+    yield* chat.type({ room: lobby, user: line.text })
     history.lines.push(line)
   })
 
@@ -69,32 +96,34 @@ export const actionsAt = Effect.fnUntraced(function*(sim: Sim, node: string) {
       )
     })
 
-  return { process, open, say, whisper, setSubject, addRoom, checked }
+  return { process, open, say, sayAgain, type, whisper, setSubject, addRoom, checked }
 })
 
 /** Starts the users of one process. They act until the run is over, or until the process ends. */
 export const startUsers = Effect.fnUntraced(function*(sim: Sim, node: string) {
   const history = historyOf(sim)
-  const { addRoom, checked, open, process, say, whisper } = yield* actionsAt(sim, node)
+  const { addRoom, checked, open, process, say, sayAgain, type, whisper } = yield* actionsAt(sim, node)
   const resident = yield* Effect.retry(checked(open(`resident-of-${process}`)), Schedule.spaced("1 second"))
 
   // all guests have one name, and a second tab of the resident must not take the first one with it
   const visit = (user: string) => Effect.scoped(Effect.andThen(open(user), pause(1000, 15_000)))
   const actions: ReadonlyArray<Effect.Effect<void, Error>> = [
-    say(resident),
+    type(resident),
     whisper(resident),
     addRoom,
     visit("guest"),
     visit(resident.user)
   ]
-  const act = Effect.gen(function*() {
-    yield* pause(500, 6000)
-    const [action] = yield* Random.shuffle(actions)
-    if (!history.isOver) yield* Effect.forkScoped(checked(action!))
-  })
-  yield* Effect.forkScoped(Effect.repeat(act, { until: () => history.isOver }))
+  for (const choices of [actions, [say(resident), say(resident), sayAgain]]) {
+    const act = Effect.gen(function*() {
+      yield* pause(500, 6000)
+      const [action] = yield* Random.shuffle<Effect.Effect<void, Error>>(choices)
+      if (!history.isOver) yield* Effect.forkScoped(checked(action!))
+    })
+    yield* Effect.forkScoped(Effect.repeat(act, { until: () => history.isOver }))
+  }
 
   // requests also arrive in the last moment before a process stops
-  const lastRequests = Effect.ignore(checked(Effect.andThen(say(resident), addRoom)))
+  const lastRequests = Effect.ignore(checked(Effect.andThen(type(resident), addRoom)))
   yield* Effect.addFinalizer(() => history.isOver ? Effect.void : lastRequests)
 })

@@ -18,6 +18,7 @@ const share = 1.01 / 3
 /** The keys are fixed. A successor uses other keys than its predecessor, so that it cannot cover up a lost write. */
 const loadOf = (slot: number, generation: number): Load => ({
   messages: targets.messagesPerSecond * share,
+  lines: 10,
   writes: targets.writesPerSecond * share,
   visits: 1,
   rooms: Arr.makeBy(200, (index) => `room-${slot}-${generation % 2}-${index}`)
@@ -65,9 +66,11 @@ const startCluster = Effect.gen(function*() {
   const finish = Effect.gen(function*() {
     const last = yield* Effect.forEach(children, ({ ask }) => ask("finish"), { concurrency: "unbounded" })
     const seconds = (performance.now() - startedAt) / 1000
-    const total = (kind: "messages" | "writes" | "visits") => Num.sumAll([...done, ...last].map((work) => work[kind]))
+    const total = (kind: "messages" | "lines" | "writes" | "visits") =>
+      Num.sumAll([...done, ...last].map((work) => work[kind]))
     for (const work of last) lostWrites += yield* countLost(children, work)
     const lostMessages = yield* settled(Effect.map(lasting.ask("view"), ({ received }) => total("messages") - received))
+    const lostLines = yield* settled(Effect.map(lasting.ask("view"), ({ lines }) => total("lines") - lines))
     const lostVisits = yield* settled(Effect.map(lasting.ask("view"), ({ visits }) => total("visits") - visits))
     // the only voter stops last
     for (const { stop } of children.toReversed()) stalls.push(yield* stop)
@@ -77,6 +80,7 @@ const startCluster = Effect.gen(function*() {
       messagesPerSecond: round(total("messages") / seconds),
       writesPerSecond: round(total("writes") / seconds),
       lostMessages,
+      lostLines,
       lostWrites,
       lostVisits,
       longestStallMillis: round(Math.max(...stalls))
@@ -121,6 +125,7 @@ export const measure = Effect.fnUntraced(function*(seconds: number) {
     ["messagesPerSecond", figures.messagesPerSecond >= targets.messagesPerSecond],
     ["writesPerSecond", figures.writesPerSecond >= targets.writesPerSecond],
     ["lostMessages", figures.lostMessages === 0],
+    ["lostLines", figures.lostLines === 0],
     ["lostWrites", figures.lostWrites === 0],
     ["lostVisits", figures.lostVisits === 0],
     ["longestStallMillis", figures.longestStallMillis < targets.longestStallMillis],

@@ -2,7 +2,10 @@
 
 /** The share of the load that one process produces. Rates are per second. */
 export interface Load {
+  /** Messages of a topic. */
   readonly messages: number
+  /** Messages that the lobby stores. */
+  readonly lines: number
   readonly writes: number
   readonly visits: number
   /** The keys to write. No other process writes them at the same time. */
@@ -12,6 +15,7 @@ export interface Load {
 /** The work that the chat has acknowledged to one process. */
 export interface Work {
   messages: number
+  lines: number
   writes: number
   visits: number
   /** The last subject of each room. */
@@ -28,6 +32,7 @@ export interface Sample {
 /** The chat as one process sees it. */
 export interface View {
   readonly received: number
+  readonly lines: number
   readonly visits: number
   readonly subjects: Record<string, string>
 }

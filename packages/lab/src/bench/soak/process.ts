@@ -1,13 +1,16 @@
 /** A process of `pnpm bench soak`: the layers of the chat, with a load generator in place of the web server. */
-import { Readiness } from "@effect-gossip/core"
-import { Effect, Fiber, Layer, ManagedRuntime, References, Scope, Stream } from "effect"
+import { Readiness, Topic } from "@effect-gossip/core"
+import { Effect, Fiber, Layer, ManagedRuntime, References, Schema, Scope, Stream } from "effect"
 import { Chat, clock, Visits } from "../../../../../examples/chat/chat.ts"
 import { Node } from "../../../../../examples/chat/node.ts"
 import { defaults, Settings } from "../../../../../examples/chat/settings.ts"
 import type { Load, Order, Orders, Work } from "./orders.ts"
 import { watchUsage } from "./usage.ts"
 
-const App = Chat.layer.pipe(
+/** The typing signals of the chat are smaller than the 100 bytes for which the target holds. */
+class Messages extends Topic.Service<Messages>()("soak/Messages", { payload: Schema.String }) {}
+
+const App = Layer.merge(Chat.layer, Messages.layer).pipe(
   // one user sends all messages of a process
   Layer.provide(Layer.succeed(Settings, { ...defaults, messagesPerMinute: 1_000_000 })),
   Layer.provideMerge(Node),
@@ -15,11 +18,13 @@ const App = Chat.layer.pipe(
 )
 const runtime = ManagedRuntime.make(App)
 const chat = await runtime.runPromise(Chat)
+const topic = await runtime.runPromise(Messages)
 const usage = watchUsage()
 
 const seat = { room: "lobby", user: `user${process.pid}` }
-const work: Work = { messages: 0, writes: 0, visits: 0, subjects: {} }
+const work: Work = { messages: 0, lines: 0, writes: 0, visits: 0, subjects: {} }
 let received = 0
+let lines = 0
 let isFinished = false
 let generator: Fiber.Fiber<unknown, Error>
 
@@ -40,8 +45,10 @@ const atRate = Effect.fnUntraced(function*<E>(rate: number, request: (number: nu
   yield* Effect.repeat(step, { until: () => isFinished })
 })
 
-const generate = ({ messages, rooms, visits, writes }: Load) => {
-  const say = (number: number) => Effect.map(chat.say({ ...seat, text: textOf(number) }), () => work.messages++)
+const generate = ({ lines, messages, rooms, visits, writes }: Load) => {
+  const publish = (number: number) => Effect.map(topic.publish(textOf(number)), () => work.messages++)
+  const say = (number: number) =>
+    Effect.map(chat.say({ ...seat, id: String(number), text: textOf(number) }), () => work.lines++)
   const visit = () => Effect.map(Effect.scoped(chat.enter({ ...seat, user: "visitor" })), () => work.visits++)
   const write = Effect.fnUntraced(function*(number: number) {
     const room = rooms[number % rooms.length]!
@@ -49,7 +56,8 @@ const generate = ({ messages, rooms, visits, writes }: Load) => {
     work.subjects[room] = textOf(number)
     work.writes++
   })
-  return Effect.all([atRate(messages, say), atRate(writes, write), atRate(visits, visit)], { concurrency: "unbounded" })
+  const requests = [atRate(messages, publish), atRate(lines, say), atRate(writes, write), atRate(visits, visit)]
+  return Effect.all(requests, { concurrency: "unbounded" })
 }
 
 const ready = Effect.gen(function*() {
@@ -58,13 +66,17 @@ const ready = Effect.gen(function*() {
   work.visits++
   yield* updates.pipe(
     Stream.filter((update) => update._tag === "Said" && update.user !== clock),
-    Stream.runForEach(() => Effect.sync(() => received++)),
+    Stream.runForEach(() => Effect.sync(() => lines++)),
     Effect.forkScoped
+  )
+  yield* topic.messages.pipe(
+    Stream.runForEach(() => Effect.sync(() => received++)),
+    Effect.forkScoped({ startImmediately: true })
   )
 })
 
 const view = Effect.gen(function*() {
-  return { received, visits: yield* (yield* Visits).value, subjects: Object.fromEntries(yield* chat.rooms) }
+  return { received, lines, visits: yield* (yield* Visits).value, subjects: Object.fromEntries(yield* chat.rooms) }
 })
 
 const handlers: { [K in keyof Orders]: (load: Load) => ReturnType<Orders[K]> | Promise<ReturnType<Orders[K]>> } = {
