@@ -355,6 +355,9 @@ importers:
       '@effect/sql-pg':
         specifier: 'catalog:'
         version: 4.2.1(effect@4.2.1)
+      '@effect/sql-sqlite-node':
+        specifier: 'catalog:'
+        version: 4.2.1(effect@4.2.1)
       effect:
         specifier: 'catalog:'
         version: 4.2.1
@@ -368,9 +371,6 @@ importers:
         specifier: 6.5.0
         version: 6.5.0(vega@6.4.0)
     devDependencies:
-      '@effect/sql-sqlite-node':
-        specifier: 'catalog:'
-        version: 4.2.1(effect@4.2.1)
       '@effect/vitest':
         specifier: 'catalog:'
         version: 4.2.1(effect@4.2.1)(vitest@5.1.2)

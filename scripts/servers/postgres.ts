@@ -22,51 +22,62 @@ const asUser = (command: string, args: ReadonlyArray<string>): readonly [string,
   isRoot ? ["runuser", ["-u", "postgres", "--", command, ...args]] : [command, args]
 
 /** @param fill returns the command that fills the folder of the data */
-const serve = Effect.fnUntraced(function*(fill: (data: string) => readonly [string, ReadonlyArray<string>]) {
-  const fs = yield* FileSystem.FileSystem
-  if (bin === undefined) return yield* new PostgresMissing()
-  const folder = yield* fs.makeTempDirectoryScoped({ prefix: "effect-gossip-postgres-" })
-  if (isRoot) yield* run("chown", ["postgres", folder])
-  const data = `${folder}/data`
-  yield* run(...asUser(...fill(data)))
-  const port = yield* freePort
-  const options = `-p ${port} -h 127.0.0.1 -k ${folder} -c fsync=off -c max_connections=200`
-  const control = (...args: ReadonlyArray<string>) =>
-    Effect.provide(run(...asUser(`${bin}/pg_ctl`, [...args, "--wait", "-D", data])), NodeServices.layer)
-  const crash = control("stop", "-m", "immediate")
-  yield* Effect.acquireRelease(control("start", "-o", options, "-l", `${folder}/log`), () => Effect.ignore(crash))
-  const url = (database: string, at = port) => `postgres://bench@127.0.0.1:${at}/${database}`
-  const psql = (sql: string, at = port) =>
-    run(`${bin}/psql`, [url("postgres", at), "--tuples-only", "--no-align", "--command", sql]).pipe(
-      Effect.provide(NodeServices.layer)
-    )
-  /** Sends a signal to all processes of the server. */
-  const signal = (name: "STOP" | "CONT") =>
-    Effect.sync(() => {
-      const main = NodeFS.readFileSync(`${data}/postmaster.pid`, "utf8").split("\n")[0]!
-      // signal the main process first, so that it starts and removes no process meanwhile
-      if (name === "STOP") process.kill(Number(main), "SIGSTOP")
-      const children = NodeFS.readFileSync(`/proc/${main}/task/${main}/children`, "utf8").trim().split(" ")
-      for (const pid of [...children, main]) process.kill(Number(pid), `SIG${name}`)
-    })
+const serve = Effect.fnUntraced(
+  function*(fill: (data: string) => readonly [string, ReadonlyArray<string>], fsync = false) {
+    const fs = yield* FileSystem.FileSystem
+    if (bin === undefined) return yield* new PostgresMissing()
+    const folder = yield* fs.makeTempDirectoryScoped({ prefix: "effect-gossip-postgres-" })
+    if (isRoot) yield* run("chown", ["postgres", folder])
+    const data = `${folder}/data`
+    yield* run(...asUser(...fill(data)))
+    const port = yield* freePort
+    const options = `-p ${port} -h 127.0.0.1 -k ${folder} -c fsync=${fsync} -c max_connections=200`
+    const control = (...args: ReadonlyArray<string>) =>
+      Effect.provide(run(...asUser(`${bin}/pg_ctl`, [...args, "--wait", "-D", data])), NodeServices.layer)
+    const crash = control("stop", "-m", "immediate")
+    yield* Effect.acquireRelease(control("start", "-o", options, "-l", `${folder}/log`), () => Effect.ignore(crash))
+    const url = (database: string, at = port) => `postgres://bench@127.0.0.1:${at}/${database}`
+    const psql = (sql: string, at = port) =>
+      run(`${bin}/psql`, [url("postgres", at), "--tuples-only", "--no-align", "--command", sql]).pipe(
+        Effect.provide(NodeServices.layer)
+      )
+    /** Sends a signal to all processes of the server. */
+    const signal = (name: "STOP" | "CONT") =>
+      Effect.sync(() => {
+        const main = NodeFS.readFileSync(`${data}/postmaster.pid`, "utf8").split("\n")[0]!
+        // signal the main process first, so that it starts and removes no process meanwhile
+        if (name === "STOP") process.kill(Number(main), "SIGSTOP")
+        const children = NodeFS.readFileSync(`/proc/${main}/task/${main}/children`, "utf8").trim().split(" ")
+        for (const pid of [...children, main]) {
+          process.kill(Number(pid), `SIG${name}`)
+        }
+      })
 
-  return {
-    port,
-    psql,
-    /** Stops the server without a checkpoint. */
-    crash,
-    /** Makes a standby the primary. */
-    promote: control("promote"),
-    /** Creates an empty database, and returns its URL. */
-    create: (name: string) => Effect.as(psql(`CREATE DATABASE ${name}`), url(name)),
-    /** Freezes the server for some time, as a failing disk would. */
-    stall: (duration: Duration.Input) =>
-      Effect.acquireUseRelease(signal("STOP"), () => Effect.sleep(duration), () => signal("CONT"))
-  }
-}, Effect.provide(NodeServices.layer))
+    return {
+      port,
+      psql,
+      /** Stops the server without a checkpoint. */
+      crash,
+      /** Makes a standby the primary. */
+      promote: control("promote"),
+      /** Creates an empty database, and returns its URL. */
+      create: (name: string) => Effect.as(psql(`CREATE DATABASE ${name}`), url(name)),
+      /** Freezes the server for some time, as a failing disk would. */
+      stall: (duration: Duration.Input) =>
+        Effect.acquireUseRelease(signal("STOP"), () => Effect.sleep(duration), () => signal("CONT"))
+    }
+  },
+  Effect.provide(NodeServices.layer)
+)
+
+const initialize = (data: string) =>
+  [`${bin}/initdb`, ["-D", data, "-U", "bench", "--auth", "trust", "--no-sync"]] as const
 
 /** Starts a server with an empty database. When the scope closes, the server stops and its data is deleted. */
-export const start = serve((data) => [`${bin}/initdb`, ["-D", data, "-U", "bench", "--auth", "trust", "--no-sync"]])
+export const start = serve(initialize)
+
+/** Like {@link start}, but the server flushes each commit to the disk. */
+export const startWithFsync = serve(initialize, true)
 
 /** A running server. */
 export type Server = Effect.Success<typeof start>

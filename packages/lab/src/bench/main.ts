@@ -14,6 +14,8 @@ import * as costs from "./costs.ts"
 import * as deploys from "./deploys/measure.ts"
 import { names as deployRows } from "./deploys/rows.ts"
 import { setups } from "./deploys/setups.ts"
+import { kinds as databases } from "./durable/databases.ts"
+import * as durable from "./durable/measure.ts"
 import * as replication from "./replication.ts"
 import * as sealing from "./sealing.ts"
 import * as limiting from "./services/limiter.ts"
@@ -259,6 +261,25 @@ const deploying = Command.make(
   })
 ).pipe(Command.withDescription("How long entities stall in deploys and faults: about 15 minutes, with PostgreSQL"))
 
+const persisting = Command.make(
+  "durable",
+  {
+    parts: oneOrAll("only", "Measure this part alone", durable.parts),
+    databases: oneOrAll("database", "Measure this database alone", databases),
+    rounds: int("rounds", "Rounds of each case of `updates`", 1, 100, 9),
+    millis: int("millis", "Milliseconds of a turn in such a round", 1, 10_000, 250),
+    json
+  },
+  Effect.fn(function*({ json, ...options }) {
+    const figures = yield* durable.measure(options)
+    if (json) yield* Console.log(JSON.stringify(figures))
+  })
+).pipe(
+  Command.withDescription(
+    "Durable entities against one UPDATE per call, and at scale: under 5 minutes, with PostgreSQL"
+  )
+)
+
 const watching = Command.make(
   "watch",
   { saves: int("saves", "How often the program is saved", 1, 100, 5), json },
@@ -303,6 +324,7 @@ const bench = Command.make("bench").pipe(
     replicating,
     calling,
     deploying,
+    persisting,
     watching,
     serving
   ])

@@ -1,0 +1,60 @@
+/**
+ * Compares a durable entity with an ordinary one that runs one `UPDATE` per call.
+ *
+ * Both run in one process, with their callers. They take short turns, so that other load on the machine affects both.
+ * Each figure is the median of the rounds.
+ */
+import { Array, Effect } from "effect"
+import type { Create } from "./databases.ts"
+import { percentile, report, round } from "./figures.ts"
+import { type Runner, startRunner } from "./runner.ts"
+
+/** `target` is the lower bound for the rate, relative to the `UPDATE`. */
+const cases = [
+  { entities: 1, callers: 1, target: 0.6 },
+  { entities: 1, callers: 64, target: 2.5 },
+  { entities: 64, callers: 64, target: 1.5 }
+]
+
+export interface Options {
+  readonly rounds: number
+  /** Duration of a turn, in milliseconds. */
+  readonly millis: number
+}
+
+const measureCase = Effect.fnUntraced(function*(ask: Runner, which: typeof cases[number], options: Options) {
+  const { millis } = options
+  const takeRound = (index: number) => {
+    const durable = ask("update", { ...which, kind: "durable", millis })
+    const byHand = ask("update", { ...which, kind: "byHand", millis })
+    return Effect.all(index % 2 === 0 ? { durable, byHand } : { byHand, durable })
+  }
+  // these rounds start the entities, and warm up the compiler
+  yield* Effect.forEach(Array.range(1, Math.ceil(options.rounds / 2)), takeRound)
+  const rounds = yield* Effect.forEach(Array.range(1, options.rounds), takeRound)
+
+  const median = (figure: (round: typeof rounds[number]) => number) => percentile(rounds.map(figure), 0.5)
+  const figuresOf = (kind: "durable" | "byHand") => ({
+    perSecond: round(median((turns) => turns[kind].perSecond)),
+    cpuMicrosPerCall: round(median((turns) => turns[kind].cpuMicrosPerCall))
+  })
+  const [durable, byHand] = [figuresOf("durable"), figuresOf("byHand")]
+  const ratio = median(({ byHand, durable }) => durable.perSecond / byHand.perSecond)
+  const holds = ratio >= which.target
+  yield* report(
+    holds,
+    `entities ${which.entities}, callers ${which.callers}: ${ratio.toFixed(2)}× (at least ${which.target}), `
+      + `${durable.perSecond} against ${byHand.perSecond} calls per second, `
+      + `${durable.cpuMicrosPerCall} against ${byHand.cpuMicrosPerCall} µs of CPU per call`
+  )
+  return { ...which, durable, byHand, ratio: round(ratio), holds }
+})
+
+export const measure = Effect.fnUntraced(function*(create: Create, options: Options) {
+  const ask = yield* startRunner(yield* create("updates"))
+  yield* ask("createTable")
+  const results = yield* Effect.forEach(cases, (which) => measureCase(ask, which, options))
+  const fsync = yield* ask("hasFsync")
+  if (!fsync) yield* report(false, "the database does not flush its commits")
+  return { cases: results, fsync, holds: fsync && results.every(({ holds }) => holds) }
+}, Effect.scoped)
