@@ -30,6 +30,8 @@ const pageSize = 1000
 const maxScheduled = 10_000
 /** Number of entities whose timers can run at once. */
 const maxAwake = 2048
+/** Number of wake-ups in one turn of the event loop. A backlog must not block the loop, or the runner loses its locks. */
+const maxPerTurn = 32
 
 type Wake = (key: string) => Effect.Effect<void, { readonly _tag: string }>
 
@@ -45,6 +47,7 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
   const failing = yield* FailingTimers.make(node)
   const runFork = yield* FiberSet.makeRuntime()
   const awake = Semaphore.makeUnsafe(maxAwake)
+  const awaitTurn = Semaphore.makeUnsafe(maxPerTurn).withPermit(Effect.yieldNow)
   const types = new Map<string, Wake>()
   const scheduled = new Map<string, { readonly at: number; readonly fiber: Fiber.Fiber<void> }>()
   const now = () => clock.currentTimeMillisUnsafe()
@@ -80,7 +83,10 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
     const former = scheduled.get(key)
     if (at - now() > horizon || (former === undefined ? scheduled.size >= 2 * maxScheduled : former.at <= at)) return
     former?.fiber.interruptUnsafe()
-    const run = Effect.yieldNow.pipe(Effect.andThen(sleepUntil(at)), Effect.andThen(awake.withPermit(wake(key))))
+    const run = Effect.yieldNow.pipe(
+      Effect.andThen(sleepUntil(at)),
+      Effect.andThen(awake.withPermit(Effect.andThen(awaitTurn, wake(key))))
+    )
     scheduled.set(key, { at, fiber: runFork(run) })
   }
 

@@ -38,6 +38,19 @@ describe("a timer", () => {
   )
 
   it.effect(
+    "leaves turns of the event loop to other work while many entities are due",
+    Effect.fnUntraced(function*() {
+      let fired = 0
+      const { clientOf } = yield* startBox(boxes({ ...scripts, count: () => Effect.sync(() => fired++) }))
+      for (let id = 0; id < 100; id++) yield* (yield* clientOf(`${id}`)).Run({ name: "soon", text: "count" })
+      const seen = new Set<number>()
+      yield* Effect.forkChild(advance(10))
+      while (fired < 100) seen.add(yield* Effect.map(Effect.yieldNow, () => fired))
+      assert.isAbove(seen.size, 3)
+    })
+  )
+
+  it.effect(
     "sees only stored state",
     Effect.fnUntraced(function*() {
       const seen: Array<string> = []
