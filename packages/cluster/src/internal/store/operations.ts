@@ -87,16 +87,18 @@ export const make = (sql: SqlClient, { entities, events, receipts }: Names, dial
     }
   }
 
-  const updateAll = (writes: ReadonlyArray<Write>) =>
-    sql`UPDATE ${entities} SET version = batch.version, value = batch.value, calls = batch.calls,
+  const updateAll = (
+    writes: ReadonlyArray<Write>
+  ) => sql`UPDATE ${entities} SET version = batch.version, value = batch.value, calls = batch.calls,
         is_empty = batch."isEmpty", expires = batch.expires, shard = batch.shard, wake = batch.wake
       FROM ${dialect.lockInOrder(writeBatch(writes))} AS batch
       WHERE ${entities}.key = batch.key AND ${entities}.owner = batch.owner AND ${entities}.version <= batch.version
       RETURNING ${entities}.key`
 
   /** PostgreSQL plans each statement anew. For one row, the plan of a batch would cost more than the update. */
-  const updateOne = ({ calls, expires, isEmpty, key, owner, shard, value, version, wake }: Write) =>
-    sql`UPDATE ${entities} SET version = ${integer(version)}, value = ${value}, calls = ${calls},
+  const updateOne = (
+    { calls, expires, isEmpty, key, owner, shard, value, version, wake }: Write
+  ) => sql`UPDATE ${entities} SET version = ${integer(version)}, value = ${value}, calls = ${calls},
         is_empty = ${isEmpty ? sql`TRUE` : sql`FALSE`}, expires = ${integer(expires)}, shard = ${shard},
         wake = ${wake === null ? sql`NULL` : integer(wake)}
       WHERE key = ${key} AND owner = ${owner} AND version <= ${integer(version)}

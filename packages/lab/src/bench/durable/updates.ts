@@ -16,6 +16,9 @@ const cases = [
   { entities: 64, callers: 64, target: 1.5 }
 ]
 
+/** The warm-up of a case ends after this many durable calls, or after twice the measured rounds. */
+const warmUpCalls = 4000
+
 export interface Options {
   readonly rounds: number
   /** Duration of a turn, in milliseconds. */
@@ -30,7 +33,9 @@ const measureCase = Effect.fnUntraced(function*(ask: Runner, which: typeof cases
     return Effect.all(index % 2 === 0 ? { durable, byHand } : { byHand, durable })
   }
   // these rounds start the entities, and warm up the compiler
-  yield* Effect.forEach(Array.range(1, Math.ceil(options.rounds / 2)), takeRound)
+  for (let index = 0, calls = 0; calls < warmUpCalls && index < 2 * options.rounds; index++) {
+    calls += (yield* takeRound(index)).durable.perSecond * millis / 1000
+  }
   const rounds = yield* Effect.forEach(Array.range(1, options.rounds), takeRound)
 
   const median = (figure: (round: typeof rounds[number]) => number) => percentile(rounds.map(figure), 0.5)
