@@ -58,6 +58,9 @@ const makeFeed = <S, T, E>(
   const cache = new Map<string, { cursor: string; length: number; update: Exit.Exit<Update<S, E>, PersistenceError> }>()
   const reading = Semaphore.makeUnsafe(1)
   const starting = Semaphore.makeUnsafe(maxStarting)
+  /** A local entity can answer at once. Without the yield, a crowd of new followers would then block the event loop. */
+  const askForStart = <A, X, R>(call: Effect.Effect<A, X, R>) =>
+    starting.withPermit(Effect.andThen(Effect.yieldNow, call))
   let cachedLength = 0
   let head: string | undefined
   let failure: Cause.Cause<FollowError> | undefined
@@ -124,7 +127,7 @@ const makeFeed = <S, T, E>(
     Effect.tap(persist(client[Read._tag]({ after })), (page) => page === null ? Effect.void : remember(page))
 
   const snapshot = Effect.gen(function*() {
-    const { cursor, state: text } = yield* starting.withPermit(persist(client[Snapshot._tag]()))
+    const { cursor, state: text } = yield* askForStart(persist(client[Snapshot._tag]()))
     const stored = yield* readPart(key, "state", () => decodeStored(text))
     const state = stored === null ? formats.initial : (yield* formats.state.read(key, stored)).value
     return { _tag: "State", cursor, state } as const
@@ -133,7 +136,7 @@ const makeFeed = <S, T, E>(
   /** Waits for the updates after a cursor. The empty cursor stands for the start. */
   const next = Effect.fnUntraced(function*(start: string, from: FollowOptions["from"]) {
     if (start === "" && from !== "history") return Arr.of(yield* snapshot)
-    const cursor = start !== "" ? start : (yield* starting.withPermit(read(null)))?.after ?? "0"
+    const cursor = start !== "" ? start : (yield* askForStart(read(null)))?.after ?? "0"
     while (true) {
       const hit = cached(cursor)
       if (hit !== undefined) return yield* hit
