@@ -45,7 +45,7 @@ describe("a timer", () => {
       for (let id = 0; id < 100; id++) yield* (yield* clientOf(`${id}`)).Run({ name: "soon", text: "count" })
       const seen = new Set<number>()
       yield* Effect.forkChild(advance(10))
-      while (fired < 100) seen.add(yield* Effect.map(Effect.yieldNow, () => fired))
+      while (!seen.has(100)) seen.add(yield* Effect.map(Effect.yieldNow, () => fired))
       assert.isAbove(seen.size, 3)
     })
   )

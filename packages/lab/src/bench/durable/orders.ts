@@ -19,6 +19,9 @@ const cpuMicros = (): number => {
   return system + user
 }
 
+const until = (condition: () => boolean) =>
+  Effect.repeat(Effect.void, { until: condition, schedule: Schedule.spaced("50 millis") })
+
 const countShards = () => Sharding.Sharding.useSync(({ hasShardId }) => shards.filter(hasShardId).length)
 
 // -----------------------------------------------------------------------------
@@ -196,7 +199,7 @@ const follow = Effect.fnUntraced(function*(followers: number) {
       }))
   })
   yield* Effect.replicateEffect(Effect.forkScoped(follower), followers)
-  while (started < followers) yield* Effect.sleep("50 millis")
+  yield* until(() => started === followers)
 })
 
 const announce = Effect.fnUntraced(function*(options: { readonly events: number; readonly perSecond: number }) {
@@ -207,8 +210,7 @@ const announce = Effect.fnUntraced(function*(options: { readonly events: number;
 
 /** Waits for this number of deliveries, or for 30 s. */
 const awaitEvents = Effect.fnUntraced(function*(deliveries: number) {
-  const end = Date.now() + 30_000
-  while (followed.delivered < deliveries && Date.now() < end) yield* Effect.sleep("50 millis")
+  yield* Effect.timeoutOption(until(() => followed.delivered >= deliveries), "30 seconds")
   return followed
 })
 
