@@ -61,7 +61,7 @@ describe("documents", () => {
       assert.deepStrictEqual(own.filter((link) => isDead(path.join(root, file), link)), [])
     })
 
-    const excerpts = [...fs.readFileSync(path.join(root, file), "utf8").matchAll(/^```ts file=(\S+)\n([^]*?)^```/gm)]
+    const excerpts = [...fs.readFileSync(path.join(root, file), "utf8").matchAll(/^```\w+ file=(\S+)\n([^]*?)^```/gm)]
     for (const [, source = "", code = ""] of excerpts) {
       it(`${file} shows the present code of ${source}`, () => {
         assert.include(fs.readFileSync(path.join(root, source), "utf8"), code)

@@ -32,7 +32,8 @@ export const sections: ReadonlyArray<Section> = [
       "docs/presence.md": "Track who is online",
       "docs/rpc.md": "Call a member",
       "docs/leases.md": "Run a job on one node",
-      "docs/cluster.md": "Run actors",
+      "docs/actors.md": "Build durable actors",
+      "docs/cluster.md": "Run Effect Cluster",
       "docs/services.md": "Share limits and caches",
       "docs/testing.md": "Test a cluster",
       "docs/write-a-protocol.md": "Write a protocol"

@@ -1,0 +1,29 @@
+/** Makes the mistake of step 5 of the guide, and replays the run that the guide shows. */
+import { spawnSync } from "node:child_process"
+import * as fs from "node:fs"
+import * as path from "node:path"
+import { assert, it, onTestFinished } from "vitest"
+
+const root = path.join(import.meta.dirname, "../../..")
+const guide = fs.readFileSync(path.join(root, "docs/actors.md"), "utf8")
+const shown = (pattern: RegExp) => pattern.exec(guide)?.[1] ?? assert.fail(`the guide lacks ${pattern}`)
+
+it("the search finds the bug of the guide", () => {
+  // the copy must be below `examples`, to find its packages
+  const build = path.join(root, "examples/build")
+  fs.mkdirSync(build, { recursive: true })
+  const cwd = fs.mkdtempSync(path.join(build, "auction-"))
+  onTestFinished(() => fs.rmSync(cwd, { recursive: true }))
+  for (const file of ["auction.ts", "inbox.ts", "search.system.test.ts"]) {
+    const source = fs.readFileSync(path.join(import.meta.dirname, "..", file), "utf8")
+    fs.writeFileSync(path.join(cwd, file), source.replace(shown(/^-( +yield.*)/m), shown(/^\+( +yield.*)/m)))
+  }
+  fs.writeFileSync(path.join(cwd, "vitest.config.js"), "export default {}")
+
+  const { stderr } = spawnSync(process.execPath, [path.join(root, "node_modules/vitest/vitest.mjs"), "run"], {
+    cwd,
+    env: { ...process.env, NO_COLOR: "1", SIMULATION_REPLAY: shown(/SIMULATION_REPLAY='(.*?)'/) },
+    encoding: "utf8"
+  })
+  assert.include(stderr, shown(/^Error: (.*)/m))
+})
