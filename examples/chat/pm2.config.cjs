@@ -10,7 +10,7 @@ module.exports = {
     wait_ready: true,
     listen_timeout: 60_000,
     kill_timeout: 30_000,
-    // the rooms are in a SQLite file, whose path each worker logs. Set DATABASE_URL for PostgreSQL
+    // the rooms are in a SQLite file. Each worker logs its path. Set DATABASE_URL for PostgreSQL
     env: { NODE_ENV: "production", GOSSIP_DISCOVERY: "local" }
   }]
 }

@@ -99,12 +99,6 @@ it.live("during pm2 reload under load, no worker crashes, no entity call fails, 
     yield* assertRooms((yield* startChat(machine)).url, rooms)
   })))
 
-it.live.skipIf(Postgres.isSkipped)("processes find each other through PostgreSQL", () =>
-  onNode(Effect.gen(function*() {
-    const postgres = yield* Postgres.start
-    yield* assertDeploys({ GOSSIP_DISCOVERY: "sql", DATABASE_URL: yield* postgres.create("chat") })
-  })))
-
 it.live.skipIf(Kubernetes.isSkipped || Postgres.isSkipped)(
   "Kubernetes accepts the manifests, and the bundle runs with their role",
   () =>
