@@ -239,11 +239,20 @@ export interface State<S, T = never, E = never> {
  * each other from timers. Between two waits, the timer is alone with the state. Read the state again after a wait.
  *
  * The changes of a timer take effect once, together, when its handler succeeds. If the state has changed during a wait,
- * the functions that the timer has passed to `update` run again on the newer state.
+ * the functions that the timer has passed to `update` run again on the newer state. If one of them would overwrite a
+ * field that has changed since the timer's last read, the timer runs again from its start. Other conditions are not
+ * checked again, so check and change the state after the last wait.
  *
- * Other effects happen at least once. Pass `id` to other systems as the idempotency key. Calls to durable entities get
- * such a key automatically, from `id`, the RPC, and their order. So each of them changes its entity once, even if a
- * later attempt has another payload. A call that has changed nothing runs again after a failure of the timer.
+ * Other effects happen at least once. Pass `id` to other systems as the idempotency key.
+ *
+ * **Calls to durable entities get such a key automatically**, from `id`, the entity, the RPC, and their order:
+ *
+ * - Each call takes effect once. Later attempts get its first reply or error, so a refund after a refusal is safe. To
+ *   ask again, set a new timer. Only if the timer fails with the very error of its last call, that call runs again.
+ * - An error of the cluster, such as `StoreUnavailable`, is no refusal. In a timer it is a defect, so the timer runs again.
+ * - The first payload counts. So keep an amount in the payload of the timer, and do not read it from the state. If the
+ *   order of calls to one RPC of one entity can vary, use {@link withKey}.
+ * - The keys last for `keyRetention`, and at least a week, after each attempt.
  *
  * A timer that fails runs again after 1 s. The pause doubles up to 10 minutes. After three failures, the node reports
  * the problem `TimersFail`. Timers start in the order of their times, and up to 64 of one entity run at once.

@@ -26,6 +26,7 @@ import { RecentCalls } from "./recentCalls.ts"
 import * as Row from "./row.ts"
 import * as Steps from "./steps.ts"
 import type { StoreClient } from "./storeClient.ts"
+import { isTimerKey } from "./timerCalls.ts"
 import { Turns } from "./turns.ts"
 
 /** The things that all entities of one type share in a process. */
@@ -59,6 +60,9 @@ export const repeat: Effect.Effect<never> = Effect.failCause(Cause.interrupt(rep
 
 /** The memory of a waiting call, roughly. */
 const callSize = 1024
+
+/** The keys of timers must outlast the pause of a timer, and a stop of all processes. This time is in milliseconds. */
+const minTimerRetention = 7 * 24 * 3600 * 1000
 
 /** Claims the row of an entity. The activation ends with the scope. */
 export const make = Effect.fnUntraced(function*<S, T, E>(
@@ -175,7 +179,8 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
       size += event.value.length
     }
     if (receipt !== undefined) {
-      group.receipts.push({ ...receipt, expires: Math.ceil(latestNow() + definition.keyRetention) })
+      const retention = Math.max(definition.keyRetention, isTimerKey(receipt.id) ? minTimerRetention : 0)
+      group.receipts.push({ ...receipt, expires: Math.ceil(latestNow() + retention) })
       size += receipt.value.length
     }
     group.size += size

@@ -4,9 +4,8 @@
  * A client cannot know whether an entity is durable, so all calls get an id. Effect's request id is not enough, because
  * `repeats.ts` makes a new request.
  */
-import * as Cause from "effect/Cause"
 import { Clock } from "effect/Clock"
-import * as ClusterError from "effect/cluster/ClusterError"
+import type * as ClusterError from "effect/cluster/ClusterError"
 import { Persisted } from "effect/cluster/ClusterSchema"
 import * as EntityId from "effect/cluster/EntityId"
 import * as Envelope from "effect/cluster/Envelope"
@@ -15,7 +14,6 @@ import { Runners } from "effect/cluster/Runners"
 import { Sharding } from "effect/cluster/Sharding"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
-import * as Exit from "effect/Exit"
 import * as Headers from "effect/http/Headers"
 import * as Layer from "effect/Layer"
 import { PreventSchedulerYield } from "effect/References"
@@ -24,7 +22,7 @@ import * as RpcSchema from "effect/rpc/RpcSchema"
 import { timeouts, withDeadline } from "./deadlines.ts"
 import { elapsed } from "./elapsed.ts"
 import { escape, keyOf, makeIds } from "./names.ts"
-import { CurrentOrigin, noOrigin, type Origin, selfCall, type TimerAttempt } from "./origin.ts"
+import { CurrentOrigin, noOrigin, type Origin, selfCall } from "./origin.ts"
 
 // -----------------------------------------------------------------------------
 // headers
@@ -33,7 +31,6 @@ import { CurrentOrigin, noOrigin, type Origin, selfCall, type TimerAttempt } fro
 const idHeader = "gossip-call"
 const ageHeader = "gossip-call-age"
 const keyHeader = "gossip-key"
-const attemptHeader = "gossip-key-attempt"
 
 export interface CallId {
   /** The process that calls. */
@@ -43,13 +40,6 @@ export interface CallId {
   readonly oldest: number
   /** Milliseconds since the start of the call, by the caller's clock. Only a repeat has an age. */
   readonly age: number | undefined
-}
-
-export interface Key {
-  /** The id of the receipt. */
-  readonly id: string
-  /** Only the key of a timer has this field. It counts the failures of the timer. */
-  readonly attempt: number | undefined
 }
 
 const numberOf = (header: string | undefined) => header === undefined ? undefined : Number(header)
@@ -62,11 +52,9 @@ export const readId = (headers: Headers.Headers): CallId | undefined => {
 
 const userKey = (key: string) => `key:${escape(key)}`
 
-/** Effect's test clients send no such headers, but their handlers inherit the `origin` of the caller. */
-export const readKey = (headers: Headers.Headers, origin: Origin): Key | undefined => {
-  const id = headers[keyHeader] ?? (origin.key === undefined ? undefined : userKey(origin.key))
-  return id === undefined ? undefined : { id, attempt: numberOf(headers[attemptHeader]) }
-}
+/** Returns the id of the receipt. Effect's test clients send no header, but their handlers inherit the caller's `origin`. */
+export const readKey = (headers: Headers.Headers, origin: Origin): string | undefined =>
+  headers[keyHeader] ?? (origin.key === undefined ? undefined : userKey(origin.key))
 
 // -----------------------------------------------------------------------------
 // clients
@@ -98,38 +86,12 @@ type Limit = (id: string, call: Call) => Call
 type Send = (headers: Record<string, string>) => Call
 type Options = { readonly headers?: Headers.Input | undefined; readonly discard?: boolean | undefined }
 
-const clusterErrors = [
-  ClusterError.PersistenceError,
-  ClusterError.MailboxFull,
-  ClusterError.AlreadyProcessingMessage,
-  ClusterError.EntityNotAssignedToRunner
-]
-
-/** Whether a call has ended with a reply or an error of its handler. */
-export const isAnswer = (exit: Exit.Exit<unknown, unknown>): boolean =>
-  Exit.isSuccess(exit) ||
-  exit.cause.reasons.every((reason) =>
-    Cause.isFailReason(reason) && !clusterErrors.some((type) => reason.error instanceof type)
-  )
-
-/** Numbers the calls of a timer to one RPC of one entity. A retry after an unknown result gets the same number. */
-const withTimerKey = ({ failures, id, keys }: TimerAttempt, entity: string, tag: string, send: Send): Call => {
-  let number = 0
-  while (keys.has(`${entity} ${tag} ${number}`)) number++
-  const name = `${entity} ${tag} ${number}`
-  keys.add(name)
-  return send({ [keyHeader]: `timer:${id}/${escape(tag)}/${number}`, [attemptHeader]: String(failures) }).pipe(
-    Effect.onExit((exit) => Effect.sync(() => isAnswer(exit) || keys.delete(name)))
-  )
-}
-
 const fromOrigin = ({ key, run, timer }: Origin, entity: string, tag: string, options: Options, send: Send): Call => {
   if (run?.occupies === entity && options.discard !== true) return selfCall(entity)
-  const call = key !== undefined
-    ? send({ [keyHeader]: userKey(key) })
-    : timer !== undefined
-    ? withTimerKey(timer, entity, tag, send)
-    : send({})
+  const sendWith = (id: string) => send({ [keyHeader]: id })
+  const call = key === undefined
+    ? timer?.runWithKey(entity, tag, sendWith) ?? send({})
+    : timer?.run(sendWith(userKey(key))) ?? sendWith(userKey(key))
   // a handler in this process inherits the context of its caller
   return call.pipe(Effect.provideService(CurrentOrigin, noOrigin), Effect.provideService(PreventSchedulerYield, false))
 }

@@ -10,6 +10,7 @@ import * as Schema from "effect/Schema"
 import * as Stream from "effect/Stream"
 import * as Errors from "../../DurableEntityError.ts"
 import { type Activation, repeat } from "./activation.ts"
+import { isAnswer } from "./answers.ts"
 import * as CallIds from "./callIds.ts"
 import { type Change, Draft } from "./draft.ts"
 import { elapsed } from "./elapsed.ts"
@@ -81,7 +82,7 @@ export const make = <S, T, E>(activation: Activation<S, T, E>, editors: Editors<
   const runHandler = (handler: Result, draft: Draft<S>) =>
     Effect.suspend(() => {
       const run: Run = { occupies: entity }
-      editors.set(run, (operation) => Effect.sync(() => operation(draft)))
+      editors.set(run, { get: Effect.sync(() => draft.value), edit: (operation) => Effect.sync(() => operation(draft)) })
       return Effect.ensuring(
         Effect.provideService(handler, CurrentOrigin, { run }),
         Effect.sync(() => {
@@ -123,8 +124,8 @@ export const make = <S, T, E>(activation: Activation<S, T, E>, editors: Editors<
     }
 
     const key = CallIds.readKey(call.headers, yield* CurrentOrigin)
-    const request = key === undefined || key.attempt !== undefined ? "" : yield* call.codecs.fingerprint(call.payload)
-    const earlier = key && (yield* Receipts.findReply(activation, key, request))
+    const request = key === undefined ? "" : yield* call.codecs.fingerprint(call.payload)
+    const earlier = key === undefined ? undefined : yield* Receipts.findReply(activation, key, request)
     if (earlier !== undefined) return yield* replay(call, earlier)
 
     const isRepeat = id?.age !== undefined
@@ -138,8 +139,8 @@ export const make = <S, T, E>(activation: Activation<S, T, E>, editors: Editors<
     // a call without a change needs a record only if another attempt can exist, which could succeed later
     if (change === undefined && !isRepeat && key === undefined) return yield* exit
 
-    const reply = CallIds.isAnswer(exit) ? yield* Effect.orDie(call.codecs.encodeReply(exit)) : null
-    const receipt = key && reply !== null ? Receipts.make(key, request, reply, change !== undefined) : undefined
+    const reply = isAnswer(exit) ? yield* Effect.orDie(call.codecs.encodeReply(exit)) : null
+    const receipt = key && reply !== null ? Receipts.make(key, request, reply) : undefined
     if (reply !== null || isRepeat) activation.commit({ change, call: id && { id, reply }, receipt })
     return yield* exit
   })

@@ -1,5 +1,6 @@
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
+import type { TimerCalls } from "./timerCalls.ts"
 
 /** One run of a handler. The object is also its identity. */
 export interface Run {
@@ -7,17 +8,9 @@ export interface Run {
   occupies: string | undefined
 }
 
-/** One attempt of a timer. */
-export interface TimerAttempt {
-  readonly id: string
-  readonly failures: number
-  /** The idempotency keys of its calls that are open, or have a known result. */
-  readonly keys: Set<string>
-}
-
 export interface Origin {
   readonly run?: Run
-  readonly timer?: TimerAttempt
+  readonly timer?: TimerCalls
   /** The idempotency key of `withKey`. */
   readonly key?: string
 }

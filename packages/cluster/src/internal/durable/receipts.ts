@@ -4,16 +4,14 @@ import * as Predicate from "effect/Predicate"
 import * as Schema from "effect/Schema"
 import { fail, KeyReused, TooLarge } from "../../DurableEntityError.ts"
 import type { Activation } from "./activation.ts"
-import type { Key } from "./callIds.ts"
 import { readPart } from "./format.ts"
 import { exceeds, maxIdSize, sizeOf } from "./names.ts"
+import { isTimerKey } from "./timerCalls.ts"
 
 const Value = Schema.Struct({
   reply: Schema.String,
-  /** The fingerprint of the RPC and its payload. It is empty for a timer, because its payload may change. */
-  request: Schema.String,
-  /** The attempt of the timer, if its call has changed nothing. A later attempt runs that call again. */
-  attempt: Schema.optional(Schema.Int)
+  /** The fingerprint of the RPC and its payload. */
+  request: Schema.String
 })
 const decode = Schema.decodeSync(Schema.fromJsonString(Value))
 
@@ -30,15 +28,15 @@ export const fingerprint = (json: unknown): string => {
   }).join(".")
 }
 
-export const make = ({ attempt, id }: Key, request: string, reply: string, isChanged: boolean) => ({
+export const make = (id: string, request: string, reply: string) => ({
   id,
-  value: JSON.stringify({ reply, request, attempt: isChanged ? undefined : attempt } satisfies typeof Value.Type)
+  value: JSON.stringify({ reply, request } satisfies typeof Value.Type)
 })
 
 /** Returns the reply of the earlier call, if there was one. Run it in a turn. */
 export const findReply = Effect.fnUntraced(function*<S, T, E>(
   activation: Activation<S, T, E>,
-  { attempt, id }: Key,
+  id: string,
   request: string
 ) {
   const entity = activation.key
@@ -48,9 +46,14 @@ export const findReply = Effect.fnUntraced(function*<S, T, E>(
   const value = yield* activation.findReceipt(id)
   if (value === undefined) return undefined
   const receipt = yield* readPart(entity, "reply", () => decode(value))
-  if (receipt.request !== request) return yield* fail(new KeyReused({ entity, key: id.slice(id.indexOf(":") + 1) }))
-  if (attempt === undefined) return receipt.reply
-  if (attempt > (receipt.attempt ?? Infinity)) return undefined
+  if (!isTimerKey(id)) {
+    const isSame = receipt.request === request
+    return isSame ? receipt.reply : yield* fail(new KeyReused({ entity, key: id.slice(id.indexOf(":") + 1) }))
+  }
+  // an error would stop the timer forever, even if only a time in the payload differs
+  if (receipt.request !== request) {
+    yield* Effect.logWarning(`a timer has repeated its call to ${entity} with another payload, which has no effect`)
+  }
   // a timer can fail for longer than the retention, so each attempt renews the receipt
   activation.commit({ receipt: { id, value } })
   return receipt.reply

@@ -9,6 +9,8 @@ const StoredTimer = Schema.Struct({
   name: Schema.optional(Schema.String),
   at: Schema.Int,
   failures: Schema.Int,
+  /** How often each call of the timer has got a new idempotency key: see `timerCalls.ts`. */
+  retries: Schema.optional(Schema.Record(Schema.String, Schema.Int)),
   payload: Versioned
 })
 export type StoredTimer = typeof StoredTimer.Type

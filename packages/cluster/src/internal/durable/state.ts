@@ -10,8 +10,12 @@ import { idOf } from "./names.ts"
 import { CurrentOrigin, type Run } from "./origin.ts"
 import type { StoredTimer } from "./row.ts"
 
-/** Applies an operation to a draft. A timer can apply it again later, so it must have no other effect. */
-export type Editor<S> = <A>(operation: (draft: Draft<S>) => A) => Effect.Effect<A>
+/** The access of one running handler to its draft. */
+export interface Editor<S> {
+  readonly get: Effect.Effect<S>
+  /** Applies an operation. A timer can apply it again later, so it must have no other effect. */
+  readonly edit: <A>(operation: (draft: Draft<S>) => A) => Effect.Effect<A>
+}
 
 /** The editors of the handlers that are running. */
 export type Editors<S> = Map<Run | undefined, Editor<S>>
@@ -29,12 +33,12 @@ const timeOf = ({ after = 0, at }: TimerOptions, now: number): number => {
 export const make = <S, T, E>(activation: Activation<S, T, E>, editors: Editors<S>): State<S, T, E> => {
   const { clock, definition: { event: eventFormat, initial, timer: timerFormat }, store } = activation.host
 
-  const withEditor = <A>(use: (edit: Editor<S> | undefined) => Effect.Effect<A>) =>
+  const withEditor = <A>(use: (editor: Editor<S> | undefined) => Effect.Effect<A>) =>
     Effect.withFiber((fiber) => use(editors.get(fiber.getRef(CurrentOrigin).run)))
 
   const change = <A>(operation: (draft: Draft<S>) => A) =>
-    withEditor((edit) =>
-      edit?.(operation) ??
+    withEditor((editor) =>
+      editor?.edit(operation) ??
         Effect.die(
           new Error(`only a running call or timer can change ${activation.key}: set a timer, or call the entity`)
         )
@@ -42,7 +46,7 @@ export const make = <S, T, E>(activation: Activation<S, T, E>, editors: Editors<
 
   return {
     id: idOf(activation.key),
-    get: withEditor((edit) => edit?.((draft) => draft.value) ?? Effect.succeed(activation.stored().state.value)),
+    get: withEditor((editor) => editor?.get ?? Effect.succeed(activation.stored().state.value)),
     update: (f) => change((draft) => draft.value = f(draft.value)),
     emit: (event) =>
       Effect.suspend(() => {

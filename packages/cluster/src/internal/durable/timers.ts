@@ -1,21 +1,23 @@
 /**
  * Runs the due timers of an entity.
  *
- * A timer holds the turn only from a use of the state until its fiber waits. It keeps a list of its operations, and
- * applies them again if another handler has changed the entity in between.
+ * A timer holds the turn only from a use of the state until its fiber waits. `journal.ts` keeps its changes in
+ * between.
  */
-import type * as Cause from "effect/Cause"
+import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import { PreventSchedulerYield } from "effect/References"
 import type { Scope } from "effect/Scope"
+import * as Semaphore from "effect/Semaphore"
 import type { Timer } from "../../DurableEntity.ts"
 import { fail, TooLarge } from "../../DurableEntityError.ts"
 import type { Activation } from "./activation.ts"
-import { Draft } from "./draft.ts"
 import { pauseAfter } from "./failingTimers.ts"
+import { Journal } from "./journal.ts"
 import { CurrentOrigin, type Run } from "./origin.ts"
 import * as Row from "./row.ts"
-import type { Editor, Editors } from "./state.ts"
+import type { Editors } from "./state.ts"
+import { TimerCalls } from "./timerCalls.ts"
 import type { Ticket } from "./turns.ts"
 import type { Wakeups } from "./wakeups.ts"
 
@@ -25,6 +27,10 @@ const maxRunning = 64
 /** The errors of the handler only reach the log, so their type does not matter. */
 export type OnTimer<T> = (timer: Timer<T>) => Effect.Effect<unknown, never, Scope>
 
+class StaleRead extends Error {
+  override message = "the timer would undo a change that was made while it waited. Read the state again after a wait"
+}
+
 export const make = <S, T, E>(
   activation: Activation<S, T, E>,
   editors: Editors<S>,
@@ -33,20 +39,15 @@ export const make = <S, T, E>(
 ) => {
   const { host: { clock, definition, monitor, store }, key, turns } = activation
   const running = new Set<Row.StoredTimer>()
+  /** Timers with a stale read try again one at a time, so that they do not disturb each other again. */
+  const secondTries = Semaphore.makeUnsafe(1)
   const isSet = (timer: Row.StoredTimer) => !activation.isLost() && activation.current().timers.includes(timer)
 
-  const attempt = Effect.fnUntraced(function*(timer: Row.StoredTimer) {
+  const attempt = Effect.fnUntraced(function*(timer: Row.StoredTimer, calls: TimerCalls) {
     const { failures, id, name } = timer
-    const operations: Array<(draft: Draft<S>) => unknown> = [(draft) => draft.removeTimer((other) => other === timer)]
-    let draft: Draft<S> | undefined
+    const journal = new Journal<S>()
+    journal.apply(activation.current(), (draft) => draft.removeTimer((other) => other === timer))
     let held: Ticket | undefined
-
-    const currentDraft = () => {
-      if (draft?.base === activation.current()) return draft
-      const fresh = new Draft(activation.current())
-      for (const operation of operations) operation(fresh)
-      return draft = fresh
-    }
 
     /** `before` runs in the turn, unless the timer already has it. */
     const inTurn = <A, X>(before: Effect.Effect<void>, use: () => Effect.Effect<A, X>) =>
@@ -70,37 +71,37 @@ export const make = <S, T, E>(
 
     // the timer can pass the state to other systems, so it may only see stored state
     const awaitStored = Effect.catch(Effect.suspend(activation.gate), () => Effect.interrupt)
-    const edit: Editor<S> = (operation) =>
-      inTurn(awaitStored, () =>
-        Effect.sync(() => {
-          const result = operation(currentDraft())
-          operations.push(operation)
-          return result
-        }))
+    const withRow = <A>(use: (row: Row.Row<S>) => A) => inTurn(awaitStored, () => Effect.sync(() => use(activation.current())))
 
     const { value: payload } = yield* definition.timer.read(key, timer.payload)
     const run: Run = { occupies: undefined }
-    editors.set(run, edit)
+    editors.set(run, {
+      get: withRow((row) => journal.read(row)),
+      edit: (operation) => withRow((row) => journal.apply(row, operation))
+    })
     yield* Effect.suspend(() => onTimer({ id, name, payload, failures })).pipe(
       Effect.scoped,
-      Effect.provideService(CurrentOrigin, { run, timer: { id, failures, keys: new Set<string>() } }),
+      Effect.provideService(CurrentOrigin, { run, timer: calls }),
       Effect.ensuring(Effect.sync(() => editors.delete(run)))
     )
     yield* inTurn(Effect.void, () => {
-      const change = currentDraft().finish(definition, key, store.newId)
+      const draft = journal.draftOn(activation.current())
+      if (journal.isStale) return Effect.die(new StaleRead())
+      const change = draft.finish(definition, key, store.newId)
       return change instanceof TooLarge ? fail(change) : Effect.sync(() => activation.commit({ change }))
     })
     wakeups.failing.delete(id)
   }, Effect.provideService(PreventSchedulerYield, true))
 
-  const postpone = (timer: Row.StoredTimer, cause: Cause.Cause<unknown>) =>
+  const postpone = (timer: Row.StoredTimer, calls: TimerCalls, cause: Cause.Cause<unknown>) =>
     turns.run(Effect.suspend(() => {
       if (!isSet(timer)) return Effect.void
       const failures = timer.failures + 1
       const pause = pauseAfter(failures)
       const at = Math.ceil(clock.currentTimeMillisUnsafe() + pause)
       const { history, state, timers } = activation.current()
-      const postponed = timers.map((other) => other === timer ? { ...timer, at, failures } : other)
+      const next = { ...timer, at, failures, retries: calls.retriesAfter(cause) }
+      const postponed = timers.map((other) => other === timer ? next : other)
       activation.commit({ change: { row: Row.make(state, postponed, history), events: [] } })
       wakeups.failing.set(timer.id, { key, failures, nextAttempt: at })
       return Effect.logWarning(`a timer of ${key} has failed, and runs again in ${pause / 1000} s`, cause)
@@ -120,10 +121,25 @@ export const make = <S, T, E>(
     if (at !== null) wakeups.schedule(key, at)
   }
 
+  const run = (timer: Row.StoredTimer, isFirstTry: boolean): Effect.Effect<void> =>
+    Effect.suspend(() => {
+      if (!isSet(timer)) return Effect.void
+      const calls = new TimerCalls(timer)
+      const tryAgain = (cause: Cause.Cause<unknown>) =>
+        Effect.andThen(
+          Effect.logWarning(`a timer of ${key} has failed, and runs again in 0 s`, cause),
+          secondTries.withPermit(run(timer, false))
+        )
+      return monitor.traceTimer(key, timer, attempt(timer, calls)).pipe(
+        Effect.timeout(definition.timerTimeout),
+        Effect.catchCause((cause) =>
+          isFirstTry && Cause.squash(cause) instanceof StaleRead ? tryAgain(cause) : postpone(timer, calls, cause)
+        )
+      )
+    })
+
   const fire = (timer: Row.StoredTimer) =>
-    Effect.suspend(() => isSet(timer) ? monitor.traceTimer(key, timer, attempt(timer)) : Effect.void).pipe(
-      Effect.timeout(definition.timerTimeout),
-      Effect.catchCause((cause) => postpone(timer, cause)),
+    run(timer, true).pipe(
       Effect.andThen(Effect.suspend(activation.gate)),
       Effect.map(() => {
         running.delete(timer)

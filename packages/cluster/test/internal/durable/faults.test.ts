@@ -202,21 +202,6 @@ describe("timers", () => {
     )
   })
 
-  it("a later attempt of a timer repeats a call that has changed nothing", () =>
-    inCluster(
-      boxes({
-        set: (state) => state.setTimer("poll"),
-        poll: (state) =>
-          Effect.flatMap(call("b", "get"), (list) => list.length > 0 ? add(state, "seen") : Effect.fail("empty"))
-      }),
-      Effect.fnUntraced(function*({ other, run, sim }) {
-        yield* Effect.andThen(run("set"), sim.advance("500 millis"))
-        yield* Effect.andThen(sim.on(other, call("b", "add", "x")), sim.advance("1 second"))
-        assert.strictEqual(yield* run("get"), "seen")
-      }),
-      { nodes: 1 }
-    ))
-
   it("a timer that keeps failing raises a problem until it succeeds", () => {
     let failures = 0
     const flaky = () => failures++ < 4 ? Effect.fail("secret") : Effect.void
@@ -338,6 +323,19 @@ describe("followers", () => {
         assert.strictEqual(new Set([...before, ...after].map(({ cursor }) => cursor)).size, 5)
       }),
       { nodes: 1 }
+    ))
+
+  it("get no event of a former row, even if the shared stream restarts late", () =>
+    inCluster(
+      boxes({}, { callRetention: "5 seconds" }),
+      Effect.fnUntraced(function*({ other, run, sim, start }) {
+        yield* Effect.andThen(start(other, Stream.runDrain(declare().follow("a"))), sim.advance("100 millis"))
+        yield* Effect.all([run("add", "old"), run("delete"), sim.advance("65 seconds")])
+        const [updates] = yield* Effect.all([sim.on(other, take(2)), Effect.delay(run("add", "new"), "1 second")], {
+          concurrency: 2
+        })
+        assert.deepStrictEqual(updates.map(show), ["[]", "new"])
+      })
     ))
 
   it("migrate old events, and fail at an event that does not decode", () =>

@@ -81,6 +81,32 @@ describe("a timer", () => {
     })
   )
 
+  it.effect.each(["before", "after"])(
+    "does not undo a change with a value from before its wait: it writes %s the wait",
+    Effect.fnUntraced(function*(when) {
+      const stale: Scripts[string] = Effect.fnUntraced(function*(state) {
+        const old = yield* state.get
+        const steps = [state.update(() => [...old, "timer"]), Effect.sleep("2 seconds")]
+        yield* Effect.all(when === "before" ? steps : steps.toReversed())
+      })
+      const { run } = yield* startBox(boxes({ ...scripts, stale }))
+      yield* Effect.all([run("now", "stale"), advance(1), run("add", "call"), advance(1), advance(2)])
+      assert.strictEqual(yield* run("get"), "call,timer")
+    })
+  )
+
+  it.effect(
+    "does not delete a change that it has not seen",
+    Effect.fnUntraced(function*() {
+      const clean: Scripts[string] = Effect.fnUntraced(function*(state) {
+        if ((yield* state.get).length === 0) yield* Effect.delay(state.delete, "2 seconds")
+      })
+      const { run } = yield* startBox(boxes({ ...scripts, clean }))
+      yield* Effect.all([run("now", "clean"), advance(1), run("add", "call"), advance(5)])
+      assert.strictEqual(yield* run("get"), "call")
+    })
+  )
+
   it.effect(
     "is alone with the state between two waits, also on a busy entity",
     Effect.fnUntraced(function*() {
