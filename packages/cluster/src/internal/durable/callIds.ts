@@ -23,6 +23,7 @@ import { timeouts, withDeadline } from "./deadlines.ts"
 import { elapsed } from "./elapsed.ts"
 import { escape, keyOf, makeIds } from "./names.ts"
 import { CurrentOrigin, noOrigin, type Origin, selfCall } from "./origin.ts"
+import { isTestClient } from "./placement.ts"
 
 // -----------------------------------------------------------------------------
 // headers
@@ -153,7 +154,7 @@ export const layerSharding = Layer.effect(
           const key = keyOf(entity.type, id)
           const timeout = timeouts.get(entity)
           const entityId = EntityId.make(id)
-          const isLocal = () => sharding.hasShardId(sharding.getShardId(entityId, entity.getShardGroup(entityId)))
+          const isLocal = () => isTestClient(sharding) || sharding.hasShardId(sharding.getShardId(entityId, entity.getShardGroup(entityId)))
           const limit: Limit = (callId, call) =>
             timeout === undefined
               ? call

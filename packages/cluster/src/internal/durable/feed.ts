@@ -85,6 +85,8 @@ const makeFeed = <S, T, E>(
   }
 
   const remember = Effect.fnUntraced(function*({ after, events }: Page) {
+    // the entity may have a new row, and the first event of each row follows the cursor 0
+    if (events.length === 0) forget("0")
     const updates = yield* Effect.forEach(events, (event) => Effect.exit(decodeEvent(event)))
     for (const oldest of cache.keys()) {
       if (cache.size < maxCached && cachedLength < maxCachedLength) break
@@ -109,8 +111,6 @@ const makeFeed = <S, T, E>(
   }
 
   const onPage = Effect.fnUntraced(function*(page: Page) {
-    // the stream has started again, maybe for a new row. The first event of each row follows the cursor 0.
-    if (page.events.length === 0) forget("0")
     yield* remember(page)
     head = page.head
     yield* notify
@@ -128,6 +128,7 @@ const makeFeed = <S, T, E>(
 
   const snapshot = Effect.gen(function*() {
     const { cursor, state: text } = yield* askForStart(persist(client[Snapshot._tag]()))
+    if (cursor === "0") forget(cursor)
     const stored = yield* readPart(key, "state", () => decodeStored(text))
     const state = stored === null ? formats.initial : (yield* formats.state.read(key, stored)).value
     return { _tag: "State", cursor, state } as const

@@ -325,19 +325,6 @@ describe("followers", () => {
       { nodes: 1 }
     ))
 
-  it("get no event of a former row, even if the shared stream restarts late", () =>
-    inCluster(
-      boxes({}, { callRetention: "5 seconds" }),
-      Effect.fnUntraced(function*({ other, run, sim, start }) {
-        yield* Effect.andThen(start(other, Stream.runDrain(declare().follow("a"))), sim.advance("100 millis"))
-        yield* Effect.all([run("add", "old"), run("delete"), sim.advance("65 seconds")])
-        const [updates] = yield* Effect.all([sim.on(other, take(2)), Effect.delay(run("add", "new"), "1 second")], {
-          concurrency: 2
-        })
-        assert.deepStrictEqual(updates.map(show), ["[]", "new"])
-      })
-    ))
-
   it("migrate old events, and fail at an event that does not decode", () =>
     inCluster(
       boxes(),

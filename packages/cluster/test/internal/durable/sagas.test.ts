@@ -13,6 +13,8 @@ const Account = Entity.make("Account", [
   Rpc.make("Deposit", { payload: { amount: Schema.Int }, error: Schema.Literal("closed") }),
   Rpc.make("SetClosed", { payload: { isClosed: Schema.Boolean } }),
   Rpc.make("Sleep", { payload: { seconds: Schema.Int } }),
+  /** Goes on if its caller stops waiting. */
+  Rpc.make("SlowDeposit", { payload: { amount: Schema.Int } }),
   Rpc.make("Start"),
   Rpc.make("Get", { success: Data })
 ])
@@ -30,6 +32,12 @@ const accounts = (saga: Saga, limits?: DurableEntity.Limits) =>
         }),
         SetClosed: ({ payload }) => Effect.asVoid(state.update((data) => ({ ...data, ...payload }))),
         Sleep: ({ payload }) => Effect.sleep(payload.seconds * 1000),
+        SlowDeposit: ({ payload }) =>
+          state.update((data) => ({ ...data, balance: data.balance + payload.amount })).pipe(
+            Effect.delay("2 seconds"),
+            Effect.asVoid,
+            Rpc.uninterruptible
+          ),
         Start: () => state.setTimer(null),
         Get: () => state.get,
         onTimer: ({ failures }) => saga(failures, state)
@@ -78,14 +86,12 @@ describe("a timer that calls other entities", () => {
     check(accounts(() => payOrRefund, { timeout: "1 second" }), [occupy("b", 3), wait(1), start, wait(8)], [0, 5]))
 
   it.effect("does not give the key of an unanswered call to another call", () => {
-    // the first deposit takes effect, but its caller has stopped waiting
-    const impatient = Effect.flatMap(
-      Effect.forkChild(deposit("b", 1), { startImmediately: true }),
-      (fiber) => Effect.andThen(Effect.repeat(Effect.yieldNow, { times: 3 }), Effect.sync(() => fiber.interruptUnsafe()))
-    )
-    const saga: Saga = (failures) =>
-      Effect.all([failures === 0 ? impatient : deposit("b", 1), Effect.sleep("1 second"), deposit("b", 10)])
-    return check(accounts(saga), [deposit("b", 100), start, wait(5)], [0, 111])
+    const saga: Saga = Effect.fnUntraced(function*() {
+      const b = yield* account("b")
+      yield* Effect.timeoutOption(b.SlowDeposit({ amount: 1 }), "1 second")
+      yield* b.SlowDeposit({ amount: 10 })
+    })
+    return check(accounts(saga), [start, wait(10)], [0, 11])
   })
 
   it.effect("pays once although its pauses exceed the retention of keys", () => {
