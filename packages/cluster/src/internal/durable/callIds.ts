@@ -154,7 +154,8 @@ export const layerSharding = Layer.effect(
           const key = keyOf(entity.type, id)
           const timeout = timeouts.get(entity)
           const entityId = EntityId.make(id)
-          const isLocal = () => isTestClient(sharding) || sharding.hasShardId(sharding.getShardId(entityId, entity.getShardGroup(entityId)))
+          const isLocal = () =>
+            isTestClient(sharding) || sharding.hasShardId(sharding.getShardId(entityId, entity.getShardGroup(entityId)))
           const limit: Limit = (callId, call) =>
             timeout === undefined
               ? call

@@ -82,7 +82,10 @@ export const make = <S, T, E>(activation: Activation<S, T, E>, editors: Editors<
   const runHandler = (handler: Result, draft: Draft<S>) =>
     Effect.suspend(() => {
       const run: Run = { occupies: entity }
-      editors.set(run, { get: Effect.sync(() => draft.value), edit: (operation) => Effect.sync(() => operation(draft)) })
+      editors.set(run, {
+        get: Effect.sync(() => draft.value),
+        edit: (operation) => Effect.sync(() => operation(draft))
+      })
       return Effect.ensuring(
         Effect.provideService(handler, CurrentOrigin, { run }),
         Effect.sync(() => {

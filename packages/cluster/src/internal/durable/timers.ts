@@ -71,7 +71,8 @@ export const make = <S, T, E>(
 
     // the timer can pass the state to other systems, so it may only see stored state
     const awaitStored = Effect.catch(Effect.suspend(activation.gate), () => Effect.interrupt)
-    const withRow = <A>(use: (row: Row.Row<S>) => A) => inTurn(awaitStored, () => Effect.sync(() => use(activation.current())))
+    const withRow = <A>(use: (row: Row.Row<S>) => A) =>
+      inTurn(awaitStored, () => Effect.sync(() => use(activation.current())))
 
     const { value: payload } = yield* definition.timer.read(key, timer.payload)
     const run: Run = { occupies: undefined }

@@ -24,7 +24,12 @@ type Saga = (failures: number, state: State) => Effect.Effect<unknown, unknown, 
 
 const accounts = (saga: Saga, limits?: DurableEntity.Limits) =>
   EntityTest.layer(
-    DurableEntity.make(Account, { state: Data, initial: { balance: 0, isClosed: false }, timer: Schema.Null, ...limits })
+    DurableEntity.make(Account, {
+      state: Data,
+      initial: { balance: 0, isClosed: false },
+      timer: Schema.Null,
+      ...limits
+    })
       .toLayer((state) => ({
         Deposit: Effect.fnUntraced(function*({ payload }) {
           const { isClosed } = yield* state.update((data) => ({ ...data, balance: data.balance + payload.amount }))
