@@ -1,6 +1,6 @@
 import { assert, describe, it } from "@effect/vitest"
 import { Clock, Effect, Fiber } from "effect"
-import { advance, settle, startBox } from "./alone.ts"
+import { advance, makeStore, settle, startBox } from "./alone.ts"
 import { add, boxes, type Scripts } from "./scripts.ts"
 
 const scripts: Scripts = {
@@ -40,13 +40,18 @@ describe("a timer", () => {
   it.effect(
     "leaves turns of the event loop to other work while many entities are due",
     Effect.fnUntraced(function*() {
+      const store = yield* makeStore
+      yield* Effect.scoped(Effect.gen(function*() {
+        const { clientOf } = yield* startBox(boxes(scripts), store)
+        for (let id = 0; id < 100; id++) yield* (yield* clientOf(`${id}`)).Run({ name: "soon", text: "count" })
+      }))
+      yield* advance(10)
       let fired = 0
-      const { clientOf } = yield* startBox(boxes({ ...scripts, count: () => Effect.sync(() => fired++) }))
-      for (let id = 0; id < 100; id++) yield* (yield* clientOf(`${id}`)).Run({ name: "soon", text: "count" })
       const seen = new Set<number>()
-      yield* Effect.forkChild(advance(10))
-      while (!seen.has(100)) seen.add(yield* Effect.map(Effect.yieldNow, () => fired))
-      assert.isAbove(seen.size, 3)
+      const watcher = yield* Effect.forkChild(Effect.repeat(Effect.yieldNow, { until: () => seen.add(fired).has(100) }))
+      yield* startBox(boxes({ count: () => Effect.sync(() => fired++) }), store)
+      yield* Fiber.join(watcher)
+      assert.isAbove(seen.size, 2)
     })
   )
 

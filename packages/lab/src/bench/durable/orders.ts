@@ -64,23 +64,6 @@ const storeTemplate = Effect.gen(function*() {
   return time
 })
 
-/** Copies the row of the template. Every second copy is in the index of timers, and every tenth one has recent calls. */
-const fill = Effect.fnUntraced(function*(rows: number) {
-  const sql = yield* SqlClient.SqlClient
-  yield* storeTemplate
-  yield* sql.unsafe(`
-    WITH RECURSIVE numbers (n) AS (SELECT 2 UNION ALL SELECT n + 1 FROM numbers WHERE n < ${rows})
-    INSERT INTO gossip_entities (key, type, is_empty, version, owner, shard, wake, expires, value, calls)
-    SELECT type || '/' || n, type, is_empty, version, owner, 'default:' || (n % ${shards.length} + 1),
-      CASE WHEN n % 2 = 0 THEN wake END,
-      CASE WHEN n % 10 = 0 THEN expires END,
-      value,
-      CASE WHEN n % 10 = 0 THEN calls END
-    FROM (SELECT * FROM gossip_entities LIMIT 1) AS template CROSS JOIN numbers`)
-  // autovacuum would do this within a minute
-  yield* sql.onDialectOrElse({ pg: () => Effect.asVoid(sql`VACUUM ANALYZE`), orElse: () => Effect.void })
-})
-
 /** Waits without calls. Returns the use of the CPU and of the store in this time, and the live heap after it. */
 const idle = Effect.fnUntraced(function*(seconds: number) {
   const polls = yield* Polls
@@ -219,7 +202,7 @@ export const orders = {
   hasFsync: () => hasFsync,
   createTable,
   update,
-  fill,
+  storeTemplate: () => storeTemplate,
   idle,
   poll,
   storeTimers,
