@@ -10,7 +10,7 @@ export interface Runner extends Processes.Example {
 
 const ids = Array.makeBy(16, (index) => `ledger-${index}`)
 
-/** What the client knows about one ledger. */
+/** The knowledge of the client about one ledger. */
 const makeAccount = () => ({
   /** The entries of acknowledged calls and of their timers. A reply also states the index of its entry. */
   expected: new Map<string, number | undefined>(),
