@@ -255,7 +255,8 @@ export interface State<S, T = never, E = never> {
  * - The keys last for `keyRetention`, and at least a week, after each attempt.
  *
  * A timer that fails runs again after 1 s. The pause doubles up to 10 minutes. After three failures, the node reports
- * the problem `TimersFail`. Timers start in the order of their times, and up to 64 of one entity run at once.
+ * the problem `TimersFail`. Timers start in the order of their times, and up to 64 of one entity run at once. A
+ * move of the entity waits 2 s for running timers. Slower ones are interrupted, and run again at the next runner.
  *
  * @category models
  * @since 0.1.0

@@ -17,6 +17,7 @@ import type * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 import type { LayerOptions, Options, State } from "../../DurableEntity.ts"
 import { EntityStore } from "../../EntityStore.ts"
+import * as EntityActivation from "../entities/activation.ts"
 import { HoldsLock } from "../locks/holdsLock.ts"
 import * as EntityMonitor from "../status/entityMonitor.ts"
 import * as OverdueTimers from "../status/overdueTimers.ts"
@@ -45,6 +46,9 @@ export interface Handlers<T> {
   readonly onTimer?: Timers.OnTimer<T>
 }
 export type Build<S, T, E> = (state: State<S, T, E>) => Handlers<T> | Effect.Effect<Handlers<T>, never, Scope.Scope>
+
+/** A move waits this long for running timers, and then interrupts them. All entities of the shard wait with it. */
+const timerGracePeriod = "2 seconds"
 
 const callHandler = <A extends object>(handlers: object, tag: string, request: Request): Rpc.WrapperOr<A> =>
   (handlers as Record<string, (request: Request) => Rpc.WrapperOr<A>>)[tag]!(request)
@@ -136,6 +140,7 @@ const register = Effect.fnUntraced(function*<S, T, E>(
   const handlers = Effect.gen(function*() {
     const context = yield* Effect.context<Entity.CurrentAddress>()
     const address = yield* Entity.CurrentAddress
+    const { retired } = yield* EntityActivation.current
     // an entity that only passes wake-ups on does not hold itself
     let hold: ReturnType<typeof residents.hold> | undefined
     yield* Effect.addFinalizer(() => hold?.release ?? Effect.void)
@@ -165,7 +170,7 @@ const register = Effect.fnUntraced(function*<S, T, E>(
         [...codecs].map(([{ _tag }, each]) => [_tag, each ? serveCall(_tag, each) : serveStream(_tag)])
       ),
       [Protocol.Wake._tag]: ({ payload }: Entity.Request<typeof Protocol.Wake>) =>
-        wake(payload.key, address.shardId, context),
+        Effect.raceFirst(wake(payload.key, address.shardId, context), retired.whenOpen(Effect.sleep(timerGracePeriod))),
       [Protocol.Snapshot._tag]: () => Effect.map(get, ({ activation }) => History.snapshot(activation)),
       [Protocol.Read._tag]: ({ payload }: Entity.Request<typeof Protocol.Read>) =>
         Effect.flatMap(get, ({ activation }) => History.read(activation, payload.after)),

@@ -55,9 +55,9 @@ export class TimerCalls {
 
   /** Returns the field `retries` after a failure. A refused call gets a new key if the timer has only passed on its error. */
   retriesAfter(cause: Cause.Cause<unknown>): StoredTimer["retries"] {
-    let { retries } = this.#timer
+    const retries = { ...this.#timer.retries }
     for (const [name, error] of this.#lastErrors) {
-      if (error === Cause.squash(cause)) retries = { ...retries, [name]: (retries?.[name] ?? 0) + 1 }
+      if (error === Cause.squash(cause)) retries[name] = (retries[name] ?? 0) + 1
     }
     return retries
   }

@@ -163,6 +163,24 @@ describe("timers", () => {
     )
   })
 
+  it("a timer that hangs does not stall a deploy, and runs again at the next owner", () => {
+    let attempts = 0
+    inCluster(
+      boxes({
+        set: (state) => state.setTimer("mail"),
+        mail: (state) => attempts++ === 0 ? Effect.never : add(state, "sent")
+      }),
+      Effect.fnUntraced(function*({ owner, run, sim }) {
+        yield* Effect.andThen(run("set"), sim.advance("500 millis"))
+        const start = sim.now()
+        yield* sim.stop(owner)
+        assert.isBelow(sim.now() - start, 3000)
+        yield* sim.advance("1 second")
+        assert.strictEqual(yield* run("get"), "sent")
+      })
+    )
+  })
+
   it("two entities that call each other from timers do not deadlock", () =>
     inCluster(
       boxes({
