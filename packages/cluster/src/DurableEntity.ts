@@ -20,8 +20,11 @@
  * entity, can repeat. It can also happen although the handler's changes are never stored. Start such effects from a
  * timer: see {@link Timer}.
  *
- * A timeout, an interruption or `StoreUnavailable` means that the result of a call is unknown. A call with `discard` has
- * no reply, so a crash can lose it.
+ * The result of a call is unknown after a timeout, an interruption, `StoreUnavailable` or `CallExpired`. The same holds
+ * for the other errors of Effect Cluster, such as `MailboxFull`, because they can answer a repeat.
+ *
+ * A call with `discard` has no reply, so a crash, a move or an outage can lose it. It is also dropped if a later call
+ * of its process overtakes it, for example in a middleware.
  *
  * **Example** (A counter that resets itself, and tells its followers)
  *
@@ -128,7 +131,8 @@ export interface Limits {
   readonly maxEvents?: number | undefined
   /**
    * Maximum size of the state with its timers, and of one event, in bytes of JSON. Each commit writes the whole state.
-   * A call that exceeds the limit fails with `TooLarge`. Default: 1 MiB.
+   * A call that exceeds the limit fails with `TooLarge`. The row also keeps this much of the newest replies, and a repeat
+   * without its reply fails with `CallExpired`. Default: 1 MiB.
    */
   readonly maxSize?: number | undefined
   /**
@@ -150,8 +154,8 @@ export interface Limits {
   /** How long the handler of a timer may run. It is then interrupted, and counts as failed. Default: 5 minutes. */
   readonly timerTimeout?: Duration.Input | undefined
   /**
-   * Bytes of changes that may wait while the store is away, for this type in one process. Each call counts as at least
-   * 1 KiB. Further changes fail at once with `Overloaded`. Default: 16 MiB.
+   * Bytes of changes that may wait while the store is away or over 2 s behind, for this type in one process. Each call
+   * counts as at least 1 KiB. Further changes fail at once with `Overloaded`. Default: 16 MiB.
    */
   readonly maxUncommitted?: number | undefined
 }
@@ -202,6 +206,7 @@ export type TimerOptions =
  *
  * Only a running call or timer can change the data. Anywhere else, a change is a defect: in a stream handler, under
  * `Rpc.fork`, while the handlers are built, and in a fiber that outlives its call. There, `get` returns the stored state.
+ * The results of a stream and of `Rpc.fork` wait for the calls before them, so they can fail with `EntityBusy` too.
  *
  * The handler of a call cannot wait for its own entity. Such a call is a defect, unless it has the option `discard`.
  *
@@ -360,8 +365,8 @@ export interface DurableEntity<Type extends string, Rpcs extends Rpc.Any, S, T =
    * Give an `EntityStore` to this layer with `Layer.provide`. With local discovery, the default is a SQLite file. Anywhere
    * else, a missing store fails the start with `InvalidOption`.
    *
-   * Fails with `InvalidOption` if an option is invalid, or if an RPC is `Persisted` or `WithTransaction`. A defect in a
-   * handler fails only its own call. A handler must not return a `Deferred`.
+   * Fails with `InvalidOption` if an option is invalid, or if an RPC is `Persisted`, `WithTransaction` or `Dynamic`. A
+   * defect in a handler fails only its own call. A handler must not return a `Deferred`.
    */
   toLayer<H extends Handlers<Rpcs, T>, R = never>(
     build: (state: State<S, T, E>) => H | Effect.Effect<H, never, R>,

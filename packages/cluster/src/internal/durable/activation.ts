@@ -116,7 +116,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
     sent = { row: current, groups: groups.length }
     calls.prune(earliestNow(), definition.maxSize)
     const trim = current.history.trimmed
-    const expires = Math.max(calls.expires, latestNow() + 2 * callRetention)
+    const expires = latestNow() + 2 * callRetention
     const receipts = new Map(groups.flatMap(({ receipts }) => receipts).map((receipt) => [receipt.id, receipt]))
     return {
       key,

@@ -19,8 +19,8 @@ export interface Job<I, O> {
 
 export interface Batches<I, O> {
   readonly submit: (job: Job<I, O>) => void
-  /** Whether the last attempt has failed. */
-  readonly isFailing: () => boolean
+  /** Whether the last attempt has failed, or a job has waited for longer than a first attempt may take. */
+  readonly isBehind: () => boolean
 }
 
 interface Options<I, O> {
@@ -34,6 +34,9 @@ interface Options<I, O> {
 /** A batch takes no further job after this many characters. */
 const maxSize = 4_000_000
 
+/** How often open jobs are checked for their timeouts, in milliseconds. */
+const checkInterval = 100
+
 /** Both times grow with each failure, so that a slow database gets enough time. They are in milliseconds. */
 const attemptTimeout = (failures: number) => Math.min(2000 * 2 ** failures, 8000)
 const pause = (failures: number) => Math.min(10 * 2 ** failures, 500)
@@ -46,76 +49,79 @@ const isRejected = (cause: Cause.Cause<unknown>): boolean => {
 export const make = Effect.fnUntraced(function*<I, O>({ maxJobs, run, sizeOf }: Options<I, O>) {
   const clock = yield* Clock
   const hasWork = Latch.makeUnsafe()
-  let waiting: Array<{ readonly job: Job<I, O>; readonly deadline: number }> = []
+  /** The jobs without a result, also those in flight, with the times of their submission. */
+  const open = new Map<Job<I, O>, number>()
+  let lastDeadline = -Infinity
   let failures = 0
   /** Falls while the store rejects batches, until the job with the bad data is alone. */
   let batchLength = maxJobs
 
-  const takeBatch = () => {
+  /** Returns whether the job was still open. */
+  const end = (job: Job<I, O>): boolean => {
+    const wasOpen = open.delete(job)
+    if (open.size === 0) hasWork.closeUnsafe()
+    return wasOpen
+  }
+
+  const nextBatch = () => {
     const batch = []
-    let taken = 0
     let size = 0
-    for (const { deadline, job } of waiting) {
+    for (const job of open.keys()) {
       if (batch.length >= batchLength || size >= maxSize) break
-      taken++
       const input = job.input()
-      if (input === undefined) continue
-      batch.push({ job, deadline, input })
+      if (input === undefined) {
+        end(job)
+        continue
+      }
+      batch.push({ job, input })
       size += sizeOf?.(input) ?? 0
     }
-    waiting = waiting.slice(taken)
-    if (waiting.length === 0) hasWork.closeUnsafe()
     return batch
-  }
-
-  const dropExpired = () => {
-    const now = elapsed(clock)
-    const expired = waiting.filter(({ deadline }) => deadline <= now)
-    waiting = waiting.filter(({ deadline }) => deadline > now)
-    for (const { job } of expired) job.onTimeout()
-  }
-
-  const isolate = (batch: typeof waiting, cause: Cause.Cause<unknown>) => {
-    if (batch.length === 1) {
-      batch[0]?.job.onTimeout()
-      return Effect.logError("the entity store has rejected the data of an entity", cause)
-    }
-    batchLength = Math.ceil(batch.length / 2)
-    waiting = [...batch, ...waiting]
-    return hasWork.open
   }
 
   const attempt = Effect.gen(function*() {
     yield* hasWork.await
     // further jobs of the same tick join the batch
     yield* Effect.yieldNow
-    const batch = takeBatch()
+    const batch = nextBatch()
     if (batch.length === 0) return
-    const remaining = Math.min(...batch.map(({ deadline }) => deadline)) - elapsed(clock)
-    const limit = Math.min(attemptTimeout(failures), Math.max(remaining, 100))
+    // under load, some job is always near its deadline. If that ended the attempt, an outage would never end.
+    const limit = Math.min(attemptTimeout(failures), Math.max(lastDeadline - elapsed(clock), checkInterval))
     const exit = yield* Effect.exit(Effect.timeout(Effect.suspend(() => run(batch.map(({ input }) => input))), limit))
     if (Exit.isSuccess(exit)) {
       if (failures > 0) yield* Effect.logInfo("the entity store answers again")
       failures = 0
       batchLength = Math.min(2 * batchLength, maxJobs)
-      for (const { input, job } of batch) job.onResult(exit.value(input))
-      return
+      for (const { input, job } of batch) if (end(job)) job.onResult(exit.value(input))
+    } else if (!isRejected(exit.cause)) {
+      if (failures++ === 0) yield* Effect.logWarning("the entity store has failed, so calls wait", exit.cause)
+      yield* Effect.sleep(pause(failures))
+    } else if (batch.length > 1) {
+      batchLength = Math.ceil(batch.length / 2)
+    } else {
+      for (const { job } of batch) if (end(job)) job.onTimeout()
+      yield* Effect.logError("the entity store has rejected the data of an entity", exit.cause)
     }
-    if (isRejected(exit.cause)) return yield* isolate(batch, exit.cause)
-    if (failures++ === 0) yield* Effect.logWarning("the entity store has failed, so calls wait", exit.cause)
-    waiting = [...batch, ...waiting]
-    hasWork.openUnsafe()
-    dropExpired()
-    yield* Effect.sleep(pause(failures))
   })
   yield* Effect.forkScoped(Effect.forever(attempt, { disableYield: true }))
 
+  const dropExpired = Effect.sync(() => {
+    const now = elapsed(clock)
+    for (const [job, submittedAt] of open) if (now - submittedAt >= job.timeout && end(job)) job.onTimeout()
+  })
+  yield* Effect.forkScoped(Effect.forever(hasWork.whenOpen(Effect.delay(dropExpired, checkInterval))))
+
   const batches: Batches<I, O> = {
     submit: (job) => {
-      waiting.push({ job, deadline: elapsed(clock) + job.timeout })
+      const now = elapsed(clock)
+      open.set(job, now)
+      lastDeadline = Math.max(lastDeadline, now + job.timeout)
       hasWork.openUnsafe()
     },
-    isFailing: () => failures > 0
+    isBehind: () => {
+      const [oldest = Infinity] = open.values()
+      return failures > 0 || elapsed(clock) - oldest > attemptTimeout(0)
+    }
   }
   return batches
 })

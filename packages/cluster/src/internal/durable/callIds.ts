@@ -39,6 +39,11 @@ export interface CallId {
   readonly number: number
   /** The number of the caller's oldest open call to the same entity. */
   readonly oldest: number
+  /**
+   * Differs among the caller's open calls to the same entity. A later call reuses it, as in the sessions of NFS 4.1
+   * (RFC 8881, section 2.10.6). So the entity can forget replies although an older call stays open.
+   */
+  readonly slot: number
   /** Milliseconds since the start of the call, by the caller's clock. Only a repeat has an age. */
   readonly age: number | undefined
 }
@@ -46,9 +51,10 @@ export interface CallId {
 const numberOf = (header: string | undefined) => header === undefined ? undefined : Number(header)
 
 export const readId = (headers: Headers.Headers): CallId | undefined => {
-  const [caller, number, oldest] = headers[idHeader]?.split(" ") ?? []
+  const [caller, number, oldest, slot] = headers[idHeader]?.split(" ") ?? []
   if (caller === undefined) return undefined
-  return { caller, number: Number(number), oldest: Number(oldest), age: numberOf(headers[ageHeader]) }
+  const age = numberOf(headers[ageHeader])
+  return { caller, number: Number(number), oldest: Number(oldest), slot: Number(slot), age }
 }
 
 const userKey = (key: string) => `key:${escape(key)}`
@@ -108,20 +114,22 @@ export const layerSharding = Layer.effect(
     const attempts = yield* Attempts
     const clock = yield* Clock
     const caller = (yield* makeIds)()
-    /** The numbers of the open calls to each entity, in rising order. */
-    const open = new Map<string, Set<number>>()
+    /** The numbers of the open calls to each entity, in rising order, and the slots that ended calls have left. */
+    const open = new Map<string, { readonly numbers: Set<number>; readonly free: Array<number> }>()
     let count = 0
 
     const begin = (entity: string) => {
       const number = ++count
-      const numbers = open.get(entity) ?? new Set()
-      open.set(entity, numbers.add(number))
+      const { free, numbers } = open.get(entity) ?? { numbers: new Set<number>(), free: new Array<number>() }
+      const slot = free.pop() ?? numbers.size
+      open.set(entity, { numbers: numbers.add(number), free })
       const [oldest] = numbers
-      const id = `${caller} ${number} ${oldest}`
+      const id = `${caller} ${number} ${oldest} ${slot}`
       attempts.set(id, { age: stopwatch(clock), count: 0, remote: 0 })
       const end = () => {
         attempts.delete(id)
         numbers.delete(number)
+        free.push(slot)
         if (numbers.size === 0) open.delete(entity)
       }
       return { id, end }
@@ -134,7 +142,9 @@ export const layerSharding = Layer.effect(
           Effect.acquireUseRelease(
             Effect.sync(() => begin(entity)),
             ({ id }) => {
-              const all = { ...Headers.fromInput(options.headers), ...headers, [idHeader]: id }
+              // a handler may pass on the headers of its own request
+              const given = Headers.removeMany(Headers.fromInput(options.headers), [ageHeader, keyHeader])
+              const all = { ...given, ...headers, [idHeader]: id }
               return limit(id, method(payload, { ...options, headers: all }))
             },
             ({ end }) => Effect.sync(end)

@@ -16,6 +16,7 @@ import { type Change, Draft } from "./draft.ts"
 import { elapsed } from "./elapsed.ts"
 import { CurrentOrigin, noOrigin, type Run, selfCall } from "./origin.ts"
 import * as Receipts from "./receipts.ts"
+import { reasonIn } from "./remoteErrors.ts"
 import type { Editors } from "./state.ts"
 
 /** The errors of handlers pass unchanged, so only those of this module have a type. */
@@ -46,12 +47,24 @@ export interface Call {
 
 /** Whether a call has failed because the store is away. Such a result tells nothing about the state, and cannot be stored. */
 const isOutage = (exit: Ending): boolean => {
-  const reason = Exit.isFailure(exit) ? Errors.reasonOf(Cause.squash(exit.cause)) : undefined
+  const reason = Exit.isFailure(exit) ? reasonIn(exit.cause) : undefined
   return reason?._tag === "Overloaded" || reason?._tag === "StoreUnavailable"
 }
 
+/** Runs an effect in a turn, and then the effect that it returns. So one commit can carry many calls. */
+const inTurn = <S, T, E>(
+  { host, key: entity, turns }: Activation<S, T, E>,
+  effect: Effect.Effect<Result>,
+  Late: typeof Errors.EntityBusy | typeof Errors.CallExpired
+): Result => {
+  const duration = host.definition.timeout
+  const limit = Effect.timeoutOrElse({ duration, orElse: () => Errors.fail(new Late({ entity })) })
+  return Effect.flatten(turns.run(effect, limit))
+}
+
 /** Waits until the running handler has ended, and until all changes are stored. */
-const settle = <S, T, E>({ gate, turns }: Activation<S, T, E>) => Effect.flatten(turns.run(Effect.sync(gate)))
+const settle = <S, T, E>(activation: Activation<S, T, E>) =>
+  inTurn(activation, Effect.sync(activation.gate), Errors.EntityBusy)
 
 /** Runs a handler that takes no turn, and so cannot change the state. */
 export const runForked = <S, T, E>(activation: Activation<S, T, E>, handler: Result): Result =>
@@ -103,7 +116,7 @@ export const make = <S, T, E>(activation: Activation<S, T, E>, editors: Editors<
       return yield* Effect.die(new Error(`a handler of ${entity} has returned a Deferred`))
     }
     if (!draft.isChanged) return { value, change: undefined }
-    if (store.writes.isFailing() && host.uncommitted >= definition.maxUncommitted) {
+    if (host.uncommitted >= definition.maxUncommitted && store.writes.isBehind()) {
       // an earlier attempt of a repeated call can still arrive, so its result is unknown
       return yield* Errors.fail(isRepeat ? new Errors.StoreUnavailable({ entity }) : new Errors.Overloaded({ entity }))
     }
@@ -150,16 +163,10 @@ export const make = <S, T, E>(activation: Activation<S, T, E>, editors: Editors<
 
   return (call: Call): Result => {
     const id = CallIds.readId(call.headers)
-    const limit = Effect.timeoutOrElse({
-      duration: definition.timeout,
-      orElse: () =>
-        Errors.fail(id?.age === undefined ? new Errors.EntityBusy({ entity }) : new Errors.CallExpired({ entity }))
-    })
-    // the turn ends before the wait for the store, so one commit can carry many calls
     const turn = Effect.map(
       Effect.exit(runOnce(call, id)),
       (exit): Result => isOutage(exit) ? exit : Effect.andThen(activation.gate(), exit)
     )
-    return Effect.flatten(activation.turns.run(turn, limit))
+    return inTurn(activation, turn, id?.age === undefined ? Errors.EntityBusy : Errors.CallExpired)
   }
 }

@@ -1,7 +1,7 @@
 /** Checks the declaration of a durable entity, and fills in its defaults. */
 import * as GossipError from "@effect-gossip/core/GossipError"
 import * as OptionSchema from "@effect-gossip/core/OptionSchema"
-import * as ClusterSchema from "effect/cluster/ClusterSchema"
+import { Dynamic, Persisted, WithTransaction } from "effect/cluster/ClusterSchema"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
@@ -59,12 +59,14 @@ const checkVersions = (part: string, { migrations, write = migrations.length + 1
 }
 
 const checkRpc = (type: string, { _tag, annotations }: Rpc.AnyWithProps) => {
-  for (const name of ["Persisted", "WithTransaction"] as const) {
-    if (!Context.get(annotations, ClusterSchema[name])) continue
-    const remedy = "Remove the annotation, and use a timer for a call that must not be lost"
-    return refuse("entity", `a durable entity does not support ${name}, which ${type}.${_tag} has. ${remedy}`)
-  }
-  return Effect.void
+  const isSet = <A>(annotation: Context.Reference<A>) =>
+    Context.get(annotations, annotation) !== annotation.defaultValue()
+  // `Dynamic` can set the other two for each request
+  const found = { Persisted: isSet(Persisted), WithTransaction: isSet(WithTransaction), Dynamic: isSet(Dynamic) }
+  const [name] = Object.entries(found).find(([, has]) => has) ?? []
+  if (name === undefined) return Effect.void
+  const remedy = "Remove the annotation, and use a timer for a call that must not be lost"
+  return refuse("entity", `a durable entity does not support ${name}, which ${type}.${_tag} has. ${remedy}`)
 }
 
 export const make = Effect.fnUntraced(function*<S, T, E>(

@@ -158,10 +158,12 @@ const register = Effect.fnUntraced(function*<S, T, E>(
       return Effect.flatMap(get, ({ activation, call, handlers }) => {
         const result = callHandler<Calls.Result>(handlers, tag, request)
         const { fork, uninterruptible } = Rpc.wrap({})(result)
-        const handler = Rpc.unwrap(result)
+        const protect = (effect: Calls.Result) => uninterruptible ? Effect.uninterruptible(effect) : effect
+        // a lost claim closes the scope of the handlers, so they could wait forever
+        const handler = Effect.raceFirst(protect(Rpc.unwrap(result)), activation.awaitLoss)
         const { headers, payload } = request
         const run = fork ? Calls.runForked(activation, handler) : call({ codecs, headers, payload, arrivedAt, handler })
-        return uninterruptible ? Effect.uninterruptible(run) : run
+        return protect(run)
       })
     }
 

@@ -2,17 +2,23 @@
 import * as Schema from "effect/Schema"
 import type { CallId } from "./callIds.ts"
 
+interface Call {
+  readonly number: number
+  /** `null` means that the call has ended, but its reply is not kept. */
+  reply: string | null
+}
+
 interface Caller {
   /** The entity may forget the caller at this time, by the store's clock. */
   readonly expires: number
   /** The caller no longer waits for calls with a lower number. */
   readonly oldest: number
-  /** The replies by the number of their call. `null` means that the call has ended, but its reply is not kept. */
-  readonly replies: Map<number, string | null>
+  /** The last call of each slot, from the oldest to the newest. */
+  readonly slots: Map<number, Call>
 }
 
-const Reply = Schema.Tuple([Schema.Int, Schema.NullOr(Schema.String)])
-const Stored = Schema.Array(Schema.Tuple([Schema.String, Schema.Int, Schema.Int, Schema.Array(Reply)]))
+const Slot = Schema.Tuple([Schema.Int, Schema.Struct({ number: Schema.Int, reply: Schema.NullOr(Schema.String) })])
+const Stored = Schema.Array(Schema.Tuple([Schema.String, Schema.Int, Schema.Int, Schema.Array(Slot)]))
 const decode = Schema.decodeSync(Schema.fromJsonString(Stored))
 
 export class RecentCalls {
@@ -21,47 +27,48 @@ export class RecentCalls {
 
   /** Throws if the text is invalid. */
   constructor(text: string | null) {
-    for (const [name, expires, oldest, replies] of text === null ? [] : decode(text)) {
-      this.#callers.set(name, { expires, oldest, replies: new Map(replies) })
+    for (const [name, expires, oldest, slots] of text === null ? [] : decode(text)) {
+      this.#callers.set(name, { expires, oldest, slots: new Map(slots) })
     }
   }
 
   /** Returns `undefined` for a new call, and `null` for an old one without a reply. */
-  find({ caller: name, number }: CallId): string | null | undefined {
+  find({ caller: name, number, slot }: CallId): string | null | undefined {
     const caller = this.#callers.get(name)
-    return caller !== undefined && number < caller.oldest ? null : caller?.replies.get(number)
+    if (caller === undefined) return undefined
+    const last = caller.slots.get(slot)
+    if (last?.number === number) return last.reply
+    return number < Math.max(caller.oldest, last?.number ?? 0) ? null : undefined
   }
 
   add(call: CallId, reply: string | null, expires: number): void {
     const former = this.#callers.get(call.caller)
-    const oldest = Math.max(call.oldest, former?.oldest ?? 0)
-    const replies = former?.replies ?? new Map<number, string | null>()
-    if (oldest !== former?.oldest) { for (const number of replies.keys()) if (number < oldest) replies.delete(number) }
-    replies.set(call.number, reply)
+    const slots = former?.slots ?? new Map<number, Call>()
+    slots.delete(call.slot)
+    slots.set(call.slot, { number: call.number, reply })
     this.#callers.delete(call.caller)
-    this.#callers.set(call.caller, { expires: Math.max(expires, former?.expires ?? 0), oldest, replies })
+    this.#callers.set(call.caller, { expires, oldest: Math.max(call.oldest, former?.oldest ?? 0), slots })
   }
 
-  /** Forgets expired callers, and the replies of the oldest callers as far as all replies exceed `maxLength`. */
+  /** Forgets expired callers and ended calls. Keeps the newest replies, up to `maxLength` characters. */
   prune(now: number, maxLength: number): void {
+    for (const [name, { expires }] of this.#callers) if (expires <= now) this.#callers.delete(name)
     let length = 0
-    for (const [name, { expires, replies }] of [...this.#callers].reverse()) {
-      if (expires <= now) this.#callers.delete(name)
-      else {
-        for (const [number, reply] of replies) if ((length += reply?.length ?? 0) > maxLength) replies.set(number, null)
+    for (const { oldest, slots } of [...this.#callers.values()].reverse()) {
+      for (const [slot, call] of [...slots].reverse()) {
+        const total = length + (call.reply?.length ?? 0)
+        if (call.number < oldest) slots.delete(slot)
+        else if (total > maxLength) call.reply = null
+        else length = total
       }
     }
   }
 
-  /** The time at which the last caller expires. */
-  get expires(): number {
-    return [...this.#callers.values()].reduce((latest, { expires }) => Math.max(latest, expires), 0)
-  }
-
   encode(): string {
-    const stored: typeof Stored.Type = [...this.#callers].map((
-      [name, { expires, oldest, replies }]
-    ) => [name, expires, oldest, [...replies]])
+    const stored: typeof Stored.Type = Array.from(
+      this.#callers,
+      ([name, { expires, oldest, slots }]) => [name, expires, oldest, [...slots]]
+    )
     return JSON.stringify(stored)
   }
 }

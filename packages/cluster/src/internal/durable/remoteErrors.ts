@@ -22,21 +22,29 @@ const Text = Schema.fromJsonString(Schema.toCodecJson(Reason))
 const encode = Schema.encodeSync(Text)
 const decode = Schema.decodeOption(Text)
 
-const toDefect = (error: unknown) => {
-  const reason = reasonOf(error)
+/** Ignores defects, because a handler can die with the error of another entity. */
+export const reasonIn = (cause: Cause.Cause<unknown>): Reason | undefined =>
+  reasonOf(Option.getOrUndefined(Cause.findErrorOption(cause)))
+
+const toDefect = (cause: Cause.Cause<unknown>) => {
+  const reason = reasonIn(cause)
   return reason && Cause.die(prefix + encode(reason))
 }
 
-const fromDefect = (defect: unknown) => {
+const fromDefect = (received: Cause.Cause<unknown>) => {
+  const defect = Cause.squash(received)
   if (typeof defect !== "string" || !defect.startsWith(prefix)) return undefined
   // a newer runner can send a reason that this process does not know
   const cause = Option.getOrElse(decode(defect.slice(prefix.length)), () => defect)
   return Cause.fail(new PersistenceError({ cause }))
 }
 
-const convert = <R extends Rpc.Any>(reply: Reply.Reply<R>, f: (error: unknown) => Cause.Cause<unknown> | undefined) => {
+const convert = <R extends Rpc.Any>(
+  reply: Reply.Reply<R>,
+  f: (cause: Cause.Cause<unknown>) => Cause.Cause<unknown> | undefined
+) => {
   if (reply._tag !== "WithExit" || Exit.isSuccess(reply.exit)) return reply
-  const cause = f(Cause.squash(reply.exit.cause))
+  const cause = f(reply.exit.cause)
   if (cause === undefined) return reply
   return new Reply.WithExit<R>({ id: reply.id, requestId: reply.requestId, exit: Exit.failCause(cause) as Rpc.Exit<R> })
 }

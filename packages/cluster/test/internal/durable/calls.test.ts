@@ -1,8 +1,9 @@
 import { assert, describe, expectTypeOf, it } from "@effect/vitest"
-import { Context, Deferred, Effect, Fiber, type Layer, Option, PubSub, Schema, Stream } from "effect"
+import { Context, Deferred, Effect, Exit, Fiber, Layer, Option, PubSub, Schema, Stream } from "effect"
 import { ClusterSchema, Entity, type Sharding } from "effect/cluster"
 import { Rpc } from "effect/rpc"
 import * as DurableEntity from "../../../src/DurableEntity.ts"
+import { EntityStore } from "../../../src/EntityStore.ts"
 import { advance, makeStore, settle, start, startBox } from "./alone.ts"
 import { add, boxes, outcome, type Scripts } from "./scripts.ts"
 
@@ -109,6 +110,51 @@ describe("a call", () => {
     })
   )
 
+  /** Each write takes this long, once the store answers. */
+  const startSlow = Effect.fnUntraced(function*(millis: number, limits: DurableEntity.Limits) {
+    const store = yield* makeStore
+    const write: typeof store.memory.write = (batch) =>
+      store.writes.whenOpen(Effect.delay(store.memory.write(batch), millis))
+    const layer = Layer.succeed(EntityStore, { ...store.memory, write })
+    const { clientOf } = yield* startBox(boxes({}, limits), { ...store, layer })
+    const addTo = (id: number) =>
+      fork(Effect.flatMap(clientOf(String(id)), (client) => outcome(client.Run({ name: "add", text: "x" }))))
+    return { addTo, writes: store.writes }
+  })
+
+  it.effect(
+    "succeeds after an outage, although older calls keep timing out",
+    Effect.fnUntraced(function*() {
+      const { addTo, writes } = yield* startSlow(600, { timeout: "3 seconds" })
+      const load = (start: number) =>
+        Effect.forEach(Array(30), (_, index) => Effect.tap(addTo(start + index), advance(0.25)))
+      yield* Effect.all([writes.close, load(0), writes.open])
+      const calls = yield* load(30)
+      assert.deepStrictEqual(calls[20]!.pollUnsafe(), Exit.succeed("x"))
+    })
+  )
+
+  it.effect(
+    "is refused above the bound if the store answers, but falls behind",
+    Effect.fnUntraced(function*() {
+      const { addTo } = yield* startSlow(1900, { maxUncommitted: 1000 })
+      yield* Effect.all([addTo(1), advance(0.1), addTo(2), advance(1.8), advance(1)])
+      const call = yield* Effect.tap(addTo(3), settle)
+      assert.deepStrictEqual(call.pollUnsafe(), Exit.succeed("Overloaded"))
+    })
+  )
+
+  it.effect(
+    "ends when its entity is loaded again, and does not run beside the new handlers",
+    Effect.fnUntraced(function*() {
+      const { run, store } = yield* startBox(boxes(scripts, { timeout: "1 second" }))
+      yield* Effect.all([store.writes.close, fork(run("add")), settle])
+      const hung = yield* fork(run("hang"))
+      yield* advance(2)
+      assert.isDefined(hung.pollUnsafe())
+    })
+  )
+
   it.effect(
     "fails if another handler occupies the entity for too long",
     Effect.fnUntraced(function*() {
@@ -148,6 +194,8 @@ describe("a call", () => {
 describe("a handler without a turn", () => {
   const Tap = Entity.make("Tap", [
     Rpc.make("Put"),
+    Rpc.make("Hang"),
+    Rpc.make("Peek", { success: Schema.Int }),
     Rpc.make("Next", { success: Schema.Int }),
     Rpc.make("All", { success: Schema.Int, stream: true })
   ])
@@ -160,6 +208,8 @@ describe("a handler without a turn", () => {
           Effect.tap((count) => PubSub.publish(counts, count)),
           Effect.andThen(settle)
         ),
+      Hang: () => Effect.never,
+      Peek: () => Rpc.fork(state.get),
       Next: () => Rpc.fork(Effect.map(Stream.runHead(all), Option.getOrThrow)),
       All: () => Stream.toQueue(all, { capacity: 1 })
     }
@@ -180,12 +230,34 @@ describe("a handler without a turn", () => {
       assert.deepStrictEqual(yield* Fiber.joinAll(readers), [1, 1])
     })
   )
+
+  it.effect(
+    "fails if another handler occupies the entity for too long, so a cycle of calls ends",
+    Effect.fnUntraced(function*() {
+      const client = yield* (yield* start(Tap, taps, yield* makeStore))("a")
+      yield* Effect.andThen(fork(client.Hang()), settle)
+      const peek = yield* fork(outcome(Effect.as(client.Peek(), [])))
+      yield* advance(30)
+      assert.deepStrictEqual(peek.pollUnsafe(), Exit.succeed("EntityBusy"))
+    })
+  )
+
+  it.effect(
+    "ends when its entity is loaded again",
+    Effect.fnUntraced(function*() {
+      const client = yield* (yield* start(Tap, taps, yield* makeStore))("a")
+      const next = yield* fork(client.Next())
+      // the empty row may be gone after this time
+      yield* Effect.all([advance(3600), client.Peek(), settle])
+      assert.isDefined(next.pollUnsafe())
+    })
+  )
 })
 
 describe("a call id", () => {
   const startCaller = Effect.gen(function*() {
     const { client, run, store } = yield* startBox(boxes(scripts, { maxSize: 300 }))
-    /** `id` has the number of the call, and that of the oldest open call. */
+    /** `id` has the number of the call, that of the oldest open call, and the slot. */
     const send = (name: string, id: string, repeat?: { readonly "gossip-call-age": string }) =>
       outcome(client.Run({ name, text: id }, { headers: { "gossip-call": `caller ${id}`, ...repeat } }))
     return { run, send, store }
@@ -195,9 +267,9 @@ describe("a call id", () => {
     "keeps the late duplicate of a refused call from succeeding",
     Effect.fnUntraced(function*() {
       const { run, send } = yield* startCaller
-      assert.strictEqual(yield* send("take", "1 1", { "gossip-call-age": "100" }), "empty")
+      assert.strictEqual(yield* send("take", "1 1 0", { "gossip-call-age": "100" }), "empty")
       yield* run("add", "x")
-      assert.strictEqual(yield* send("take", "1 1"), "empty")
+      assert.strictEqual(yield* send("take", "1 1 0"), "empty")
     })
   )
 
@@ -205,8 +277,10 @@ describe("a call id", () => {
     "refuses a duplicate for which its caller no longer waits",
     Effect.fnUntraced(function*() {
       const { run, send } = yield* startCaller
-      yield* Effect.all([send("add", "1 1"), send("add", "2 2")])
-      assert.deepStrictEqual(yield* Effect.all([send("add", "1 1"), run("get")]), ["CallExpired", "1 1,2 2"])
+      yield* Effect.all([send("add", "1 1 0"), send("add", "2 2 1"), send("add", "3 2 0"), send("add", "4 2 0")])
+      assert.strictEqual(yield* send("add", "1 1 0"), "CallExpired")
+      assert.strictEqual(yield* send("add", "3 2 0"), "CallExpired")
+      assert.strictEqual(yield* run("get"), "1 1 0,2 2 1,3 2 0,4 2 0")
     })
   )
 
@@ -214,9 +288,10 @@ describe("a call id", () => {
     "stays when the replies exceed the size limit",
     Effect.fnUntraced(function*() {
       const { send, store } = yield* startCaller
-      for (let number = 1; number <= 20; number++) yield* send("add", `${number} 1`)
+      for (let number = 1; number <= 15; number++) yield* send("add", `${number} 1 ${number}`)
       assert.isBelow(store.written.at(-1)!.calls.length, 1000)
-      assert.strictEqual(yield* send("add", "20 1"), "CallExpired")
+      assert.strictEqual(yield* send("add", "1 1 1"), "CallExpired")
+      assert.match(yield* send("add", "15 1 15"), /,14 1 14,15 1 15$/)
     })
   )
 })
@@ -266,6 +341,7 @@ describe("the layer", () => {
     Effect.fnUntraced(function*() {
       assert.include(yield* errorOf(Ping.annotate(ClusterSchema.Persisted, true)), "Persisted, which Pinged.Ping has")
       assert.include(yield* errorOf(Ping.annotate(ClusterSchema.WithTransaction, true)), "WithTransaction")
+      assert.include(yield* errorOf(Ping.annotate(ClusterSchema.Dynamic, (annotations) => annotations)), "Dynamic")
       assert.include(yield* errorOf(Ping, { maxEvents: 0 }), "option maxEvents")
       assert.include(yield* errorOf(Ping, { initial: 0.5 }), "option initial")
       assert.include(yield* errorOf(Ping, { versions: { state: { migrations: [{ up: Number }], write: 1 } } }), "down")

@@ -2,10 +2,10 @@ import { Lease, Status } from "@effect-gossip/core"
 import { Fault } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert, describe } from "@effect/vitest"
-import { Effect, Layer, Schema, Stream } from "effect"
+import { Effect, Exit, Layer, Schema, Stream } from "effect"
 import { Sharding } from "effect/cluster"
 import * as DurableEntity from "../../../src/DurableEntity.ts"
-import { reasonOf } from "../../../src/DurableEntityError.ts"
+import { fail, Overloaded, reasonOf } from "../../../src/DurableEntityError.ts"
 import { EntityStore, layerMemory } from "../../../src/EntityStore.ts"
 import * as GossipCluster from "../../../src/GossipCluster.ts"
 import { changeStore, inCluster } from "./cluster.ts"
@@ -65,6 +65,17 @@ describe("state", () => {
         for (const node of sim.running()) yield* sim.on(node, call("a/\0\"\\é\ud800", "add", "\0"))
         assert.deepStrictEqual(yield* sim.on("n0", call("a/\0\"\\é\ud800", "get")), ["\0", "\0", "\0"])
       })
+    ))
+})
+
+describe("a defect", () => {
+  it("stays a defect in another process, also if it is the error of another entity", () =>
+    inCluster(
+      boxes({ die: () => Effect.orDie(fail(new Overloaded({ entity: "Box/b" }))) }),
+      Effect.fnUntraced(function*({ other, sim }) {
+        assert.isTrue(Exit.hasDies(yield* sim.on(other, Effect.exit(call("a", "die")))))
+      }),
+      { nodes: 2 }
     ))
 })
 
