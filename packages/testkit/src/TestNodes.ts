@@ -33,7 +33,7 @@ import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Layer from "effect/Layer"
-import type * as Scope from "effect/Scope"
+import * as Scope from "effect/Scope"
 import * as TestClock from "effect/testing/TestClock"
 
 /**
@@ -52,7 +52,7 @@ export interface Options {
 
 /**
  * Builds the layers of several nodes at the same time, and advances the `TestClock` until all are built. Returns the services
- * of each node, in the order of the layers. The nodes stop when the scope closes.
+ * of each node, in the order of the layers. The nodes stop when the scope closes, and the clock advances if that needs time.
  *
  * Fails with the error of a layer, or with a `TimeoutError` that names the layers that still wait.
  *
@@ -64,10 +64,13 @@ export const start: <const Layers extends ReadonlyArray<Layer.Any>>(layers: Laye
   Layer.Error<Layers[number]> | Cause.TimeoutError,
   Layer.Services<Layers[number]> | Scope.Scope
 > = (layers, options) =>
-  Effect.suspend(() => {
+  Effect.flatMap(makeScope(options), (scope) => {
     const waiting = new Set(layers.keys())
     const build = (layer: Layer.Any, index: number) =>
-      Effect.tap(Layer.build(layer as Layer.Layer<never>), () => Effect.sync(() => waiting.delete(index)))
+      Effect.tap(
+        Layer.buildWithScope(layer as Layer.Layer<never>, scope),
+        () => Effect.sync(() => waiting.delete(index))
+      )
     const describe = (limit: string) =>
       `TestNodes.start has advanced the clock by ${limit}, but these layers are not built: `
       + `${[...waiting].map((index) => `layers[${index}]`).join(", ")}. `
@@ -95,6 +98,17 @@ export const run = <A, E, R>(
       `TestNodes.run has advanced the clock by ${limit}, but its effect still waits. `
       + "Check that the nodes that it needs are running, or raise `atMost`"
   )
+
+/** A node can wait for a timer while it stops, for example if one of its entities has an open stream. */
+const makeScope = (options: Options | undefined) => {
+  const describe = (limit: string) =>
+    `TestNodes.start has advanced the clock by ${limit}, but its nodes have not stopped. `
+    + "Look for a finalizer that waits, or raise `atMost`"
+  return Effect.acquireRelease(
+    Scope.make(),
+    (scope, exit) => Effect.orDie(advanceDuring(Scope.close(scope, exit), options, describe))
+  )
+}
 
 /** The clock advances in steps of this many milliseconds. */
 const step = 50

@@ -63,6 +63,13 @@ describe("TestNodes.start", () => {
       assert.closeTo(yield* Clock.currentTimeMillis, 30_000, 1000)
     }).pipe(onNetwork))
 
+  it.effect("advances the clock while the nodes stop", () =>
+    Effect.gen(function*() {
+      const slowStop = Effect.addFinalizer(() => Effect.sleep("2 seconds"))
+      yield* Effect.scoped(TestNodes.start([node(1, [1], slowStop)]))
+      assert.closeTo(yield* Clock.currentTimeMillis, 2000, 100)
+    }).pipe(onNetwork))
+
   it.effect("names the layer that waits for a node that never starts", () =>
     Effect.gen(function*() {
       const layers = [node(3, [3], Effect.void), node(1, [3], takeLease)]

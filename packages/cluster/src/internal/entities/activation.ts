@@ -20,8 +20,8 @@ export interface Activation {
   readonly retired: Latch.Latch
   /** Whether a build of the handlers has succeeded. */
   hasStarted: boolean
-  /** Whether the entity has retired, and Effect Cluster is about to interrupt its calls for taking too long. */
-  isOverdue: boolean
+  /** Whether a defect has ended the handlers, and no new ones are built yet. */
+  isRestarting: boolean
 }
 
 const activations = new WeakMap<Latch.Latch, Activation>()
@@ -30,7 +30,6 @@ const activations = new WeakMap<Latch.Latch, Activation>()
 export const current = Effect.gen(function*() {
   const address = Context.getUnsafe(yield* Effect.context(), CurrentAddress)
   const retired = yield* Retired
-  const activation: Activation = activations.get(retired) ?? { address, retired, hasStarted: false, isOverdue: false }
-  activations.set(retired, activation)
-  return activation
+  if (!activations.has(retired)) activations.set(retired, { address, retired, hasStarted: false, isRestarting: false })
+  return activations.get(retired)!
 })

@@ -7,7 +7,6 @@ import * as Message from "effect/cluster/Message"
 import * as Reply from "effect/cluster/Reply"
 import { Runners } from "effect/cluster/Runners"
 import { Sharding } from "effect/cluster/Sharding"
-import { ShardingConfig } from "effect/cluster/ShardingConfig"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -65,9 +64,6 @@ export const layerSharding = Layer.effect(
   Effect.gen(function*() {
     const sharding = yield* Sharding
     const calls = yield* OpenCalls
-    const services = Context.pick(Sharding, ShardingConfig, OpenCalls)(
-      yield* Effect.context<Sharding | ShardingConfig | OpenCalls>()
-    )
     const protocols = new Map<string, Handlers.Rpcs>()
 
     const receive = Effect.fnUntraced(function*(message: Message.IncomingRequest<Rpc.Any>) {
@@ -99,8 +95,9 @@ export const layerSharding = Layer.effect(
       registerEntity: Effect.fnUntraced(function*(entity, build, options) {
         const rpcs = entity.protocol.requests as unknown as Handlers.Rpcs
         if (!protocols.has(entity.type)) protocols.set(entity.type, rpcs)
-        const restarts = yield* Effect.provideContext(Restarts.make(options?.defectRetryPolicy), services)
-        const wrapped = Handlers.wrap(build, { calls, restarts, rpcs })
+        const restarts = yield* Restarts.make(sharding, calls, options?.defectRetryPolicy)
+        const areDefectsFatal = options?.disableFatalDefects !== true
+        const wrapped = Handlers.wrap(build, { areDefectsFatal, calls, restarts, rpcs })
         // with a scope of its own, the entity manager closes after the finalizer below
         const scope = yield* Scope.fork(yield* Effect.scope)
         const settings = { ...options, defectRetryPolicy: restarts.policy }

@@ -21,6 +21,8 @@ interface Options {
   readonly rpcs: Rpcs
   readonly calls: OpenCalls["Service"]
   readonly restarts: Restarts
+  /** Whether the defect of a handler restarts its entity. */
+  readonly areDefectsFatal: boolean
 }
 
 /** Stands in for a defect that this module cannot see, such as that of a middleware. */
@@ -30,8 +32,16 @@ const notStarted = Cause.die(
 
 const isStream = (rpc: Rpc.AnyWithProps) => RpcSchema.isStreamSchema(rpc.successSchema)
 
+const throwAsDefect = (handle: Handler): Handler => (...args) => {
+  try {
+    return handle(...args)
+  } catch (defect) {
+    return Effect.die(defect)
+  }
+}
+
 const make = Effect.fnUntraced(function*<R>(build: Effect.Effect<unknown, never, R>, options: Options) {
-  const { calls, restarts, rpcs } = options
+  const { areDefectsFatal, calls, restarts, rpcs } = options
   const activation = yield* Activation.current
   const built = yield* restarts.build(activation, build)
   const limit = [...rpcs.values()].some(isStream) ? yield* OpenStreams.make(activation) : undefined
@@ -53,19 +63,16 @@ const make = Effect.fnUntraced(function*<R>(build: Effect.Effect<unknown, never,
     const watch = Effect.map(Effect.fiber, (server) => {
       call.isWaiting = false
       server.addObserver((exit) => {
-        if (Exit.isFailure(exit) && Cause.hasDies(exit.cause)) restarts.recordDefect(call, exit.cause)
+        if (!areDefectsFatal || !Exit.isFailure(exit)) return
+        if (!Cause.hasDies(exit.cause) || Cause.hasInterrupts(exit.cause)) return
+        activation.isRestarting = true
+        restarts.recordDefect(call, exit.cause)
       })
     })
-    try {
-      return Rpc.wrapMap(handle(request, ...rest), (result) => startWith(watch, result))
-    } catch (defect) {
-      call.isWaiting = false
-      restarts.recordDefect(call, Cause.die(defect))
-      throw defect
-    }
+    return Rpc.wrapMap(handle(request, ...rest), (result) => startWith(watch, result))
   }
 
-  return Object.fromEntries(Array.from(rpcs, ([tag, rpc]) => [tag, observe(rpc, handlerOf(rpc))]))
+  return Object.fromEntries(Array.from(rpcs, ([tag, rpc]) => [tag, observe(rpc, throwAsDefect(handlerOf(rpc)))]))
 })
 
 /** The handlers keep their types. The entity manager provides the scope. */

@@ -10,13 +10,13 @@ import type { Snowflake } from "effect/cluster/Snowflake"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
-import * as Latch from "effect/Latch"
+import * as Fiber from "effect/Fiber"
 import * as Layer from "effect/Layer"
 import type * as Rpc from "effect/rpc/Rpc"
 import { markInterrupt } from "../locks/repeats.ts"
 import type { Activation } from "./activation.ts"
 
-interface Request {
+export interface Request {
   readonly address: EntityAddress
   readonly requestId: Snowflake
 }
@@ -36,7 +36,8 @@ export class Call {
   /** Removes the call from the list. */
   readonly forget: Effect.Effect<void>
   readonly #respond: Respond
-  readonly #isEnded = Latch.makeUnsafe()
+  #delivery: Fiber.Fiber<unknown, unknown> | undefined
+  #isEnded = false
 
   constructor(requestId: Snowflake, respond: Respond, forget: () => void) {
     this.requestId = requestId
@@ -44,15 +45,23 @@ export class Call {
     this.#respond = respond
   }
 
-  /** Passes the call to its entity. */
+  /** Passes the call to its entity. This waits for the handlers, but not beyond `end`. */
   deliver<E>(send: Effect.Effect<void, E>): Effect.Effect<void, E> {
-    return Effect.onError(Effect.raceFirst(send, this.#isEnded.await), () => this.forget)
+    // a race would cost each call a second fiber
+    const start = Effect.forkChild(Effect.onError(send, () => this.forget), { startImmediately: true })
+    return Effect.flatMap(start, (delivery) => {
+      this.#delivery = delivery
+      return Effect.flatMap(Fiber.await(delivery), (exit) => this.#isEnded ? Effect.void : exit)
+    })
   }
 
-  /** Passes on a reply of the entity. The caller repeats a call that a retiring entity has interrupted. */
+  /**
+   * Passes on a reply of the entity. If a retiring entity interrupts a stream, the caller repeats it. The caller repeats
+   * another call only in place of a restart, which would have repeated it too.
+   */
   reply<R extends Rpc.Any, E>(reply: Reply.Reply<R>, respond: (reply: Reply.Reply<R>) => Effect.Effect<void, E>) {
     if (reply._tag === "Chunk") return respond(reply)
-    const isRepeated = this.activation?.retired.isOpen() === true && (this.isStream || !this.activation.isOverdue)
+    const isRepeated = this.activation?.retired.isOpen() === true && (this.isStream || this.activation.isRestarting)
     return Effect.andThen(this.forget, respond(isRepeated ? markInterrupt(reply) : reply))
   }
 
@@ -60,7 +69,11 @@ export class Call {
   end(cause: Cause.Cause<never>): Effect.Effect<void> {
     const { requestId } = this
     const reply = new Reply.WithExit<never>({ id: requestId, requestId, exit: Exit.failCause(cause) })
-    return this.forget.pipe(Effect.andThen(this.#respond(reply)), Effect.andThen(this.#isEnded.open), Effect.asVoid)
+    const stopDelivery = Effect.sync(() => {
+      this.#isEnded = true
+      this.#delivery?.interruptUnsafe()
+    })
+    return this.forget.pipe(Effect.andThen(this.#respond(reply)), Effect.andThen(stopDelivery))
   }
 }
 

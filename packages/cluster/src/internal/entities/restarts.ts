@@ -8,17 +8,17 @@ import * as Cause from "effect/Cause"
 import { Clock } from "effect/Clock"
 import * as Envelope from "effect/cluster/Envelope"
 import * as Message from "effect/cluster/Message"
-import { Sharding } from "effect/cluster/Sharding"
-import { ShardingConfig } from "effect/cluster/ShardingConfig"
+import type { Sharding } from "effect/cluster/Sharding"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Latch from "effect/Latch"
 import * as Option from "effect/Option"
 import * as Schedule from "effect/Schedule"
+import { elapsed } from "../durable/elapsed.ts"
 import { repeatMark } from "../locks/repeats.ts"
 import * as Activation from "./activation.ts"
-import { type Call, OpenCalls } from "./openCalls.ts"
+import type { Call, OpenCalls } from "./openCalls.ts"
 
 type Policy = Schedule.Schedule<unknown, unknown>
 
@@ -30,19 +30,22 @@ const defaultPolicy = Schedule.min([Schedule.exponential(500, 1.5), Schedule.spa
 
 const checkInterval = "100 millis"
 
+/** A restart waits for the former handlers. An uninterruptible stream among them ends only after the layer has closed. */
+const finishTimeout = "1 second"
+
 /** Returns the functions for one type of entity. `ownPolicy` is its option `defectRetryPolicy`. */
-export const make = Effect.fnUntraced(function*(ownPolicy: Policy | undefined) {
-  const sharding = yield* Sharding
-  const calls = yield* OpenCalls
+export const make = Effect.fnUntraced(function*(
+  sharding: Sharding["Service"],
+  calls: OpenCalls["Service"],
+  ownPolicy: Policy | undefined
+) {
   const clock = yield* Clock
-  // Effect Cluster interrupts calls at its timeout, or earlier after a defect. Half of the timeout separates the two cases.
-  const overdueAfter = Duration.toMillis((yield* ShardingConfig).entityTerminationTimeout) / 2
   const policy: Policy = ownPolicy ? Schedule.concat(ownPolicy, defaultPolicy) : defaultPolicy
   const isClosing = Latch.makeUnsafe()
   const restarts = new Set<Fiber.Fiber<unknown, unknown>>()
 
   const recordDefect = (call: Call, cause: Cause.Cause<unknown>) => {
-    const lastAt = clock.currentTimeMillisUnsafe()
+    const lastAt = elapsed(clock)
     call.defect = { cause: Cause.die(Cause.squash(cause)), firstAt: call.defect?.firstAt ?? lastAt, lastAt }
   }
 
@@ -76,6 +79,7 @@ export const make = Effect.fnUntraced(function*(ownPolicy: Policy | undefined) {
     restarts.add(restart)
     restart.addObserver(() => restarts.delete(restart))
     const activation = yield* Activation.current
+    activation.isRestarting = true
     yield* failLastingDefects(activation)
     yield* Effect.timeoutOption(awaitMove(activation), duration)
   })
@@ -89,8 +93,6 @@ export const make = Effect.fnUntraced(function*(ownPolicy: Policy | undefined) {
     /** Repeats a build until it succeeds. Returns `None` if the entity must move before. */
     build: Effect.fnUntraced(function*<A, R>(activation: Activation.Activation, build: Effect.Effect<A, never, R>) {
       yield* Effect.addFinalizer(() => repeatDroppedCalls(activation))
-      const setOverdue = Effect.sync(() => activation.isOverdue = true)
-      yield* Effect.forkScoped(activation.retired.whenOpen(Effect.delay(setOverdue, overdueAfter)))
 
       const onDefect = Effect.fnUntraced(function*(cause: Cause.Cause<never>) {
         yield* Effect.logError("Defect building entity handlers", cause)
@@ -98,8 +100,13 @@ export const make = Effect.fnUntraced(function*(ownPolicy: Policy | undefined) {
         yield* failLastingDefects(activation)
       })
       const attempts = Effect.sandbox(build).pipe(Effect.tapError(onDefect), Effect.retry(policy), Effect.orDie)
-      const built = yield* Effect.raceFirst(Effect.as(awaitMove(activation), Option.none()), Effect.asSome(attempts))
+      const race = Effect.raceFirst(Effect.as(awaitMove(activation), Option.none()), Effect.asSome(attempts))
+      // the shard can return before the interrupted first build has ended
+      const isStaying = () => !activation.hasStarted && sharding.hasShardId(activation.address.shardId)
+      let built = yield* race
+      while (Option.isNone(built) && isStaying()) built = yield* race
       activation.hasStarted = true
+      activation.isRestarting = Option.isNone(built)
       return built
     }),
 
@@ -107,7 +114,10 @@ export const make = Effect.fnUntraced(function*(ownPolicy: Policy | undefined) {
      * Completes the restarts before the layer of the entities closes. Effect Cluster would interrupt them, and then wait
      * for their handlers until its timeout.
      */
-    finish: Effect.andThen(isClosing.open, Effect.suspend(() => Fiber.awaitAll([...restarts])))
+    finish: isClosing.open.pipe(
+      Effect.andThen(() => Fiber.awaitAll([...restarts])),
+      Effect.timeoutOption(finishTimeout)
+    )
   }
 })
 

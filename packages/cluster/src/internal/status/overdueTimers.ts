@@ -29,9 +29,9 @@ export const make = Effect.fnUntraced(function*(store: WatchedStore, failing: Fa
     const shards = node?.shards.filter(sharding.hasShardId).map(String) ?? []
     const until = Math.floor(clock.currentTimeMillisUnsafe() - interval)
     const running = new Set(Array.from(punctual, ({ at, key }) => `${at} ${key}`))
-    const query = { types: [...types.keys()], shards, until, after: undefined, limit }
+    const query = { types: [...types.keys()], shards, until, after: undefined, limit: limit + running.size }
     const rows = shards.length === 0 || types.size === 0 ? [] : yield* store.due(query)
-    const late = rows.filter(({ key, wake }) => !running.has(`${wake} ${key}`))
+    const late = rows.filter(({ key, wake }) => !running.has(`${wake} ${key}`)).slice(0, limit)
     for (const [name, entry] of types) {
       const own = late.filter(({ key }) => typeOf(key) === name)
       entry.count = own.length

@@ -1,7 +1,7 @@
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import { Effect, Exit, Fiber, Layer, Schedule, Schema, Stream } from "effect"
-import { Entity } from "effect/cluster"
+import { ClusterSchema, Entity } from "effect/cluster"
 import { Rpc, RpcMiddleware } from "effect/rpc"
 import { cluster, ids, nodeName, situations, start } from "./moves.ts"
 
@@ -89,6 +89,72 @@ it.simulation(
       yield* situations["the runner stops"].move(sim)
       assert.deepStrictEqual(yield* Effect.timeout(Fiber.join(calls), "5 seconds"), ["n1", "n1"])
     })
+)
+
+const Poll = Entity.make("Poll", [
+  Rpc.make("Annotated", { success: Schema.String }).annotate(ClusterSchema.InterruptOnTermination, true),
+  Rpc.make("Cancelled", { success: Schema.String })
+])
+const atFirstRunner = (effect: Effect.Effect<never>) =>
+  Effect.flatMap(nodeName, (name) => name === "n0" ? effect : Effect.succeed(name))
+const Polls = Poll.toLayer({
+  Annotated: () => atFirstRunner(Effect.never),
+  Cancelled: () => atFirstRunner(Effect.delay(Effect.interrupt, "1 second"))
+})
+
+for (const tag of ["Annotated", "Cancelled"] as const) {
+  it.simulation(
+    `a runner that stops passes on an interrupt that no defect has caused: ${tag}`,
+    cluster(Polls),
+    Effect.fnUntraced(function*(sim) {
+      yield* start(sim, "client")
+      const poll = Effect.flatMap(Poll.client, (poll) => Effect.exit(poll("a")[tag]()))
+      const call = yield* Effect.forkChild(sim.on("client", poll))
+      yield* sim.advance("100 millis")
+      yield* situations["the runner stops"].move(sim)
+      assert.isTrue(Exit.hasInterrupts(yield* Fiber.join(call)))
+    })
+  )
+}
+
+const SlowJobs = Job.toLayer(
+  Effect.as(
+    Effect.uninterruptible(Effect.sleep("4 seconds")),
+    Job.of({ Run: () => nodeName, Follow: () => Stream.empty, Host: () => nodeName })
+  )
+)
+
+it.simulation(
+  "calls end if their shard leaves and returns during a slow build",
+  cluster(SlowJobs),
+  Effect.fnUntraced(function*(sim) {
+    yield* start(sim, "n0")
+    const calls = yield* Effect.forkChild(sim.on("n0", Effect.forEach(ids, (id) => run(id), { concurrency: 4 })))
+    yield* Effect.all([sim.join("n1"), sim.advance("1500 millis"), sim.stop("n1")])
+    assert.deepStrictEqual(yield* Effect.timeout(Fiber.join(calls), "8 seconds"), ["n0", "n0", "n0", "n0"])
+  })
+)
+
+const StuckJobs = Job.toLayer({
+  Run: () => Effect.die("broken"),
+  Follow: () => Rpc.wrap({ fork: true, uninterruptible: true })(Stream.never),
+  Host: () => nodeName
+})
+
+it.simulation(
+  "a runner stops although an uninterruptible stream holds up a restart",
+  cluster(StuckJobs),
+  Effect.fnUntraced(function*(sim) {
+    yield* start(sim, "client")
+    yield* sim.on(
+      "client",
+      Effect.all([Effect.forkScoped(follow("a")), Effect.forkScoped(Effect.delay(run("a"), 100))])
+    )
+    yield* sim.advance("1 second")
+    const stop = yield* Effect.forkDetach(sim.stop("n0"))
+    yield* sim.advance("2500 millis")
+    assert.isDefined(stop.pollUnsafe())
+  })
 )
 
 let attempts = 0
