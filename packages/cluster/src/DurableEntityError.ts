@@ -28,7 +28,7 @@ export class Unreadable extends Schema.TaggedError<Unreadable>()("Unreadable", {
 }) {
   override get message() {
     return `the stored ${this.part} of ${this.entity} does not decode: ${this.problem}. ` +
-      "If its schema has changed, add a migration"
+      "If its schema has changed, add a migration. In development, you can reset the data instead"
   }
 }
 
@@ -76,7 +76,8 @@ export class TooLarge extends Schema.TaggedError<TooLarge>()("TooLarge", {
  */
 export class KeyReused extends Schema.TaggedError<KeyReused>()("KeyReused", { entity, key: Schema.String }) {
   override get message() {
-    return `${this.entity} has seen the idempotency key ${this.key} with another payload: use a new key for each request`
+    return `${this.entity} has seen the idempotency key ${this.key} with another RPC or payload: ` +
+      "use a new key for each request"
   }
 }
 

@@ -24,7 +24,7 @@
  * @since 0.1.0
  */
 import type * as Gossip from "@effect-gossip/core/Gossip"
-import type { GaveUp, GossipError } from "@effect-gossip/core/GossipError"
+import { fail, type GaveUp, type GossipError, InvalidOption } from "@effect-gossip/core/GossipError"
 import * as Lease from "@effect-gossip/core/lease/Lease"
 import type { LeaseError, LeaseLayerConflict } from "@effect-gossip/core/lease/LeaseError"
 import type * as Presence from "@effect-gossip/core/replication/Presence"
@@ -180,6 +180,11 @@ export const layer = <S extends Storage, Voters extends ReadonlyArray<string> = 
   | ("none" extends S ? [Voters] extends [never] ? Lease.Lease : never : never)
   | ("byo" extends S ? RunnerStorage | MessageStorage.MessageStorage : never)
 > => {
+  // Node runs TypeScript without a type check
+  if (!["none", "sql", "byo"].includes(options?.storage)) {
+    const problem = `expected none, sql or byo, got ${options?.storage}. Durable entities need only none`
+    return Layer.effectDiscard(fail(new InvalidOption({ option: "storage", problem }))) as never
+  }
   const runner: Layer.Layer<
     never,
     Error,

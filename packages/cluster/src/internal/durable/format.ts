@@ -22,7 +22,10 @@ const copy = (json: unknown): unknown => JSON.parse(JSON.stringify(json))
 
 /** Runs a function that throws if stored data is invalid. */
 export const readPart = <A>(entity: string, part: Unreadable["part"], read: () => A) =>
-  Effect.catchDefect(Effect.sync(read), (error) => fail(new Unreadable({ entity, part, problem: String(error) })))
+  Effect.catchDefect(Effect.sync(read), (error) => {
+    const problem = Schema.isSchemaError(error) ? error.message.replaceAll(/\n\s*/g, " ") : String(error)
+    return fail(new Unreadable({ entity, part, problem }))
+  })
 
 export const make = <A>(
   part: NewerVersion["part"],

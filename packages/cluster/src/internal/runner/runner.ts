@@ -30,6 +30,7 @@ import * as LockGuard from "../locks/lockGuard.ts"
 import * as LockLog from "../locks/lockLog.ts"
 import * as EntityLookup from "../status/entityLookup.ts"
 import * as UnownedShards from "../status/unownedShards.ts"
+import * as MissingLayers from "./missingLayers.ts"
 import * as PromptShutdown from "./promptShutdown.ts"
 import * as QuietServer from "./quietServer.ts"
 import * as RunnerClients from "./runnerClients.ts"
@@ -90,6 +91,7 @@ export const runner = <E, R>(
     : QuietServer.layer.pipe(
       Layer.provideMerge(
         guarded.pipe(
+          Layer.provide(MissingLayers.layerSharding),
           Layer.provide(EntityLifecycle.layerSharding),
           Layer.provide(PromptShutdown.layer.pipe(Layer.provide(AcquisitionClock.layer), Layer.provide(LockLog.layer)))
         )

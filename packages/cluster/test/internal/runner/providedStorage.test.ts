@@ -29,6 +29,15 @@ for (const [name, storage] of Object.entries(storages)) {
     }))
 }
 
+it.effect.each([undefined, {}, { storage: "memory" }])(
+  "the options %j fail the start",
+  (options) =>
+    Effect.gen(function*() {
+      const layer = Layer.provide(GossipCluster.layer<"none", ["a"]>(options as never), node("a", 1))
+      assert.include((yield* Effect.flip(Layer.build(layer))).message, "expected none, sql or byo")
+    })
+)
+
 it.effect("a runner starts after another one of the same layer", () =>
   Layer.build(Layer.provide(runner("b", 2), runner("a", 1))))
 
