@@ -257,6 +257,7 @@ export const faults: Fault.Bounds = {
     "OneWayPartition",
     "ResetConnections",
     "StoreOutage",
+    "EntityStoreOutage",
     "ClockJump",
     "ClockDrift"
   ],

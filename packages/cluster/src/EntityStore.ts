@@ -127,8 +127,10 @@ export interface Write {
   readonly wake: number | null
   /** New events, with distinct positions above `trim`. Each replaces a stored event with the same position. */
   readonly events: ReadonlyArray<StoredEvent>
-  /** The write deletes the entity's events up to and including this position. With 0, it deletes none. */
+  /** The write deletes the entity's events with a position above `trimmed`, up to and including this one. */
   readonly trim: number
+  /** The `trim` of a write that has succeeded, or 0. So the cost does not grow with the events that are gone. */
+  readonly trimmed: number
   /** New receipts, with distinct ids. Each replaces a stored receipt with the same id. */
   readonly receipts: ReadonlyArray<Receipt>
 }
@@ -322,13 +324,14 @@ export const layerSqlWith = (
  *
  * With PostgreSQL, it works through every mode of a pooler, and through a failover to a synchronous standby. It keeps one
  * connection of the pool, if the pool has at least five. The database needs the encoding `UTF8`, and
- * `synchronous_commit` must stay `on`.
+ * `synchronous_commit` must stay `on`. Each default isolation level works.
  *
  * With SQLite, each commit reaches the disk. The store waits for other writers without blocking the event loop.
  *
  * **Gotchas**
  *
- * A SQLite client has one connection. So a transaction of that client must not wait for a durable entity.
+ * A SQLite client has one connection. So a transaction of that client must not wait for a durable entity. A process that
+ * freezes during a commit keeps the file locked, so no other process can commit until it resumes or ends.
  *
  * **Example** (Durable entities in PostgreSQL)
  *

@@ -3,18 +3,21 @@ import { LocalMachine } from "@effect-gossip/core/node/LocalMachine"
 import { Fault, SimulatedLeaseStore } from "@effect-gossip/testkit"
 import * as NodeFileSystem from "@effect/platform-node/NodeFileSystem"
 import * as SqliteClient from "@effect/sql-sqlite-node/SqliteClient"
-import { assert, describe, it } from "@effect/vitest"
-import { Context, Effect, Exit, Fiber, FileSystem, Layer, Option } from "effect"
+import { assert, describe, it, vi } from "@effect/vitest"
+import { Arbitrary, Context, Effect, Exit, Fiber, FileSystem, Layer, Option, String } from "effect"
 import { SqlClient } from "effect/sql"
 import * as ClusterTest from "../src/ClusterTest.ts"
 import * as EntityStore from "../src/EntityStore.ts"
 import * as SimulatedStore from "../src/internal/store/simulatedStore.ts"
-import { claim, eventsAt, history, open, put, suite, writeOf } from "./support/entityStoreSuite.ts"
+import { allDue, claim, eventsAt, history, open, put, suite, writeOf } from "./support/entityStoreSuite.ts"
 
 const memory = Effect.map(EntityStore.makeMemory, Layer.succeed(EntityStore.EntityStore))
 
+/** The store must ignore the transforms of the application. */
+const transforms = { transformQueryNames: String.snakeToCamel, transformResultNames: String.toUpperCase }
+
 const file = FileSystem.FileSystem.use((fs) => fs.makeTempDirectoryScoped()).pipe(
-  Effect.map((folder) => SqliteClient.layer({ filename: `${folder}/entities.sqlite` })),
+  Effect.map((folder) => SqliteClient.layer({ filename: `${folder}/entities.sqlite`, ...transforms })),
   Effect.provide(NodeFileSystem.layer)
 )
 
@@ -78,6 +81,15 @@ describe("with SQLite", () => {
       assert.strictEqual((yield* store.inspect("A/1"))?.version, 0)
     }))
 
+  it.live("a later page of due does not read the earlier rows again", () =>
+    Effect.gen(function*() {
+      const { sql, store } = yield* start
+      const executeValues = vi.spyOn(yield* Effect.scoped(sql.reserve), "executeValues")
+      yield* store.due({ ...allDue, after: { key: "A/1", wake: 5 } })
+      const [text, parameters] = executeValues.mock.lastCall!
+      assert.include((yield* sql.unsafe(`EXPLAIN QUERY PLAN ${text}`, parameters).values).join(), "(wake,key)>")
+    }))
+
   it.live("each cluster has its own tables, which take their name from the node", () =>
     Effect.gen(function*() {
       const { own, store } = yield* start
@@ -117,6 +129,14 @@ describe("in a simulation", () => {
         })),
       Exit.void
     ))
+
+  it.effect("a search draws outages of both stores, and of only the entity store", () =>
+    Effect.gen(function*() {
+      const schedules = Fault.arbitraryUnsafe(["n0", "n1"], ClusterTest.faults)
+      const drawn = (yield* Arbitrary.sampleEffect(schedules, { count: 50, seed: 1, size: 100 })).flat()
+      const stores = drawn.flatMap((fault) => fault._tag === "StoreOutage" ? [fault.store ?? "both"] : [])
+      assert.sameMembers([...new Set(stores)], ["both", "entities"])
+    }))
 
   it.each(["entities", "leases"] as const)(
     "an outage can affect only the store of %s",

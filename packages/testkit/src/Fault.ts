@@ -666,9 +666,10 @@ export const storeOutage = (
 export interface Bounds {
   /**
    * Kinds of faults. `MissingLink` draws a {@link missingLink}. `Spoofing` is an attack: it draws a {@link link} that swaps
-   * source addresses. Default: all kinds except `Spoofing`.
+   * source addresses. `EntityStoreOutage` draws a {@link storeOutage} that leaves the leases alone. Default: all kinds
+   * except `Spoofing` and `EntityStoreOutage`.
    */
-  readonly kinds?: ReadonlyArray<Kind | "MissingLink" | "Spoofing"> | undefined
+  readonly kinds?: ReadonlyArray<Kind | "MissingLink" | "Spoofing" | "EntityStoreOutage"> | undefined
   /**
    * Kinds of operations, such as `Operation.kinds`. Each schedule then also has operations, which affect all nodes. They
    * install version 1 or 2, and scale from one node to twice the first size. Default: none.

@@ -35,6 +35,7 @@ export const writeOf = (key: string, fields?: Partial<Write>): Write => ({
   wake: null,
   events: [],
   trim: 0,
+  trimmed: 0,
   receipts: [],
   ...fields
 })
@@ -117,6 +118,12 @@ const cases: Record<string, (a: Store, b: Store) => Generator<Effect.Effect<unkn
     yield* a.write([writeOf("A/1", { events, trim: 2 })])
     assert.deepStrictEqual(yield* history(a, "A/1"), [...eventsAt(9), ...events])
     assert.deepStrictEqual(yield* history(a, "A/2"), eventsAt(1))
+  },
+
+  *"a write does not look for the events that are already trimmed"(a) {
+    yield* put(a, writeOf("A/1", { events: eventsAt(1, 2, 3) }))
+    yield* a.write([writeOf("A/1", { trimmed: 1, trim: 2 })])
+    assert.deepStrictEqual(yield* history(a, "A/1"), eventsAt(1, 3))
   },
 
   *"an expired receipt is absent until it is replaced"(a) {

@@ -80,8 +80,12 @@ const patience = 2000
 /** After this wait for the kept connection, a statement also asks the pool for one, in milliseconds. */
 const maxQueueTime = 50
 
+/** A stricter isolation level than the default rolls back a statement that meets a concurrent one. */
+const onConflict = { times: 10, while: (error: SqlError) => error.reason._tag === "SerializationError" }
+
 /**
- * Lends connections to PostgreSQL. After a failover, it closes the pool's idle connections to the former server.
+ * Lends connections to PostgreSQL. After a failover, it closes the pool's idle connections to the former server. After a
+ * serialization failure, `use` runs again at once, up to 10 times.
  *
  * - `kept` keeps one connection until it fails or hangs, so it also works while the application uses the whole pool. If
  *   the pool has no more than `spare` connections, it keeps none.
@@ -106,6 +110,9 @@ export const postgres: (
     // a connection runs one statement at a time, so a queue would multiply the latency of a slow server
     const either = Effect.raceFirst(own, pooled.pipe(Effect.delay(maxQueueTime), Effect.catch(() => Effect.never)))
     const lend = (reserve: typeof pooled): WithConnection => (use) =>
-      Effect.scoped(Effect.flatMap(reserve, ({ connection, drop }) => Effect.onError(use(connection), () => drop)))
+      Effect.scoped(Effect.flatMap(
+        reserve,
+        ({ connection, drop }) => use(connection).pipe(Effect.retry(onConflict), Effect.onError(() => drop))
+      ))
     return { kept: lend((yield* PostgresPool.statsOf(sql)).max > spare ? either : pooled), pooled: lend(pooled) }
   })

@@ -131,6 +131,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
       wake: Row.earliest(current.timers),
       events: groups.flatMap(({ events }) => events).filter(({ position }) => position > trim),
       trim,
+      trimmed: stored.history.trimmed,
       receipts: [...receipts.values()]
     }
   }

@@ -39,7 +39,7 @@ export const make = (now: () => number): EntityStore["Service"] => {
     if (wake === null) timers.delete(key)
     else timers.set(key, { key, wake, shard, type: row.type })
     for (const event of added.events) row.events.set(event.position, event.value)
-    for (const position of row.events.keys()) if (position <= added.trim) row.events.delete(position)
+    for (let position = added.trim; position > added.trimmed; position--) row.events.delete(position)
     for (const receipt of added.receipts) receipts.set(receiptKey(key, receipt.id), receipt)
     return true
   }

@@ -22,7 +22,7 @@ export interface Dialect {
   readonly lockInOrder: (batch: Fragment) => Fragment
   /** Ends a `SELECT`, so that it locks its rows, and waits for no other statement. */
   readonly skipLocked: Fragment
-  /** Deletes the events of each `key` in `bounds`, up to the position `last`. */
+  /** Deletes the events of each `key` in `bounds`, with positions above `trimmed` and up to `trim`. */
   readonly deleteEvents: (bounds: Fragment) => Statement<unknown>
 
   /** Runs all statements that create the tables in one transaction. */

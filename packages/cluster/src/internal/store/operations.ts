@@ -42,7 +42,7 @@ export const make = (sql: SqlClient, { entities, events, receipts }: Names, dial
     wake: "BIGINT"
   })
   const eventBatch = batchOf({ key: "TEXT", position: "BIGINT", value: "TEXT" })
-  const trimBatch = batchOf({ key: "TEXT", last: "BIGINT" })
+  const trimBatch = batchOf({ key: "TEXT", trimmed: "BIGINT", trim: "BIGINT" })
   const receiptBatch = batchOf({ key: "TEXT", id: "TEXT", value: "TEXT", expires: "BIGINT" })
   const queryBatch = batchOf({ key: "TEXT", id: "TEXT" })
 
@@ -68,7 +68,7 @@ export const make = (sql: SqlClient, { entities, events, receipts }: Names, dial
   /** The statements for the events and receipts of those writes whose keys are `applied`. */
   const followUpsOf = (writes: ReadonlyArray<Write>) => {
     const added = writes.flatMap(({ events, key }) => events.map((event) => ({ key, ...event })))
-    const trims = writes.flatMap(({ key, trim }) => trim > 0 ? [{ key, last: trim }] : [])
+    const trims = writes.filter(({ trim, trimmed }) => trim > trimmed)
     const replies = writes.flatMap(({ key, receipts }) => receipts.map((receipt) => ({ key, ...receipt })))
     if (added.length + trims.length + replies.length === 0) return undefined
     return (applied: Fragment) => {
@@ -127,9 +127,12 @@ export const make = (sql: SqlClient, { entities, events, receipts }: Names, dial
     )
 
   const due = ({ after, limit, shards, types, until }: DueQuery) => {
-    const conditions = [sql`wake ${upTo(integer(until))}`, sql`type IN ${sql.in(types)}`]
+    // with a second lower bound, SQLite would start each page at the first row
+    const times = after === undefined
+      ? sql`wake ${upTo(integer(until))}`
+      : sql`(wake, key) > (${integer(after.wake)}, ${after.key}) AND wake <= ${integer(until)}`
+    const conditions = [times, sql`type IN ${sql.in(types)}`]
     if (shards !== undefined) conditions.push(sql`shard IN ${sql.in(shards)}`)
-    if (after !== undefined) conditions.push(sql`(wake, key) > (${integer(after.wake)}, ${after.key})`)
     return mapRows(
       read(sql`SELECT key, wake FROM ${entities} WHERE ${sql.and(conditions)}
         ORDER BY wake, key LIMIT ${integer(limit)}`),
@@ -137,13 +140,18 @@ export const make = (sql: SqlClient, { entities, events, receipts }: Names, dial
     )
   }
 
+  const deleteHistories = (keys: Fragment) =>
+    dialect.deleteEvents(
+      sql`(SELECT key, 0 AS trimmed, ${integer(Number.MAX_SAFE_INTEGER)} AS trim FROM (${keys}) AS keys)`
+    )
+
   const collect = Effect.fnUntraced(function*(limit: number) {
     const expired = (count: number) =>
       sql`WHERE expires ${upTo(now)} ORDER BY expires LIMIT ${integer(count)} ${skipLocked}`
     const oldest = (count: number) => sql`(SELECT key, is_empty FROM ${entities} ${expired(count)}) AS oldest`
     const deleted = yield* change(
       sql`DELETE FROM ${entities} WHERE key IN (SELECT key FROM ${oldest(limit)} WHERE is_empty) RETURNING key`,
-      (keys) => [sql`DELETE FROM ${events} WHERE key IN (${keys})`]
+      (keys) => [deleteHistories(keys)]
     )
     const cleaned = yield* change(sql`UPDATE ${entities} SET calls = NULL, expires = NULL
       WHERE key IN (SELECT key FROM ${oldest(limit - deleted.length)} WHERE NOT is_empty) RETURNING key`)

@@ -48,7 +48,9 @@ export const make = Effect.fnUntraced(function*(sql: SqlClient, { entities, even
     skipLocked: sql`FOR UPDATE SKIP LOCKED`,
     deleteEvents: (bounds) => sql`DELETE FROM ${events} WHERE ctid = ANY (ARRAY(
         SELECT old.ctid FROM ${bounds} AS bound,
-        LATERAL (SELECT ctid FROM ${events} WHERE key = bound.key AND position <= bound.last OFFSET 0) AS old
+        LATERAL (
+          SELECT ctid FROM ${events} WHERE key = bound.key AND position > bound.trimmed AND position <= bound.trim OFFSET 0
+        ) AS old
       ))`,
 
     create: (statements) => peek(sql`DO $$ BEGIN ${sql.join("; ", false)(statements)}; END $$`),

@@ -26,7 +26,7 @@ export const make = (sql: SqlClient, { events }: Names): Dialect => {
   const writing = SqlConnections.sqlite(sql, { fsync: true })
   const read: Dialect["read"] = (query) => reading((connection) => run(connection, query))
   const keysOf = (rows: Effect.Success<Result>) =>
-    sql`SELECT value FROM json_each(${JSON.stringify(rows.map(([key]) => key))})`
+    sql`SELECT value AS key FROM json_each(${JSON.stringify(rows.map(([key]) => key))})`
 
   return {
     keyType: sql`TEXT`,
@@ -37,7 +37,7 @@ export const make = (sql: SqlClient, { events }: Names): Dialect => {
     // `CROSS JOIN` fixes the order of the loops
     deleteEvents: (bounds) => sql`DELETE FROM ${events} WHERE rowid IN (
         SELECT old.rowid FROM ${bounds} AS bound
-        CROSS JOIN ${events} AS old ON old.key = bound.key AND old.position <= bound.last
+        CROSS JOIN ${events} AS old ON old.key = bound.key AND old.position > bound.trimmed AND old.position <= bound.trim
       )`,
 
     create: (statements) =>

@@ -1,3 +1,4 @@
+import * as Predicate from "effect/Predicate"
 import * as Schema from "effect/Schema"
 
 /**
@@ -13,6 +14,7 @@ export class EntityStoreError extends Schema.TaggedError<EntityStoreError>()("En
   isRejected: Schema.optional(Schema.Boolean)
 }) {
   override get message() {
-    return `the operation ${this.operation} of the entity store failed: ${String(this.cause)}`
+    const problem = Predicate.hasProperty(this.cause, "message") ? this.cause.message : this.cause
+    return `the operation ${this.operation} of the entity store failed: ${String(problem)}`
   }
 }

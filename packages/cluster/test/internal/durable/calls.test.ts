@@ -31,6 +31,15 @@ describe("a call", () => {
   )
 
   it.effect(
+    "deletes only the events that it has pushed out of the history",
+    Effect.fnUntraced(function*() {
+      const { run, store } = yield* startBox(boxes({}, { maxEvents: 1 }))
+      for (const text of ["x", "y", "z"]) yield* run("add", text)
+      assert.deepStrictEqual(store.written.map(({ trim, trimmed }) => [trimmed, trim]), [[0, 0], [0, 1], [1, 2]])
+    })
+  )
+
+  it.effect(
     "gives no reply, error or stream element before the state is stored",
     Effect.fnUntraced(function*() {
       const { client, run, store } = yield* startBox(boxes(scripts))

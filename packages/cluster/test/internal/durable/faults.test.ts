@@ -269,6 +269,7 @@ describe("timers", () => {
           shard: "default:1",
           events: [],
           trim: 0,
+          trimmed: 0,
           receipts: []
         }
         yield* sim.on(

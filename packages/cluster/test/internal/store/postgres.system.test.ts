@@ -11,14 +11,27 @@ import * as EntityStore from "../../../src/EntityStore.ts"
 import { allDue, claim, eventsAt, history, open, put, receipt, suite, writeOf } from "../../support/entityStoreSuite.ts"
 import { until } from "../database/probes.ts"
 
-const client = (url: string) => PgClient.layer({ url: Redacted.make(url) })
+const client = (url: string, config?: PgClient.PgPoolConfig) => PgClient.layer({ ...config, url: Redacted.make(url) })
 
-const connect = (url: string) => Effect.map(Layer.build(Layer.fresh(client(url))), Context.get(SqlClient.SqlClient))
+const connect = (url: string, config?: PgClient.PgPoolConfig) =>
+  Effect.map(Layer.build(Layer.fresh(client(url, config))), Context.get(SqlClient.SqlClient))
 
 const openOn = (sql: SqlClient.SqlClient, cluster: string) =>
   open(Layer.provide(EntityStore.layerSqlWith({ cluster }), Layer.succeed(SqlClient.SqlClient, sql)))
 
 const soon = Effect.timeout("20 seconds")
+
+const untilBlocked = (sql: SqlClient.SqlClient) =>
+  soon(until(Effect.map(sql`SELECT FROM pg_locks WHERE NOT granted`, ({ length }) => length > 0)))
+
+/** Commits `first` only when `second` waits for its locks. */
+const behind = <A>(sql: SqlClient.SqlClient, first: Effect.Effect<unknown, Error>, second: Effect.Effect<A, Error>) =>
+  first.pipe(
+    Effect.andThen(Effect.forkDetach(second)),
+    Effect.tap(untilBlocked(sql)),
+    sql.withTransaction,
+    Effect.flatMap(Fiber.join)
+  )
 
 const startDatabase = Effect.gen(function*() {
   const server = yield* Postgres.start
@@ -58,21 +71,65 @@ describe.skipIf(Postgres.isSkipped)("one server", { timeout: 60_000 }, () => {
       assert.lengthOf(yield* soon(put(store, writeOf("A/1"))), 1)
     }))
 
+  /** `rowsRead` counts the rows that the statements on this connection have read from a table. */
+  const withStatistics = Effect.fnUntraced(function*(cluster: string) {
+    const sql = yield* connect((yield* database).url, { maxConnections: 1 })
+    const rowsRead = Effect.fnUntraced(function*(table: string) {
+      // the statistics of one connection are complete after its next statement
+      yield* sql`SELECT pg_stat_force_next_flush()::text`
+      const read = sql`SELECT (seq_tup_read + idx_tup_fetch)::int FROM pg_stat_user_tables WHERE relname = ${table}`
+      return (yield* read.values)[0]?.[0]
+    })
+    return { rowsRead, sql, store: yield* openOn(sql, cluster) }
+  })
+
   it.live("polls read no row that is not due, also before the table has statistics", () =>
     Effect.gen(function*() {
-      const url = yield* (yield* database).server.create("polls")
-      // the statistics of one connection are complete after its next statement
-      const single = PgClient.layer({ url: Redacted.make(url), maxConnections: 1 })
-      const sql = Context.get(yield* Layer.build(single), SqlClient.SqlClient)
-      const store = yield* openOn(sql, "default")
-      yield* sql`ALTER TABLE gossip_entities SET (autovacuum_enabled = off)`
-      yield* sql`INSERT INTO gossip_entities (key, type, is_empty, version, owner, shard, wake, expires)
+      const { rowsRead, sql, store } = yield* withStatistics("polls")
+      yield* sql`ALTER TABLE gossip_entities_polls SET (autovacuum_enabled = off)`
+      yield* sql`INSERT INTO gossip_entities_polls (key, type, is_empty, version, owner, shard, wake, expires)
         SELECT 'A/' || n, 'A', FALSE, 1, '', 'default:1', 9e12 + n, 9e12 + n FROM generate_series(1, 20000) AS n`
       yield* store.due({ ...allDue, shards: ["default:1"], until: Date.now(), limit: 1000 })
       yield* store.collect(1000)
-      yield* sql`SELECT pg_stat_force_next_flush()::text`
-      const read = sql`SELECT (seq_tup_read + idx_tup_fetch)::int FROM pg_stat_user_tables WHERE n_tup_ins = 20000`
-      assert.deepStrictEqual(yield* read.values, [[0]])
+      assert.strictEqual(yield* rowsRead("gossip_entities_polls"), 0)
+    }))
+
+  it.live("collect does not read the events of other entities", () =>
+    Effect.gen(function*() {
+      const { rowsRead, sql, store } = yield* withStatistics("sweep")
+      yield* claim(store, Array.from({ length: 20 }, (_, index) => `A/${index}`).toSorted(), "first", -1000)
+      yield* sql`INSERT INTO gossip_events_sweep SELECT 'B/' || n % 20, n, '' FROM generate_series(1, 20000) AS n`
+      yield* sql`ANALYZE gossip_entities_sweep, gossip_events_sweep`
+      assert.strictEqual(yield* store.collect(1000), 20)
+      assert.strictEqual(yield* rowsRead("gossip_events_sweep"), 0)
+    }))
+
+  it.live.each(["read committed", "serializable"])(
+    "a write and a claim wait for a concurrent claim or write, and then see it: %s",
+    (level) =>
+      Effect.gen(function*() {
+        const { url } = yield* database
+        const sql = yield* connect(url)
+        const isolated = yield* connect(url, { startupParameters: { default_transaction_isolation: level } })
+        const store = yield* openOn(isolated, "races")
+        yield* claim(store, ["A/1", "A/2"])
+        const changed = { version: 2, events: eventsAt(1) }
+        const write = store.write([writeOf("A/1", changed), writeOf("A/2", changed)])
+        const takeOver = sql`UPDATE gossip_entities_races SET owner = 'second' WHERE key = 'A/1'`
+        assert.deepStrictEqual(yield* behind(sql, takeOver, write), ["A/2"])
+        assert.isEmpty(yield* history(store, "A/1"))
+        const overwrite = sql`UPDATE gossip_entities_races SET value = ${level} WHERE key = 'A/1'`
+        assert.strictEqual((yield* behind(sql, overwrite, claim(store, ["A/1"])))[0]?.value, level)
+      })
+  )
+
+  it.live("collect leaves a row that a concurrent claim extends", () =>
+    Effect.gen(function*() {
+      const sql = yield* connect((yield* database).url)
+      const store = yield* openOn(sql, "extend")
+      yield* claim(store, ["A/1"], "first", -1000)
+      const extend = sql`UPDATE gossip_entities_extend SET expires = 9e12`
+      assert.strictEqual(yield* sql.withTransaction(Effect.andThen(extend, Effect.timeout(store.collect(10), 5000))), 0)
     }))
 
   it.live("a batch locks its rows in the order of their keys, so that batches cannot deadlock", () =>
@@ -83,12 +140,11 @@ describe.skipIf(Postgres.isSkipped)("one server", { timeout: 60_000 }, () => {
       // in the table, the rows are in the opposite order
       for (const key of keys.toReversed()) yield* claim(store, [key])
       yield* sql`ANALYZE gossip_entities_order`
-      const waits = Effect.map(sql`SELECT FROM pg_locks WHERE NOT granted`, ({ length }) => length > 0)
       for (const batch of [store.write(keys.map((key) => writeOf(key))), Effect.as(claim(store, keys), keys)]) {
         const running = yield* sql.withTransaction(Effect.gen(function*() {
           yield* sql`SELECT FROM gossip_entities_order WHERE key = 'A/2' FOR UPDATE`
           const running = yield* Effect.forkDetach(batch)
-          yield* soon(until(waits))
+          yield* untilBlocked(sql)
           yield* sql`SELECT FROM gossip_entities_order WHERE key = 'A/3' FOR UPDATE NOWAIT`
           return running
         }))
@@ -97,23 +153,26 @@ describe.skipIf(Postgres.isSkipped)("one server", { timeout: 60_000 }, () => {
     }))
 })
 
-describe.skipIf(Postgres.isSkipped)("a synchronous standby", { concurrent: true, timeout: 120_000 }, () => {
-  const start = Effect.gen(function*() {
+describe.skipIf(Postgres.isSkipped)("a synchronous standby", { timeout: 120_000 }, () => {
+  /** The standby has taken over. The former primary keeps running, and its commits wait. */
+  const servers = shareServer(Effect.gen(function*() {
     const { server: primary, url } = yield* startDatabase
+    const sql = yield* connect(url)
     const relay = yield* Relay.start(primary.port)
-    const store = yield* openOn(yield* connect(Relay.through(relay, url)), "default")
+    const direct = yield* openOn(sql, "direct")
+    const relayed = yield* openOn(yield* connect(Relay.through(relay, url)), "relayed")
+    for (const store of [direct, relayed]) yield* claim(store, ["A/1"])
     const standby = yield* Postgres.startStandby(primary)
-    return { relay, sql: yield* connect(url), standby, store, url }
-  })
+    yield* standby.promote
+    return { direct, relay, relayed, sql, standby, url }
+  }))
 
   const write = writeOf("A/1", { wake: 1, events: eventsAt(1), receipts: [receipt] })
   const query = { key: "A/1", id: receipt.id }
 
   it.live("must have a commit before any operation returns it", () =>
     Effect.gen(function*() {
-      const { sql, standby, store } = yield* start
-      yield* claim(store, ["A/1"])
-      yield* standby.crash
+      const { direct: store, sql } = yield* servers
       const waiting = sql`FROM pg_stat_activity WHERE wait_event = 'SyncRep'`
       const count = (expected: number) =>
         soon(until(Effect.map(sql`SELECT ${waiting}`, ({ length }) => length === expected)))
@@ -142,10 +201,8 @@ describe.skipIf(Postgres.isSkipped)("a synchronous standby", { concurrent: true,
 
   it.live("takes over, and no query reads the former primary that keeps running", () =>
     Effect.gen(function*() {
-      const { relay, standby, store, url } = yield* start
-      yield* claim(store, ["A/1"])
-      yield* standby.promote
-      const other = yield* openOn(yield* connect(Relay.through(standby, url)), "default")
+      const { relay, relayed: store, standby, url } = yield* servers
+      const other = yield* openOn(yield* connect(Relay.through(standby, url)), "relayed")
       yield* other.write([write])
       yield* relay.leadTo(standby.port)
       assert.lengthOf(yield* soon(Effect.retry(store.receipts([query]), Schedule.spaced(100))), 1)

@@ -127,6 +127,7 @@ const storeTimers = Effect.fnUntraced(function*({ count, millis }: Timers) {
       wake,
       events: [],
       trim: 0,
+      trimmed: 0,
       receipts: []
     }
   })

@@ -11,7 +11,7 @@ export interface Bounds {
   readonly nodes: ReadonlyArray<string>
   /** Number of all nodes, including those that no fault may target. */
   readonly size: number
-  readonly kinds: ReadonlyArray<Kind | "MissingLink" | "Spoofing">
+  readonly kinds: ReadonlyArray<Kind | "MissingLink" | "Spoofing" | "EntityStoreOutage">
   readonly operations: ReadonlyArray<Operation.Kind>
   readonly maxOperations: number
   readonly minFaults: number
@@ -159,13 +159,22 @@ const faults = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
       )
     )
   const spoofing = Schema.TaggedStruct("Link", { at, for: span, group, link: Schema.Struct({ spoofing: probability }) })
+  const atEntityStore = { at, for: span, group: other, store: Schema.Literal("entities") }
+  const entityStoreOutage = Schema.Union(OutageMode.literals.map((mode) =>
+    mode === "late"
+      ? Schema.TaggedStruct("StoreOutage", {
+        ...atEntityStore,
+        mode: Schema.Literal(mode),
+        by: Schema.Literals(lateness)
+      })
+      : Schema.TaggedStruct("StoreOutage", { ...atEntityStore, mode: Schema.Literal(mode) })
+  ))
+  const schemas = { ...kinds, Spoofing: spoofing, EntityStoreOutage: entityStoreOutage }
   const drawn = bounds.kinds
     .filter((kind) => bounds.size > 1 || kind !== "Partition" && kind !== "OneWayPartition")
     .filter((kind) => bounds.nodes.length > 1 || kind !== "MissingLink")
   const fault = Schema.Union(
-    drawn.map((kind): Schema.Codec<Fault> =>
-      kind === "MissingLink" ? missingLink() : kind === "Spoofing" ? spoofing : kinds[kind]
-    )
+    drawn.map((kind): Schema.Codec<Fault> => kind === "MissingLink" ? missingLink() : schemas[kind])
   )
   const schedule = Schema.Array(fault).check(
     Schema.isMinLength(bounds.minFaults),
