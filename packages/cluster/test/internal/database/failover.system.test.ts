@@ -15,9 +15,6 @@ import { callAll, keepCalling, makeCluster, type Options, shareShards, until } f
 
 const lockTimeout = 7000
 
-/** On a busy machine, a failover can take longer than the default timeout of durable entities. */
-const counters = { timeout: "2 minutes" } as const
-
 /** Fills the pool with idle connections, as a busy moment of the application does. */
 const fillPool = SqlClient.SqlClient.use((sql) =>
   Effect.replicateEffect(Effect.ignore(sql`SELECT pg_sleep(0.3)::text`), 10, { concurrency: 10 })
@@ -87,26 +84,25 @@ describe.skipIf(Postgres.isSkipped)("a failover of PostgreSQL", { concurrent: tr
   for (const [name, options] of Object.entries(setups)) {
     test(
       `with silent connections stops calls and messages for at most lockTimeout plus 2 s: ${name}`,
-      { ...options, counters },
+      options,
       Effect.fnUntraced(function*(cluster) {
-        const { check } = yield* cluster.a.on(keepAdding)
-        yield* check
         const running = yield* cluster.a.on(callers)
         yield* assertGaps(running, yield* silentFailover(cluster))
-        yield* check
       })
     )
   }
 
-  // the tests above check this with `storage: "sql"`
-  test(
-    "loses and repeats no call to a durable entity whose shard locks are leases",
-    { storage: "none", counters },
-    Effect.fnUntraced(function*(cluster) {
-      const { check } = yield* cluster.a.on(keepAdding)
-      yield* Effect.all([check, silentFailover(cluster), check])
-    })
-  )
+  for (const storage of ["sql", "none"] as const) {
+    test(
+      `loses and repeats no call to a durable entity: ${storage}`,
+      // on a busy machine, the failover can take longer than the default
+      { storage, counters: { timeout: "2 minutes" } },
+      Effect.fnUntraced(function*(cluster) {
+        const { check } = yield* cluster.a.on(keepAdding)
+        yield* Effect.all([check, silentFailover(cluster), check])
+      })
+    )
+  }
 
   test(
     "ends although hanging statements fill a pool of two",
