@@ -139,6 +139,8 @@ describe.skipIf(Postgres.isSkipped)("one server", { timeout: 60_000 }, () => {
       const keys = ["A/1", "A/2", "A/3"]
       // in the table, the rows are in the opposite order
       for (const key of keys.toReversed()) yield* claim(store, [key])
+      // with more rows in the table than in the batch, a join would follow the order of the table
+      yield* claim(store, Array.from({ length: 50 }, (_, index) => `B/${index}`).toSorted())
       yield* sql`ANALYZE gossip_entities_order`
       for (const batch of [store.write(keys.map((key) => writeOf(key))), Effect.as(claim(store, keys), keys)]) {
         const running = yield* sql.withTransaction(Effect.gen(function*() {
