@@ -82,15 +82,15 @@ export class KeyReused extends Schema.TaggedError<KeyReused>()("KeyReused", { en
 }
 
 /**
- * The cluster has repeated a call so late that the entity may have forgotten it. The result is unknown: an earlier
- * attempt may have changed the state.
+ * The cluster has repeated a call, but the entity may have forgotten it, or the repeat has waited for its turn for longer
+ * than `timeout`. The result is unknown: an earlier attempt may have changed the state.
  *
  * @category errors
  * @since 0.1.0
  */
 export class CallExpired extends Schema.TaggedError<CallExpired>()("CallExpired", { entity }) {
   override get message() {
-    return `a call to ${this.entity} was repeated too late, so its result is unknown`
+    return `a repeated call to ${this.entity} has expired before it could run, so its result is unknown`
   }
 }
 

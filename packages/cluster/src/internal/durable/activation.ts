@@ -202,7 +202,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
   }
 
   /** The stored row, and then each commit. A slow reader skips the older ones. */
-  const commits: Stream.Stream<Change<S>> = Stream.unwrap(Effect.gen(function*() {
+  const commits = (): Stream.Stream<Change<S>> => Stream.unwrap(Effect.gen(function*() {
     const queue = yield* Queue.sliding<Change<S>>(16)
     yield* Effect.acquireRelease(
       Effect.sync(() => listeners.add(queue) && Queue.offerUnsafe(queue, { row: stored, events: [] })),

@@ -24,6 +24,7 @@ import { elapsed } from "./elapsed.ts"
 import { escape, keyOf, makeIds } from "./names.ts"
 import { CurrentOrigin, noOrigin, type Origin, selfCall } from "./origin.ts"
 import { isTestClient } from "./placement.ts"
+import { Wake } from "./protocol.ts"
 
 // -----------------------------------------------------------------------------
 // headers
@@ -103,8 +104,10 @@ const fromOrigin = ({ key, run, timer }: Origin, entity: string, tag: string, op
   return call.pipe(Effect.provideService(CurrentOrigin, noOrigin), Effect.provideService(PreventSchedulerYield, false))
 }
 
+/** A second wake-up is harmless, so it needs no id. */
 const hasId = (rpc: Rpc.Any): boolean =>
-  !Context.get(rpc.annotations, Persisted) && !RpcSchema.isStreamSchema((rpc as Rpc.AnyWithProps).successSchema)
+  rpc._tag !== Wake._tag && !Context.get(rpc.annotations, Persisted) &&
+  !RpcSchema.isStreamSchema((rpc as Rpc.AnyWithProps).successSchema)
 
 /** Adds the headers. This layer must be outside of the layer that repeats calls. */
 export const layerSharding = Layer.effect(

@@ -100,7 +100,7 @@ const load = Effect.fnUntraced(function*<S, T, E>(
     activation,
     handlers,
     call: Calls.make(activation, editors),
-    wake: timers === undefined ? Effect.void : Effect.provideContext(timers.wake, context)
+    wake: timers === undefined ? Effect.void : Effect.setContext(timers.wake, context)
   }
 })
 
@@ -123,15 +123,11 @@ const register = Effect.fnUntraced(function*<S, T, E>(
     rpcs.map((rpc) => [rpc, RpcSchema.isStreamSchema(rpc.successSchema) ? undefined : Calls.codecsOf(rpc)])
   )
 
-  /** Holds an entity only while its timers run. The context belongs to another entity of the same shard. */
+  /** Holds an entity only while its timers run. */
   const wake = (key: string, shardId: ShardId.ShardId, context: Context.Context<never>) => {
     const address = EntityAddress.make({ entityType: entity.type, entityId: EntityId.make(idOf(key)), shardId })
-    const own = context.pipe(
-      Context.omit(Entity.KeepAliveLatch, Entity.KeepAliveHandler),
-      Context.add(Entity.CurrentAddress, address)
-    )
     return Effect.acquireUseRelease(
-      Effect.sync(() => residents.hold(key, own)),
+      Effect.sync(() => residents.hold(key, Context.add(context, Entity.CurrentAddress, address))),
       ({ get }) => Effect.flatMap(get, (resident) => resident.wake),
       ({ release }) => release
     )
@@ -141,6 +137,10 @@ const register = Effect.fnUntraced(function*<S, T, E>(
     const context = yield* Effect.context<Entity.CurrentAddress>()
     const address = yield* Entity.CurrentAddress
     const { retired } = yield* EntityActivation.current
+    const endOfGrace = retired.whenOpen(Effect.sleep(timerGracePeriod))
+    /** The context for the other entities of the shard that this one wakes. */
+    let lent: Context.Context<never> | undefined
+    const lend = () => lent ??= Context.omit(Entity.KeepAliveLatch, Entity.KeepAliveHandler)(context)
     // an entity that only passes wake-ups on does not hold itself
     let hold: ReturnType<typeof residents.hold> | undefined
     yield* Effect.addFinalizer(() => hold?.release ?? Effect.void)
@@ -172,7 +172,7 @@ const register = Effect.fnUntraced(function*<S, T, E>(
         [...codecs].map(([{ _tag }, each]) => [_tag, each ? serveCall(_tag, each) : serveStream(_tag)])
       ),
       [Protocol.Wake._tag]: ({ payload }: Entity.Request<typeof Protocol.Wake>) =>
-        Effect.raceFirst(wake(payload.key, address.shardId, context), retired.whenOpen(Effect.sleep(timerGracePeriod))),
+        Effect.raceFirst(wake(payload.key, address.shardId, lend()), endOfGrace),
       [Protocol.Snapshot._tag]: () => Effect.map(get, ({ activation }) => History.snapshot(activation)),
       [Protocol.Read._tag]: ({ payload }: Entity.Request<typeof Protocol.Read>) =>
         Effect.flatMap(get, ({ activation }) => History.read(activation, payload.after)),

@@ -70,10 +70,12 @@ export const make = <S, T, E>(activation: Activation<S, T, E>, editors: Editors<
       }),
     cancelTimer: (name) => change((draft) => draft.removeTimer((timer) => timer.name === name)),
     delete: change((draft) => draft.delete(initial)),
-    changes: activation.commits.pipe(
-      Stream.mapArray((commits) => [(commits.at(-1) ?? commits[0]).row.state]),
-      Stream.changesWith((a, b) => a === b),
-      Stream.map(({ value }) => value)
+    changes: Stream.suspend(() =>
+      activation.commits().pipe(
+        Stream.mapArray((commits) => [(commits.at(-1) ?? commits[0]).row.state]),
+        Stream.changesWith((a, b) => a === b),
+        Stream.map(({ value }) => value)
+      )
     )
   }
 }

@@ -160,7 +160,7 @@ export const make = <S, T, E>(
       schedule()
       return due
     }),
-    (due) => Effect.forEach(due, fire, { concurrency: "unbounded", discard: true }),
+    (due) => Effect.forEach(due, fire, { concurrency: due.length, discard: true }),
     (due) => Effect.sync(() => due.forEach((timer) => running.delete(timer)))
   )
 

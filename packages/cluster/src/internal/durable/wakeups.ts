@@ -24,6 +24,8 @@ const shardCheckInterval = 500
 /** The interval of the collection, and of the search for rows whose shard has changed with the settings. */
 const sweepInterval = 60_000
 const queryTimeout = 10_000
+/** The poll rounds times up to this step, so that entities which wake together share their claim and their commit. */
+const wakeStep = 50
 
 const pageSize = 1000
 /** The poll pauses while the schedule has this many entities. Commits stop adding to it at twice this number. */
@@ -96,7 +98,7 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
     while (types.size > 0) {
       const query = { types: [...types.keys()], shards, until: Math.floor(until), after, limit: pageSize }
       const page = yield* Effect.timeout(store.due(query), queryTimeout)
-      for (const { key, wake } of page) schedule(key, wake)
+      for (const { key, wake } of page) schedule(key, isAlone ? wake : Math.ceil(wake / wakeStep) * wakeStep)
       if (page.length < pageSize) return
       after = page.at(-1)
       while (scheduled.size >= maxScheduled) yield* Effect.sleep(100)
