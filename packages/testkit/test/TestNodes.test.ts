@@ -33,7 +33,7 @@ const onNetwork = Effect.provide(MemoryTransport.layerNetwork)
 const read = Prices.use((prices) => prices.get("tea"))
 const takeLease = Lease.withLease("migration", Effect.void)
 
-const waits: Record<string, Effect.Effect<unknown, unknown, Prices | Lease.Lease | Gossip.Services>> = {
+const waits: Record<string, Effect.Effect<unknown, Error, Prices | Lease.Lease | Gossip.Services>> = {
   "does not wait": Effect.void,
   "reads a map": read,
   "waits for readiness": Readiness.Readiness.use((readiness) => readiness.await),

@@ -41,7 +41,8 @@ const forward = (client: Net.Socket, [target, ...others]: ReadonlyArray<Target>)
   server.once("error", tryOthers)
   server.once("connect", () => {
     server.off("error", tryOthers).on("error", () => client.destroy())
-    client.pipe(server).pipe(client)
+    client.pipe(server)
+    server.pipe(client)
   })
 }
 

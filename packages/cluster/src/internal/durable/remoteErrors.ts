@@ -46,6 +46,8 @@ const convert = <R extends Rpc.Any>(
   if (reply._tag !== "WithExit" || Exit.isSuccess(reply.exit)) return reply
   const cause = f(reply.exit.cause)
   if (cause === undefined) return reply
+  // the cause has only errors of the RPC, or of the cluster
+  // @effect-diagnostics-next-line unsafeEffectTypeAssertion:off
   return new Reply.WithExit<R>({ id: reply.id, requestId: reply.requestId, exit: Exit.failCause(cause) as Rpc.Exit<R> })
 }
 

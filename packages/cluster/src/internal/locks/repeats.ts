@@ -55,6 +55,5 @@ export const repeat = (makeCall: () => Call, options: unknown): Call => {
   const size = Predicate.hasProperty(options, "streamBufferSize") ? options.streamBufferSize : undefined
   const open = makeCall as () => Effect.Effect<Queue.Dequeue<unknown>>
   // the caller provides the scope, as the type of the client's method demands
-  // @effect-diagnostics-next-line unsafeEffectTypeAssertion:off
   return repeatQueue(open, Predicate.isNumber(size) ? size : defaultBufferSize) as Call
 }

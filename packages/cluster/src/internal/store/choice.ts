@@ -6,7 +6,7 @@ import * as Layer from "effect/Layer"
 
 type Choice = "provided" | "default"
 
-class Choices extends Context.Service<Choices, Set<Choice>>()("@effect-gossip/cluster/internal/store/choice") {}
+class Choices extends Context.Service<Choices, Set<Choice>>()("@effect-gossip/cluster/internal/store/choice/Choices") {}
 
 /** Effect builds this layer once, so all stores of an application meet in it. */
 const layerChoices = Layer.sync(Choices, () => new Set<Choice>())

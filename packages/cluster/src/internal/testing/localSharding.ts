@@ -21,6 +21,9 @@ type Method = (payload: unknown, options?: { readonly asQueue?: boolean }) => Ca
 type Client = Record<string, Method>
 type AnyEntity = Entity.Entity<string, Rpc.AnyWithProps>
 
+/** The caller of `registerEntity` provides the services of the handlers, so their types do not matter here. */
+type Register = (...args: Parameters<Sharding["Service"]["registerEntity"]>) => Effect.Effect<void>
+
 /** Lets other fibers do the work that needs no time, such as a timer without a delay. */
 const settle = Effect.repeat(Effect.yieldNow, { times: 200 })
 
@@ -28,10 +31,12 @@ export const make = Effect.gen(function*() {
   const types = new Map<string, (id: string) => Effect.Effect<unknown>>()
   const isUp = Latch.makeUnsafe()
 
-  const registerEntity = Effect.fnUntraced(function*(...args: Parameters<Sharding["Service"]["registerEntity"]>) {
+  const registerEntity = Effect.fnUntraced(function*(...args: Parameters<Register>) {
     const [entity] = args
     // the handlers must get this `Sharding`, and not that of the test client, which cannot make calls
-    const register = Sharding.use((test) => Effect.provideService(test.registerEntity(...args), Sharding, inside))
+    const register = Sharding.use((test) =>
+      Effect.provideService((test.registerEntity as Register)(...args), Sharding, inside)
+    )
     types.set(entity.type, yield* Entity.makeTestClient(entity, Layer.effectDiscard(register)))
     yield* Effect.addFinalizer(() => Effect.sync(() => types.delete(entity.type)))
   }, Effect.provideService(ShardingConfig.ShardingConfig, ShardingConfig.defaults))

@@ -20,7 +20,7 @@ const Account = Entity.make("Account", [
 ])
 
 type State = DurableEntity.State<typeof Data.Type, null>
-type Saga = (failures: number, state: State) => Effect.Effect<unknown, unknown, Sharding>
+type Saga = (failures: number, state: State) => Effect.Effect<unknown, Error | string, Sharding>
 
 const accounts = (saga: Saga, limits?: DurableEntity.Limits) =>
   EntityTest.layer(

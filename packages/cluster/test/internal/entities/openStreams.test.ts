@@ -68,7 +68,7 @@ const Entities = Layer.mergeAll(
     )))
 )
 
-type Follow = (id: string) => Stream.Stream<string, unknown, Sharding.Sharding>
+type Follow = (id: string) => Stream.Stream<string, Error, Sharding.Sharding>
 
 const room = (id: string) => Effect.map(Room.client, (room) => room(id))
 const of = (tag: "Forked" | "Queue" | "Endless" | "Wrapped" | "Annotated" | "Persisted" | "Both"): Follow => (id) =>

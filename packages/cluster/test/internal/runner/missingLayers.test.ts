@@ -11,7 +11,7 @@ const Rooms = DurableEntity.make(Room, { state: Schema.Int, initial: 0 })
 const say = (entity: typeof Room) => Effect.flatMap(entity.client, (room) => room("lobby").Say())
 
 /** Starts a program twice on a runner without entities, and returns the warnings about missing layers. */
-const warningsOf = (program: Effect.Effect<unknown, unknown, Sharding.Sharding>) => {
+const warningsOf = (program: Effect.Effect<unknown, Error, Sharding.Sharding>) => {
   const lines: Array<string> = []
   const exit = ClusterTest.run({
     nodes: 1,

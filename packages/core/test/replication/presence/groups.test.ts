@@ -141,7 +141,7 @@ describe("the cost of a group", () => {
       Effect.gen(function*() {
         const users = yield* start
         const size = 1000
-        const stream: Stream.Stream<number | ReadonlyArray<unknown>, unknown> = users.group("lobby")[kind]
+        const stream: Stream.Stream<number | ReadonlyArray<unknown>, Error> = users.group("lobby")[kind]
         const latest: Array<number> = []
         const arrays = new Set<unknown>()
         let updates = 0
@@ -181,7 +181,7 @@ describe("a group in a cluster", () => {
   type Sim = Simulation.Simulation<Users>
 
   /** Ada is at `n1` and `n2`, and Bob is at `n1`. Returns what the followers at `n0` have seen after the fault. */
-  const after = (fault: (sim: Sim) => Effect.Effect<unknown, unknown>) => {
+  const after = (fault: (sim: Sim) => Effect.Effect<unknown, Error>) => {
     const seen = { changes: [] as Array<string>, counts: [] as Array<number>, lists: [] as Array<Array<string>> }
     Simulation.runUnsafe({ nodes: 3, seed: 1, layer: Users.layer }, (sim: Sim) =>
       Effect.gen(function*() {
@@ -204,7 +204,7 @@ describe("a group in a cluster", () => {
     return seen
   }
 
-  const faults: Record<string, (sim: Sim) => Effect.Effect<unknown, unknown>> = {
+  const faults: Record<string, (sim: Sim) => Effect.Effect<unknown, Error>> = {
     crashes: (sim) => sim.crash("n1"),
     leaves: (sim) => sim.stop("n1"),
     restarts: (sim) => Effect.andThen(sim.crash("n1"), sim.start("n1")),

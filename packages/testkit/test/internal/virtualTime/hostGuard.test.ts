@@ -208,7 +208,8 @@ describe("Calls that are allowed in virtual time", () => {
 
   it.each([1, 40])("a failure with a failing finalizer, %i traced functions deep", (depth) => {
     const nested = <E>(depth: number, last: Effect.Effect<never, E>): Effect.Effect<never, E> =>
-      depth === 0 ? last : Effect.fn("step")(() => nested(depth - 1, last))()
+      depth === 0 ? last : step(depth - 1, last)
+    const step: typeof nested = Effect.fn("step")(nested)
     const program = Effect.ensuring(
       nested(depth, Effect.fail("declined")),
       nested(depth, Effect.die("broken"))
