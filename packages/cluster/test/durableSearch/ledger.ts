@@ -43,7 +43,9 @@ export const Ledgers = DurableEntity.make(Ledger, {
 })
 
 /** Counts the runs of `Delete` on all nodes. */
-class Deletions extends Context.Service<Deletions, { count: number }>()("@effect-gossip/cluster/test/durableSearch/ledger/Deletions") {
+class Deletions
+  extends Context.Service<Deletions, { count: number }>()("@effect-gossip/cluster/test/durableSearch/ledger/Deletions")
+{
   static readonly layer = Simulation.shared(Layer.sync(Deletions, () => ({ count: 0 })))
 }
 

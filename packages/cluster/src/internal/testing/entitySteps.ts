@@ -11,7 +11,9 @@ import * as Stream from "effect/Stream"
 import { isInternal } from "../durable/protocol.ts"
 
 /** The node that has last started each entity. */
-class Hosts extends Context.Service<Hosts, Map<string, string>>()("@effect-gossip/cluster/internal/testing/entitySteps/Hosts") {
+class Hosts
+  extends Context.Service<Hosts, Map<string, string>>()("@effect-gossip/cluster/internal/testing/entitySteps/Hosts")
+{
   static readonly layer = Simulation.shared(Layer.sync(Hosts, () => new Map()))
 }
 

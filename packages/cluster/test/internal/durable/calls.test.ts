@@ -371,6 +371,7 @@ describe("the layer", () => {
     }))
     expectTypeOf<Layer.Services<typeof layer>>().toEqualTypeOf<A | B | C | Sharding.Sharding>()
     // @ts-expect-error -- an entity with timers needs `onTimer`
+    // @effect-diagnostics-next-line anyUnknownInErrorContext:off
     durable.toLayer(() => ({ Ping: () => Effect.void }))
   })
 })
