@@ -15,6 +15,13 @@ const times = { from: "1 second", within: "9 seconds", shortest: "500 millis", l
 /** A slow start would only add idle time. */
 const quick = (fault: Fault.Fault): Fault.Fault => "startup" in fault ? { ...fault, startup: 2000 } : fault
 
+/** Each schedule gets its outages of the entity store separately. */
+const kinds = ClusterTest.faults.kinds?.filter((kind) => kind !== "EntityStoreOutage")
+
+/** Leases keep working during these outages, so the entities notice them. */
+const atEntityStore = (fault: Fault.Fault): Fault.Fault =>
+  fault._tag === "StoreOutage" ? { ...fault, store: "entities" } : fault
+
 /**
  * One node loses its shards, and its writes arrive only after others have taken over. One of these then crashes. Otherwise
  * its next commit would repair the damage of a late write.
@@ -29,8 +36,8 @@ const lateWrites = (fault: Fault.Fault): Fault.Schedule => {
 export const faults = Arbitrary.map(
   Arbitrary.all([
     // these clocks break the leases, so an entity can have two owners
-    Fault.arbitraryUnsafe(nodes, { ...ClusterTest.faults, ...times, minFaults: 3, driftRates: [0.3, 3] }),
-    Fault.arbitraryUnsafe(nodes, { ...times, kinds: ["EntityStoreOutage"], minFaults: 1, maxFaults: 3 }),
+    Fault.arbitraryUnsafe(nodes, { ...ClusterTest.faults, ...times, kinds, minFaults: 3, driftRates: [0.3, 3] }),
+    Fault.arbitraryUnsafe(nodes, { ...times, kinds: ["StoreOutage"], minFaults: 1, maxFaults: 3 }),
     Fault.arbitraryUnsafe(nodes, {
       ...times,
       kinds: ["Pause"],
@@ -41,7 +48,7 @@ export const faults = Arbitrary.map(
   ]),
   (
     [any, outages, pauses]
-  ): Fault.Schedule => [...any.map(quick), ...outages, ...pauses.flatMap(lateWrites)]
+  ): Fault.Schedule => [...any.map(quick), ...outages.map(atEntityStore), ...pauses.flatMap(lateWrites)]
 )
 
 /** `store` can replace the store that the ledgers use. */
