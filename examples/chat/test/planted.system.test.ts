@@ -69,6 +69,9 @@ const bugs: Record<string, Bug> = {
   }
 }
 
+/** One search needs about ten seeds, and each takes several seconds. */
+const timeout = 360_000
+
 it.each(Object.entries(bugs))("the search finds that %s", (_, { bounds, breaks, plant }) => {
   const options = { ...cluster, invariants: cluster.invariants?.filter(({ name }) => name === breaks.name) }
   const search = { ...options, program, faults: { ...faults, ...bounds }, seeds: 60, maxShrinks: 0 }
@@ -76,4 +79,4 @@ it.each(Object.entries(bugs))("the search finds that %s", (_, { bounds, breaks, 
   assert(found._tag === "Broken")
   assert.include(found.problem, breaks.name)
   assert.strictEqual(Simulation.replay(options, found.replay, program)._tag, "Success", "the run fails without the bug")
-})
+}, timeout)
