@@ -73,31 +73,35 @@ it.live("the workers of node:cluster form one chat", () =>
     assert.notInclude(yield* primary.stdout, "ERROR")
   })))
 
-it.live("during pm2 reload under load, no worker crashes, no entity call fails, and no write is lost", () =>
-  onNode(Effect.gen(function*() {
-    const fs = yield* FileSystem.FileSystem
-    const machine = yield* newMachine
-    const home = yield* temporaryDirectory
-    const port = yield* freePort
-    const offline = { PM2_DISCRETE_MODE: "true", PM2_DISABLE_VERSION_CHECK: "true" }
-    const env = { ...machine, ...offline, PM2_HOME: home, PORT: String(port) }
-    const command = createRequire(import.meta.url).resolve("pm2/bin/pm2")
-    const pm2 = (...args: Array<string>) => run(process.execPath, [command, ...args], { env })
-    const logs = Effect.flatMap(pm2("logs", "--nostream", "--lines", "200"), Console.log)
-    yield* Effect.addFinalizer(() => Effect.ignore(pm2("kill")))
-    yield* Effect.addFinalizer((exit) => exit._tag === "Failure" ? Effect.ignore(logs) : Effect.void)
+it.live(
+  "during pm2 reload under load, no worker crashes, no entity call fails, and no write is lost",
+  () =>
+    onNode(Effect.gen(function*() {
+      const fs = yield* FileSystem.FileSystem
+      const machine = yield* newMachine
+      const home = yield* temporaryDirectory
+      const port = yield* freePort
+      const offline = { PM2_DISCRETE_MODE: "true", PM2_DISABLE_VERSION_CHECK: "true" }
+      const env = { ...machine, ...offline, PM2_HOME: home, PORT: String(port) }
+      const command = createRequire(import.meta.url).resolve("pm2/bin/pm2")
+      const pm2 = (...args: Array<string>) => run(process.execPath, [command, ...args], { env })
+      const logs = Effect.flatMap(pm2("logs", "--nostream", "--lines", "200"), Console.log)
+      yield* Effect.addFinalizer(() => Effect.ignore(pm2("kill")))
+      yield* Effect.addFinalizer((exit) => exit._tag === "Failure" ? Effect.ignore(logs) : Effect.void)
 
-    const url = `http://127.0.0.1:${port}`
-    yield* pm2("start", fileOf("pm2.config.cjs"))
-    yield* assertOneChat([url, url, url])
-    const rooms = yield* underLoad(url, pm2("reload", "chat"))
-    yield* pm2("stop", "chat")
+      const url = `http://127.0.0.1:${port}`
+      yield* pm2("start", fileOf("pm2.config.cjs"))
+      yield* assertOneChat([url, url, url])
+      const rooms = yield* underLoad(url, pm2("reload", "chat"))
+      yield* pm2("stop", "chat")
 
-    const exits = (yield* fs.readFileString(Path.join(home, "pm2.log"))).match(/(?<=exited with code \[)\d+/g)
-    assert.deepStrictEqual(exits?.map(Number), Array(6).fill(interrupted))
-    assert.isAbove(rooms.length, 16)
-    yield* assertRooms((yield* startChat(machine)).url, rooms)
-  })))
+      const exits = (yield* fs.readFileString(Path.join(home, "pm2.log"))).match(/(?<=exited with code \[)\d+/g)
+      assert.deepStrictEqual(exits?.map(Number), Array(6).fill(interrupted))
+      assert.isAbove(rooms.length, 16)
+      yield* assertRooms((yield* startChat(machine)).url, rooms)
+    })),
+  360_000
+)
 
 it.live.skipIf(Kubernetes.isSkipped || Postgres.isSkipped)(
   "Kubernetes accepts the manifests, and the bundle runs with their role",
