@@ -3,7 +3,7 @@
  *
  * **When to use**
  *
- * Use it for the logic of durable entities: their calls, timers and followers, and what survives a restart. For faults
+ * Use it for the logic of durable entities: their calls, timers and followers, and their restarts. For faults
  * and deploys, use `ClusterTest`.
  *
  * **Details**

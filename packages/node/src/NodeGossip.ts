@@ -124,7 +124,7 @@ export interface Options<
   /** Whether a damaged store in `directory` opens with its intact data: see `ReplicaStore.Options`. Default: `fail`. */
   readonly onDamage?: "fail" | "recover" | undefined
   /**
-   * Where local discovery keeps a private folder for each cluster. A second folder, whose name ends with `.data`, has the
+   * Where local discovery keeps a private folder for each cluster. A second folder with the suffix `.data` has the
    * default store of durable entities. Both names contain the host name. Default: `~/.local/state/effect-gossip`.
    */
   readonly localDirectory?: string | undefined
