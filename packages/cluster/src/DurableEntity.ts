@@ -321,6 +321,11 @@ export interface LayerOptions {
  * A cursor is an opaque, short ASCII text, which fits the `id` of a server-sent event. No two events of an entity ever
  * have the same cursor, even after a deletion.
  *
+ * **Gotchas**
+ *
+ * Before its first event, an entity has the cursor `"0"`. So has a deleted entity, once the store has removed its row. A
+ * follower that returns with `"0"` after such a removal gets all new events, but no `Gap` for the deleted ones.
+ *
  * @category models
  * @since 0.1.0
  */
