@@ -136,8 +136,9 @@ const register = Effect.fnUntraced(function*<S, T, E>(
   const handlers = Effect.gen(function*() {
     const context = yield* Effect.context<Entity.CurrentAddress>()
     const address = yield* Entity.CurrentAddress
-    const { retired } = yield* EntityActivation.current
-    const endOfGrace = retired.whenOpen(Effect.sleep(timerGracePeriod))
+    const current = yield* EntityActivation.current
+    current.isDurable = true
+    const endOfGrace = current.retired.whenOpen(Effect.sleep(timerGracePeriod))
     /** The context for the other entities of the shard that this one wakes. */
     let lent: Context.Context<never> | undefined
     const lend = () => lent ??= Context.omit(Entity.KeepAliveLatch, Entity.KeepAliveHandler)(context)

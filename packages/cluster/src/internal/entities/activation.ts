@@ -22,6 +22,8 @@ export interface Activation {
   hasStarted: boolean
   /** Whether a defect has ended the handlers, and no new ones are built yet. */
   isRestarting: boolean
+  /** Whether the entity recognizes a repeated call, so that a repeat is always safe. */
+  isDurable: boolean
 }
 
 const activations = new WeakMap<Latch.Latch, Activation>()
@@ -30,6 +32,8 @@ const activations = new WeakMap<Latch.Latch, Activation>()
 export const current = Effect.gen(function*() {
   const address = Context.getUnsafe(yield* Effect.context(), CurrentAddress)
   const retired = yield* Retired
-  if (!activations.has(retired)) activations.set(retired, { address, retired, hasStarted: false, isRestarting: false })
+  if (!activations.has(retired)) {
+    activations.set(retired, { address, retired, hasStarted: false, isRestarting: false, isDurable: false })
+  }
   return activations.get(retired)!
 })

@@ -56,12 +56,13 @@ export class Call {
   }
 
   /**
-   * Passes on a reply of the entity. If a retiring entity interrupts a stream, the caller repeats it. The caller repeats
-   * another call only in place of a restart, which would have repeated it too.
+   * Passes on a reply of the entity. If a retiring entity interrupts a stream or a durable call, the caller repeats it.
+   * The caller repeats another call only in place of a restart, which would have repeated it too.
    */
   reply<R extends Rpc.Any, E>(reply: Reply.Reply<R>, respond: (reply: Reply.Reply<R>) => Effect.Effect<void, E>) {
     if (reply._tag === "Chunk") return respond(reply)
-    const isRepeated = this.activation?.retired.isOpen() === true && (this.isStream || this.activation.isRestarting)
+    const { isDurable, isRestarting, retired } = this.activation ?? {}
+    const isRepeated = retired?.isOpen() && (this.isStream || isDurable || isRestarting)
     return Effect.andThen(this.forget, respond(isRepeated ? markInterrupt(reply) : reply))
   }
 

@@ -19,9 +19,9 @@ export const add = (id: string) => Effect.flatMap(entity.client, (counter) => co
 export const keepAdding = Effect.gen(function*() {
   const histories = yield* Effect.forEach(["a", "b", "c", "d", "e", "f"], (id) => {
     const replies: Array<number | string> = []
-    const note = Effect.match(add(id), {
+    const note = Effect.matchCause(add(id), {
       onSuccess: (count) => replies.push(count),
-      onFailure: (error) => replies.push(String(error))
+      onFailure: (cause) => replies.push(String(cause))
     })
     return Effect.as(Effect.forkScoped(Effect.forever(Effect.delay(note, 100))), replies)
   })

@@ -4,6 +4,7 @@ import { it } from "@effect-gossip/testkit/Vitest"
 import { assert, describe } from "@effect/vitest"
 import { Effect, Exit, Layer, Schema, Stream } from "effect"
 import { Sharding } from "effect/cluster"
+import * as ClusterTest from "../../../src/ClusterTest.ts"
 import * as DurableEntity from "../../../src/DurableEntity.ts"
 import { fail, Overloaded, reasonOf } from "../../../src/DurableEntityError.ts"
 import { EntityStore, layerMemory } from "../../../src/EntityStore.ts"
@@ -98,6 +99,29 @@ describe("call ids", () => {
     )
 
   it("a repeated call gets its first reply from the next owner", () => loseReply({}, 2, "x"))
+
+  for (const caller of ["owner", "other"] as const) {
+    it(`a call that outlasts the move of its entity is repeated, and changes the state once: from the ${caller}`, () => {
+      let attempts = 0
+      inCluster(
+        boxes({
+          hang: (state, text) => Effect.andThen(add(state, text), attempts++ === 0 ? Effect.never : Effect.void)
+        }),
+        Effect.fnUntraced(function*({ run, sim, start, ...nodes }) {
+          const ends: Array<Exit.Exit<string>> = []
+          const note = Effect.onExit(outcome(call("a", "hang", "x")), (exit) => Effect.sync(() => ends.push(exit)))
+          yield* Effect.andThen(start(nodes[caller], note), sim.advance("500 millis"))
+          for (let count = 0; (yield* ClusterTest.runnerOf(sim, Box, "a")) === nodes.owner; count++) {
+            yield* Effect.andThen(sim.join(`new${count}`), sim.advance("2 seconds"))
+          }
+          yield* sim.advance("2 seconds")
+          assert.deepStrictEqual(ends, [Exit.succeed("x")])
+          assert.strictEqual(yield* run("get"), "x")
+        }),
+        { nodes: 2, shardingConfig: { entityTerminationTimeout: 100 } }
+      )
+    })
+  }
 
   it("a repeat after the retention fails, also with wrong clocks", () =>
     loseReply({ callRetention: "10 seconds" }, 100, "CallExpired"))
