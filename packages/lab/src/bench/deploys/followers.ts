@@ -10,15 +10,15 @@ export const start = Effect.gen(function*() {
   const account = yield* Account.client
   const latest = new Map<number, { readonly runner: string; readonly receivedAt: number }>()
 
-  for (let index = 0; index < entities; index++) {
-    yield* account(`e${index}`).Watch().pipe(
+  const follow = (index: number) =>
+    account(`e${index}`).Watch().pipe(
       Stream.runForEach(({ runner }) =>
         Effect.sync(() => latest.set(index, { runner, receivedAt: performance.now() }))
       ),
-      Effect.catchCause((cause) => Effect.logError("a stream has failed", cause)),
-      Effect.forkScoped
+      Effect.catchCause((cause) => Effect.logError("a stream has failed", cause))
     )
-  }
+  // the streams end together, because the end of each one takes half a second once its runner is gone
+  yield* Effect.forkScoped(Effect.forEach(Array(entities).keys(), follow, { concurrency: "unbounded" }))
 
   return {
     /** Counts the streams that get no further element from one of these runners. */
