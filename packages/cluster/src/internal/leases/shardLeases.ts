@@ -69,6 +69,13 @@ export const make = Effect.fnUntraced(function*(interval: number) {
     return names.length === 0 ? Effect.void : Effect.ignore(lease.release(names))
   }
 
+  /** Releases late grants that Effect Cluster no longer asks for, so that the right runner can take them. */
+  const releaseOthers = (needed: ReadonlySet<string>) => {
+    const unwanted = [...requested].filter((name) => !needed.has(name))
+    for (const name of unwanted) requested.delete(name)
+    return release(unwanted.filter(lease.holds))
+  }
+
   /** Asks for leases in a fiber that outlives the caller, because a store can be slower than Effect's timeout. */
   const ask = Effect.fnUntraced(function*(names: ReadonlyArray<string>) {
     const hasLateGrant = names.some((name) => requested.has(name) && lease.holds(name))
@@ -76,6 +83,8 @@ export const make = Effect.fnUntraced(function*(interval: number) {
       wanted.add(name)
       if (!hosted.has(name)) requested.add(name)
     }
+    // each call names all missing shards. With a slow store, `releaseUnwanted` rarely finds a time without a request.
+    if (!isRequesting()) yield* Effect.forkIn(releaseOthers(new Set(names)), scope, { startImmediately: true })
     if (hasLateGrant) return
     if (!isRequesting()) request = yield* Effect.forkIn(Effect.ignore(lease.acquire(names)), scope)
     yield* Fiber.await(request!)
@@ -110,13 +119,12 @@ export const make = Effect.fnUntraced(function*(interval: number) {
 
     releaseAll: Effect.suspend(() => release([...hosted, ...requested])),
 
-    /** Releases late grants that Effect Cluster no longer asks for, so that the right runner can take them. */
+    /** Releases the late grants that Effect Cluster has not asked for since the last run of this effect. */
     releaseUnwanted: Effect.suspend(() => {
       if (isRequesting()) return Effect.void
-      const unwanted = [...requested].filter((name) => !wanted.has(name))
+      const released = releaseOthers(wanted)
       wanted.clear()
-      for (const name of unwanted) requested.delete(name)
-      return release(unwanted.filter(lease.holds))
+      return released
     })
   }
 })

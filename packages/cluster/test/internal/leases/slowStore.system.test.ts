@@ -4,7 +4,9 @@ import { LeaseStore } from "@effect-gossip/core/lease/LeaseStore"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import { Effect, Layer } from "effect"
+import { ShardId } from "effect/cluster"
 import * as ClusterTest from "../../../src/ClusterTest.ts"
+import * as ShardLeases from "../../../src/internal/leases/shardLeases.ts"
 import { cluster, underCalls, visitAll } from "../../support/rooms.ts"
 
 /** Each call takes `latency()` milliseconds, and takes effect after half of this time. */
@@ -44,6 +46,24 @@ it.simulation(
       assert.deepStrictEqual({ failures, starts }, { failures: [], starts: 0 })
       assert.isBelow(longest, 200)
     }).pipe(Effect.ensuring(Effect.sync(() => latency = 0)))
+)
+
+it.simulation(
+  "a runner releases a late grant when it asks for other shards",
+  slowCluster(1, () => 400),
+  (sim) =>
+    sim.on(
+      "n0",
+      Effect.gen(function*() {
+        const lease = yield* Lease.Lease
+        const shards = yield* ShardLeases.make(300)
+        yield* Effect.timeoutOption(shards.acquire([ShardId.make("other", 1)]), 300)
+        while (!lease.holds("other:1")) yield* Effect.sleep(100)
+        yield* Effect.sleep(100)
+        yield* Effect.timeoutOption(shards.acquire([ShardId.make("other", 2)]), 300)
+        assert.isFalse(lease.holds("other:1"))
+      })
+    )
 )
 
 for (const millis of [1100, 1400]) {
