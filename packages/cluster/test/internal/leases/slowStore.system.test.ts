@@ -57,9 +57,10 @@ it.simulation(
       Effect.gen(function*() {
         const lease = yield* Lease.Lease
         const shards = yield* ShardLeases.make(300)
+        yield* Effect.sleep("10 seconds")
         yield* Effect.timeoutOption(shards.acquire([ShardId.make("other", 1)]), 300)
-        while (!lease.holds("other:1")) yield* Effect.sleep(100)
-        yield* Effect.sleep(100)
+        yield* Effect.sleep("2500 millis")
+        assert.isTrue(lease.holds("other:1"))
         yield* Effect.timeoutOption(shards.acquire([ShardId.make("other", 2)]), 300)
         assert.isFalse(lease.holds("other:1"))
       })
