@@ -10,7 +10,7 @@ import { int, json, plot, write } from "../flags/commonFlags.ts"
 import * as broadcast from "./broadcast.ts"
 import { kinds, payloads } from "./calls/cases.ts"
 import * as calls from "./calls/measure.ts"
-import * as costs from "./costs.ts"
+import * as costs from "./costs/measure.ts"
 import * as deploys from "./deploys/measure.ts"
 import { names as deployRows } from "./deploys/rows.ts"
 import { setups } from "./deploys/setups.ts"
@@ -26,7 +26,6 @@ import * as soak from "./soak/measure.ts"
 import * as spread from "./spread.ts"
 import * as topics from "./topics/measure.ts"
 import * as watch from "./watch/measure.ts"
-import * as workloads from "./workloads.ts"
 
 const seed = Flag.String("seed").pipe(
   Flag.withDescription("All randomness comes from it"),
@@ -39,6 +38,14 @@ const print = (title: string, figures: { readonly [name: string]: number | strin
     : Console.log(
       [title, ...Object.entries(figures).map(([name, value]) => `  ${name.padEnd(30)} ${value}`)].join("\n")
     )
+
+/** A flag that selects one of the values each time it is given. Without the flag, all values apply. */
+const oneOrAll = <const A extends string>(name: string, about: string, values: ReadonlyArray<A>) =>
+  Flag.Literals(name, values).pipe(
+    Flag.withDescription(about),
+    Flag.atLeast(0),
+    Flag.map((chosen) => chosen.length === 0 ? values : values.filter((value) => chosen.includes(value)))
+  )
 
 const simulation = Command.make(
   "sim",
@@ -183,27 +190,27 @@ const costing = Command.make(
   "costs",
   {
     against: Flag.String("against").pipe(
-      Flag.withDescription("The commit to compare with, b6bf930 by default"),
-      Flag.withDefault("b6bf930")
+      Flag.withDescription("The commit to compare with. Each row has its own default"),
+      Flag.optional
     ),
-    only: Flag.Literals("only", workloads.names).pipe(Flag.withDescription("Measure this row alone"), Flag.optional),
-    rounds: int("rounds", "How often each tree is measured", 2, 100, 4),
+    only: oneOrAll("only", "Measure only this row. Repeat the flag for more rows", costs.names),
+    rounds: int("rounds", "How often each row is measured. With 0, each row has its own number", 0, 100, 0),
     json
   },
   Effect.fn(function*({ against, json, only, rounds }) {
-    const figures = yield* costs.measure(against, Option.isSome(only) ? [only.value] : workloads.names, rounds)
+    const figures = yield* costs.measure({ only, against: Option.getOrUndefined(against), rounds: rounds || undefined })
     if (json) yield* Console.log(JSON.stringify(figures))
   })
 ).pipe(
-  Command.withDescription(`Compares the CPU time of the working tree with that of another commit.
+  Command.withDescription(`Compares the costs of the built packages with a reference, usually another commit.
 
-  Each round runs the same workload once in each tree, in new processes. A row holds
-  if the geometric mean of the ratios is at most 1. No round is dropped, and there is
-  no allowance for noise, so equally fast code holds in about half of the runs.
+  Each round measures the reference and the working tree once, in new processes. A row
+  holds if the geometric mean of the ratios is within its bound. No round is dropped, and
+  there is no allowance for noise: with a bound of 1, equal code holds in half of the runs.
 
-  If each tree wins a round, the row says "within noise" and "roundsAgree" is false.
-  Repeat such a row with more rounds. Four rounds agree by chance in one run of eight.`),
-  Command.withShortDescription("CPU time compared with another commit: about 4 minutes")
+  If only some rounds are within the bound, the row says "within noise" and "roundsAgree"
+  is false. Repeat such a row with more rounds.`),
+  Command.withShortDescription("CPU time and memory, compared with another commit: about 10 minutes")
 )
 
 const sealed = Command.make(
@@ -214,14 +221,6 @@ const sealed = Command.make(
     if (json) yield* Console.log(JSON.stringify(figures))
   })
 ).pipe(Command.withDescription("The costs of sealed and plain nodes side by side: about a minute"))
-
-/** A flag that selects one of the values each time it is given. Without the flag, all values apply. */
-const oneOrAll = <const A extends string>(name: string, about: string, values: ReadonlyArray<A>) =>
-  Flag.Literals(name, values).pipe(
-    Flag.withDescription(about),
-    Flag.atLeast(0),
-    Flag.map((chosen) => chosen.length === 0 ? values : values.filter((value) => chosen.includes(value)))
-  )
 
 const calling = Command.make(
   "calls",

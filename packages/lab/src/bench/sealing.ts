@@ -2,7 +2,8 @@
 import { SealedTransport, Transport } from "@effect-gossip/core"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import { Console, Effect, Redacted } from "effect"
-import { measureAlone } from "./costs.ts"
+import * as Builds from "./builds.ts"
+import { measureAlone } from "./costs/sharedProcess.ts"
 import * as workloads from "./workloads.ts"
 
 /** Seals and opens datagrams of 100 bytes, without a network. Returns the overhead per datagram in µs and bytes. */
@@ -37,6 +38,7 @@ const perDatagram = Effect.gen(function*() {
 
 /** Prints one line for each figure. The limits for CPU time are relative to plain nodes in the same run. */
 export const measure = Effect.gen(function*() {
+  const build = yield* Builds.ofWorkingTree
   const GOSSIP_KEYS = Redacted.value(yield* SealedTransport.generateKey)
   const columns = (...values: ReadonlyArray<number | string>) => values.map((each) => String(each).padStart(9)).join("")
   yield* Console.log(" ".repeat(46) + columns("plain", "sealed", "at most"))
@@ -49,8 +51,8 @@ export const measure = Effect.gen(function*() {
   })
   const compare = Effect.fnUntraced(function*(name: workloads.Name, limitOf: (plain: number) => number) {
     const { title, unit } = workloads.figures[name]
-    const plain = yield* measureAlone(name)
-    return yield* row(`${title}, ${unit}`, plain, yield* measureAlone(name, { GOSSIP_KEYS }), limitOf(plain))
+    const plain = yield* measureAlone(build, name)
+    return yield* row(`${title}, ${unit}`, plain, yield* measureAlone(build, name, { GOSSIP_KEYS }), limitOf(plain))
   })
 
   const { bytes, micros } = yield* perDatagram
@@ -61,4 +63,4 @@ export const measure = Effect.gen(function*() {
   }
   yield* Console.log(`\nSealing and opening a datagram takes ${micros.toFixed(1)} µs.`)
   return { cpuPerDatagram: micros, ...rows, holds: Object.values(rows).every(({ holds }) => holds) }
-})
+}).pipe(Effect.scoped)

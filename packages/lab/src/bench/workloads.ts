@@ -1,7 +1,7 @@
 /**
  * The workloads of `pnpm bench costs`. Each workload returns a CPU time.
  *
- * The command copies this file into the checkout of another commit, so it may import only public modules.
+ * The command also runs this file on the packages of another commit, so it may import only public modules.
  */
 import { Gossip, Membership, ReplicatedMap, Swim, Topic } from "@effect-gossip/core"
 import { UdpTransport } from "@effect-gossip/transport-udp"

@@ -44,8 +44,9 @@ describe("pnpm bench", () => {
     const { status, stderr, stdout } = bench("costs", ...args)
     assert.strictEqual(status, 0, stdout + stderr)
     const { cpuPerJoiningNode: row, ...rest } = JSON.parse(stdout.trim().split("\n").at(-1)!)
-    assert.deepStrictEqual(rest, { against: "HEAD", rounds: 2, holds: row.now <= row.before })
-    assert.isAbove(Math.min(row.before, row.now), 0)
+    assert.deepStrictEqual(rest, { holds: row.now <= row.reference })
+    assert.deepStrictEqual([row.against, row.ratios.length], ["HEAD", 2])
+    assert.isAbove(Math.min(row.reference, row.now), 0)
   })
 
   it("calls prints the geometric means of its cases on the last line", () => {

@@ -1,7 +1,8 @@
 import { assert, describe, it } from "vitest"
-import { compare } from "../../src/bench/costs.ts"
+import { compare } from "../../src/bench/costs/measure.ts"
 
-const against100 = (...times: ReadonlyArray<number>) => compare(times.map((now) => ({ before: 100, now })))
+const rounds = (...figures: ReadonlyArray<number>) => figures.map((now) => ({ reference: 100, now }))
+const against100 = (...times: ReadonlyArray<number>) => compare(rounds(...times), { atMost: 1 })
 
 describe("a row of pnpm bench costs", () => {
   it("holds if the working tree is faster", () => {
@@ -10,6 +11,10 @@ describe("a row of pnpm bench costs", () => {
 
   it("does not hold if the working tree is 1 % slower", () => {
     assert.include(against100(101, 101), { holds: false, roundsAgree: true })
+  })
+
+  it("does not hold if a rate is below its lower bound", () => {
+    assert.include(compare(rounds(140, 149), { atLeast: 1.5 }), { holds: false, roundsAgree: true })
   })
 
   it("reports noise, and makes no allowance for it", () => {
