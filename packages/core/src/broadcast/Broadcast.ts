@@ -12,6 +12,7 @@
  *
  * @since 0.1.0
  */
+import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -19,7 +20,10 @@ import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import type { Broken, Ended, GossipError } from "../GossipError.ts"
+import { Reader } from "../internal/bytes.ts"
+import { monotonicMillis } from "../internal/monotonicTime.ts"
 import { defaultsOf, duration, integer, toConfig, withDefault } from "../internal/optionSchema.ts"
+import { secretBytes } from "../internal/secretBytes.ts"
 import { Lifecycle } from "../membership/Lifecycle.ts"
 import { type Attached, LocalNode } from "../node/LocalNode.ts"
 import { Cipher } from "../transport/Cipher.ts"
@@ -159,6 +163,26 @@ export interface Subscription {
   readonly onRumor: (rumor: Rumor) => void
   /** The strategy for the rumors that this node publishes on this topic. Default: the strategy of the node. */
   readonly strategy?: Strategy | undefined
+  /** Makes the node follow the numbers of the batches that `publish` creates. Default: rumors come as they arrive. */
+  readonly tracking?: Tracking | undefined
+}
+
+/**
+ * How a subscription orders batches, and learns of missing ones. Times are in milliseconds, on the clock `now` of
+ * {@link Broadcast}. The functions run in the node's main loop, and must not throw.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export interface Tracking {
+  /** Whether a batch waits for the earlier batches of its publisher. Their `bornAt` then never decreases. */
+  readonly isOrdered: boolean
+  /** Time without progress after which the node stops waiting for a batch that its publisher cannot supply. */
+  readonly gapTimeout: number
+  /** Returns the time from which batches are needed. The node does not wait for earlier ones. */
+  readonly since: () => number
+  /** Called in the place of missing batches, with the time at which the last of them was published. */
+  readonly onGap: (bornAt: number) => void
 }
 
 /** Maximum total size of the payloads that other protocols have queued for publishing, in bytes. */
@@ -177,8 +201,8 @@ const maxWaitingBytes = 16 * 1024 * 1024
  */
 export class Broadcast extends Context.Service<Broadcast, {
   /**
-   * Publishes a `SchemaBinary` frame. Do not change the bytes afterwards. Under load, several messages share a rumor,
-   * and `splitBatch` separates them. Completes when the node has sent the message or added it to a batch. Fails with
+   * Publishes a `SchemaBinary` frame. Do not change the bytes afterwards. Each rumor is a numbered batch
+   * of one or more such messages. Completes when the node has sent the message or added it to a batch. Fails with
    * `PayloadTooLarge`, or if the node ends.
    */
   readonly publish: (
@@ -204,6 +228,12 @@ export class Broadcast extends Context.Service<Broadcast, {
     topic: string,
     subscription: Subscription
   ) => Effect.Effect<void, BroadcastError<TopicTaken>, Scope.Scope>
+
+  /** Returns the present time on the clock of `Rumor.bornAt`, in milliseconds. */
+  readonly now: () => number
+
+  /** The settings of this node. */
+  readonly settings: Settings
 
   /** Statistics of this node for each strategy. The key is the name of the strategy, or `anti-entropy`. */
   readonly reports: Effect.Effect<ReadonlyMap<string, SpreadReport>>
@@ -231,24 +261,31 @@ export const make: (
     const strategies = yield* builtIn
     const strategy = Option.getOrElse(yield* Effect.serviceOption(Strategy), () => strategies[0])
     const fork = Effect.runForkWith(yield* Effect.context<never>())
+    const clock = yield* Clock.Clock
+    const session = new Reader(yield* secretBytes(4)).uint32()
     const subscriptions = new Map<string, Subscription>()
     const topics = new Map<string, Strategy>()
     let waitingBytes = 0
 
-    const onRumor = (rumor: Rumor): void => {
+    const deliver = (subscription: Subscription, rumor: Rumor): void => {
       // a defect in one subscriber must not restart the protocol
       try {
-        subscriptions.get(rumor.topic)?.onRumor(rumor)
+        subscription.onRumor(rumor)
       } catch (defect) {
         node.drop("SubscriberDefect")
         fork(Effect.logError(`the subscriber of topic ${rumor.topic} failed with a defect`, defect))
       }
     }
 
+    const onRumor = (rumor: Rumor): void => {
+      const subscription = subscriptions.get(rumor.topic)
+      if (subscription !== undefined && subscription.tracking === undefined) deliver(subscription, rumor)
+    }
+
     const attached: Attached<BroadcastMachine> = yield* node.attach(
       makeProtocol({
         ...settings,
-        ...{ pacing, selection, strategy, strategies, topics, cipher, onRumor },
+        ...{ pacing, selection, strategy, strategies, topics, cipher, session, onRumor },
         isLeaving: lifecycle.isLeaving,
         onStrategy: strategyMetrics(node, () => attached.machine().reports())
       }),
@@ -294,7 +331,7 @@ export const make: (
         )
       },
       subscribe: Effect.fnUntraced(function*(topic, subscription) {
-        const { strategy } = subscription
+        const { strategy, tracking } = subscription
         yield* Effect.acquireRelease(
           Effect.suspend(() =>
             subscriptions.has(topic)
@@ -303,12 +340,21 @@ export const make: (
           ),
           () => Effect.sync(() => subscriptions.delete(topic))
         )
+        if (tracking !== undefined) {
+          const follower = { ...tracking, onRumor: (rumor: Rumor) => deliver(subscription, rumor) }
+          yield* Effect.acquireRelease(
+            Effect.sync(() => attached.machine().order.follow(topic, follower)),
+            () => Effect.sync(() => attached.machine().order.unfollow(topic))
+          )
+        }
         if (strategy === undefined) return
         yield* Effect.acquireRelease(
           Effect.andThen(Effect.sync(() => topics.set(topic, strategy)), updateTopics),
           () => Effect.andThen(Effect.sync(() => topics.delete(topic)), Effect.timeoutOption(updateTopics, "1 second"))
         )
       }),
+      now: () => monotonicMillis(clock) + attached.machine().slept,
+      settings,
       reports: Effect.sync(() => attached.machine().reports())
     })
   }

@@ -3,9 +3,8 @@
  *
  * **When to use**
  *
- * Use a topic for events that are only useful for a short time, such as cache invalidations. A node misses messages if
- * it is unreachable for longer than the retention period. For state that must become the same on all nodes, use a
- * replicated map.
+ * Use a topic for events that are only useful for a short time, such as cache invalidations or the lines of a chat. For
+ * state that must become the same on all nodes, use a replicated map.
  *
  * **Example** (Invalidating a cache on all nodes)
  *
@@ -19,11 +18,10 @@
  * }) {}
  *
  * const program = Effect.gen(function*() {
+ *   const cache = new Map<string, string>()
  *   const evict = yield* Evict
- *   yield* evict.messages.pipe(
- *     Stream.runForEach(({ origin, payload }) => Effect.log(`${origin} has changed ${payload.key}`)),
- *     Effect.forkScoped
- *   )
+ *   const messages = yield* evict.subscribe({ onGap: () => Effect.sync(() => cache.clear()) })
+ *   yield* Effect.forkScoped(Stream.runForEach(messages, ({ payload }) => Effect.sync(() => cache.delete(payload.key))))
  *   yield* evict.publish({ key: "user:1" })
  * })
  *
@@ -32,37 +30,43 @@
  *
  * **Details**
  *
- * Each running node gets each message **once**, unless it is unreachable for longer than the `retention` of
- * `Broadcast.Options`. Messages can arrive in any order. The `Strategy` of the node or of the topic decides how messages
+ * A subscriber gets each message **once**, and the messages of one publishing process **in order**. If it misses
+ * messages, its stream reports a **gap**. This happens if the node is unreachable for longer than the `retention` of
+ * `Broadcast.Options`, or if the subscriber is too slow. The `Strategy` of the node or of the topic decides how messages
  * spread.
  *
  * @since 0.1.0
  */
-import * as Cause from "effect/Cause"
 import * as Context from "effect/Context"
-import * as DateTime from "effect/DateTime"
+import type * as DateTime from "effect/DateTime"
+import type * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
-import { toCodec } from "effect/encoding/SchemaBinary"
-import * as Exit from "effect/Exit"
 import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
-import type * as Stream from "effect/Stream"
+import type * as Scope from "effect/Scope"
+import * as Stream from "effect/Stream"
 import type * as Tracer from "effect/Tracer"
 import type { Broken, Ended, GaveUp, GossipError, InvalidOption } from "../GossipError.ts"
 import { ActionObserver, first, observed } from "../internal/actions.ts"
-import { shorten } from "../internal/binary.ts"
-import { decode, integer } from "../internal/optionSchema.ts"
-import { DropOldest, Subscriptions } from "../internal/subscription.ts"
-import { unreadableData } from "../internal/unreadableData.ts"
+import { boolean, decode, duration, integer } from "../internal/optionSchema.ts"
 import { LocalNode } from "../node/LocalNode.ts"
 import * as TraceContext from "../TraceContext.ts"
 import { Broadcast } from "./Broadcast.ts"
-import { type BroadcastError, fail, InvalidPayload, type PayloadTooLarge, type TopicTaken } from "./BroadcastError.ts"
+import {
+  type BroadcastError,
+  fail,
+  InvalidPayload,
+  MessagesMissed,
+  type PayloadTooLarge,
+  type TopicTaken
+} from "./BroadcastError.ts"
 import { TopicName } from "./internal/messages.ts"
 import { isOneShot, oneShotPrefix } from "./internal/oneShot.ts"
-import { isTrace, splitBatch, traceOf, withTrace } from "./internal/publishing/messageBatch.ts"
-import { type Rumor, Strategy } from "./Strategy.ts"
+import { channelFrame, concat, traceFrame } from "./internal/order/batch.ts"
+import { Channels, type OnGaps } from "./internal/streams/channels.ts"
+import { makePayloads } from "./internal/streams/payloads.ts"
+import { Strategy } from "./Strategy.ts"
 
 // -----------------------------------------------------------------------------
 // models
@@ -90,12 +94,12 @@ export interface Message<A> {
 }
 
 /**
- * The service of a topic.
+ * The messages of a topic that share a name, such as those of one room.
  *
  * @category models
  * @since 0.1.0
  */
-export interface Topic<A> {
+export interface Channel<A> {
   /**
    * Publishes a message to all nodes, including this one. Completes when this node has begun to send the message.
    * Under load, it completes when the message is in a batch, which the node sends within 20 ms.
@@ -110,16 +114,44 @@ export interface Topic<A> {
   ) => Effect.Effect<void, BroadcastError<InvalidPayload | PayloadTooLarge> | GossipError<Ended | Broken>>
 
   /**
-   * The messages that this node receives while the stream runs.
+   * Subscribes until the scope closes. The stream has each message that is published after this effect has returned.
    *
-   * Each stream has a buffer of `capacity` messages or batches, and 16 MiB. A full buffer drops the oldest one, and
-   * counts each lost message as `TopicBufferFull`. If the schema rejects a payload, the stream skips the message, logs
-   * a warning, and counts it as `InvalidPayload`.
+   * If the subscriber has missed messages, the stream runs `onGap` in their place, and then continues. Later messages
+   * wait meanwhile, so `onGap` can read the state again without a race. Without `onGap`, the stream fails like
+   * {@link messages}. If you run the stream again, it continues after the gap, or repeats an `onGap` that has failed. Run
+   * it in one fiber at a time.
    *
-   * The stream continues after a restart of the node. The stream ends when the node stops, and fails when the node
-   * gives up.
+   * The stream continues after a restart of the node. It ends when the node stops, and fails when the node gives up.
    */
-  readonly messages: Stream.Stream<Message<A>, GossipError<GaveUp>>
+  readonly subscribe: {
+    (): Effect.Effect<Channel<A>["messages"], never, Scope.Scope>
+    <E = never, R = never>(
+      options: { readonly onGap: (gap: MessagesMissed) => Effect.Effect<unknown, E, R> }
+    ): Effect.Effect<Stream.Stream<Message<A>, E | GossipError<GaveUp>, R>, never, Scope.Scope>
+  }
+
+  /**
+   * The messages that are published while the stream runs. At a gap, the stream logs a warning, and fails with
+   * `MessagesMissed`. For a subscriber that must outlive a gap, use {@link subscribe}.
+   *
+   * If the schema rejects a payload, the stream only logs a warning and continues. So one faulty publisher cannot end
+   * the streams of all nodes.
+   */
+  readonly messages: Stream.Stream<Message<A>, BroadcastError<MessagesMissed> | GossipError<GaveUp>>
+}
+
+/**
+ * The service of a topic. The topic itself is the channel with the empty name.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export interface Topic<A> extends Channel<A> {
+  /**
+   * Returns a channel. Its messages reach only its own subscribers, and other nodes relay them without decoding them. A
+   * channel without subscribers uses no memory. Each message carries the name, which counts towards `maxPayloadSize`.
+   */
+  readonly channel: (name: string) => Channel<A>
 }
 
 /**
@@ -132,10 +164,21 @@ export interface Options<S extends Schema.Codec<unknown, unknown>> {
   /** Schema of the payloads. You can add optional fields while nodes with the old schema still run. */
   readonly payload: S
   /**
-   * Maximum number of messages that wait for a slow subscriber, 1 to 1,000,000. Default: 16,384. After a partition, up
-   * to this number of messages can arrive at the same time. A batch counts as one message.
+   * Maximum number of messages that wait for a slow subscriber, 1 to 1,000,000. Default: 65,536. A batch counts as one
+   * message. A full buffer replaces its oldest messages with a gap, and counts them as `TopicBufferFull`. It is also full
+   * at 16 MiB more than `maxBytes` of `Broadcast.Options`.
    */
   readonly capacity?: number | undefined
+  /**
+   * Whether a message waits for the earlier messages of its publisher. Default: true. With `false`, subscribers get
+   * messages as they arrive, and still learn of gaps.
+   */
+  readonly ordered?: boolean | undefined
+  /**
+   * Time without progress after which the node reports a missing message as a gap, 100 ms to 1 h. Default: 5 s. While the
+   * publisher is unreachable or still has the message, the node waits until the `retention` has passed.
+   */
+  readonly gapTimeout?: Duration.Input | undefined
 }
 
 // the broadcast protocol does not repair one-shot rumors
@@ -145,10 +188,15 @@ const Name = TopicName.check(
   })
 )
 
-const Settings = Schema.Struct({ topic: Name, capacity: integer(16_384, { minimum: 1, maximum: 1_000_000 }) })
+const Settings = Schema.Struct({
+  topic: Name,
+  capacity: integer(65_536, { minimum: 1, maximum: 1_000_000 }),
+  ordered: boolean(true),
+  gapTimeout: duration("5 seconds", { minimum: "100 millis", maximum: "1 hour" })
+})
 
-/** Maximum total size of the payloads that wait for a slow subscriber. */
-const maxBufferedBytes = 16 * 1024 * 1024
+/** After a partition, all stored batches can reach a subscriber at once. Its buffer has room for this many more bytes. */
+const spareBytes = 16 * 1024 * 1024
 
 /**
  * The service class of a topic.
@@ -197,7 +245,7 @@ export const Service =
     const Tag = Context.Service<Self, Topic<S["Type"]>>()(id)
     return Object.assign(Tag, {
       payloadSchema: options.payload,
-      layer: Layer.effect(Tag, make(id, options))
+      layer: Layer.effect(Tag, make<S["Type"]>(id, options))
     }) satisfies Definition<Self, Id, S> as never
   }
 
@@ -207,7 +255,7 @@ export const Service =
 
 /**
  * Makes a handler continue the trace of the publisher, in a span named `Topic.receive`. The handler of a message without
- * a trace gets no span. The messages of `EntityTopic` also fit.
+ * a trace gets no span.
  *
  * **Example** (A handler within the trace of each message)
  *
@@ -226,7 +274,7 @@ export const Service =
  * @since 0.1.0
  */
 export const traced =
-  <M extends Pick<Message<unknown>, "payload" | "span">, A, E, R>(
+  <M extends Message<unknown>, A, E, R>(
     handler: (message: M) => Effect.Effect<A, E, R>
   ): (message: M) => Effect.Effect<A, E, R> =>
   (message) =>
@@ -242,102 +290,88 @@ export const traced =
 // internals
 // -----------------------------------------------------------------------------
 
-/** A rumor that all subscribers of the topic get. `isCounted` makes sure that messages are counted only once. */
-interface Delivery {
-  readonly payload: Uint8Array
-  readonly rumor: Rumor
-  isCounted: boolean
-}
-
-const make = Effect.fnUntraced(function*<S extends Schema.Codec<unknown, unknown>>(id: string, options: Options<S>) {
-  type A = S["Type"]
-  const settings = yield* decode(Settings, { topic: id, capacity: options.capacity })
+const make = Effect.fnUntraced(function*<A>(id: string, options: Options<Schema.Codec<A, unknown>>) {
+  const { capacity, gapTimeout, ordered, topic } = yield* decode(Settings, { ...options, topic: id })
   // compile the schema here, so that an unsupported schema fails when the layer is built, and not when the module is
   // imported
-  const codec = toCodec(options.payload) as unknown as Schema.Codec<A, Uint8Array>
-  const { topic } = settings
-  const limits = { capacity: settings.capacity, maxBytes: maxBufferedBytes }
+  const payloads = makePayloads(options.payload)
   const broadcast = yield* Broadcast
   const node = yield* LocalNode
-  const { status, warn } = node
-  const counts = { published: 0, delivered: 0 }
-  const encode = Schema.encodeEffect(codec)
-  const decoded = Schema.decodeUnknownEffect(codec)
-  const subscriptions = new Subscriptions<Delivery>()
-  yield* subscriptions.endWith(node.failure)
+  const observer = yield* ActionObserver
+  const maxBytes = broadcast.settings.maxBytes + spareBytes
+  const channels = new Channels({ topic, node, capacity, maxBytes, decode: payloads.decode, now: broadcast.now })
+  const attributes = { topic }
+  let published = 0
+
+  yield* Effect.addFinalizer(() => Effect.sync(() => channels.end()))
+  yield* Effect.forkScoped(Effect.catch(node.failure, ({ reason }) => Effect.sync(() => channels.end(reason))))
   yield* broadcast.subscribe(topic, {
     strategy: Option.getOrUndefined(yield* Effect.serviceOption(Strategy)),
-    onRumor: (rumor) => subscriptions.publish({ payload: rumor.payload, rumor, isCounted: false })
+    onRumor: (rumor) => channels.deliver(rumor),
+    tracking: { isOrdered: ordered, gapTimeout, since: () => channels.since, onGap: (bornAt) => channels.lose(bornAt) }
   })
-  yield* status.add(Effect.sync(() => ({ topics: [{ name: topic, ...counts, backlog: subscriptions.backlog }] })))
+  yield* node.status.add(Effect.sync(() => ({
+    topics: [{ name: topic, published, delivered: channels.delivered, backlog: channels.backlog }]
+  })))
 
-  const skip = (delivery: Delivery, count: number, problem: unknown): void => {
-    for (let i = 0; i < count; i++) node.drop("InvalidPayload")
-    const text = `skipped a message of ${delivery.rumor.origin}, because it does not fit the schema of topic ${topic}`
-    warn(`InvalidPayload ${topic}`, `${text}: ${shorten(String(problem))}`, unreadableData(topic, text))
+  const send = (prefix: Uint8Array, frame: Uint8Array, trace: Uint8Array | undefined) => {
+    published++
+    if (trace === undefined) return broadcast.publish(topic, concat(prefix, frame))
+    // a message must not fail because of the size of its trace
+    return Effect.catchIf(
+      broadcast.publish(topic, concat(concat(prefix, traceFrame(trace)), frame)),
+      ({ reason }) => reason._tag === "PayloadTooLarge",
+      () => broadcast.publish(topic, concat(prefix, frame))
+    )
   }
 
-  const read = Effect.fnUntraced(function*(deliveries: ReadonlyArray<Delivery>) {
-    const messages: Array<Message<A>> = []
-    for (const delivery of deliveries) {
-      const { hops, origin } = delivery.rumor
-      const publishedAt = DateTime.makeUnsafe(delivery.rumor.publishedAt)
-      const batch = splitBatch(delivery.payload)
-      const problems: Array<unknown> = batch === undefined ? ["the payload is malformed"] : []
-      const before = messages.length
-      let span: Tracer.ExternalSpan | undefined
-      for (const frame of batch ?? []) {
-        if (isTrace(frame)) {
-          span = TraceContext.decode(traceOf(frame))
-          continue
-        }
-        const exit = yield* Effect.exit(decoded(frame))
-        if (Exit.isSuccess(exit)) {
-          const message = { payload: exit.value, origin, publishedAt, hops }
-          messages.push(span === undefined ? message : { ...message, span })
-        } else if (Cause.hasInterrupts(exit.cause)) return yield* Effect.failCause(Cause.interrupt())
-        else problems.push(Cause.squash(exit.cause))
-        span = undefined
-      }
-      if (delivery.isCounted) continue
-      delivery.isCounted = true
-      counts.delivered += messages.length - before
-      if (problems.length > 0) skip(delivery, problems.length, problems[0])
-    }
-    return messages
-  })
-
-  const overflow = `a subscriber of topic ${topic} is too slow, and misses messages. Speed it up, or raise \`capacity\``
-  const slowSubscriber = { kind: "SlowSubscriber", about: topic }
-  const onOverflow = ({ payload }: Delivery): void => {
-    for (const frame of splitBatch(payload) ?? [payload]) if (!isTrace(frame)) node.drop("TopicBufferFull")
-    warn(`TopicBufferFull ${topic}`, overflow, slowSubscriber)
-  }
-
-  const send = (message: Uint8Array, context: Uint8Array | undefined) =>
-    context === undefined
-      ? broadcast.publish(topic, message)
-      // a message must not fail because of the size of its trace
-      : Effect.catchIf(
-        broadcast.publish(topic, withTrace(context, message)),
-        ({ reason }) => reason._tag === "PayloadTooLarge",
-        () => broadcast.publish(topic, message)
-      )
-
-  const publish = (payload: A, context: Uint8Array | undefined) =>
-    Effect.matchEffect(encode(payload), {
+  const publish = (
+    prefix: Uint8Array,
+    payload: A,
+    trace: Uint8Array | undefined
+  ): ReturnType<Channel<A>["publish"]> => {
+    const frame = payloads.tryEncode(payload)
+    if (frame !== undefined) return send(prefix, frame, trace)
+    return Effect.matchEffect(payloads.encode(payload), {
       onFailure: ({ message }) => fail(new InvalidPayload({ topic, problem: message })),
-      // copy the payload, because the codec reuses its buffer
-      onSuccess: (bytes) => {
-        counts.published++
-        return send(bytes.slice(), context)
-      }
+      onSuccess: (frame) => send(prefix, frame, trace)
     })
-  const attributes = { topic }
-
-  const service: Topic<A> = {
-    publish: (payload) => TraceContext.produce("Topic.publish", attributes, (context) => publish(payload, context)),
-    messages: subscriptions.stream(() => new DropOldest(limits, onOverflow), read)
   }
-  return observed(yield* ActionObserver, { kind: "Publish", subject: id }, { publish: first(1) }, service)
+
+  const failAtGap = (channel: string): OnGaps<BroadcastError<MessagesMissed>> => (kinds, done) => {
+    done()
+    const kind = kinds.find((kind) => kind !== "Unreadable")
+    if (kind === undefined) return Effect.void
+    const gap = new MessagesMissed({ topic, channel, kind })
+    // nobody sees the failure of a forked fiber
+    node.warn(`MessagesMissed ${topic}`, `a stream has failed, because ${gap.message}`)
+    return fail(gap)
+  }
+
+  const subscribe = <E, R>(channel: string, onGap: (gap: MessagesMissed) => Effect.Effect<unknown, E, R>) =>
+    channels.subscribe(
+      channel,
+      (kinds, done) => Effect.map(onGap(new MessagesMissed({ topic, channel, kind: kinds[0]! })), done)
+    )
+
+  const channel = (name: string): Channel<A> => {
+    const prefix = channelFrame(name)
+    const failing = Effect.suspend(() => channels.subscribe(name, failAtGap(name)))
+    const subject = name === "" ? id : `${id}[${name}]`
+    return observed<Channel<A>>(
+      observer,
+      { kind: "Publish", subject },
+      { publish: first(1) },
+      {
+        publish: (payload) =>
+          TraceContext.produce("Topic.publish", attributes, (trace) => publish(prefix, payload, trace)),
+        subscribe:
+          ((options?: Parameters<Channel<A>["subscribe"]>[0]) =>
+            options === undefined ? failing : subscribe(name, options.onGap)) as Channel<A>["subscribe"],
+        messages: Stream.unwrap(failing)
+      }
+    )
+  }
+
+  return { ...channel(""), channel } satisfies Topic<A>
 })

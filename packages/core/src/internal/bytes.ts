@@ -170,6 +170,11 @@ export class Reader {
     return this.#at === this.#bytes.length
   }
 
+  /** Number of bytes read. */
+  get position(): number {
+    return this.#at
+  }
+
   byte(): number {
     if (this.#at === this.#bytes.length) throw new Malformed("more bytes")
     return this.#bytes[this.#at++]!
@@ -197,10 +202,14 @@ export class Reader {
     return { millis: high * twoTo32 + this.uint32(), counter: (this.byte() << 8) + this.byte() }
   }
 
-  /** Returns a view of the next bytes. */
-  raw(size: number): Uint8Array {
+  skip(size: number): void {
     if (size > this.#bytes.length - this.#at) throw new Malformed("as many bytes as are announced")
     this.#at += size
+  }
+
+  /** Returns a view of the next bytes. */
+  raw(size: number): Uint8Array {
+    this.skip(size)
     return this.#bytes.subarray(this.#at - size, this.#at)
   }
 

@@ -5,7 +5,6 @@
 import type { NonEmptyReadonlyArray } from "effect/Array"
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
-import * as MutableList from "effect/MutableList"
 import type * as Scheduler from "effect/Scheduler"
 import type * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
@@ -31,19 +30,22 @@ export const batchSize = 64
 class Subscriber<A> {
   readonly buffer: Buffer<A>
   readonly #dispatcher: Scheduler.SchedulerDispatcher
+  readonly #hasEnded: () => boolean
   #resume: ((effect: Effect.Effect<void>) => void) | undefined
   #isWaking = false
 
-  constructor(buffer: Buffer<A>, dispatcher: Scheduler.SchedulerDispatcher) {
+  constructor(buffer: Buffer<A>, dispatcher: Scheduler.SchedulerDispatcher, hasEnded: () => boolean) {
     this.buffer = buffer
+    this.#hasEnded = hasEnded
     this.#dispatcher = dispatcher
   }
 
   /** Waits until {@link wake} is called. */
   readonly sleep: Effect.Effect<void> = Effect.callback((resume) => {
     // the fiber may have yielded since it found the buffer empty
-    if (this.buffer.size > 0) return resume(Effect.void)
+    if (this.buffer.size > 0 || this.#hasEnded()) return resume(Effect.void)
     this.#resume = resume
+    return Effect.sync(() => this.#resume = undefined)
   })
 
   /** Resumes the subscriber in a separate task, so that application code does not run in the node's call stack. */
@@ -109,74 +111,36 @@ export class Subscriptions<A> {
     makeBuffer: () => Buffer<A>,
     read: (events: ReadonlyArray<A>) => Effect.Effect<ReadonlyArray<B>, E>
   ): Stream.Stream<B, E | GossipError<GaveUp>> {
-    return Stream.unwrap(Effect.map(this.#subscribe(makeBuffer), (subscriber) => {
-      const { buffer } = subscriber
-      const next: Effect.Effect<NonEmptyReadonlyArray<B>, E | GossipError<GaveUp> | Cause.Done> = Effect.suspend(() => {
-        if (buffer.size === 0) return this.#end ?? Effect.andThen(subscriber.sleep, next)
+    // fill the buffer with the current state and add the subscriber in the same step, so that no event is lost or
+    // repeated
+    const open = Effect.withFiber((fiber) => Effect.succeed(this.open(makeBuffer(), fiber.currentDispatcher, read)))
+    const subscription = Effect.acquireRelease(open, ({ close }) => Effect.sync(close))
+    return Stream.unwrap(Effect.map(subscription, ({ stream }) => stream))
+  }
+
+  /** Adds a subscriber now. Each run of its stream continues the previous one. After `close`, the stream ends. */
+  open<B, E, R>(
+    buffer: Buffer<A>,
+    dispatcher: Scheduler.SchedulerDispatcher,
+    read: (events: ReadonlyArray<A>) => Effect.Effect<ReadonlyArray<B>, E, R>
+  ): { readonly stream: Stream.Stream<B, E | GossipError<GaveUp>, R>; readonly close: () => void } {
+    const ending = () => this.#subscribers.has(subscriber) ? this.#end : Cause.done()
+    const subscriber: Subscriber<A> = new Subscriber(buffer, dispatcher, () => ending() !== undefined)
+    this.#subscribers.add(subscriber)
+    const next: Effect.Effect<NonEmptyReadonlyArray<B>, E | GossipError<GaveUp> | Cause.Done, R> = Effect.suspend(
+      () => {
+        if (buffer.size === 0) return ending() ?? Effect.andThen(subscriber.sleep, next)
         return Effect.flatMap(
           read(buffer.take()),
           (values) => values.length > 0 ? Effect.succeed(values as NonEmptyReadonlyArray<B>) : next
         )
-      })
-      return Stream.fromPull(Effect.succeed(next))
-    }))
-  }
-
-  #subscribe(makeBuffer: () => Buffer<A>): Effect.Effect<Subscriber<A>, never, Scope.Scope> {
-    return Effect.acquireRelease(
-      // fill the buffer with the current state and add the subscriber in the same step, so that no event is lost or
-      // repeated
-      Effect.withFiber((fiber) => {
-        const subscriber = new Subscriber(makeBuffer(), fiber.currentDispatcher)
-        this.#subscribers.add(subscriber)
-        return Effect.succeed(subscriber)
-      }),
-      (subscriber) => Effect.sync(() => this.#subscribers.delete(subscriber))
+      }
     )
-  }
-}
-
-/** Limits of a {@link DropOldest}. */
-export interface Limits {
-  readonly capacity: number
-  /** Maximum total size of the payloads, in bytes. The buffer always keeps the newest event, even if it is larger. */
-  readonly maxBytes: number
-}
-
-/** A buffer that drops the oldest events when it is full. */
-export class DropOldest<A extends { readonly payload: Uint8Array }> implements Buffer<A> {
-  readonly #events = MutableList.make<A>()
-  readonly #limits: Limits
-  readonly #onDrop: (event: A) => void
-  #bytes = 0
-
-  /** @param onDrop called for each dropped event */
-  constructor(limits: Limits, onDrop: (event: A) => void) {
-    this.#limits = limits
-    this.#onDrop = onDrop
-  }
-
-  get size(): number {
-    return this.#events.length
-  }
-
-  add(event: A): void {
-    MutableList.append(this.#events, event)
-    this.#bytes += event.payload.length
-    const { capacity, maxBytes } = this.#limits
-    while (this.size > capacity || this.#bytes > maxBytes && this.size > 1) {
-      this.#onDrop(this.#takeN(1)[0]!)
+    const close = (): void => {
+      this.#subscribers.delete(subscriber)
+      subscriber.wake()
     }
-  }
-
-  take(): ReadonlyArray<A> {
-    return this.#takeN(batchSize)
-  }
-
-  #takeN(count: number): ReadonlyArray<A> {
-    const taken = MutableList.takeN(this.#events, count)
-    for (const { payload } of taken) this.#bytes -= payload.length
-    return taken
+    return { stream: Stream.fromPull(Effect.succeed(next)), close }
   }
 }
 

@@ -14,6 +14,7 @@ import type { Rumor, Strategy } from "../Strategy.ts"
 import type { Custody } from "./custody.ts"
 import * as machine from "./machine.ts"
 import type { Message } from "./messages.ts"
+import type { Order } from "./order/order.ts"
 import type { SpreadReport } from "./strategies/spreadReport.ts"
 
 // -----------------------------------------------------------------------------
@@ -89,6 +90,9 @@ export interface BroadcastMachine extends Machine<Message> {
   /** Spreads the waiting batches now. */
   readonly flush: () => void
   readonly custody: Custody
+  readonly order: Pick<Order, "follow" | "unfollow">
+  /** The time by which the clock of `Rumor.bornAt` is ahead of the monotonic clock, in milliseconds. */
+  readonly slept: number
 }
 
 // -----------------------------------------------------------------------------
@@ -127,6 +131,8 @@ export interface Options extends Settings {
   readonly strategies?: ReadonlyArray<Strategy> | undefined
   /** Topics that have their own strategy. Call `updateTopics` after a change. */
   readonly topics?: ReadonlyMap<string, Strategy> | undefined
+  /** A random number of 32 bits that identifies this process. Default: a hash of its name, address and start time. */
+  readonly session?: number | undefined
   /** Hashes payloads. Default: the portable SHA-256. */
   readonly cipher?: Cipher["Service"] | undefined
   /** Returns whether the node is leaving. Members then hand their rumors to another node. */

@@ -11,6 +11,8 @@ import type * as Wire from "./messages.ts"
 import { maxPulledRumors, Message, unpackIds } from "./messages.ts"
 import { maxRumorSize, pulledRumorOverhead, pullResponseSize, sizeOf } from "./messageSizes.ts"
 import { isOneShot } from "./oneShot.ts"
+import { concat, maxHeaderSize } from "./order/batch.ts"
+import { initialOrder, type KeptOrder, Order } from "./order/order.ts"
 import { Batcher } from "./publishing/batcher.ts"
 import { PublishQueue } from "./publishing/publishQueue.ts"
 import { PublishRate } from "./publishing/publishRate.ts"
@@ -48,11 +50,13 @@ interface Kept {
   readonly store: RumorStore
   readonly counts: SpreadCounts
   readonly unreachable: ReadonlySet<string>
+  readonly order: KeptOrder
   readonly batches: Batcher["batches"]
 }
 
 class BroadcastMachine implements Public.BroadcastMachine {
   readonly custody: Custody
+  readonly order: Order
   readonly #environment: Environment
   readonly #startedAt: number
   /** The rumors from before a restart, until `start` has restored them. */
@@ -94,8 +98,8 @@ class BroadcastMachine implements Public.BroadcastMachine {
     this.#publishRate = new PublishRate(options, clock.now)
     this.#queue = new PublishQueue(environment, this.#publishRate)
     this.#batcher = new Batcher(environment, {
-      publish: (topic, payload) => this.#publish(topic, payload),
-      limit: (topic) => this.#payloadLimit(topic),
+      publish: (topic, payload) => this.#publish(topic, concat(this.order.header(topic), payload)),
+      limit: (topic) => this.#payloadLimit(topic) - maxHeaderSize,
       isDelayed: (topic) => this.#queue.has(topic)
     }, kept?.batches)
     this.#strategies = new ActiveStrategies(environment, new LazyPush(environment))
@@ -105,6 +109,11 @@ class BroadcastMachine implements Public.BroadcastMachine {
       (rumor, from) => this.#receiveRumor(rumor, from)
     )
     this.custody = new Custody(environment, this.#requests)
+    this.order = new Order(
+      environment,
+      this.#requests,
+      kept?.order ?? initialOrder(options.session ?? this.#process >>> 0)
+    )
   }
 
   get kept(): Kept {
@@ -112,6 +121,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
     return {
       store,
       counts,
+      order: this.order.kept,
       startedAt: this.#startedAt,
       slept: clock.slept,
       unreachable: this.#unreachable,
@@ -126,6 +136,10 @@ class BroadcastMachine implements Public.BroadcastMachine {
   get held(): Public.BroadcastMachine["held"] {
     const { store } = this.#environment
     return { rumors: store.size, bytes: store.bytes }
+  }
+
+  get slept(): number {
+    return this.#environment.clock.slept
   }
 
   get hasUnsent(): boolean {
@@ -154,6 +168,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
       store.restore({ rumor, strategy: this.#strategies.ofRumor(rumor.topic, rumor.strategy) })
     }
     this.#inherited = none
+    this.order.start()
     this.flush()
     this.#requestSweep()
     this.#antiEntropy?.request()
@@ -187,14 +202,18 @@ class BroadcastMachine implements Public.BroadcastMachine {
   onMember({ address, id, status }: MemberChange): void {
     if (status === "Dead") this.#unreachable.add(id)
     // after a partition, both nodes may have missed rumors
-    else if (this.#unreachable.delete(id) && status === "Alive") this.#antiEntropy?.reunite(address)
+    else if (this.#unreachable.delete(id) && status === "Alive") {
+      this.#antiEntropy?.reunite(address)
+      if (this.order.hasNewsFor(address)) this.#environment.context.gossip(address)
+    }
   }
 
   // ---------------------------------------------------------------------------
   // messages
   // ---------------------------------------------------------------------------
 
-  receive({ address: from }: Sender, message: Message): void {
+  receive(sender: Sender, message: Message): void {
+    const from = sender.address
     switch (message._tag) {
       case "Rumor":
         return this.#receiveRumor(message, from)
@@ -212,6 +231,11 @@ class BroadcastMachine implements Public.BroadcastMachine {
       }
       case "RumorDigest":
         return this.#antiEntropy?.receive(message, from)
+      case "LatestBatch":
+      case "LatestBatchAck":
+      case "BatchRequest":
+      case "BatchOffer":
+        return this.order.receive(sender, message)
       // other messages are only valid over a connection
       default:
         return this.#drop("Unexpected")
@@ -221,9 +245,9 @@ class BroadcastMachine implements Public.BroadcastMachine {
   piggyback(room: number, to: Address): ReadonlyArray<Uint8Array> {
     const { piggybacking } = this.#strategies
     // piggyback only on datagrams to members, because a strategy counts every rumor that it returns as sent
-    if (piggybacking.length === 0 || !this.#environment.context.members.hasAddress(to)) return none
-    const messages: Array<Uint8Array> = []
-    let left = room
+    if (!this.#environment.context.members.hasAddress(to)) return none
+    const messages = this.order.piggyback(room, to)
+    let left = messages.reduce((left, { length }) => left - length, room)
     for (const { counts, instance } of piggybacking) {
       for (const message of instance.piggyback!(left, to)) {
         messages.push(message)
@@ -264,7 +288,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
   }
 
   publishMessage(topic: string, message: Uint8Array, onDone: (refusal: Public.TooLarge | undefined) => void): void {
-    const refusal = this.#checkSize(topic, message)
+    const refusal = this.#checkSize(topic, message, maxHeaderSize)
     if (refusal !== undefined) return onDone(refusal)
     this.#queue.add(topic, () => {
       this.#batcher.add(topic, message)
@@ -276,8 +300,8 @@ class BroadcastMachine implements Public.BroadcastMachine {
     return this.#batcher.batches.get(topic)
   }
 
-  #checkSize(topic: string, { length: size }: Uint8Array): Public.TooLarge | undefined {
-    const limit = this.#payloadLimit(topic)
+  #checkSize(topic: string, { length: size }: Uint8Array, reserved = 0): Public.TooLarge | undefined {
+    const limit = Math.max(0, this.#payloadLimit(topic) - reserved)
     return size > limit ? { _tag: "TooLarge", size, limit } : undefined
   }
 
@@ -382,6 +406,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
     this.#forget(displaced)
     this.#requestSweep()
     this.#antiEntropy?.request()
+    if (!isOneShot(rumor.topic)) this.order.add(rumor)
     if (rumor.bornAt < this.#startedAt) return
     if (!isOneShot(rumor.topic)) this.#batcher.recordRumor()
     const counts = this.#countsOf(strategy)

@@ -44,6 +44,9 @@ const rumorFields = (rumor: Wire.Rumor): number =>
   integer(rumor.age) + integer(rumor.hops) + integer(rumor.strategy) + bytes(rumor.payload.length) +
   integer(rumor.counter) + flag(rumor.requested) + flag(rumor.repair)
 
+const batchFields = ({ number, session, topic }: Wire.OrderMessage): number =>
+  bytes(utf8Size(topic)) + integer(session) + integer(number)
+
 /** Maximum size of a field that holds a 32-bit number. */
 const maxIntegerSize = 6
 
@@ -89,6 +92,13 @@ export const sizeOf = (message: Message): number => {
         integer(message.count) + integer(message.hash) + bytes(message.ranges?.length) + flag(message.wants) +
           flag(message.offers)
       )
+    case "LatestBatch":
+      return framed(batchFields(message) + integer(message.age))
+    case "LatestBatchAck":
+    case "BatchRequest":
+      return framed(batchFields(message))
+    case "BatchOffer":
+      return framed(batchFields(message) + bytes(message.ids.length))
     case "PullRequest":
       return framed(bytes(message.ids.length) + integer(message.offset) + bytes(message.later?.length))
     case "PullResponse":

@@ -211,6 +211,33 @@ export const Entrusted = Schema.TaggedStruct("Entrusted", {
   leaving: Schema.Boolean.pipe(fieldId(2))
 })
 
+/** The fields that name a batch: see `order/batch.ts`. The publisher is the sender or the receiver of the message. */
+const batch = {
+  topic: TopicName.pipe(fieldId(1)),
+  session: Uint32.pipe(fieldId(2)),
+  number: Incarnation.pipe(fieldId(3))
+}
+
+/** Tells a member the sender's latest batch of a topic, so that the member notices its loss. */
+export const LatestBatch = Schema.TaggedStruct("LatestBatch", {
+  ...batch,
+  /** Age of the batch in milliseconds. */
+  age: Incarnation.pipe(fieldId(4))
+})
+
+/** Confirms {@link LatestBatch}. The publisher repeats that message until it gets this one. */
+export const LatestBatchAck = Schema.TaggedStruct("LatestBatchAck", batch)
+
+/** Asks a publisher for the rumor ids of a missing batch and of the following ones. */
+export const BatchRequest = Schema.TaggedStruct("BatchRequest", batch)
+
+/** Answers {@link BatchRequest}. */
+export const BatchOffer = Schema.TaggedStruct("BatchOffer", {
+  ...batch,
+  /** The rumors of consecutive batches. Empty if the publisher no longer has the requested batch. */
+  ids: RumorIds.pipe(fieldId(4))
+})
+
 /** The messages of the broadcast protocol. */
 export const Message = Schema.Union([
   Rumor,
@@ -223,9 +250,15 @@ export const Message = Schema.Union([
   PullRequest,
   PullResponse,
   Entrust,
-  Entrusted
+  Entrusted,
+  LatestBatch,
+  LatestBatchAck,
+  BatchRequest,
+  BatchOffer
 ])
 
 export type Message = typeof Message.Type
+
+export type OrderMessage = Extract<Message, { readonly session: number }>
 
 export type StrategyMessage = typeof Feedback.Type | typeof Offer.Type | typeof Pull.Type
