@@ -131,8 +131,8 @@ const cases: Record<string, Case> = {
     /^Type 'Layer<never, never, Lease \| Sharding>' is not assignable/
   ],
   "an unknown kind of fault": [
-    `it.simulation("x", { nodes: 3, seeds: 3, faults: { kinds: ["Kill"] } }, (sim) => sim.advance(1))`,
-    /^Type '\{ kinds: "Kill"\[\]; \}' is not assignable to type 'Arbitrary<Schedule> \| Bounds/
+    `it.simulation("x", { nodes: 3, seeds: 3, faults: { kinds: ["Reboot"] } }, (sim) => sim.advance(1))`,
+    /^Type '\{ kinds: "Reboot"\[\]; \}' is not assignable to type 'Arbitrary<Schedule> \| Bounds/
   ],
   "an unknown bound of a search": [
     `it.simulation("x", { nodes: 3, seeds: 3, faults: { maxFault: 2 } }, (sim) => sim.advance(1))`,

@@ -31,7 +31,7 @@ const watchFaults = Effect.fnUntraced(function*(sim: Sim) {
     if (fault._tag === "Lookups" && fault.lookups.answer === "self") {
       history.misledUntil = Math.max(history.misledUntil, end)
     }
-    if (fault._tag === "Disk" || fault._tag === "Crash" && fault.disk === "lost") history.risks.badDisks.add(fault.node)
+    if (fault._tag === "Disk" || "disk" in fault && fault.disk === "lost") history.risks.badDisks.add(fault.node)
   })
   const update = Effect.gen(function*() {
     if (faultsEnd === undefined) return

@@ -252,6 +252,7 @@ export const run = <A, E, R = never, E2 = never>(
 export const faults: Fault.Bounds = {
   kinds: [
     "Crash",
+    "Kill",
     "Pause",
     "Partition",
     "OneWayPartition",

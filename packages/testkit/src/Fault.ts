@@ -65,19 +65,28 @@ const Probability = Schema.Finite.check(Schema.isBetween({ minimum: 0, maximum: 
 /** Start and duration of a fault, in milliseconds. */
 const lasting = { ...at, for: Schema.optionalKey(Millis.check(Schema.isGreaterThan(0))) }
 
+const restarting = {
+  node: Name,
+  disk: Schema.optionalKey(Schema.Literals(["kept", "lost"])),
+  address: Schema.optionalKey(Schema.Literal("new")),
+  id: Schema.optionalKey(Schema.Literal("new"))
+}
+
 /**
  * A node crashes, as in a power failure, and restarts after `for`. See {@link crash}.
  *
  * @category schemas
  * @since 0.1.0
  */
-export const Crash = Schema.TaggedStruct("Crash", {
-  ...lasting,
-  node: Name,
-  disk: Schema.optionalKey(Schema.Literals(["kept", "lost"])),
-  address: Schema.optionalKey(Schema.Literal("new")),
-  id: Schema.optionalKey(Schema.Literal("new"))
-})
+export const Crash = Schema.TaggedStruct("Crash", { ...lasting, ...restarting })
+
+/**
+ * The process of a node is killed, and restarts after `for`. See {@link kill}.
+ *
+ * @category schemas
+ * @since 0.1.0
+ */
+export const Kill = Schema.TaggedStruct("Kill", { ...lasting, ...restarting })
 
 /**
  * A new node joins, and leaves after `for`. See {@link join}.
@@ -194,7 +203,7 @@ export const Link = Schema.TaggedStruct("Link", {
 })
 
 /**
- * A firewall drops all packets of one protocol. See {@link blockUdp} and {@link blockTcp}.
+ * A firewall drops or rejects all packets of one protocol. See {@link blockUdp}, {@link blockTcp} and {@link rejectTcp}.
  *
  * @category schemas
  * @since 0.1.0
@@ -202,6 +211,8 @@ export const Link = Schema.TaggedStruct("Link", {
 export const Block = Schema.TaggedStruct("Block", {
   ...lasting,
   protocol: Schema.Literals(["UDP", "TCP"]),
+  /** Only for TCP: whether the firewall answers with a reset. */
+  rejects: Schema.optionalKey(Schema.Literal(true)),
   group: Group,
   to: Schema.optionalKey(Group),
   oneWay: Schema.optionalKey(Schema.Boolean)
@@ -287,6 +298,7 @@ export const StoreOutage = Schema.TaggedStruct("StoreOutage", {
 
 const faults = [
   Crash,
+  Kill,
   Join,
   Pause,
   Slow,
@@ -388,35 +400,51 @@ export interface OnLinks extends Lasting {
   readonly oneWay?: boolean | undefined
 }
 
+/**
+ * Start and duration of a crash or a kill, and the differences of the next process.
+ *
+ * @category options
+ * @since 0.1.0
+ */
+export interface Restart extends Lasting {
+  /** With `lost`, the node restarts with an empty disk. Default: `kept`. */
+  readonly disk?: "kept" | "lost" | undefined
+  /** With `new`, the node restarts at an unused address. */
+  readonly address?: "new" | undefined
+  /** With `new`, the node restarts under another id. */
+  readonly id?: "new" | undefined
+}
+
 const span = (options: Lasting | undefined): { readonly at: number; readonly for?: number } => ({
   ...start(options),
   ...(options?.for === undefined ? undefined : { for: millis(options.for) })
 })
 
+const restart = (node: string, options: Restart | undefined) => {
+  const { at: _, for: __, ...rest } = options ?? {}
+  return { node, ...span(options), ...defined(rest) }
+}
+
 /**
  * Crashes a node as if it had lost power. After `for`, a new process starts with the same id, address and disk.
  *
- * Without `for` the node stays down. With `disk: "lost"` it restarts with an empty disk, with `address: "new"` at an
- * unused address, and with `id: "new"` under another id.
- *
- * If the node cannot start during a {@link disk} fault, it tries again every second.
+ * Without `for` the node stays down. If the node cannot start during a {@link disk} fault, it tries again every second.
  *
  * Peers get no notice: their connections stall, and are reset when they send to the restarted node.
  *
  * @category constructors
  * @since 0.1.0
  */
-export const crash = (
-  node: string,
-  options?: Lasting & {
-    readonly disk?: "kept" | "lost" | undefined
-    readonly address?: "new" | undefined
-    readonly id?: "new" | undefined
-  }
-): Fault => {
-  const { at: _, for: __, ...rest } = options ?? {}
-  return { _tag: "Crash", node, ...span(options), ...defined(rest) }
-}
+export const crash = (node: string, options?: Restart): Fault => ({ _tag: "Crash", ...restart(node, options) })
+
+/**
+ * Kills the process of a node, as `kill -9` does. This is like {@link crash}, but the machine keeps running: it resets the
+ * connections of the process at once, and its port refuses new ones.
+ *
+ * @category constructors
+ * @since 0.1.0
+ */
+export const kill = (node: string, options?: Restart): Fault => ({ _tag: "Kill", ...restart(node, options) })
 
 /**
  * Adds a node that the simulation does not have yet. The node leaves after `for`.
@@ -540,7 +568,7 @@ export const link = (
   }
 }
 
-const block = (protocol: "UDP" | "TCP", group: Group, options: OnLinks | undefined): Fault => ({
+const block = (protocol: "UDP" | "TCP", group: Group, options: OnLinks | undefined): typeof Block.Type => ({
   _tag: "Block",
   protocol,
   group,
@@ -564,6 +592,17 @@ export const blockUdp = (group: Group, options?: OnLinks): Fault => block("UDP",
  * @since 0.1.0
  */
 export const blockTcp = (group: Group, options?: OnLinks): Fault => block("TCP", group, options)
+
+/**
+ * Rejects all TCP segments on the links of a group, as a firewall does. New connections are refused, and an open one is
+ * reset when it next sends bytes. Datagrams still arrive.
+ *
+ * Together with {@link resetConnections}, this fault acts like a proxy that restarts.
+ *
+ * @category constructors
+ * @since 0.1.0
+ */
+export const rejectTcp = (group: Group, options?: OnLinks): Fault => ({ ...block("TCP", group, options), rejects: true })
 
 /**
  * Resets all open connections of a group, or those between it and another group. Their undelivered bytes are lost.

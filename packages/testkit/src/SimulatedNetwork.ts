@@ -94,6 +94,8 @@ export interface Link {
   readonly blocksUdp: boolean
   /** Whether a firewall drops all TCP segments. */
   readonly blocksTcp: boolean
+  /** Whether a firewall answers all TCP segments with a reset. */
+  readonly rejectsTcp: boolean
 }
 
 /**
@@ -131,7 +133,8 @@ export const defaults: { readonly seed: string | number; readonly link: Link } =
     queue: 65_536,
     mtu: undefined,
     blocksUdp: false,
-    blocksTcp: false
+    blocksTcp: false,
+    rejectsTcp: false
   }
 }
 
@@ -637,6 +640,7 @@ const serviceOf = (network: Network): SimulatedNetwork["Service"] => {
         return Transport.of({
           reach: "private",
           ...transport,
+          hasSeparateDatagrams: true,
           address: addresses[0],
           resolve: (address) => names.resolve(identity, addresses, address),
           send: (to, datagram) => routes.reaches(identity, to) ? transport.send(to, datagram) : unreachable(to),

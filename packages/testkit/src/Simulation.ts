@@ -340,6 +340,9 @@ export interface Simulation<in R = never> {
   /** Crashes a node as if it had lost power. The node sends and writes nothing more. */
   readonly crash: (name: string) => Effect.Effect<void, SimulationError>
 
+  /** Like `crash`, but only the process ends, as with `kill -9`. Its connections close, and its port refuses new ones. */
+  readonly kill: (name: string) => Effect.Effect<void, SimulationError>
+
   /** Returns the disk of a node. The disk keeps its content when the node crashes. */
   readonly disk: (name: string) => Effect.Effect<SimulatedDisk, SimulationError>
 
@@ -621,6 +624,7 @@ const build = Effect.fnUntraced(function*<R, E>(
     join: (name) => disturbing(nodes.join(name)),
     stop: (name) => disturbing(nodes.stop(name)),
     crash: (name) => disturbing(nodes.crash(name)),
+    kill: (name) => disturbing(nodes.kill(name)),
     disk: (name) => Effect.map(nodes.get(name), ({ disk }) => disk),
     lifeOf: (name) => nodes.all.find(({ info }) => info.name === name)?.starts ?? 0,
     perform: (operation) => Effect.scoped(Effect.flatMap(Effect.forkScoped(faults.perform(operation)), join)),
@@ -748,7 +752,7 @@ export const runEffect = Effect.fnUntraced(function*<A, E, R = never, E2 = never
     if (options.atMost === undefined) yield* Effect.forkScoped(watchdog, { startImmediately: true })
     const checks = yield* Checks.start(simulation, invariants, interval, trace)
     // inject the faults scheduled for time 0 before the nodes start, except for faults that need a running process
-    const needProcesses = new Set(["Crash", "Join", "Pause", "ResetConnections", ...Operation.kinds])
+    const needProcesses = new Set(["Crash", "Kill", "Join", "Pause", "ResetConnections", ...Operation.kinds])
     const isInitial = (fault: Fault.Fault) => fault.at === 0 && !needProcesses.has(fault._tag)
     const done = Effect.gen(function*() {
       yield* simulation.inject(faults.filter(isInitial))

@@ -28,7 +28,8 @@ export type NodeEvent =
   }
   /** A node starts to leave the cluster. */
   | { readonly _tag: "NodeStopped"; readonly node: string }
-  | { readonly _tag: "NodeCrashed"; readonly node: string }
+  /** A node has lost power, or only its process was killed. */
+  | { readonly _tag: "NodeCrashed"; readonly node: string; readonly isKilled?: true }
   | { readonly _tag: "NodePaused"; readonly node: string }
   | { readonly _tag: "NodeResumed"; readonly node: string }
   /** A fault or an operation starts. Ids count from 0. Faults without a duration have no `FaultEnded`. */

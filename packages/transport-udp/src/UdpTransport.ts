@@ -127,6 +127,7 @@ export const make: (
 
     return Transport.of({
       ...endpoint,
+      hasSeparateDatagrams: true,
       maxDatagramSize: settings.maxDatagramSize,
       send,
       listen,

@@ -9,7 +9,7 @@
  * **When to use**
  *
  * Use Swim if you have no special needs. A node sends the same number of datagrams in clusters of any size, and notices
- * a crash within seconds.
+ * a crash within seconds. If only the process has ended, as after `kill -9`, it needs less than a second.
  *
  * **Details**
  *
@@ -17,6 +17,8 @@
  *   confirmations lasts longer. The next probe tells a suspected member about the suspicion.
  * - A probe contains a hash of the member table. Two nodes sync when their tables have differed for some time.
  *   memberlist does not compare tables in this way.
+ * - Each node keeps a connection to a few members. If it closes, the port refuses a new one, and probes get no answer, the
+ *   member is dead without a suspicion timeout. SWIM and memberlist do not have this rule.
  * - Nodes regularly try to reach dead members and absent seeds, so that partitions heal.
  * - A node detects that its process was paused. After a pause, the node gives other members more time to answer.
  *
@@ -63,6 +65,12 @@ export const Options = Schema.Struct({
    * stream is not suspected. Default: true.
    */
   streamProbe: boolean(true),
+  /**
+   * Number of members to which the node keeps a connection, 0 to 16. It then notices within `probeTimeout` that their
+   * process has ended. With a higher number, this still works if more processes end together. Set 0 if a proxy that can
+   * restart forwards both TCP and UDP. Default: 3.
+   */
+  watchedMembers: integer(3, { minimum: 0, maximum: 16 }),
   /**
    * Controls how long a member has to refute a suspicion, 1 to 1000. Once `suspicionMultiplier - 2` other members have
    * confirmed the suspicion, the timeout is `suspicionMultiplier * max(1, log10(n)) * probeInterval`. Default: 4.

@@ -9,7 +9,7 @@ import type * as Scope from "effect/Scope"
 import type { Address } from "../Address.ts"
 import type { FastCodec } from "../internal/codec.ts"
 import type { Attached, AttachOptions } from "./LocalNode.ts"
-import type { AnyMessage, Machine, MemberChange, OnResponse, Peer, Protocol, ProtocolContext } from "./Protocol.ts"
+import type { AnyMessage, Machine, MemberChange, OnResponse, Peer, Protocol, ProtocolContext, Timer } from "./Protocol.ts"
 
 export type { FastCodec } from "../internal/codec.ts"
 
@@ -56,6 +56,19 @@ export interface Directory {
 export type Recipient = "Anyone" | "Seed"
 
 /**
+ * A change of the connection from `DirectoryContext.watch`. Each event except `Opened` is the last one.
+ *
+ * - `Closed`: the other side has closed the open connection. It has not announced this, and no bytes from this node have
+ *   caused it. The kernel does so when a process ends.
+ * - `Refused`: the connection has not opened, because the port is closed, or another node has it.
+ * - `Failed`: any other end.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export type WatchEvent = "Opened" | "Closed" | "Refused" | "Failed"
+
+/**
  * The context of a membership protocol.
  *
  * @category models
@@ -71,6 +84,13 @@ export interface DirectoryContext<In = AnyMessage> extends ProtocolContext<In> {
   readonly resolve: (name: Address, onResolved: (addresses: ReadonlyArray<Address>, problem: string) => void) => void
   /** Returns whether this node has tried to reach an address, but has never received an answer from it. */
   readonly isMissing: (address: Address) => boolean
+  /** Returns whether the message in the current call of `receive` has come over a connection instead of in a datagram. */
+  readonly isOverConnection: () => boolean
+  /**
+   * Opens a connection to a member, and keeps it open without messages until `cancel` is called. Undefined unless the
+   * transport has `hasSeparateDatagrams`.
+   */
+  readonly watch?: ((member: Peer, onEvent: (event: WatchEvent) => void) => Timer) | undefined
 }
 
 /**

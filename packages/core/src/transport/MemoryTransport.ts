@@ -109,8 +109,8 @@ export interface Dial {
   readonly refusal: () => Refusal | undefined
   /** Starts the peer's handler, if it has one, and returns the peer's end. That end sends its signals to `toCaller`. */
   readonly accept: (toCaller: Wire) => Wire | undefined
-  /** Completes the caller's `connect`, which fails if there is a refusal. */
-  readonly settle: (refusal: Refusal | undefined) => void
+  /** Completes the caller's `connect`, which fails if there is a refusal. `Unreachable` passes `isPortClosed` on. */
+  readonly settle: (refusal: Refusal | undefined, isPortClosed?: boolean) => void
 }
 
 /**
@@ -355,8 +355,8 @@ class Endpoint {
           caller,
           refusal: () => server() !== undefined ? undefined : endpoints.has(to) ? "Refused" : "Unreachable",
           accept: (toCaller) => server()?.(ephemeralAddress(this.address, id), toCaller),
-          settle: (refusal) =>
-            settle(refusal === undefined ? Effect.void : fail(new refusals[refusal]({ address: to })))
+          settle: (refusal, isPortClosed) =>
+            settle(refusal === undefined ? Effect.void : fail(reasonOf(refusal, to, isPortClosed)))
         })
         return Effect.sync(() => this.dials.delete(settle))
       })
@@ -382,7 +382,8 @@ class Endpoint {
   )
 }
 
-const refusals = { Refused, Unreachable }
+const reasonOf = (refusal: Refusal, address: Address.Address, isPortClosed = false) =>
+  refusal === "Refused" ? new Refused({ address }) : new Unreachable({ address, ...isPortClosed && { isPortClosed } })
 
 /** Returns the address of the caller's end of a connection. As with TCP, no transport listens on its port. */
 const ephemeralAddress = (from: Address.Address, id: number): Address.Address =>

@@ -126,6 +126,12 @@ export class Transport extends Context.Service<Transport, {
   /** The means by which the transport keeps strangers out. Default: none. */
   readonly protection?: "key" | "tls" | undefined
 
+  /**
+   * Whether datagrams travel independently of connections, as UDP does beside TCP. Only then does `Swim` take a closed
+   * port as evidence that a process has ended: see `isPortClosed` of `Unreachable`. Default: false.
+   */
+  readonly hasSeparateDatagrams?: boolean | undefined
+
   /** Returns settings for the status document. They must contain no secret. */
   readonly settings?: (() => Readonly<Record<string, string>>) | undefined
 

@@ -113,6 +113,8 @@ export class TooLarge extends Schema.TaggedError<TooLarge>()("TooLarge", {
  */
 export class Unreachable extends Schema.TaggedError<Unreachable>()("Unreachable", {
   address: Schema.String,
+  /** True if the host has answered that no process listens at the port (`ECONNREFUSED`). */
+  isPortClosed: Schema.optional(Schema.Boolean),
   cause: Schema.optional(Schema.Defect())
 }) {
   override get message() {

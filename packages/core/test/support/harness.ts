@@ -77,6 +77,7 @@ export class Harness implements DirectoryContext<Message> {
   readonly heardAt = new Map<string, number>()
   readonly isHeardSince: DirectoryContext["isHeardSince"] = ({ id }, time) => (this.heardAt.get(id) ?? -Infinity) > time
   readonly isMissing = (): boolean => false
+  readonly isOverConnection = (): boolean => false
   readonly send = (to: Address, message: Message): void => void this.sent.push({ to, message })
   readonly gossip = (to: Address): void => void this.gossiped.push(to)
   readonly request = <In extends Message>(

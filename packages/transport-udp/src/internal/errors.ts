@@ -57,6 +57,8 @@ export const connectFailure = (address: string, cause: unknown): TransportError<
     case "ECONNABORTED":
     case "EPIPE":
       return failure(new Refused({ address, cause }))
+    case "ECONNREFUSED":
+      return failure(new Unreachable({ address, cause, isPortClosed: true }))
     default:
       return failure(new Unreachable({ address, cause }))
   }

@@ -12,6 +12,10 @@ import type { Message } from "./protocol.ts"
 export interface FailureDetector {
   /** Called when the node joins a cluster, for the first time or again after it had left. */
   readonly start: () => void
+  /** Called when the node begins to leave the cluster. */
+  readonly stop?: () => void
+  /** Called when another node has reported that the port of a suspect refuses connections. */
+  readonly onRefusal?: (entry: Entry) => void
   /** Called when another member has become live. */
   readonly onAlive: (entry: Entry) => void
   /** Called when a member is dead or has left. */
@@ -54,6 +58,10 @@ export interface Verdicts {
    * member can refute it.
    */
   readonly suspect: (entry: Entry, incarnation: number) => void
+  /** Reports that the port of a member refuses connections. The node suspects it, and tells other members at once. */
+  readonly refuses: (entry: Entry) => void
+  /** Reports that such a member has not answered either. It is dead without a suspicion timeout. */
+  readonly hasEnded: (entry: Entry) => void
   /** Reports that a member has answered this node. */
   readonly responds: (entry: Entry) => void
   /**

@@ -68,16 +68,20 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
     this.#suspicions.heardAt = this.state.now
     switch (message._tag) {
       case "Alive":
-      case "Suspect":
       case "Left":
         return this.admission.receive(from, message, "gossip", encoded)
+      case "Suspect": {
+        this.admission.receive(from, message, "gossip", encoded)
+        const entry = message.refused === true ? this.#suspectOf(message) : undefined
+        if (entry !== undefined) this.detector.onRefusal?.(entry)
+        return
+      }
       case "Dead": {
         this.admission.receive(from, message, "gossip", encoded)
-        const entry = this.state.table.get(keyOf(message))
-        const isSuspect = entry?.state.status === "Suspect" && entry.state.incarnation === message.incarnation
+        const entry = this.#suspectOf(message)
         // another node has declared the suspect dead, but this node accepts the death only if it gets no response from
         // the suspect either
-        if (isSuspect) this.#suspicions.reportedDead(entry)
+        if (entry !== undefined) this.#suspicions.reportedDead(entry)
         return
       }
       case "Verify":
@@ -90,6 +94,12 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
       default:
         return this.detector.receive(from, message)
     }
+  }
+
+  /** Returns the member of an update, if it is suspected in the incarnation of the update. */
+  #suspectOf(update: MemberUpdate): Entry | undefined {
+    const entry = this.state.table.get(keyOf(update))
+    return entry?.state.status === "Suspect" && entry.state.incarnation === update.incarnation ? entry : undefined
   }
 
   respond({ address: from }: Sender, message: Message): Message | undefined {
@@ -120,6 +130,7 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
   }
 
   sendLeave(): void {
+    this.detector.stop?.()
     this.#gossip.runRound()
   }
 
@@ -162,9 +173,8 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
 
   override onKnown(update: MemberUpdate, encoded?: Uint8Array): void {
     if (update._tag !== "Suspect") return
-    const entry = this.state.table.get(keyOf(update))
-    if (entry?.state.status !== "Suspect" || entry.state.incarnation !== update.incarnation) return
-    if (this.#suspicions.confirm(entry, update.from)) this.spread(entry, update, encoded)
+    const entry = this.#suspectOf(update)
+    if (entry !== undefined && this.#suspicions.confirm(entry, update.from)) this.spread(entry, update, encoded)
   }
 
   override onGone(entry: Entry): void {
@@ -219,6 +229,17 @@ export class GossipMachine<D extends FailureDetector = FailureDetector> extends 
   suspect(entry: Entry, incarnation: number): void {
     const { address, id } = entry.state
     this.rules.apply({ _tag: "Suspect", id, address, incarnation, from: this.context.id })
+  }
+
+  refuses({ state: { address, id, incarnation } }: Entry): void {
+    this.rules.apply({ _tag: "Suspect", id, address, incarnation, from: this.context.id, refused: true })
+    this.#gossip.runRound()
+  }
+
+  hasEnded(entry: Entry): void {
+    this.isSilent(entry)
+    this.#suspicions.condemn(entry)
+    this.#gossip.runRound()
   }
 
   responds(entry: Entry): void {

@@ -78,6 +78,7 @@ export class MemberLog {
         return `it was at ${before.address} before`
       }
       case "Suspected":
+        if (update?._tag === "Suspect" && update.refused === true) return `its port refuses ${accuser ?? "this node"}`
         return accuser === undefined ? "it does not answer this node" : `it does not answer ${accuser}`
       case "Refuted":
         return update === undefined ? "it answers this node again" : `it announced incarnation ${member.incarnation}`

@@ -32,7 +32,9 @@ export const Alive = Schema.TaggedStruct("Alive", {
 export const Suspect = Schema.TaggedStruct("Suspect", {
   ...memberFields,
   /** Name of the node that suspects the member. */
-  from: NodeId.pipe(fieldId(4))
+  from: NodeId.pipe(fieldId(4)),
+  /** `true` if a connection to the member has closed, and its port has refused a new one. Absent otherwise. */
+  refused: Schema.optionalKey(Schema.Boolean).pipe(fieldId(5))
 })
 
 /** A member has failed: SWIM's `Confirm`. */

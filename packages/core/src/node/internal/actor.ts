@@ -5,7 +5,7 @@
 import type { Address } from "../../Address.ts"
 import type { Ended, GossipError } from "../../GossipError.ts"
 import { Timers } from "../../internal/timers.ts"
-import type { Directory, DirectoryMachine } from "../Directory.ts"
+import type { Directory, DirectoryContext, DirectoryMachine } from "../Directory.ts"
 import type { AttachOptions } from "../LocalNode.ts"
 import type { LogLevel, Machine, MemberChange, Peer } from "../Protocol.ts"
 import { type Callbacks as LinkCallbacks, type Host, Link, type Options as LinkOptions } from "./link/link.ts"
@@ -34,6 +34,7 @@ export interface LogLine {
 export interface Callbacks extends LinkCallbacks {
   readonly resolve: (lookup: Lookup) => void
   readonly isHeardSince: (member: Peer, time: number) => boolean
+  readonly watch: DirectoryContext["watch"]
   /** Returns false if the queue of log lines is full. */
   readonly log: (line: LogLine) => boolean
   /** Called when a protocol has had a defect, and waits for its restart. */

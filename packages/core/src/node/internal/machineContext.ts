@@ -19,6 +19,7 @@ export class MachineContext implements DirectoryContext {
   readonly maxRequestSize: number
   readonly random: RandomSource
   readonly members: LiveMembers
+  readonly watch: DirectoryContext["watch"]
   readonly #slot: Slot
   readonly #actor: Actor
 
@@ -31,6 +32,8 @@ export class MachineContext implements DirectoryContext {
     this.maxRequestSize = actor.options.maxRequestSize
     this.random = actor.options.random
     this.members = actor.link.members
+    const { watch } = actor.options.callbacks
+    this.watch = watch && ((member, onEvent) => watch(member, this.#asStep(onEvent)))
   }
 
   get now(): number {
@@ -44,6 +47,8 @@ export class MachineContext implements DirectoryContext {
   // the operations are arrow functions, so that a state machine can take them out of its context
 
   readonly isMissing = (address: Address): boolean => this.#actor.link.paths.senders.isMissing(address)
+
+  readonly isOverConnection = (): boolean => this.#actor.link.isOverConnection
 
   readonly isHeardSince = (member: Peer, time: number): boolean =>
     this.#actor.options.callbacks.isHeardSince(member, time)

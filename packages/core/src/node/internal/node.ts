@@ -37,6 +37,7 @@ import { inquire } from "./link/inquiry.ts"
 import type { Request } from "./link/link.ts"
 import * as MemberConnections from "./link/memberConnections.ts"
 import { SendQueue } from "./link/sendQueue.ts"
+import { Watches } from "./link/watches.ts"
 import { Mailbox } from "./mailbox.ts"
 import * as Network from "./network.ts"
 import { Problems } from "./problems.ts"
@@ -168,12 +169,17 @@ export const make = Effect.fnUntraced(function*(options: Options) {
       send: (to, datagram) => outgoing.send(to, datagram),
       sendFrame: (target, frame) => network.sendFrame(target, frame),
       isHeardSince: (member, time) => connections.isHeardSince(member, time),
+      watch: transport.hasSeparateDatagrams === true
+        ? (member, onEvent) =>
+          watches.watch(member, (event) => mailbox.add({ _tag: "Callback", callback: () => onEvent(event) }))
+        : undefined,
       request: (request) => requests.push(request),
       resolve: (lookup) => lookups.push(lookup),
       log: (line) => Queue.offerUnsafe(logs, line),
       warn,
       onDefect: (slot, cause) => {
         requests = requests.filter(({ endpoint }) => endpoint !== slot)
+        if (slot === actor.membership) watches.cancelAll()
         Fiber.runIn(fork(annotated(supervise(slot, cause))), scope)
       }
     }
@@ -188,6 +194,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   const announcements = Announcements.make(warn)
   const network = yield* annotated(Network.make(actor, mailbox, options.cluster, announcements.readAll))
   const { connections } = network
+  const watches: Watches = new Watches(connections)
   yield* status.add(Effect.sync(() => ({
     settings: {
       protocol: actor.membership?.protocol.name ?? "none",
@@ -298,6 +305,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     warn(reason, text, refusalDiagnoses.get(reason))
   })
   yield* transport.accept(connections.accept, () => connections.isReady())
+  // this finalizer must run before that of `accept`, which closes the accepted connections
+  yield* Effect.addFinalizer(() => Effect.sync(() => watches.release()))
 
   // ---------------------------------------------------------------------------
   // the service

@@ -91,20 +91,22 @@ const faults = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
     Schema.Struct({ mtu: Schema.Literals([100, 500, 1200]) })
   ])
   const guests = ["guest0", "guest1"].filter((name) => !bounds.nodes.includes(name))
-  const protocol = Schema.Literals(["UDP", "TCP"])
   const oneWay = Schema.optionalKey(Schema.Boolean)
   // the second group; without it, the fault applies to all other nodes; `withoutOverlap` removes nodes that are in both
   // groups
   const other = Schema.optionalKey(group)
+  const block = { at, for: span, group, to: other, oneWay }
+  const restart = {
+    at,
+    for: bounds.stayAway ? Schema.optionalKey(span) : span,
+    node,
+    disk: Schema.optionalKey(Schema.Literals(bounds.loseDisks ? ["kept", "lost"] : ["kept"])),
+    address: Schema.optionalKey(Schema.Literal("new")),
+    id: Schema.optionalKey(Schema.Literal("new"))
+  }
   const kinds: { readonly [K in Kind]: Schema.Codec<Extract<Fault, { readonly _tag: K }>> } = {
-    Crash: Schema.TaggedStruct("Crash", {
-      at,
-      for: bounds.stayAway ? Schema.optionalKey(span) : span,
-      node,
-      disk: Schema.optionalKey(Schema.Literals(bounds.loseDisks ? ["kept", "lost"] : ["kept"])),
-      address: Schema.optionalKey(Schema.Literal("new")),
-      id: Schema.optionalKey(Schema.Literal("new"))
-    }),
+    Crash: Schema.TaggedStruct("Crash", restart),
+    Kill: Schema.TaggedStruct("Kill", restart),
     Join: Schema.TaggedStruct("Join", {
       at,
       for: bounds.stayAway ? Schema.optionalKey(span) : span,
@@ -121,7 +123,11 @@ const faults = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
     Partition: Schema.TaggedStruct("Partition", { at, for: span, group, from: other }),
     OneWayPartition: Schema.TaggedStruct("OneWayPartition", { at, for: span, from: group, to: other }),
     Link: Schema.TaggedStruct("Link", { at, for: span, group, to: other, link, oneWay }),
-    Block: Schema.TaggedStruct("Block", { at, for: span, protocol, group, to: other, oneWay }),
+    Block: Schema.Union([
+      Schema.TaggedStruct("Block", { ...block, protocol: Schema.Literal("UDP") }),
+      Schema.TaggedStruct("Block", { ...block, protocol: Schema.Literal("TCP") }),
+      Schema.TaggedStruct("Block", { ...block, protocol: Schema.Literal("TCP"), rejects: Schema.Literal(true) })
+    ]),
     ResetConnections: Schema.TaggedStruct("ResetConnections", { at, group, from: other }),
     Nat: Schema.TaggedStruct("Nat", { ...lasting, reachable: Schema.Boolean }),
     Lookups: Schema.TaggedStruct("Lookups", {
@@ -186,11 +192,11 @@ const faults = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
 }
 
 /**
- * Removes the properties of a crash that the bounds do not allow. A new id is allowed only if nodes may stay down,
+ * Removes the properties of a crash or a kill that the bounds do not allow. A new id is allowed only if nodes may stay down,
  * because the old id never returns.
  */
 const withinBounds = (fault: Fault, { moves, stayAway }: Bounds): Fault => {
-  if (fault._tag !== "Crash" || moves && stayAway) return fault
+  if (fault._tag !== "Crash" && fault._tag !== "Kill" || moves && stayAway) return fault
   const { address, id: _, ...rest } = fault
   return address === undefined || !moves ? rest : { ...rest, address }
 }
@@ -271,7 +277,7 @@ const shrinkList = <A extends { readonly at: number; readonly for?: number }>(
 
 const simplerFaults = (fault: Fault): ReadonlyArray<Fault> => {
   const variants: Array<Fault> = []
-  if (fault._tag === "Crash") {
+  if (fault._tag === "Crash" || fault._tag === "Kill") {
     for (const key of ["disk", "address", "id"] as const) {
       if (fault[key] === undefined) continue
       const { [key]: _, ...rest } = fault

@@ -83,12 +83,14 @@ const withoutEffect = (fault: Fault.Fault, names: ReadonlyArray<string>): string
   if (fault._tag === "StoreOutage" && fault.by !== undefined && fault.mode !== "late") {
     return `the option by needs the mode "late", but the mode is "${fault.mode}"`
   }
+  if (fault._tag === "Block" && fault.rejects && fault.protocol === "UDP") return "a firewall can reject only TCP"
   if (fault._tag === "Link" && isEmpty(fault.link)) return "the link fault changes no property of the link"
   if (fault._tag === "Lookups" && isEmpty(fault.lookups)) return "the lookup fault changes no property of lookups"
   return undefined
 }
 
-const blocking = { UDP: { blocksUdp: true }, TCP: { blocksTcp: true } }
+const firewallOf = ({ protocol, rejects }: typeof Fault.Block.Type) =>
+  protocol === "UDP" ? { blocksUdp: true } : rejects ? { rejectsTcp: true } : { blocksTcp: true }
 
 const decode = Schema.decodeUnknownEffect(Fault.Schedule)
 
@@ -119,7 +121,7 @@ export const make = Effect.fnUntraced(function*<R>(
 
   /** Active faults by kind and node, oldest first. */
   const stacks = new Map<string, Set<Entry>>()
-  const stackOf = ({ _tag }: Fault.Fault, { info }: Node<R>): Set<Entry> => {
+  const stackOf = ({ _tag }: Pick<Fault.Fault, "_tag">, { info }: Node<R>): Set<Entry> => {
     const key = `${_tag} ${info.name}`
     const stack = stacks.get(key) ?? new Set()
     stacks.set(key, stack)
@@ -153,17 +155,17 @@ export const make = Effect.fnUntraced(function*<R>(
   }
 
   /**
-   * Crashes a node. If crashes overlap, the node restarts when the last of them ends. A node that was already down
+   * Crashes or kills a node. If crashes overlap, the node restarts when the last of them ends. A node that was already down
    * before the crash stays down.
    */
-  const crash = Effect.fnUntraced(function*(entry: Entry, fault: typeof Fault.Crash.Type) {
+  const crash = Effect.fnUntraced(function*(entry: Entry, fault: typeof Fault.Crash.Type | typeof Fault.Kill.Type) {
     const node = yield* nodes.get(fault.node)
-    const crashes = stackOf(fault, node)
+    const crashes = stackOf({ _tag: "Crash" }, node)
     if (!isUp(node) && crashes.size === 0) return withoutEnd
     // earlier crashes are over if the node has been started in another way
     if (isUp(node)) crashes.clear()
     crashes.add(entry)
-    if (isUp(node)) yield* nodes.crash(fault.node)
+    if (isUp(node)) yield* (fault._tag === "Kill" ? nodes.kill : nodes.crash)(fault.node)
     if (fault.disk === "lost") node.disk.wipeUnsafe()
     const hasBadDisk = () => Boolean(stacks.get(`Disk ${fault.node}`)?.size)
     const end: Step = Effect.suspend(() => {
@@ -251,6 +253,7 @@ export const make = Effect.fnUntraced(function*<R>(
     function*(entry: Entry, fault: Exclude<Fault.Fault, Operation>): Effect.fn.Return<Started, SimulationError> {
       switch (fault._tag) {
         case "Crash":
+        case "Kill":
           return yield* crash(entry, fault)
         case "Join":
           return yield* join(fault.node)
@@ -260,7 +263,7 @@ export const make = Effect.fnUntraced(function*<R>(
           return yield* onNetwork(fault.from, fault.to, "others", network.partitionOneWay)
         case "Block":
         case "Link": {
-          const link = fault._tag === "Link" ? fault.link : blocking[fault.protocol]
+          const link = fault._tag === "Link" ? fault.link : firewallOf(fault)
           const setLink = fault.oneWay === true ? network.setLinkOneWay : network.setLink
           return yield* onNetwork(fault.group, fault.to, "all", (group, to) => setLink(group, to, link))
         }
@@ -360,8 +363,8 @@ export const make = Effect.fnUntraced(function*<R>(
       trace.record({ _tag: "FaultBegan", id: entry.id, fault })
       const { end } = yield* apply(entry, fault)
       const lasts = Fault.durationOf(fault)
-      // a crash or join without an end is a permanent change, and does not count as an active fault
-      if (end === undefined || (fault._tag === "Crash" || fault._tag === "Join") && lasts === Infinity) return
+      // a crash, kill or join without an end is a permanent change, and does not count as an active fault
+      if (end === undefined || ["Crash", "Kill", "Join"].includes(fault._tag) && lasts === Infinity) return
       entry.end = end
       active.add(entry)
       if (lasts !== Infinity) entry.timer = schedule(lasts, finish(entry))

@@ -14,12 +14,14 @@ export const describe = (schedule: Schedule): string => {
 
 export const format = (fault: Fault): string => {
   switch (fault._tag) {
-    case "Crash": {
-      if (fault.for === undefined) return `${fault.node} crashes and stays down`
+    case "Crash":
+    case "Kill": {
+      const ends = `${fault.node} ${fault._tag === "Kill" ? "is killed" : "crashes"}`
+      if (fault.for === undefined) return `${ends} and stays down`
       const address = fault.address === undefined ? "" : " at a new address"
       const id = fault.id === undefined ? "" : " with a new id"
       const disk = fault.disk === "lost" ? ", with an empty disk" : ""
-      return `${fault.node} crashes and restarts after ${seconds(fault.for)}${address}${id}${disk}`
+      return `${ends} and restarts after ${seconds(fault.for)}${address}${id}${disk}`
     }
     case "Join":
       return `${fault.node} joins${fault.for === undefined ? "" : ` and leaves after ${seconds(fault.for)}`}`
@@ -40,7 +42,7 @@ export const format = (fault: Fault): string => {
     case "Link":
       return `${links(fault)}: ${linkOptions(fault.link)}, ${during(fault)}`
     case "Block":
-      return `${links(fault)} block ${fault.protocol} ${during(fault)}`
+      return `${links(fault)} ${fault.rejects ? "reject" : "block"} ${fault.protocol} ${during(fault)}`
     case "ResetConnections":
       return fault.from === undefined
         ? `connections of ${names(fault.group)} are reset`

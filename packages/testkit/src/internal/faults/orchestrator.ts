@@ -76,9 +76,9 @@ export const make = <R>(
   const shutDown = Effect.fnUntraced(function*(node: Node<R>) {
     const { name } = node.info
     node.isWanted = false
-    if (node.starting !== undefined) return yield* nodes.crash(name)
+    if (node.starting !== undefined) return yield* nodes.kill(name)
     if (node.process === undefined) return
-    yield* Effect.forkScoped(Effect.delay(nodes.crash(name), gracePeriod))
+    yield* Effect.forkScoped(Effect.delay(nodes.kill(name), gracePeriod))
     yield* nodes.stop(name)
   }, Effect.scoped)
 

@@ -20,6 +20,7 @@ export interface CompiledLink {
   readonly mtu: number
   readonly blocksUdp: boolean
   readonly blocksTcp: boolean
+  readonly rejectsTcp: boolean
 }
 
 /** An option with an invalid value. */
@@ -80,7 +81,8 @@ const compilers: { readonly [K in keyof Link]: Compiler<Link[K]> } = {
       ? Result.succeed({ mtu: value })
       : Result.fail({ option, problem: `expected a number of bytes, 1 or more, received ${value}` }),
   blocksUdp: (blocksUdp) => Result.succeed({ blocksUdp }),
-  blocksTcp: (blocksTcp) => Result.succeed({ blocksTcp })
+  blocksTcp: (blocksTcp) => Result.succeed({ blocksTcp }),
+  rejectsTcp: (rejectsTcp) => Result.succeed({ rejectsTcp })
 }
 
 /** Overrides some properties of some links. */

@@ -4,7 +4,7 @@
  * This code plays the part of the kernel. It therefore continues while the process of a node is paused.
  */
 import type { Address } from "@effect-gossip/core/Address"
-import type { Dial, Wire } from "@effect-gossip/core/transport/MemoryTransport"
+import type { Dial, Refusal, Wire } from "@effect-gossip/core/transport/MemoryTransport"
 import type { Outcome } from "../../SimulatedNetwork.ts"
 import type { Timing } from "../virtualTime/timing.ts"
 import { TcpFlow } from "./tcpFlow.ts"
@@ -69,16 +69,19 @@ export class TcpConnection {
     }
     const sentAt = timing.now()
     this.synTimer = timing.schedule(synTimeout << retries, () => this.sendSyn(retries + 1))
+    const answer = (refusal: Refusal | undefined, isPortClosed: boolean) => {
+      if (!caller.isOpen || this.roundTrip !== undefined) return
+      this.synTimer?.cancel()
+      dial.settle(refusal, isPortClosed)
+      if (refusal !== undefined) return this.end(refusal)
+      this.roundTrip = timing.now() - sentAt
+      caller.write("Open")
+    }
+    caller.path.ifRejected(() => answer("Unreachable", true))
     caller.path.signal(() => {
       const refusal = dial.refusal()
-      callee.path.signal(() => {
-        if (!caller.isOpen || this.roundTrip !== undefined) return
-        this.synTimer?.cancel()
-        dial.settle(refusal)
-        if (refusal !== undefined) return this.end(refusal)
-        this.roundTrip = timing.now() - sentAt
-        caller.write("Open")
-      })
+      const isPortClosed = !callee.path.sender.isOff
+      callee.path.signal(() => answer(refusal, isPortClosed))
     })
   }
 }
@@ -171,7 +174,10 @@ export class TcpSocket implements Wire {
     return new TcpFlow(
       {
         draw: (count) => path.draw(count),
-        send: (size, arrive) => path.send(size, arrive && (() => peer.state === "Gone" ? peer.sendReset() : arrive())),
+        send: (size, arrive) => {
+          path.ifRejected(() => this.drop("Reset"))
+          return path.send(size, arrive && (() => peer.state === "Gone" ? peer.sendReset() : arrive()))
+        },
         acknowledge: (arrive) => peer.path.signal(arrive),
         deliver: (position) => this.deliver(position),
         timeOut: () => this.drop("TimedOut")

@@ -85,6 +85,12 @@ export class TcpPath implements Pick<Path, "draw" | "send"> {
     if (!this.drawLoss()) this.send(0, arrive)
   }
 
+  /** Calls `onReset` after a round trip if a firewall rejects the packets that are sent now. */
+  ifRejected(onReset: () => void): void {
+    if (!this.link.rejectsTcp || this.isSilent() || this.drawLoss()) return
+    this.network.timing.schedule(2 * this.latency(), onReset)
+  }
+
   private readonly arriveNext = (): void => {
     const arrive = this.inTransit.shift()!
     if (!this.isCut()) arrive()
@@ -100,6 +106,10 @@ export class TcpPath implements Pick<Path, "draw" | "send"> {
   }
 
   private isCut(): boolean {
+    return this.link.rejectsTcp || this.isSilent()
+  }
+
+  private isSilent(): boolean {
     const { partitions, routes } = this.network
     return this.link.blocksTcp || !routes.admits(this.callee) || partitions.between(this.from, this.to) !== undefined
   }

@@ -154,6 +154,7 @@ export interface Nodes<R> {
   readonly join: (name: string) => Effect.Effect<void, SimulationError>
   readonly stop: (name: string) => Effect.Effect<void, SimulationError>
   readonly crash: (name: string) => Effect.Effect<void, SimulationError>
+  readonly kill: (name: string) => Effect.Effect<void, SimulationError>
   /** Whether a process is starting or leaving. */
   readonly isChanging: () => boolean
   /** Called after a process has ended. */
@@ -524,10 +525,11 @@ export const make = Effect.fnUntraced(function*<R, E>(
     )
   })
 
-  const crashNode = Effect.fnUntraced(function*(node: Node<R>) {
+  const crashNode = Effect.fnUntraced(function*(node: Node<R>, isKilled: boolean) {
     const { leaving, process, starting } = node
     node.process = node.starting = node.leaving = undefined
-    yield* network.powerOff(node.machine)
+    // on a machine with power, the closing transport resets its connections
+    if (!isKilled) yield* network.powerOff(node.machine)
     for (const ending of [process, starting, leaving]) {
       if (ending !== undefined) yield* Scope.close(ending.socket, Exit.void)
     }
@@ -543,11 +545,11 @@ export const make = Effect.fnUntraced(function*<R, E>(
     nodes.onEnd(node)
   })
 
-  const crash = Effect.fnUntraced(function*(name: string) {
+  const crash = Effect.fnUntraced(function*(name: string, isKilled: boolean) {
     const node = yield* get(name)
     if (!isUp(node) && node.leaving === undefined) return yield* fail(new NotRunning({ name }))
-    trace.record({ _tag: "NodeCrashed", node: name })
-    yield* crashNode(node)
+    trace.record({ _tag: "NodeCrashed", node: name, ...isKilled && { isKilled } })
+    yield* crashNode(node, isKilled)
   })
 
   const nodes: Nodes<R> = {
@@ -574,10 +576,11 @@ export const make = Effect.fnUntraced(function*<R, E>(
     start,
     join: (name) => Effect.andThen(byName.has(name) ? Effect.void : nodes.add(name), start(name)),
     stop,
-    crash,
+    crash: (name) => crash(name, false),
+    kill: (name) => crash(name, true),
     isChanging: () => all.some(({ leaving, starting }) => leaving !== undefined || starting !== undefined),
     onEnd: () => {},
-    crashAll: Effect.suspend(() => Effect.forEach(all, crashNode, { discard: true })),
+    crashAll: Effect.suspend(() => Effect.forEach(all, (node) => crashNode(node, false), { discard: true })),
     closing
   }
   return nodes

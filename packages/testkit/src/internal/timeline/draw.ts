@@ -319,7 +319,7 @@ export const draw = (model: Model, view: View): Drawing => {
     const [x0, x1] = [x(at), x(end)]
     if (x1 < left - 2 || x0 > right + 2) continue
     // a crash gets a lighter colour, because the lane itself already shows that the node is down
-    const isQuiet = kind === "Crash"
+    const isQuiet = kind === "Crash" || kind === "Kill"
     // a fault that affects all nodes appears only above the lanes
     if (concerned.length > 2 && concerned.length === lanes.length) continue
     const isWide = concerned.length > 2 && concerned.length * 2 > lanes.length

@@ -246,6 +246,9 @@ const describeFields = (message: object): string =>
     name === "_tag" || typeof value !== "string" && typeof value !== "number" ? [] : [`${name} ${value}`]
   ).slice(0, 4).join(" · ")
 
+const describeCrash = ({ isKilled, node }: Extract<SimulationEvent, { readonly _tag: "NodeCrashed" }>): string =>
+  `${node} ${isKilled ? "is killed" : "crashes"}`
+
 const reasons: Readonly<Record<string, string>> = {
   Loss: "lost by the link",
   Partition: "blocked by a partition",
@@ -257,7 +260,7 @@ const reasons: Readonly<Record<string, string>> = {
   NoSuchAddress: "no transport has this address",
   Blocked: "the link blocks UDP",
   Refused: "refused by the peer",
-  Unreachable: "no transport has this address",
+  Unreachable: "no transport has this address, or a firewall rejects it",
   Closed: "closed by the sender or receiver",
   Reset: "the connection was reset",
   TimedOut: "the peer did not answer",
@@ -624,7 +627,7 @@ class Builder {
       case "NodeCrashed": {
         const lane = this.laneOfName.get(event.node)
         if (lane !== undefined) this.cease(lane, round(at))
-        return this.mark(event.node, at, "Crashed", "", `${event.node} crashes`)
+        return this.mark(event.node, at, "Crashed", "", describeCrash(event))
       }
       case "NodePaused":
         this.laneNamed(event.node)?.pauses.push([round(at), Infinity])
@@ -720,7 +723,7 @@ class Builder {
     const steps: Array<Step> = []
     const add = (at: number, text: string, colour: Colour, end = at) =>
       steps.push({ at: round(at), end: round(end), node: "", text: shorten(text), colour })
-    const isOfProcess = ({ _tag }: Fault.Fault) => _tag === "Crash" || _tag === "Pause"
+    const isOfProcess = ({ _tag }: Fault.Fault) => _tag === "Crash" || _tag === "Kill" || _tag === "Pause"
     // the step of a fault already says that a node crashes
     let crashing: string | undefined
     for (const event of events) {
@@ -729,12 +732,12 @@ class Builder {
         const { colour, end, lane, text } = actions.get(event.id)!
         steps.push({ at: round(at), end, node: this.lanes[lane]!.name, text, colour })
       } else if (event._tag === "FaultBegan") {
-        if (event.fault._tag === "Crash") crashing = event.fault.node
+        if (event.fault._tag === "Crash" || event.fault._tag === "Kill") crashing = event.fault.node
         add(at, Fault.format(event.fault), faultColour(event.fault._tag), this.faults.get(event.id)?.end)
       } else if (event._tag === "FaultEnded" && !isOfProcess(event.fault)) {
         add(at, `end of: ${Fault.format(event.fault)}`, faultColour(event.fault._tag))
       } else if (event._tag === "NodeCrashed") {
-        if (crashing !== event.node) add(at, `${event.node} crashes`, "dead")
+        if (crashing !== event.node) add(at, describeCrash(event), "dead")
         crashing = undefined
       } else if (event._tag === "NodeStarted" && (event.life > 1 || at > 0)) {
         add(at, `${event.node} starts${event.life > 1 ? " again" : ""}`, "alive")

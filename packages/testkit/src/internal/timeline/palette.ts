@@ -49,6 +49,7 @@ const faults: Readonly<Record<string, Colour>> = {
   ClockDrift: "faultClock",
   Disk: "faultDisk",
   Crash: "faultCrash",
+  Kill: "faultCrash",
   Join: "alive",
   RollingDeploy: "alive",
   BlueGreen: "alive",

@@ -1,4 +1,4 @@
-/** SWIM's failure detector, which combines probing, indirect probes and local health. */
+/** SWIM's failure detector, which combines probing, indirect probes, local health and watched connections. */
 import type { Address } from "../../../Address.ts"
 import type { DirectoryProtocol } from "../../../node/Directory.ts"
 import type { FailureDetector, Verdicts } from "../failureDetector.ts"
@@ -12,7 +12,9 @@ import { LocalHealth } from "./localHealth.ts"
 import { Message as SwimMessage } from "./messages.ts"
 import * as probeCodec from "./probeCodec.ts"
 import { Probing } from "./probing.ts"
+import { RefusalProbes } from "./refusalProbes.ts"
 import type { SwimSettings } from "./settings.ts"
+import { Watching } from "./watching.ts"
 
 export class SwimDetector implements FailureDetector {
   readonly isCheckCostly = true
@@ -20,12 +22,30 @@ export class SwimDetector implements FailureDetector {
   readonly #health: LocalHealth
   readonly #probing: Probing
   readonly #indirectProbes: IndirectProbes
+  readonly #refusalProbes: RefusalProbes
+  readonly #watching: Watching | undefined
 
   constructor(state: MembershipState, settings: SwimSettings, verdicts: Verdicts) {
     this.#state = state
     this.#health = new LocalHealth(settings.localHealthMax)
     this.#probing = new Probing(state, settings, verdicts, this.#health)
     this.#indirectProbes = new IndirectProbes(state, settings, verdicts)
+    this.#refusalProbes = new RefusalProbes(
+      state,
+      settings,
+      verdicts,
+      this.#health,
+      (target, nonce) => this.#probing.probeIndirectly(target, nonce)
+    )
+    const watch = settings.watchedMembers > 0 ? state.context.watch : undefined
+    this.#watching = watch && new Watching(state, settings, watch, {
+      onOpened: (entry) => this.#probing.tryDatagram(entry),
+      onRefused: (entry) => {
+        // Silence is a second piece of evidence only if it is new. Otherwise the member may be frozen, or probes may
+        // need the connections too.
+        if (entry.state.status === "Alive" && this.#probing.isPrompt(entry)) this.#refusalProbes.witness(entry)
+      }
+    })
   }
 
   get localHealth(): number {
@@ -34,6 +54,11 @@ export class SwimDetector implements FailureDetector {
 
   start(): void {
     this.#probing.start()
+    this.#watching?.update()
+  }
+
+  stop(): void {
+    this.#watching?.update()
   }
 
   receive(from: Address, message: Message): void {
@@ -43,12 +68,13 @@ export class SwimDetector implements FailureDetector {
       case "PingRequest":
         return this.#indirectProbes.onPingRequest(from, message)
       case "Ack": {
-        const isExpected = this.#probing.onAck(from, message) || this.#indirectProbes.onAck(message)
+        const isExpected = this.#probing.onAck(from, message) || this.#indirectProbes.onAck(message) ||
+          this.#refusalProbes.onAnswer(message.nonce, true)
         if (!isExpected) this.#state.context.drop("LateAck")
         return
       }
       case "Nack":
-        return this.#probing.onNack(from, message)
+        if (!this.#refusalProbes.onAnswer(message.nonce, false)) this.#probing.onNack(from, message)
     }
   }
 
@@ -57,7 +83,11 @@ export class SwimDetector implements FailureDetector {
   }
 
   check(entry: Entry): void {
-    this.#probing.check(entry)
+    if (!this.#refusalProbes.has(entry)) this.#probing.check(entry)
+  }
+
+  onRefusal(entry: Entry): void {
+    this.#refusalProbes.follow(entry)
   }
 
   probe(entry: Entry): void {
@@ -74,10 +104,12 @@ export class SwimDetector implements FailureDetector {
 
   onAlive(entry: Entry): void {
     this.#probing.add(entry)
+    this.#watching?.update()
   }
 
   onGone(entry: Entry): void {
     this.#probing.end(entry)
+    this.#watching?.update()
   }
 
   onForgotten(entry: Entry): void {

@@ -71,6 +71,8 @@ export class Probing {
   readonly #relays = new Map<Entry, Entry>()
   /** The peer that last forwarded an ack from any member. */
   #lastRelay: Entry | undefined
+  /** The members that have answered their last probe in time, directly and in a datagram. */
+  readonly #prompt = new WeakSet<Entry>()
   #periodEndsAt = Infinity
   /** Open probes over connections. */
   readonly #streams = new Set<Probe>()
@@ -201,14 +203,19 @@ export class Probing {
    * time.
    */
   #askOthers(probe: Probe): void {
-    const { nonce, target } = probe
+    this.#prompt.delete(probe.target)
+    probe.asked = this.probeIndirectly(probe.target, probe.nonce)
+    this.#probeOverStream(probe)
+  }
+
+  /** Asks other members to probe the target, and returns their number. */
+  probeIndirectly(target: Entry, nonce: number): number {
     const { address, id } = target.state
     const relays = this.#chooseRelays(target)
-    probe.asked = relays.length
     for (const relay of relays) {
       this.#state.context.send(relay.state.address, { _tag: "PingRequest", nonce, target: id, address })
     }
-    this.#probeOverStream(probe)
+    return relays.length
   }
 
   /**
@@ -259,6 +266,7 @@ export class Probing {
     if (isCheck) this.#checks.delete(target)
     else this.#health.improve()
     context.count(MembershipMetrics.probes, { result: asked > 0 ? "indirect" : "direct" })
+    this.#recordAnswer(target, probe.askAt)
     // an ack without a hash was forwarded by a peer
     const relay = table === undefined ? members.liveAt(from) : undefined
     if (relay === undefined) this.#relays.delete(target)
@@ -273,6 +281,23 @@ export class Probing {
     if (probe === undefined) return this.#state.context.drop("LateAck")
     // ignore surplus nacks: a datagram can arrive twice, and any host can send one
     if (probe.nacks.size < probe.asked) probe.nacks.add(from)
+  }
+
+  /** Returns whether datagrams to a member and back have worked at the last attempt, so that its silence would be new. */
+  isPrompt(target: Entry): boolean {
+    return this.#prompt.has(target)
+  }
+
+  /** Finds out whether a member is prompt. In a large cluster, its next periodic probe can be minutes away. */
+  tryDatagram(target: Entry): void {
+    const dueAt = this.#state.now + this.#settings.probeTimeout
+    this.#state.verifier.probe(target.state, () => this.#recordAnswer(target, dueAt))
+  }
+
+  #recordAnswer(target: Entry, dueAt: number): void {
+    const { context, now } = this.#state
+    if (now < dueAt && !context.isOverConnection()) this.#prompt.add(target)
+    else this.#prompt.delete(target)
   }
 
   // ---------------------------------------------------------------------------

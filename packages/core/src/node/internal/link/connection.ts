@@ -42,6 +42,8 @@ export type Mismatch = Pick<Extract<Answer, { readonly _tag: "Refused" }>, "caus
 
 export interface End extends Public.End {
   readonly mismatch?: Mismatch | undefined
+  /** Whether the host has answered that the peer is not there: its port is closed, or another node has it. */
+  readonly isAbsent?: boolean | undefined
 }
 
 export const silent: End = { kind: "Silent", problem: "it has not answered for 10 s" }
@@ -55,6 +57,8 @@ export interface Handlers {
   readonly onEnd: (end: End) => Effect.Effect<void>
   /** Returns whether requests are open. Such a connection is never closed as unused. */
   readonly isBusy: () => boolean
+  /** Whether the connection stays open without use. It then sends a keep-alive about once a minute. */
+  readonly isLasting?: boolean
   readonly onTick?: () => void
   /** Further services for `onRecord`. */
   readonly context?: Context.Context<never>
@@ -104,6 +108,11 @@ export class Connection {
   /** The number of bytes that wait to be sent. */
   get unsent(): number {
     return this.#queued + this.#writing
+  }
+
+  /** Whether this side has sent a record, and has received nothing since. */
+  get awaitsAnswer(): boolean {
+    return this.#awaitsAnswer
   }
 
   /** The number of received bytes of an incomplete record. */

@@ -22,6 +22,7 @@ import type * as Status from "../../Status.ts"
 import type { Counters } from "../counters.ts"
 import {
   Connection,
+  empty,
   type End,
   ended,
   type Handlers,
@@ -30,8 +31,9 @@ import {
   silent,
   tickInterval
 } from "./connection.ts"
-import { Handshake, inquiryPurpose, type Local, refused, type Target } from "./handshake.ts"
+import { Handshake, inquiryPurpose, type Local, refused, type Target, watchPurpose } from "./handshake.ts"
 import type { RefusalReason } from "./handshakeMessages.ts"
+import { RecordType } from "./records.ts"
 
 const mebibyte = 1024 * 1024
 
@@ -51,7 +53,7 @@ const capacities = { opened: { protocols: 64, calls: 1024 }, accepted: { protoco
 const maxBufferedRequests = 32
 
 /** The purposes of the group `protocols`. All others belong to the group `calls`. */
-const ownPurposes = ["control", "bulk", inquiryPurpose]
+const ownPurposes = ["control", "bulk", inquiryPurpose, watchPurpose]
 
 /** Serves the connections that peers open for one purpose. */
 export interface Server {
@@ -181,7 +183,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     const capacity = capacities[side][group]
     if (entries.size >= capacity) {
       const others = select((entry) => entry.side === side && entry.group === group)
-      const idle = others.filter((entry) => !isBusy(entry)).sort((a, b) => a.usedAt - b.usedAt)
+      const idle = others.filter((entry) => entry.handlers.isLasting !== true && !isBusy(entry))
+        .sort((a, b) => a.usedAt - b.usedAt)
       for (const entry of idle.slice(0, Math.max(0, others.length + 1 - capacity))) entry.connection.close(unused)
     }
     const entry: Entry = { connection, side, group, target, handlers, usedAt: now(), heardAt: -Infinity }
@@ -196,7 +199,10 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     const isNeeded = isBusy(entry)
     if (isNeeded || connection.wasUsed) entry.usedAt = now()
     connection.wasUsed = false
-    if (now() - entry.usedAt >= (side === "opened" ? 1 : 2) * idleTimeout) return connection.close(unused)
+    const unusedFor = now() - entry.usedAt
+    // ticks can be `idleTimeout` apart, and the keep-alive must arrive before the acceptor closes the connection
+    if (handlers.isLasting === true && unusedFor >= idleTimeout / 2) return connection.send(RecordType.Ping, empty)
+    if (unusedFor >= (side === "opened" ? 1 : 2) * idleTimeout) return connection.close(unused)
     handlers.onTick?.()
     // watch unused connections for calls too, because the next call would fail on a dead one
     if (connection.tick(isNeeded || entry.group === "calls")) active.openUnsafe()
@@ -269,6 +275,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     return {
       kind: "Unreachable",
       problem: message,
+      ...reason._tag === "Unreachable" && reason.isPortClosed === true && { isAbsent: true },
       ...isReady !== undefined && { mismatch: { cause: "Key", isReady } }
     }
   }

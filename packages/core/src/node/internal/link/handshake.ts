@@ -41,6 +41,9 @@ const maxAnswerSize = maxFrameSize +
 /** The purpose of a connection that ends after its handshake: see `inquiry.ts`. */
 export const inquiryPurpose = "inquiry"
 
+/** The purpose of a connection that carries no messages: see `watches.ts`. */
+export const watchPurpose = "watch"
+
 /** This node. */
 export interface Local extends Peer {
   /** The name of the cluster. `cluster` is the hash of this name. */
@@ -134,7 +137,9 @@ export class Handshake {
       const isReady = refusal?.ready ?? true
       if (foreign === undefined && message !== undefined) {
         if (refusal === undefined) return Effect.succeed(message)
-        if (refusal.protocol === undefined) return Effect.fail(refused(problems[refusal.reason]))
+        if (refusal.protocol === undefined) {
+          return Effect.fail({ ...refused(problems[refusal.reason]), isAbsent: refusal.reason === "Misdirected" })
+        }
         return this.#refusedBy(to, { cause: "Protocol", isReady }, describeProtocols(refusal.protocol, protocol()))
       }
       drop(foreign ?? "UndecodableMessage")

@@ -428,6 +428,11 @@ export class Link {
     }
   }
 
+  /** See `DirectoryContext.isOverConnection`. */
+  get isOverConnection(): boolean {
+    return this.#bypassing !== undefined
+  }
+
   /** Whether there are messages that were not yet packed into frames. */
   get hasOutbox(): boolean {
     return this.#outbox.size > 0 || this.#batches.size > 0

@@ -1,0 +1,132 @@
+/**
+ * Notices that the process of a member has ended. Its kernel then closes its connections, and its port refuses new ones.
+ *
+ * Each node keeps a connection to the members that follow it on a ring. A refusal counts only directly after such a
+ * connection has closed. So a firewall that has rejected connections for some time is no evidence.
+ */
+import type { DirectoryContext, WatchEvent } from "../../../node/Directory.ts"
+import type { Timer } from "../../../node/Protocol.ts"
+import type { MembershipState } from "../membershipState.ts"
+import type { Entry } from "../memberTable.ts"
+import type { SwimSettings } from "./settings.ts"
+
+/** Shortest time between two choices of the watched members, in milliseconds. It saves connections during a mass join. */
+const choiceInterval = 500
+
+/** The pause after a failed connection doubles from the first to the last value, in milliseconds. */
+const firstPause = 1000
+const lastPause = 60_000
+
+/** Maximum number of attempts within `probeTimeout` after a close. A kernel can close the listener last. */
+const quickAttempts = 10
+
+interface Watch {
+  /** The connection, or the timer for the next attempt. */
+  pending: Timer | undefined
+  /** The last time at which the peer closed the open connection. */
+  closedAt: number
+  /** Until this time, a refusal is evidence. */
+  evidenceUntil: number
+  pause: number
+}
+
+export interface Observer {
+  /** Called when a connection to a member has opened. */
+  readonly onOpened: (entry: Entry) => void
+  /** Called when the connection to a member has closed, and its port has refused a new one. */
+  readonly onRefused: (entry: Entry) => void
+}
+
+export class Watching {
+  readonly #state: MembershipState
+  readonly #settings: SwimSettings
+  readonly #connect: NonNullable<DirectoryContext["watch"]>
+  readonly #observer: Observer
+  readonly #watches = new Map<Entry, Watch>()
+  #chosenAt = -Infinity
+  #hasTimer = false
+
+  constructor(
+    state: MembershipState,
+    settings: SwimSettings,
+    connect: NonNullable<DirectoryContext["watch"]>,
+    observer: Observer
+  ) {
+    this.#state = state
+    this.#settings = settings
+    this.#connect = connect
+    this.#observer = observer
+  }
+
+  /** Chooses the watched members again. Call it when the live members or the phase of this node have changed. */
+  update(): void {
+    if (this.#hasTimer) return
+    this.#hasTimer = true
+    const { context, now } = this.#state
+    const hasRoom = this.#watches.size < this.#settings.watchedMembers
+    context.setTimer(hasRoom ? 0 : Math.max(0, this.#chosenAt + choiceInterval - now), () => this.#choose())
+  }
+
+  #choose(): void {
+    this.#hasTimer = false
+    this.#chosenAt = this.#state.now
+    const chosen = this.#state.phase === "running" ? this.#successors() : []
+    for (const [entry, watch] of this.#watches) {
+      if (chosen.includes(entry)) continue
+      watch.pending?.cancel()
+      this.#watches.delete(entry)
+    }
+    for (const entry of chosen) {
+      if (this.#watches.has(entry)) continue
+      const watch: Watch = { pending: undefined, closedAt: -Infinity, evidenceUntil: -Infinity, pause: firstPause }
+      this.#watches.set(entry, watch)
+      this.#open(entry, watch)
+    }
+  }
+
+  /** The ring is ordered by hashes, because processes with similar names often share a machine, and end together. */
+  #successors(): Array<Entry> {
+    const { self, table } = this.#state
+    const distance = ({ keyHash }: Entry) => (keyHash - self.keyHash) >>> 0
+    const nearest: Array<Entry> = []
+    for (const entry of table.live) {
+      // a former process with the address of this node needs no connection
+      if (entry.state.address === self.state.address) continue
+      const place = nearest.findLastIndex((other) => distance(other) < distance(entry)) + 1
+      if (place === this.#settings.watchedMembers) continue
+      nearest.splice(place, 0, entry)
+      nearest.splice(this.#settings.watchedMembers)
+    }
+    return nearest
+  }
+
+  #open(entry: Entry, watch: Watch): void {
+    watch.pending = this.#connect(entry.state, (event) => {
+      if (this.#watches.get(entry) === watch) this.#onEvent(entry, watch, event)
+    })
+  }
+
+  #onEvent(entry: Entry, watch: Watch, event: WatchEvent): void {
+    const { context, now } = this.#state
+    const { probeTimeout } = this.#settings
+    if (event === "Opened") {
+      watch.evidenceUntil = -Infinity
+      watch.pause = firstPause
+      return this.#observer.onOpened(entry)
+    }
+    // a peer that closes each connection at once gets the pause
+    if (event === "Closed" && now - watch.closedAt >= firstPause) {
+      watch.closedAt = now
+      watch.evidenceUntil = now + probeTimeout
+      return this.#open(entry, watch)
+    }
+    if (event === "Refused" && now < watch.evidenceUntil) {
+      watch.evidenceUntil = -Infinity
+      this.#observer.onRefused(entry)
+    }
+    const isQuick = now < watch.evidenceUntil
+    const delay = isQuick ? probeTimeout / quickAttempts : watch.pause
+    if (!isQuick) watch.pause = Math.min(lastPause, 2 * watch.pause)
+    watch.pending = context.setTimer(delay, () => this.#open(entry, watch))
+  }
+}
