@@ -46,8 +46,6 @@ describe.concurrent("the demo", () => {
         for (const time of [formedMs, crashSuspectedMs, crashKnownByAllMs, rejoinedMs, leaveKnownByAllMs]) {
           assert(time !== null && time > 0 && time < 60_000, stdout)
         }
-        // a suspicion lasts at least four probe intervals
-        if (protocol === "swim") assert.isAtLeast(crashKnownByAllMs! - crashSuspectedMs!, 3000)
         // in a cluster of three, a single remaining node is not a majority
         if (protocol === "cluster-bus") assert.match(stderr, /1 of 3 nodes are no majority and declare no node dead/)
 

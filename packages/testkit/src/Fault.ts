@@ -602,7 +602,10 @@ export const blockTcp = (group: Group, options?: OnLinks): Fault => block("TCP",
  * @category constructors
  * @since 0.1.0
  */
-export const rejectTcp = (group: Group, options?: OnLinks): Fault => ({ ...block("TCP", group, options), rejects: true })
+export const rejectTcp = (group: Group, options?: OnLinks): Fault => ({
+  ...block("TCP", group, options),
+  rejects: true
+})
 
 /**
  * Resets all open connections of a group, or those between it and another group. Their undelivered bytes are lost.

@@ -20,6 +20,8 @@ describe("Fault", () => {
         Fault.crash("n1", { for: "1 second", address: "new", id: "new" }),
         "n1 crashes and restarts after 1 s at a new address with a new id"
       ],
+      [Fault.kill("n1", { for: "1 second", id: "new" }), "n1 is killed and restarts after 1 s with a new id"],
+      [Fault.rejectTcp(["n1"], { to: ["n2"] }), "links between n1 and n2 reject TCP until the end"],
       [Fault.join("n9", { for: "1 second" }), "n9 joins and leaves after 1 s"],
       [Fault.pause("n1", { for: 1500 }), "n1 is paused for 1.5 s"],
       [Fault.slow("n1", "10 micros", { for: "1 second" }), "each step of n1 takes 10 µs for 1 s"],

@@ -9,7 +9,16 @@ import type * as Scope from "effect/Scope"
 import type { Address } from "../Address.ts"
 import type { FastCodec } from "../internal/codec.ts"
 import type { Attached, AttachOptions } from "./LocalNode.ts"
-import type { AnyMessage, Machine, MemberChange, OnResponse, Peer, Protocol, ProtocolContext, Timer } from "./Protocol.ts"
+import type {
+  AnyMessage,
+  Machine,
+  MemberChange,
+  OnResponse,
+  Peer,
+  Protocol,
+  ProtocolContext,
+  Timer
+} from "./Protocol.ts"
 
 export type { FastCodec } from "../internal/codec.ts"
 

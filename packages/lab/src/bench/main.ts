@@ -11,6 +11,7 @@ import * as broadcast from "./broadcast.ts"
 import { kinds, payloads } from "./calls/cases.ts"
 import * as calls from "./calls/measure.ts"
 import * as costs from "./costs/measure.ts"
+import * as crash from "./crash/measure.ts"
 import * as deploys from "./deploys/measure.ts"
 import { names as deployRows } from "./deploys/rows.ts"
 import { setups } from "./deploys/setups.ts"
@@ -289,6 +290,17 @@ const watching = Command.make(
   })
 ).pipe(Command.withDescription("How soon entities answer after a save under `node --watch`: about 15 seconds"))
 
+const crashing = Command.make(
+  "crash",
+  { rounds: int("rounds", "Kills in each of the two builds", 1, 100, 5), json },
+  Effect.fn(function*({ json, rounds }) {
+    const figures = yield* crash.measure(rounds)
+    const { beforeMs, holds, nowMs, ratio, target } = figures
+    const line = `${holds ? "✓" : "✗"} median ${beforeMs} → ${nowMs} ms, × ${ratio} (at most ${target})`
+    yield* Console.log(json ? JSON.stringify(figures) : line)
+  })
+).pipe(Command.withDescription("How soon five processes know of a `kill -9`, against an older commit: about 2 minutes"))
+
 const serving = Command.make(
   "services",
   {
@@ -325,6 +337,7 @@ const bench = Command.make("bench").pipe(
     deploying,
     persisting,
     watching,
+    crashing,
     serving
   ])
 )

@@ -94,6 +94,12 @@ describe("opening a simulated connection", () => {
     assert.strictEqual(network.now(), 127_000)
   }, { link: { blocksTcp: true } })
 
+  test("finds a closed port after a round trip if TCP is rejected", function*({ caller, network }) {
+    yield* network.setLink(a, b, { rejectsTcp: true })
+    assert.include(yield* reasonOf(caller.connect(b)), { _tag: "Unreachable", isPortClosed: true })
+    assert.strictEqual(network.now(), 20)
+  })
+
   test("leaves no socket and no timer if it is interrupted", function*({ caller, network }) {
     yield* Effect.timeoutOption(caller.connect(b), 15)
     yield* Effect.sleep(100)

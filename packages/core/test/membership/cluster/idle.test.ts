@@ -38,6 +38,16 @@ describe("an idle node", () => {
     })
   }
 
+  it("sends at most 75 bytes per second with short names, including its syncs and keep-alives", () =>
+    Simulation.runUnsafe({ nodes: 4, seed: 1 }, (sim) =>
+      Effect.gen(function*() {
+        const sent = () => sim.network.totals().datagramBytesSent + sim.network.totals().streamBytesSent
+        yield* sim.advance("1 minute")
+        const before = sent()
+        yield* sim.advance("5 minutes")
+        assert.isAtMost((sent() - before) / 4 / 300, 75)
+      })))
+
   it("needs no extra datagram for the summary of its replicas", () => {
     const { datagrams } = traffic(16, Flags.layer)
     assert.isAtMost(datagrams, 2.1)

@@ -5,6 +5,7 @@
  * After a quarter of this time it already spreads a suspicion, so that the other nodes can probe in parallel. They accept
  * the death when a witness reports it, and their own probe has failed too.
  */
+import * as MembershipMetrics from "../../MembershipMetrics.ts"
 import type { Verdicts } from "../failureDetector.ts"
 import type { MembershipState } from "../membershipState.ts"
 import type { Entry } from "../memberTable.ts"
@@ -92,7 +93,10 @@ export class RefusalProbes {
       if (isWitness && step <= suspicionStep) this.witness(target)
       return
     }
-    if (step === steps) return isWitness ? this.#verdicts.hasEnded(target) : this.#verdicts.isSilent(target)
+    if (step === steps) {
+      this.#state.context.count(MembershipMetrics.probes, { result: isWitness ? "refused" : "failed" })
+      return isWitness ? this.#verdicts.hasEnded(target) : this.#verdicts.isSilent(target)
+    }
     if (isWitness && step === suspicionStep) this.#verdicts.refuses(target)
     if (step === 0 || !isSingle) sendPing(this.#state, this.#settings, target, nonce)
     const delay = this.#health.scale(this.#settings.probeTimeout) / steps

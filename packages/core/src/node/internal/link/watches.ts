@@ -37,19 +37,22 @@ export class Watches {
     let isOpen = false
     const eventOf = ({ isAbsent, kind }: End): WatchEvent =>
       isAbsent === true ? "Refused" : isOpen && kind === "Lost" && !connection.awaitsAnswer ? "Closed" : "Failed"
-    const connection: Connection = this.#connections.open({ address, name: id, purpose: watchPurpose }, {
-      isBusy: constFalse,
-      isLasting: true,
-      onRecord: () =>
-        Effect.sync(() => {
-          if (isOpen) return connection.close(stopping)
-          isOpen = true
-          // otherwise the next tick would answer with a `Pong`, and a reset could follow that unexpectedly
-          connection.send(RecordType.Ping, empty)
-          onEvent("Opened")
-        }),
-      onEnd: (end) => Effect.sync(() => void (this.#opened.delete(connection) && onEvent(eventOf(end))))
-    })
+    const connection: Connection = this.#connections.open(
+      { address, name: id, purpose: watchPurpose },
+      {
+        isBusy: constFalse,
+        isLasting: true,
+        onRecord: () =>
+          Effect.sync(() => {
+            if (isOpen) return connection.close(stopping)
+            isOpen = true
+            // otherwise the next tick would answer with a `Pong`, and a reset could follow that unexpectedly
+            connection.send(RecordType.Ping, empty)
+            onEvent("Opened")
+          }),
+        onEnd: (end) => Effect.sync(() => void (this.#opened.delete(connection) && onEvent(eventOf(end))))
+      }
+    )
     this.#opened.add(connection)
     return { cancel: () => this.#cancel(connection) }
   }

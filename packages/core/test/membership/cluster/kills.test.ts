@@ -1,0 +1,192 @@
+import * as Lease from "@effect-gossip/core/lease/Lease"
+import * as Fault from "@effect-gossip/testkit/Fault"
+import * as Simulation from "@effect-gossip/testkit/Simulation"
+import { assert, describe, it } from "@effect/vitest"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Swim from "../../../src/membership/Swim.ts"
+import { Transport } from "../../../src/transport/Transport.ts"
+import { scaled } from "../../support/scale.ts"
+import { keyOf, protocols } from "./deploys.ts"
+
+type Sim<R = never> = Simulation.Simulation<R>
+
+const simulate = <E, R = never, E2 = never>(
+  options: Simulation.Options<R, E2>,
+  program: (sim: Sim<R>) => Effect.Effect<void, E>,
+  rest = 2000
+) =>
+  Simulation.runUnsafe({ seed: 1, ...options }, (sim) =>
+    Effect.gen(function*() {
+      yield* sim.until(sim.isAgreed, { atMost: "20 seconds", every: Number(options.nodes) > 10 ? 500 : 10 })
+      yield* sim.advance(rest)
+      yield* program(sim)
+    }))
+
+/** Returns the names that the running nodes have reported in events with this tag. */
+const reported = <R>(sim: Sim<R>, tag: "Suspected" | "Died") =>
+  Effect.map(
+    Effect.forEach(sim.running(), sim.events),
+    (events) => events.flat().flatMap((event) => event._tag === tag ? [event.member.id] : [])
+  )
+
+const assertDeadAfter = Effect.fnUntraced(function*<R>(sim: Sim<R>, millis: number, names: ReadonlyArray<string>) {
+  yield* sim.advance(millis)
+  for (const observer of sim.running()) {
+    const dead = (yield* sim.members(observer)).filter(({ status }) => status === "Dead")
+    assert.sameMembers(dead.map(({ id }) => id), [...names], `at ${observer}`)
+  }
+})
+
+const assertNoDeath = Effect.fnUntraced(function*(sim: Sim, millis: number) {
+  yield* sim.advance(millis)
+  assert.deepStrictEqual(yield* reported(sim, "Died"), [])
+})
+
+const killAll = (sim: Sim, names: ReadonlyArray<string>) =>
+  Effect.andThen(Effect.forEach(names, sim.kill), assertDeadAfter(sim, 900, names))
+
+const proxyRestart = (at = 0) => [Fault.rejectTcp(["n1"], { at, for: 1500 }), Fault.resetConnections(["n1"], { at })]
+
+describe("a killed process is dead at all nodes within a second", () => {
+  for (const nodes of [2, 3, 5, 16]) {
+    it(`among ${nodes} nodes`, () => simulate({ nodes }, (sim) => killAll(sim, ["n1"])))
+  }
+
+  it("with a cluster key", () => simulate({ nodes: 5, gossip: { keys: keyOf(1) } }, (sim) => killAll(sim, ["n0"])))
+
+  it("if three of five are killed together", () => simulate({ nodes: 5 }, (sim) => killAll(sim, ["n1", "n2", "n3"])))
+
+  it("if it has just joined", () =>
+    simulate({ nodes: 3 }, (sim) =>
+      Effect.gen(function*() {
+        yield* sim.join("new")
+        yield* sim.until(sim.isAgreed, { atMost: "1 second", every: 10 })
+        yield* killAll(sim, ["new"])
+      })))
+
+  it("after ten idle minutes", () => simulate({ nodes: 2 }, (sim) => killAll(sim, ["n1"]), 600_000))
+
+  it("some seconds after a proxy has restarted", () =>
+    simulate({ nodes: 3 }, (sim) =>
+      Effect.gen(function*() {
+        yield* sim.inject(proxyRestart())
+        yield* sim.advance("5 seconds")
+        yield* killAll(sim, ["n1"])
+      })))
+
+  it("if a process with a new name takes its port at once", () =>
+    simulate({ nodes: 3 }, (sim) =>
+      Effect.gen(function*() {
+        yield* sim.kill("n1")
+        yield* sim.start("n1", { id: "successor" })
+        yield* assertDeadAfter(sim, 900, ["n1"])
+      })))
+})
+
+const many = scaled(130, 1000)
+
+it(
+  `a killed process is dead at all of ${many} nodes within 3 s [slow]`,
+  { timeout: 600_000 },
+  () => simulate({ nodes: many }, (sim) => Effect.andThen(sim.kill("n7"), assertDeadAfter(sim, 3000, ["n7"])))
+)
+
+describe("no node declares a member dead", () => {
+  it("that restarts at once with the same name and port", () =>
+    simulate(
+      { nodes: 3 },
+      (sim) => Effect.andThen(sim.inject(Fault.kill("n1", { for: 50 })), assertNoDeath(sim, 8000))
+    ))
+
+  it("that stops, even if its leave is lost", () =>
+    simulate({ nodes: 3 }, (sim) =>
+      Effect.gen(function*() {
+        yield* sim.inject(Fault.blockUdp(["n1"]))
+        yield* sim.advance(1)
+        yield* sim.stop("n1")
+        yield* assertNoDeath(sim, 1000)
+      })))
+
+  it("whose proxy restarts, and none suspects it", () =>
+    simulate({ nodes: 5 }, (sim) =>
+      Effect.gen(function*() {
+        yield* sim.inject(proxyRestart())
+        yield* sim.advance("8 seconds")
+        assert.deepStrictEqual(yield* reported(sim, "Suspected"), [])
+      })))
+
+  it("whose proxy restarts while 30% of the datagrams are lost, even without helpers", () =>
+    simulate({ nodes: 2 }, (sim) =>
+      Effect.gen(function*() {
+        for (let round = 0; round < 10; round++) {
+          yield* sim.inject([...proxyRestart(), Fault.link(["n1"], { loss: 0.3 }, { at: 3, for: 600 })])
+          yield* assertNoDeath(sim, 10_000)
+        }
+      })))
+
+  it("whose proxy restarts while UDP is blocked, so that probes need connections", () =>
+    simulate({ nodes: 3 }, (sim) =>
+      Effect.gen(function*() {
+        yield* sim.inject([Fault.blockUdp(["n1"]), ...proxyRestart(20_000)])
+        yield* assertNoDeath(sim, 30_000)
+      })))
+
+  it("whose proxy restarts while the observer stalls", () =>
+    simulate({ nodes: 2, link: { latency: "10 millis" } }, (sim) =>
+      Effect.gen(function*() {
+        // the pause begins after the first ping, and before its ack
+        const pause = Fault.pause("n0", { at: 30, for: 2000 })
+        yield* sim.inject([Fault.rejectTcp(["n0"], { oneWay: true, for: 3000 }), Fault.resetConnections(["n1"]), pause])
+        yield* assertNoDeath(sim, 8000)
+      })))
+
+  it("that freezes whenever a firewall rejects a keep-alive or a connection", () =>
+    simulate({ nodes: 2, link: { latency: "40 millis" } }, (sim) =>
+      Effect.gen(function*() {
+        yield* sim.inject(Fault.rejectTcp(["n1"]))
+        const attempts = () => {
+          const { connections, streamBytesSent } = sim.network.countersOf(sim.nodes[0]!.address)
+          return connections + streamBytesSent
+        }
+        while (sim.now() < 120_000) {
+          const before = attempts()
+          yield* sim.until(Effect.sync(() => attempts() > before), { atMost: "2 minutes", every: 50 })
+          yield* sim.inject(Fault.pause("n1", { for: 900 }))
+          yield* assertNoDeath(sim, 900)
+        }
+      })))
+})
+
+describe("a killed process gets the normal suspicion timeout", () => {
+  const withoutDatagrams = Layer.effect(
+    Transport,
+    Transport.useSync((transport) => ({ ...transport, hasSeparateDatagrams: false }))
+  )
+  const cases = {
+    "if probes use the same connections, as with TLS": withoutDatagrams,
+    "with watchedMembers: 0": Swim.layer({ watchedMembers: 0 }),
+    "with Heartbeat": protocols.Heartbeat,
+    "with ClusterBus": protocols.ClusterBus
+  }
+  for (const [title, protocol] of Object.entries(cases)) {
+    it(title, () => simulate({ nodes: 3, protocol }, (sim) => Effect.andThen(sim.kill("n1"), assertNoDeath(sim, 4000))))
+  }
+})
+
+it("a node gets the lease of a killed process only when it has expired", () =>
+  simulate(
+    { nodes: 5, layer: Lease.layer({ voters: ["n0", "n1", "n2"], duration: "6 seconds" }) },
+    (sim) =>
+      Effect.gen(function*() {
+        const holds = (name: string) => sim.peek(name, Lease.Lease.useSync((leases) => leases.holds("job")))
+        for (const name of ["n3", "n4"]) {
+          yield* sim.on(name, Effect.forkScoped(Effect.exit(Lease.withLease("job", Effect.never))))
+          yield* sim.until(holds("n3"), { atMost: "10 seconds" })
+        }
+        yield* sim.kill("n3")
+        yield* assertDeadAfter(sim, 3000, ["n3"])
+        assert.isFalse(yield* holds("n4"))
+        yield* sim.until(holds("n4"), { atMost: "5 seconds" })
+      })
+  ))
