@@ -1,4 +1,4 @@
-import { Crdt, ReplicaStore, ReplicatedCrdt, ReplicatedMap } from "@effect-gossip/core"
+import { Crdt, ReplicaStore, ReplicatedCrdt, ReplicatedMap, Swim } from "@effect-gossip/core"
 import { Transport } from "@effect-gossip/core/transport/Transport"
 import { Fault, Interceptor } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
@@ -236,7 +236,8 @@ describe("many nodes that join at once", () => {
   for (const [latency, limit] of [[150, 5], [600, 35]] as const) {
     it(`do not all ask each other for the data, at a latency of ${latency} ms [slow]`, () =>
       run(
-        { ...options, nodes: 1, link: { latency } },
+        // count only the connections for data
+        { ...options, nodes: 1, link: { latency }, protocol: Swim.layer({ watchedMembers: 0 }) },
         Effect.fnUntraced(function*(sim) {
           yield* sim.advance("2 seconds")
           for (let index = 1; index < 32; index++) yield* sim.join(`n${index}`)

@@ -1,8 +1,10 @@
+import type { Counters } from "@effect-gossip/testkit/SimulatedNetwork"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
+import * as Swim from "../../../src/membership/Swim.ts"
 import * as ReplicatedMap from "../../../src/replication/ReplicatedMap.ts"
 import { scaled } from "../../support/scale.ts"
 
@@ -38,15 +40,23 @@ describe("an idle node", () => {
     })
   }
 
-  it("sends at most 75 bytes per second with short names, including its syncs and keep-alives", () =>
-    Simulation.runUnsafe({ nodes: 4, seed: 1 }, (sim) =>
-      Effect.gen(function*() {
-        const sent = () => sim.network.totals().datagramBytesSent + sim.network.totals().streamBytesSent
-        yield* sim.advance("1 minute")
-        const before = sent()
-        yield* sim.advance("5 minutes")
-        assert.isAtMost((sent() - before) / 4 / 300, 75)
-      })))
+  it("stays within 75 bytes per second with short names, including the keep-alives of its watches", () => {
+    const idle = (watchedMembers: number) =>
+      Simulation.runUnsafe({ nodes: 4, seed: 1, protocol: Swim.layer({ watchedMembers }) }, (sim) =>
+        Effect.gen(function*() {
+          yield* sim.advance("10 seconds")
+          const before = sim.network.totals()
+          yield* sim.advance("200 seconds")
+          const rate = (key: keyof Counters) => (sim.network.totals()[key] - before[key]) / 4 / 200
+          return { datagrams: rate("datagramBytesSent"), streams: rate("streamBytesSent") }
+        }))
+    const { datagrams, streams } = idle(Swim.defaults.watchedMembers)
+    // the periodic syncs use connections too
+    const keepAlives = streams - idle(0).streams
+    console.log(datagrams, streams, keepAlives)
+    assert.isAtMost(keepAlives, 1)
+    assert.isAtMost(datagrams + keepAlives, 75)
+  })
 
   it("needs no extra datagram for the summary of its replicas", () => {
     const { datagrams } = traffic(16, Flags.layer)

@@ -193,7 +193,8 @@ export class Handshake {
       const isKnown = directory === undefined ||
         directory.nameAt(hello.address, true) === hello.id && parts(hello.address).host === host
       const remote = { id: hello.id, address: hello.address }
-      if (!isKnown) {
+      // a watch carries no messages, so its opener needs no admission, and does not become a member
+      if (!isKnown && hello.purpose !== watchPurpose) {
         const { self } = yield* this.#challenge()
         if (!(yield* admit(host, remote, self))) return yield* this.#refuse("Unverified")
       }

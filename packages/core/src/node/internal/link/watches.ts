@@ -13,6 +13,9 @@ import type { Connections } from "./connections.ts"
 import { watchPurpose } from "./handshake.ts"
 import { RecordType } from "./records.ts"
 
+/** Maximum number of accepted watches. Their openers can be strangers, which must not displace other connections. */
+const maxAccepted = 32
+
 const unwatched = ended("it is no longer watched")
 const stopping = ended("it is stopping")
 
@@ -26,6 +29,8 @@ export class Watches {
   constructor(connections: Connections) {
     this.#connections = connections
     connections.servers.set(watchPurpose, {
+      check: () =>
+        Effect.sync(() => connections.accepted(watchPurpose).length < maxAccepted ? undefined : "ConnectionsFull"),
       accept: (connection) => {
         signal(connection)
         return { isBusy: constFalse, onRecord: () => Effect.void, onEnd: () => Effect.void }
