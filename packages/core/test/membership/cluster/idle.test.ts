@@ -42,18 +42,20 @@ describe("an idle node", () => {
 
   it("stays within 75 bytes per second with short names, including the keep-alives of its watches", () => {
     const idle = (watchedMembers: number) =>
-      Simulation.runUnsafe({ nodes: 4, seed: 1, protocol: Swim.layer({ watchedMembers }) }, (sim) =>
-        Effect.gen(function*() {
-          yield* sim.advance("10 seconds")
-          const before = sim.network.totals()
-          yield* sim.advance("200 seconds")
-          const rate = (key: keyof Counters) => (sim.network.totals()[key] - before[key]) / 4 / 200
-          return { datagrams: rate("datagramBytesSent"), streams: rate("streamBytesSent") }
-        }))
+      Simulation.runUnsafe(
+        { nodes: 4, seed: 1, protocol: Swim.layer({ watchedMembers }) },
+        (sim) =>
+          Effect.gen(function*() {
+            yield* sim.advance("10 seconds")
+            const before = sim.network.totals()
+            yield* sim.advance("200 seconds")
+            const rate = (key: keyof Counters) => (sim.network.totals()[key] - before[key]) / 4 / 200
+            return { datagrams: rate("datagramBytesSent"), streams: rate("streamBytesSent") }
+          })
+      )
     const { datagrams, streams } = idle(Swim.defaults.watchedMembers)
     // the periodic syncs use connections too
     const keepAlives = streams - idle(0).streams
-    console.log(datagrams, streams, keepAlives)
     assert.isAtMost(keepAlives, 1)
     assert.isAtMost(datagrams + keepAlives, 75)
   })
