@@ -108,7 +108,7 @@ describe("no node declares a member dead", () => {
         yield* assertNoDeath(sim, 1000)
       })))
 
-  it("whose proxy restarts, and none suspects it", () =>
+  it("if its proxy restarts, and none suspects it", () =>
     simulate({ nodes: 5 }, (sim) =>
       Effect.gen(function*() {
         yield* sim.inject(proxyRestart())
@@ -116,7 +116,7 @@ describe("no node declares a member dead", () => {
         assert.deepStrictEqual(yield* reported(sim, "Suspected"), [])
       })))
 
-  it("whose proxy restarts while 30% of the datagrams are lost, even without helpers", () =>
+  it("if its proxy restarts while 30% of the datagrams are lost, even without helpers", () =>
     simulate({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
         for (let round = 0; round < 10; round++) {
@@ -125,14 +125,14 @@ describe("no node declares a member dead", () => {
         }
       })))
 
-  it("whose proxy restarts while UDP is blocked, so that probes need connections", () =>
+  it("if its proxy restarts while UDP is blocked, so that probes need connections", () =>
     simulate({ nodes: 3 }, (sim) =>
       Effect.gen(function*() {
         yield* sim.inject([Fault.blockUdp(["n1"]), ...proxyRestart(20_000)])
         yield* assertNoDeath(sim, 30_000)
       })))
 
-  it("whose proxy restarts while the observer stalls", () =>
+  it("if its proxy restarts while the observer stalls", () =>
     simulate({ nodes: 2, link: { latency: "10 millis" } }, (sim) =>
       Effect.gen(function*() {
         // the pause begins after the first ping, and before its ack
