@@ -5,7 +5,7 @@ import * as path from "node:path"
 import { assert, beforeAll, describe, it } from "vitest"
 
 const preamble = `
-import { EntityRegistry, EntityTopic, GossipCluster } from "@effect-gossip/cluster"
+import { EntityRegistry, GossipCluster } from "@effect-gossip/cluster"
 import { Crdt, Lease, Metadata, Presence, ReplicatedCrdt, ReplicatedMap, Topic } from "@effect-gossip/core"
 import { NodeGossip } from "@effect-gossip/node"
 import { Fault } from "@effect-gossip/testkit"
@@ -17,7 +17,6 @@ class M extends ReplicatedMap.Service<M>()("M", { key, value }) {}
 class C extends ReplicatedCrdt.Service<C>()("C", { crdt }) {}
 class T extends Topic.Service<T>()("T", { payload }) {}
 class P extends Presence.Service<P>()("P", { key, value }) {}
-class E extends EntityTopic.Service<E>()("E", { payload }) {}
 class R extends EntityRegistry.Service<R>()("R", { value }) {}
 declare const Site: Layer.Layer<never, never, Sharding | Lease.Lease>
 declare const run: <A, E>(layer: Layer.Layer<A, E>) => void
@@ -37,7 +36,6 @@ const definitions = {
   ReplicatedCrdt: "{ crdt }",
   Presence: "{ key, value }",
   Metadata: "{ value }",
-  EntityTopic: "{ payload }",
   EntityRegistry: "{ value }"
 }
 
@@ -71,8 +69,8 @@ const cases: Record<string, Case> = {
   ],
   "no node for a registry": [`run(R.layer)`, lacks("LocalNode", "Replication")],
   "a node that is merged, not provided": [
-    `run(Layer.mergeAll(E.layer, Node))`,
-    lacks("LocalNode", "Membership", "Replication")
+    `run(Layer.mergeAll(R.layer, Node))`,
+    lacks("LocalNode", "Replication")
   ],
   "discovery in a database, and no SqlClient": [
     `run(NodeGossip.layer({ cluster: "x", discovery: "sql" }))`,

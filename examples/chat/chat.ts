@@ -11,8 +11,8 @@ import { Hosts, Room, Rooms, RoomsLive } from "./rooms.ts"
 import { Settings } from "./settings.ts"
 import { Whispers } from "./whispers.ts"
 
-/** A user is typing. This news is useful only for a moment, so it needs no store. */
-export class Typing extends Topic.Service<Typing>()("chat/Typing", { payload: Seat }) {}
+/** A user is typing. This news is useful only for a moment, so it needs no store. Each room has a channel. */
+export class Typing extends Topic.Service<Typing>()("chat/Typing", { payload: Name }) {}
 
 export class Online extends Presence.Service<Online>()("chat/Online", {
   key: Seat,
@@ -60,10 +60,11 @@ const make = Effect.gen(function*() {
       Stream.provideService(Sharding.Sharding, sharding)
     )
 
+  // nobody needs to know of a missed signal
   const typingIn = (room: string) =>
-    typing.messages.pipe(
-      Stream.filter(({ payload }) => payload.room === room),
-      Stream.map(({ payload: { user } }): Update => ({ _tag: "Typing", user }))
+    Effect.map(
+      typing.channel(room).subscribe({ onGap: () => Effect.void }),
+      Stream.map(({ payload: user }): Update => ({ _tag: "Typing", user }))
     )
 
   const whisperedTo = (seat: Seat) =>
@@ -108,7 +109,7 @@ const make = Effect.gen(function*() {
       yield* online.track(seat, null)
       const updates: ReadonlyArray<Stream.Stream<Update, Error>> = [
         saidIn(room, after),
-        typingIn(room),
+        yield* typingIn(room),
         whisperedTo(seat),
         subjectOf(room),
         usersIn(room),
@@ -125,7 +126,7 @@ const make = Effect.gen(function*() {
     }),
 
     /** Tells a room that a user is typing. */
-    type: (seat: Seat) => typing.publish(seat),
+    type: ({ room, user }: Seat) => typing.channel(room).publish(user),
 
     /** Sends a message to all tabs of one user. */
     whisper: Effect.fn("Chat.whisper")(function*(whisper: Whisper) {

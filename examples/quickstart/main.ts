@@ -9,7 +9,8 @@ class Lines extends Topic.Service<Lines>()("Lines", { payload: Schema.String }) 
 const program = Effect.gen(function*() {
   const lines = yield* Lines
   const { stdin } = yield* Stdio.Stdio
-  const print = Stream.runForEach(lines.messages, ({ origin, payload }) => Console.log(`${origin}: ${payload}`))
+  const messages = yield* lines.subscribe({ onGap: () => Console.error("some lines are missing") })
+  const print = Stream.runForEach(messages, ({ origin, payload }) => Console.log(`${origin}: ${payload}`))
   const send = Stream.runForEach(Stream.splitLines(Stream.decodeText(stdin)), lines.publish)
   yield* Effect.all([print, send], { concurrency: 2 })
 })

@@ -1,3 +1,4 @@
+import * as Topic from "@effect-gossip/core/broadcast/Topic"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert } from "@effect/vitest"
 import * as Entity from "effect/cluster/Entity"
@@ -12,14 +13,13 @@ import * as Schema from "effect/Schema"
 import * as Stream from "effect/Stream"
 import * as ClusterTest from "../src/ClusterTest.ts"
 import * as EntityRegistry from "../src/EntityRegistry.ts"
-import * as EntityTopic from "../src/EntityTopic.ts"
 import * as GossipCluster from "../src/GossipCluster.ts"
 
 const rooms = Array.from({ length: 12 }, (_, index) => `room-${index}`)
 
 class Rooms extends EntityRegistry.Service<Rooms>()("test/Rooms", { value: Schema.Struct({ visits: Schema.Int }) }) {}
 
-class News extends EntityTopic.Service<News>()("test/News", { payload: Schema.String }) {}
+class News extends Topic.Service<News>()("test/News", { payload: Schema.String }) {}
 
 const Room = Entity.make("Room", [
   Rpc.make("Visit", { success: Schema.Void }),
@@ -33,8 +33,8 @@ const RoomLive = Room.toLayer(Effect.gen(function*() {
   const entry = yield* (yield* Rooms).register({ visits })
   // only these rooms read the news
   if (entityId === "room-1" || entityId === "room-2") {
-    const news = yield* (yield* News).subscribe("today")
-    yield* Effect.forkScoped(Stream.runForEach(news, (text) => Effect.sync(() => read.push(text))))
+    const news = yield* (yield* News).channel("today").subscribe()
+    yield* Effect.forkScoped(Stream.runForEach(news, ({ payload }) => Effect.sync(() => read.push(payload))))
   }
   return {
     Visit: () => Effect.suspend(() => entry.set({ visits: ++visits })),
@@ -124,9 +124,9 @@ it.simulation(
       yield* sim.until(ClusterTest.isServed(sim), { atMost: "15 seconds" })
       for (const room of ["room-1", "room-2", "room-3"]) yield* sim.on("n0", visit(room))
       yield* sim.advance("1 second")
-      const publish = (channel: string) => sim.on("n1", News.use((news) => news.publish(channel, "hello")))
-      assert.strictEqual(yield* publish("tomorrow"), 0)
-      assert.isAtLeast(yield* publish("today"), 1)
+      const publish = (channel: string) => sim.on("n1", News.use((news) => news.channel(channel).publish("hello")))
+      yield* publish("tomorrow")
+      yield* publish("today")
       yield* sim.advance("100 millis")
       for (const room of ["room-1", "room-2"]) assert.deepStrictEqual(yield* sim.on("n2", read(room)), ["hello"])
       assert.deepStrictEqual(yield* sim.on("n2", read("room-3")), [])

@@ -4,7 +4,7 @@ import { it } from "@effect-gossip/testkit/Vitest"
 import { assert, describe } from "@effect/vitest"
 import { Array, Effect, Schema, Stream, Tracer } from "effect"
 import { Broadcast } from "../src/broadcast/Broadcast.ts"
-import { withTrace } from "../src/broadcast/internal/publishing/messageBatch.ts"
+import { concat, traceFrame } from "../src/broadcast/internal/order/batch.ts"
 import { binary } from "../src/internal/binary.ts"
 
 class News extends Topic.Service<News>()("News", { payload: Schema.String }) {}
@@ -68,7 +68,8 @@ describe("the extra bytes of a message", () => {
       Effect.gen(function*() {
         const held = () => sim.metrics().find(({ id }) => id === BroadcastMetrics.rumorBytesHeld.id)!.state
         yield* sim.on("n0", send)
-        assert.deepStrictEqual(held(), { value: 3 + extra })
+        // the header of the batch has 6 bytes
+        assert.deepStrictEqual(held(), { value: 6 + 3 + extra })
       }))
   }
 })
@@ -79,7 +80,7 @@ it.simulation("a message that only fits without its trace is sent without it", {
 }, (sim) =>
   Effect.gen(function*() {
     const received = yield* listen(sim)
-    const text = "x".repeat(1010)
+    const text = "x".repeat(990)
     yield* sim.on("n0", withTracer(inTrace(1)(publish(text))))
     yield* sim.advance("1 second")
     assert.deepStrictEqual([...received], [[text, undefined]])
@@ -89,7 +90,7 @@ it.simulation("a trace frame of the wrong size does not affect its message", opt
   Effect.gen(function*() {
     const received = yield* listen(sim)
     const message = yield* Effect.fromResult(binary(Schema.String).encode("a"))
-    yield* sim.on("n0", Broadcast.use(({ publish }) => publish("News", withTrace(new Uint8Array(5), message))))
+    yield* sim.on("n0", Broadcast.use(({ publish }) => publish("News", concat(traceFrame(new Uint8Array(5)), message))))
     yield* sim.advance("1 second")
     assert.deepStrictEqual([...received], [["a", undefined]])
   }))

@@ -12,8 +12,9 @@ import * as Schema from "effect/Schema"
 import * as SchemaTransformation from "effect/SchemaTransformation"
 import * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
-import { Broadcast, type Subscription } from "../../src/broadcast/Broadcast.ts"
-import { fail, PayloadTooLarge, TopicTaken } from "../../src/broadcast/BroadcastError.ts"
+import { Broadcast, defaults, type Subscription } from "../../src/broadcast/Broadcast.ts"
+import { fail, MessagesMissed, PayloadTooLarge, TopicTaken } from "../../src/broadcast/BroadcastError.ts"
+import { channelFrame, concat, maxBatchMessages, writeHeader } from "../../src/broadcast/internal/order/batch.ts"
 import { type Rumor, Strategy } from "../../src/broadcast/Strategy.ts"
 import * as Topic from "../../src/broadcast/Topic.ts"
 import { type Ended, GaveUp, GossipError, Stopped } from "../../src/GossipError.ts"
@@ -41,7 +42,7 @@ const makeFake = (limit = 1000) => {
       hops: 2,
       strategy: 3,
       isLarge: false,
-      payload,
+      payload: concat(writeHeader({ session: 1, number: 1, sincePrevious: 0 }), payload),
       ...rumor
     })
   const node = Effect.all({
@@ -52,6 +53,8 @@ const makeFake = (limit = 1000) => {
   })
   const broadcast = Layer.succeed(Broadcast, {
     publishInStep: () => {},
+    now: () => 0,
+    settings: { ...defaults, maxBytes: 1024 },
     reports: Effect.succeed(new Map()),
     publish: (topic, payload) =>
       payload.length > limit
@@ -70,6 +73,7 @@ const makeFake = (limit = 1000) => {
     subscriptions,
     drops,
     deliver,
+    lose: (topic: string) => subscriptions.get(topic)!.tracking!.onGap(0),
     end: (reason: Ended) => Deferred.doneUnsafe(ended, Effect.fail(new GossipError({ reason })))
   }
 }
@@ -201,7 +205,7 @@ describe("Topic", () => {
       const [first, last] = [encodeEvict({ key: "first" }), encodeEvict({ key: "last" })]
       deliver([first, Uint8Array.of(0), Uint8Array.of(1, 255), last])
       deliver([first, last.subarray(0, -1)])
-      deliver(Array.from({ length: 257 }, () => first))
+      deliver(Array.from({ length: maxBatchMessages + 1 }, () => first))
       yield* settle
       assert.deepStrictEqual(collected.map(({ payload }) => payload.key), ["first", "last"])
       assert.deepStrictEqual(fake.drops, Array.from({ length: 4 }, () => "InvalidPayload"))
@@ -234,7 +238,7 @@ describe("Topic", () => {
   })
 
   it.effect.prop(
-    "drops and counts the oldest messages of a slow subscriber",
+    "replaces the oldest messages of a slow subscriber with a gap, and counts them",
     { capacity: Arbitrary.schema(between(1, 100)), published: Arbitrary.schema(between(0, 300)) },
     ({ capacity, published }) => {
       class Numbers extends Topic.Service<Numbers>()("test/Numbers", { payload: Schema.Int, capacity }) {}
@@ -242,10 +246,10 @@ describe("Topic", () => {
       return Effect.gen(function*() {
         const numbers = yield* Numbers
         const gate = yield* Deferred.make<void>()
-        const seen: Array<number> = []
+        const seen: Array<number | string> = []
         yield* Effect.forkScoped(
           Stream.runForEach(
-            numbers.messages,
+            yield* numbers.subscribe({ onGap: ({ kind }) => Effect.sync(() => seen.push(kind)) }),
             ({ payload }) => payload === -1 ? Deferred.await(gate) : Effect.sync(() => void seen.push(payload))
           ),
           { startImmediately: true }
@@ -257,12 +261,13 @@ describe("Topic", () => {
         assert.deepStrictEqual(fake.drops, Array.from({ length: published - kept }, () => "TopicBufferFull"))
         yield* Deferred.succeed(gate, undefined)
         yield* settle
-        assert.deepStrictEqual(seen, Array.from({ length: kept }, (_, index) => published - kept + index))
+        const newest = Array.from({ length: kept }, (_, index) => published - kept + index)
+        assert.deepStrictEqual(seen, kept < published ? ["BufferFull", ...newest] : newest)
       }).pipe(Effect.provide(Layer.provide(Numbers.layer, fake.layer)), Effect.scoped)
     }
   )
 
-  it.effect("buffers at most 16 MiB for a slow subscriber, or one message that is larger", () => {
+  it.effect("buffers at most 16 MiB more than `maxBytes` for a slow subscriber, or one message that is larger", () => {
     class Large extends Topic.Service<Large>()("test/Large", { payload: Schema.Uint8Array }) {}
     const mebibyte = 1024 * 1024
     const fake = makeFake(64 * mebibyte)
@@ -377,4 +382,89 @@ describe("Topic", () => {
       assert.strictEqual(fake.subscriptions.get("test/Evict")?.strategy, strategy)
     })
   })
+})
+
+describe("gaps and channels", () => {
+  class Words extends Topic.Service<Words>()("Words", { payload: Schema.String }) {}
+
+  /** Runs a test with a topic on the fake broadcast. */
+  const test = <E>(
+    title: string,
+    body: (words: Topic.Topic<string>, fake: ReturnType<typeof makeFake>) => Effect.Effect<void, E, Scope.Scope>
+  ) =>
+    it.effect(title, () => {
+      const fake = makeFake()
+      return Effect.provide(Words.use((words) => body(words, fake)), Layer.provide(Words.layer, fake.layer))
+    })
+
+  const frameOf = (word: string) => Schema.encodeSync(toCodec(Schema.String))(word)
+
+  const record = (log: Array<string>) => ({ payload }: Topic.Message<string>) => Effect.sync(() => log.push(payload))
+
+  test(
+    "`onGap` runs once between the messages around adjacent gaps, and later messages wait for it",
+    (words, fake) =>
+      Effect.gen(function*() {
+        const log: Array<string> = []
+        const onGap = ({ kind }: MessagesMissed) => Effect.map(settle, () => log.push(kind))
+        const messages = yield* words.subscribe({ onGap })
+        yield* words.publish("a")
+        fake.lose("Words")
+        fake.lose("Words")
+        fake.deliver("Words", concat(concat(frameOf("b"), Uint8Array.of(1, 255)), frameOf("c")))
+        yield* Stream.runForEach(Stream.take(messages, 3), record(log))
+        assert.deepStrictEqual(log, ["a", "Lost", "b", "Unreadable", "c"])
+      })
+  )
+
+  test(
+    "without `onGap`, a stream fails at a gap, and its next run continues after it",
+    (words, fake) =>
+      Effect.gen(function*() {
+        const log: Array<string> = []
+        const [messages, plain] = [yield* words.channel("room").subscribe(), yield* collect(words.messages)]
+        yield* words.channel("room").publish("a")
+        fake.lose("Words")
+        yield* words.channel("room").publish("b")
+        const { reason } = yield* Effect.flip(Stream.runForEach(messages, record(log)))
+        assert.deepStrictEqual(reason, new MessagesMissed({ topic: "Words", channel: "room", kind: "Lost" }))
+        assert.deepStrictEqual(log, ["a"])
+        yield* Stream.runForEach(Stream.take(messages, 1), record(log))
+        assert.deepStrictEqual(log, ["a", "b"])
+        assert.strictEqual((yield* Effect.flip(Fiber.join(plain.fiber))).reason._tag, "MessagesMissed")
+      })
+  )
+
+  test("the next run of a stream repeats an `onGap` that has failed", (words, fake) =>
+    Effect.gen(function*() {
+      let calls = 0
+      const messages = yield* words.subscribe({ onGap: () => ++calls === 1 ? Effect.fail("down") : Effect.void })
+      fake.lose("Words")
+      yield* words.publish("a")
+      yield* Effect.flip(Stream.runHead(messages))
+      yield* Stream.runHead(messages)
+      assert.strictEqual(calls, 2)
+    }))
+
+  test(
+    "the channels of a batch reach only their own subscribers, and others are not decoded",
+    (words, fake) =>
+      Effect.gen(function*() {
+        const streams = yield* Effect.forEach(["", "é", "b"], (name) => collect(words.channel(name).messages))
+        const messages = [["é", "1"], ["", "2"], ["", "3"], ["b", "4"], ["é", "5"]] as const
+        const frames = messages.map(([channel, word]) => concat(channelFrame(channel), frameOf(word)))
+        fake.deliver("Words", [...frames, channelFrame("nobody"), Uint8Array.of(1, 255), frameOf("6")].reduce(concat))
+        yield* settle
+        const payloads = streams.map(({ collected }) => collected.map(({ payload }) => payload).join(""))
+        assert.deepStrictEqual([payloads, fake.drops], [["236", "15", "4"], []])
+      })
+  )
+
+  test("a stream ends when the scope of its subscription closes", (words) =>
+    Effect.gen(function*() {
+      const scope = yield* Scope.make()
+      const { fiber } = yield* collect(yield* Scope.provide(words.subscribe(), scope))
+      yield* Scope.close(scope, Exit.void)
+      yield* Fiber.join(fiber)
+    }))
 })

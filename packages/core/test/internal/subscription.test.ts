@@ -4,26 +4,28 @@ import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Stream from "effect/Stream"
 import { type Ended, GaveUp, GossipError, Stopped } from "../../src/GossipError.ts"
-import { DropOldest, Subscriptions } from "../../src/internal/subscription.ts"
+import { type Buffer, Subscriptions } from "../../src/internal/subscription.ts"
 
 const gaveUp = new GaveUp({ restarts: 1, cause: "a defect" })
 
-interface Event {
-  readonly payload: Uint8Array
+const makeBuffer = (): Buffer<number> => {
+  const events: Array<number> = []
+  return {
+    get size() {
+      return events.length
+    },
+    add: (event) => events.push(event),
+    take: () => events.splice(0)
+  }
 }
 
-const setup = (limits = { capacity: 100, maxBytes: 1000 }) => {
-  const subscriptions = new Subscriptions<Event>()
-  const drops = { count: 0 }
+const setup = () => {
+  const subscriptions = new Subscriptions<number>()
   const numbers = (isRead: (number: number) => boolean) =>
-    subscriptions.stream(
-      () => new DropOldest(limits, () => void drops.count++),
-      (events) => Effect.succeed(events.map(({ payload }) => payload.length).filter(isRead))
-    )
+    subscriptions.stream(makeBuffer, (events) => Effect.succeed(events.filter(isRead)))
   return {
-    drops,
     subscriptions,
-    add: (number: number) => subscriptions.publish({ payload: new Uint8Array(number) }),
+    add: (number: number) => subscriptions.publish(number),
     all: numbers(() => true),
     even: numbers((number) => number % 2 === 0)
   }
@@ -58,24 +60,6 @@ describe("Subscriptions", () => {
       yield* Effect.yieldNow
       yield* Effect.yieldNow
       assert.deepStrictEqual(sizes, [20])
-    }))
-
-  it.effect("a slow subscriber loses its oldest events if their number or their total size is above the limit", () =>
-    Effect.gen(function*() {
-      for (
-        const [limits, expected] of [
-          [{ capacity: 2, maxBytes: 1000 }, [8, 9]],
-          [{ capacity: 100, maxBytes: 30 }, [6, 7, 8, 9]],
-          [{ capacity: 100, maxBytes: 1 }, [9]]
-        ] as const
-      ) {
-        const { add, all, drops, subscriptions } = setup(limits)
-        const reading = yield* collect(all)
-        for (let i = 0; i < 10; i++) add(i)
-        subscriptions.end()
-        assert.deepStrictEqual(yield* Effect.flatten(Fiber.join(reading)), [...expected])
-        assert.strictEqual(drops.count, 10 - expected.length)
-      }
     }))
 
   it.effect("after `end`, streams deliver the waiting events and then end or fail; a second call to `end` has no effect", () =>

@@ -137,6 +137,7 @@ export const rumorId = oneOf([
 ])
 
 const rumorIds = Arbitrary.map(Arbitrary.array(rumorId, { maxLength: 12 }), BroadcastMessage.packIds)
+const batch = { topic: name, session: uint32, number: incarnation }
 const kind = Arbitrary.schema(BroadcastMessage.StrategyKind)
 
 export const rumor: Arbitrary.Arbitrary<BroadcastMessage.Rumor> = struct(
@@ -169,6 +170,10 @@ export const broadcastMessage: Arbitrary.Arbitrary<Message.Message> = oneOf<Mess
   ),
   struct("Entrust", { ids: rumorIds }),
   struct("Entrusted", { lacking: rumorIds, leaving: Arbitrary.schema(Schema.Boolean) }),
+  struct("LatestBatch", { ...batch, age: incarnation }),
+  struct("LatestBatchAck", batch),
+  struct("BatchRequest", batch),
+  struct("BatchOffer", { ...batch, ids: rumorIds }),
   struct("PullRequest", { ids: rumorIds }, { offset: uint32, later: rumorIds }),
   struct(
     "PullResponse",

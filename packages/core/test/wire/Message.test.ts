@@ -34,6 +34,8 @@ describe("Message", () => {
       [
         "Ack",
         "Alive",
+        "BatchOffer",
+        "BatchRequest",
         "BusPing",
         "BusPong",
         "CanaryAck",
@@ -55,6 +57,8 @@ describe("Message", () => {
         "IWant",
         "LastRunRequest",
         "LastRunResponse",
+        "LatestBatch",
+        "LatestBatchAck",
         "LeaseHoldersRequest",
         "LeaseHoldersResponse",
         "LeaseMismatch",

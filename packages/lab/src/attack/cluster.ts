@@ -33,7 +33,7 @@ const application = ({ entries, messages }: Received) =>
   Layer.effectDiscard(Effect.gen(function*() {
     const follow = <A, E>(stream: Stream.Stream<A, E>, f: (value: A) => void) =>
       Effect.forkScoped(Stream.runForEach(stream, (value) => Effect.sync(() => f(value))))
-    yield* follow((yield* Orders).messages, (message) => messages.push(message))
+    yield* follow(yield* (yield* Orders).subscribe({ onGap: () => Effect.void }), (message) => messages.push(message))
     yield* follow((yield* Accounts).changes, (change) => {
       if (change._tag === "Set") entries.set(change.key, change)
       if (change._tag === "Deleted") entries.delete(change.key)

@@ -53,8 +53,11 @@ export const withNewId = (rumor: Wire.Rumor): Wire.Rumor => ({
 const rumor = (topic: string, origin: string, publishedAt: number, payload: Uint8Array): Wire.Rumor =>
   withNewId({ _tag: "Rumor", id: 0, topic, origin, publishedAt, strategy, payload })
 
+/** The header of a batch: the session, the number 1, and no time since a previous batch. */
+const firstBatch = [0, 0, 0, 0, 1, 0]
+
 export const publishAs = (attacker: Attacker, origin: string, now: number, text: string): void =>
-  attacker.tell([rumor(Orders.key, origin, now, encodeText(text))])
+  attacker.tell([rumor(Orders.key, origin, now, Uint8Array.of(...firstBatch, ...encodeText(text)))])
 
 interface Entry {
   readonly key: Uint8Array

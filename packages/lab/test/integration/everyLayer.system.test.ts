@@ -22,7 +22,6 @@ class Online extends Core.Presence.Service<Online>()("test/Online", entry) {}
 class Visits extends Core.ReplicatedCrdt.Service<Visits>()("test/Visits", { crdt: GCounter }) {}
 class Sales extends Core.Topic.Service<Sales>()("test/Sales", { payload: Schema.Int }) {}
 class Zone extends Core.Metadata.Service<Zone>()("test/Zone", { value: Schema.Struct({ zone: Schema.Int }) }) {}
-class News extends Cluster.EntityTopic.Service<News>()("test/News", { payload: Schema.Int }) {}
 class Open extends Cluster.EntityRegistry.Service<Open>()("test/Open", { value: Schema.Int }) {}
 class Calls extends RpcGroup.make(Rpc.make("Ping")) {}
 const Room = Entity.fromRpcGroup("Room", Calls)
@@ -31,7 +30,7 @@ const handlers = { Ping: () => Effect.void }
 const Desks = Cluster.DurableEntity.make(Entity.fromRpcGroup("Desk", Calls), { state: Schema.Int, initial: 0 })
 
 const Features = Layer.mergeAll(
-  Layer.mergeAll(Prices.layer, Online.layer, Visits.layer, Sales.layer, Zone.layer, News.layer),
+  Layer.mergeAll(Prices.layer, Online.layer, Visits.layer, Sales.layer, Zone.layer),
   Layer.provideMerge(Room.toLayer(Effect.as(Open.use((open) => open.register(1)), handlers)), Open.layer),
   Layer.provide(
     Desks.toLayer((state) => ({ Ping: () => Effect.asVoid(state.update(() => 1)) })),
@@ -63,12 +62,10 @@ const write = Effect.gen(function*() {
   yield* Core.Lease.withLease("a", (yield* Room.client)("a").Ping())
   yield* (yield* Desks.entity.client)("a").Ping()
   yield* (yield* Sales).publish(1)
-  yield* (yield* News).publish("a", 1)
 })
 
 const read = Effect.gen(function*() {
-  const news = yield* (yield* News).subscribe("a")
-  yield* Effect.andThen(Stream.runHead((yield* Sales).messages), Stream.runHead(news))
+  yield* Stream.runHead((yield* Sales).messages)
   yield* Effect.sleep("1 second")
   yield* (yield* MemberRpc.client(Calls)).to("n1").Ping()
   assert.deepStrictEqual(yield* (yield* Prices).get("a"), Option.some(1))

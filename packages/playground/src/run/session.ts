@@ -45,7 +45,7 @@ export interface Frame {
   readonly done: number
 }
 
-class News extends Topic.Service<News>()("playground/News", { payload: Schema.Int }) {}
+class News extends Topic.Service<News>()("playground/News", { payload: Schema.Int, ordered: false }) {}
 
 const link = { latency: Latency.constant(hopMillis) }
 
@@ -82,10 +82,10 @@ export const make = Effect.fnUntraced(function*({ settings, ...scenario }: Scena
   const observer = (node: number) => Layer.effectDiscard(Effect.map(makeObserver, (read) => observers.set(node, read)))
   let published = 0
   const subscriber = (node: number) =>
-    Layer.effectDiscard(News.use(({ messages }) =>
+    Layer.effectDiscard(News.use(({ subscribe }) =>
       Effect.forkScoped(
         Stream.runForEach(
-          messages,
+          Stream.unwrap(subscribe({ onGap: () => Effect.void })),
           ({ payload }) => Effect.sync(() => payload === published && watcher?.heard.add(node))
         ),
         { startImmediately: true }

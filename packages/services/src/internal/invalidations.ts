@@ -31,13 +31,15 @@ const everySecond = Schedule.spaced("1 second")
 const Sender = Schema.Struct({ channel: Schema.String, id: Schema.Int })
 type Sender = typeof Sender.Type
 
+// The ledger finds the losses. An order would only delay the keys that follow a missing batch.
 class Batches extends Topic.Service<Batches>()("@effect-gossip/services/Invalidations", {
   payload: Schema.Struct({
-    ...Sender.fields,
+    id: Sender.fields.id,
     number: Schema.Int,
     isLast: Schema.Boolean,
     keys: Schema.Array(Schema.String)
-  })
+  }),
+  ordered: false
 }) {}
 
 /** The number of each sender's latest batch. */
@@ -72,14 +74,16 @@ const takeBatch = (unsent: Set<string>): Array<string> => {
 }
 
 const makeSender = Effect.fnUntraced(function*(self: Sender) {
-  const batches = yield* Batches
+  const batches = (yield* Batches).channel(self.channel)
   const senders = yield* Senders
   const unsent = new Set<string>()
   let latest = 0
 
   // a batch that fails leaves a gap, which the other nodes notice
   const publish = (isLast: boolean) =>
-    Effect.suspend(() => Effect.ignore(batches.publish({ ...self, number: ++latest, isLast, keys: takeBatch(unsent) })))
+    Effect.suspend(() =>
+      Effect.ignore(batches.publish({ id: self.id, number: ++latest, isLast, keys: takeBatch(unsent) }))
+    )
   const flush = Effect.whileLoop({
     while: () => unsent.size > 0,
     body: () => Effect.uninterruptible(Effect.timeoutOption(publish(false), "5 seconds")),
@@ -112,7 +116,7 @@ const absentMembers = (members: ReadonlyArray<Member>): ReadonlySet<string> => {
 }
 
 const subscribe = Effect.fnUntraced(function*<E>(self: Sender, { onKeys, onMissed }: Subscriber<E>) {
-  const batches = yield* Batches
+  const batches = yield* (yield* Batches).channel(self.channel).subscribe({ onGap: () => Effect.void })
   const senders = yield* Senders
   const now = yield* monotonicTime
   const membership = yield* Membership
@@ -130,9 +134,11 @@ const subscribe = Effect.fnUntraced(function*<E>(self: Sender, { onKeys, onMisse
       return Effect.logWarning(`could not apply an invalidation to ${channel}. The node tries again`, cause)
     })
 
-  yield* start(Stream.runForEachArray(batches.messages, (messages) => {
+  yield* start(Stream.runForEachArray(batches, (messages) => {
     const keys = messages.flatMap(({ origin, payload }) =>
-      isOther(origin, payload) && ledger.receive(origin, payload.id, payload, now()) ? payload.keys : []
+      isOther(origin, { channel, id: payload.id }) && ledger.receive(origin, payload.id, payload, now())
+        ? payload.keys
+        : []
     )
     return keys.length === 0 ? Effect.void : apply((isNew) => Effect.timeout(onKeys(keys, isNew), maxApplyTime))
   }))

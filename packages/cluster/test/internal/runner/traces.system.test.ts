@@ -10,7 +10,6 @@ import { Rpc, RpcGroup } from "effect/rpc"
 import { createServer } from "node:http"
 import type { AddressInfo } from "node:net"
 import { json } from "node:stream/consumers"
-import * as EntityTopic from "../../../src/EntityTopic.ts"
 import * as GossipCluster from "../../../src/GossipCluster.ts"
 
 interface Span {
@@ -40,18 +39,18 @@ const receiver = Effect.gen(function*() {
 
 class Calls extends RpcGroup.make(Rpc.make("Ask", { payload: { text: Schema.String } })) {}
 class News extends Topic.Service<News>()("News", { payload: Schema.String }) {}
-class Prices extends EntityTopic.Service<Prices>()("Prices", { payload: Schema.String }) {}
+class Prices extends Topic.Service<Prices>()("Prices", { payload: Schema.String }) {}
 const Room = Entity.make("Room", [Rpc.make("Say", { payload: { text: Schema.String } })])
 
 const handle = ({ text }: { readonly text: string }) => Effect.withSpan(Effect.void, `handle ${text}`)
-const receive = Topic.traced(({ payload }: EntityTopic.Message<string>) => handle({ text: payload }))
+const receive = Topic.traced(({ payload }: Topic.Message<string>) => handle({ text: payload }))
 
 const handlers = Layer.mergeAll(
   Layer.provide(MemberRpc.layerServer(Calls), Calls.toLayer({ Ask: handle })),
   Room.toLayer({ Say: ({ payload }) => handle(payload) }),
   Layer.effectDiscard(Effect.gen(function*() {
     yield* Effect.forkScoped(Stream.runForEach((yield* News).messages, receive), { startImmediately: true })
-    yield* Effect.forkScoped(Stream.runForEach(yield* (yield* Prices).messages("ACME"), receive))
+    yield* Effect.forkScoped(Stream.runForEach(yield* (yield* Prices).channel("ACME").subscribe(), receive))
   }))
 )
 
@@ -142,9 +141,13 @@ layer(Layer.provide(Layer.effect(Cluster, Cluster.make), MemoryTransport.layerNe
       assert.isTrue(count > 0 && count < texts.length, `${count} rumors`)
     }))
 
-  it.effect("for the messages of an EntityTopic, also in batches", () =>
-    check(Array.makeBy(20, (index) => `price ${index}`), (text) => Prices.use(({ publish }) => publish("ACME", text)), [
-      "sender: EntityTopic.publish",
-      "receiver: Topic.receive"
-    ]))
+  it.effect("for the messages of a channel, also in batches", () =>
+    check(
+      Array.makeBy(20, (index) => `price ${index}`),
+      (text) => Prices.use(({ channel }) => channel("ACME").publish(text)),
+      [
+        "sender: Topic.publish",
+        "receiver: Topic.receive"
+      ]
+    ))
 })

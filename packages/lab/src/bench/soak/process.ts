@@ -69,10 +69,9 @@ const ready = Effect.gen(function*() {
     Stream.runForEach(() => Effect.sync(() => lines++)),
     Effect.forkScoped
   )
-  yield* topic.messages.pipe(
-    Stream.runForEach(() => Effect.sync(() => received++)),
-    Effect.forkScoped({ startImmediately: true })
-  )
+  // the count of received messages shows a loss
+  const messages = yield* topic.subscribe({ onGap: () => Effect.void })
+  yield* Effect.forkScoped(Stream.runForEach(messages, () => Effect.sync(() => received++)))
 })
 
 const view = Effect.gen(function*() {

@@ -49,12 +49,10 @@ export class Journal {
       const news = yield* News
       const told: Array<Told> = []
       this.lives.push({ name, since: this.now(), told })
+      // the tests compare the received messages with the expected ones
+      const messages = yield* news.subscribe({ onGap: () => Effect.void })
       yield* Effect.forkScoped(
-        Stream.runForEach(
-          news.messages,
-          (message) => Effect.sync(() => void told.push({ ...message, at: this.now() }))
-        ),
-        { startImmediately: true }
+        Stream.runForEach(messages, (message) => Effect.sync(() => void told.push({ ...message, at: this.now() })))
       )
     }))
   }

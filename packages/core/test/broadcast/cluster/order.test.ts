@@ -1,0 +1,258 @@
+import { Fault, Latency, type Simulation } from "@effect-gossip/testkit"
+import { it } from "@effect-gossip/testkit/Vitest"
+import { assert, describe } from "@effect/vitest"
+import { Array, Effect, Layer, Schema, Stream } from "effect"
+import * as DirectMail from "../../../src/broadcast/DirectMail.ts"
+import * as Topic from "../../../src/broadcast/Topic.ts"
+import * as GossipMetrics from "../../../src/GossipMetrics.ts"
+
+class News extends Topic.Service<News>()("News", { payload: Schema.Int }) {}
+class Loose extends Topic.Service<Loose>()("Loose", { payload: Schema.Int, ordered: false }) {}
+
+type Sim = Simulation.Simulation<News | Loose>
+
+const options = { nodes: 3, layer: Layer.merge(News.layer, Loose.layer) }
+const shortRetention = { ...options, gossip: { broadcast: { retention: "10 seconds" } } } as const
+const noRepair = {
+  ...options,
+  protocol: DirectMail.layer(),
+  gossip: { broadcast: { antiEntropy: { mode: "off" } } }
+} as const
+
+const news = (channel = "") => News.useSync((topic) => topic.channel(channel))
+const loose = Loose.useSync((topic): Topic.Channel<number> => topic)
+
+/** Returns the list of the messages and gaps that a node gets from now on. */
+const follow = (sim: Sim, name: string, channel: Effect.Effect<Topic.Channel<number>, never, News | Loose> = news()) =>
+  sim.on(
+    name,
+    Effect.gen(function*() {
+      const log: Array<number | "gap"> = []
+      const messages = yield* (yield* channel).subscribe({ onGap: () => Effect.sync(() => log.push("gap")) })
+      yield* Effect.forkScoped(Stream.runForEach(messages, ({ payload }) => Effect.sync(() => log.push(payload))))
+      return log
+    })
+  )
+
+const publish = (
+  sim: Sim,
+  name: string,
+  numbers: ReadonlyArray<number>,
+  channel: Effect.Effect<Topic.Channel<number>, never, News | Loose> = news()
+) => sim.on(name, Effect.flatMap(channel, ({ publish }) => Effect.forEach(numbers, publish, { discard: true })))
+
+const start = (sim: Sim) => sim.until(sim.isAgreed, { atMost: "5 seconds" })
+
+/** Lets n0 publish a message that reaches no other node. */
+const lose = Effect.fnUntraced(function*(sim: Sim, number: number, channel?: Parameters<typeof publish>[3]) {
+  const cut = yield* sim.partition(["n0"])
+  yield* publish(sim, "n0", [number], channel)
+  yield* sim.advance(10)
+  yield* cut.heal
+})
+
+describe("order", () => {
+  const jitter = { ...options, link: { latency: Latency.uniform(1, 3) } }
+
+  it.simulation("a subscriber gets the messages of one publisher in order", jitter, (sim) =>
+    Effect.gen(function*() {
+      yield* start(sim)
+      const logs = [yield* follow(sim, "n0"), yield* follow(sim, "n1")]
+      yield* publish(sim, "n0", Array.range(1, 1500))
+      yield* sim.advance("1 second")
+      for (const log of logs) assert.deepStrictEqual(log, Array.range(1, 1500))
+    }))
+
+  it.simulation(
+    "concurrent fibers keep their own order, and all nodes see the same one",
+    jitter,
+    (sim) =>
+      Effect.gen(function*() {
+        yield* start(sim)
+        const [own, other] = [yield* follow(sim, "n0"), yield* follow(sim, "n1")]
+        const lists = [Array.range(1, 200), Array.range(201, 400)]
+        yield* sim.on(
+          "n0",
+          News.use(({ publish }) => Effect.forEach(lists, Effect.forEach(publish), { concurrency: 2 }))
+        )
+        yield* sim.advance("1 second")
+        assert.deepStrictEqual(other, own)
+        for (const list of lists) assert.deepStrictEqual(own.filter((entry) => list.includes(entry as number)), list)
+      })
+  )
+
+  it.simulation("a node fetches a missing message from its publisher", {
+    ...noRepair,
+    gossip: { broadcast: { antiEntropy: { interval: "50 seconds" } } }
+  }, (sim) =>
+    Effect.gen(function*() {
+      yield* start(sim)
+      const log = yield* follow(sim, "n1")
+      yield* lose(sim, 1)
+      yield* publish(sim, "n0", [2])
+      yield* sim.advance(600)
+      assert.deepStrictEqual(log, [1, 2])
+    }))
+
+  it.simulation(
+    "a missing message delays only its own publisher, and becomes a gap after 5 s",
+    noRepair,
+    (sim) =>
+      Effect.gen(function*() {
+        yield* start(sim)
+        const log = yield* follow(sim, "n1")
+        yield* lose(sim, 1)
+        yield* publish(sim, "n0", [2])
+        yield* publish(sim, "n2", [100])
+        yield* sim.advance(4900)
+        assert.deepStrictEqual(log, [100])
+        yield* sim.advance(200)
+        assert.deepStrictEqual(log, [100, "gap", 2])
+      })
+  )
+
+  it.simulation("a node reports a gap at once if it holds too many messages back", {
+    ...noRepair,
+    gossip: { broadcast: { maxRumors: 64, antiEntropy: { mode: "off" } } }
+  }, (sim) =>
+    Effect.gen(function*() {
+      yield* start(sim)
+      const log = yield* follow(sim, "n1")
+      yield* lose(sim, 0)
+      for (const number of Array.range(1, 65)) yield* Effect.andThen(publish(sim, "n0", [number]), sim.advance(30))
+      yield* sim.advance(100)
+      assert.deepStrictEqual(log, ["gap", ...Array.range(1, 65)])
+    }))
+
+  it.simulation(
+    "a topic without order delivers at once, and still reports the gap",
+    noRepair,
+    (sim) =>
+      Effect.gen(function*() {
+        yield* start(sim)
+        const log = yield* follow(sim, "n1", loose)
+        yield* lose(sim, 1, loose)
+        yield* publish(sim, "n0", [2], loose)
+        yield* sim.advance("6 seconds")
+        assert.deepStrictEqual(log, [2, "gap"])
+      })
+  )
+
+  it.simulation(
+    "a publisher that restarts with the same name starts a new sequence",
+    options,
+    (sim) =>
+      Effect.gen(function*() {
+        yield* start(sim)
+        const log = yield* follow(sim, "n0")
+        yield* Effect.all([publish(sim, "n1", [1, 2]), sim.advance(100), sim.crash("n1"), sim.start("n1"), start(sim)])
+        yield* Effect.all([publish(sim, "n1", [3]), sim.advance(100)])
+        assert.deepStrictEqual(log, [1, 2, 3])
+      })
+  )
+})
+
+describe("a subscriber of a channel loses nothing", () => {
+  const during = (fault: Fault.Fault) => (sim: Sim) => Effect.andThen(sim.inject(fault), sim.advance("1 second"))
+  for (
+    const [title, before] of [
+      ["right after `subscribe` has returned", () => Effect.void],
+      ["while one link is missing for 15 s", during(Fault.missingLink("n0", "n1", { for: "15 seconds" }))],
+      ["while its process is frozen for 8 s", during(Fault.pause("n1", { for: "8 seconds" }))]
+    ] as const
+  ) {
+    it.simulation(title, options, (sim) =>
+      Effect.gen(function*() {
+        yield* start(sim)
+        const log = yield* follow(sim, "n1", news("vase"))
+        yield* before(sim)
+        yield* publish(sim, "n0", [1], news("vase"))
+        yield* sim.advance("20 seconds")
+        assert.deepStrictEqual(log, [1])
+      }))
+  }
+
+  it.simulation("if a partition of 40 s begins while a message is missing", options, (sim) =>
+    Effect.gen(function*() {
+      yield* start(sim)
+      const log = yield* follow(sim, "n1")
+      yield* Effect.all([lose(sim, 1), publish(sim, "n0", [2]), sim.advance(5), sim.partition(["n0"])])
+      yield* Effect.all([publish(sim, "n0", [3]), sim.advance("40 seconds")])
+      assert.deepStrictEqual(log, [])
+      yield* Effect.andThen(sim.heal, sim.advance("30 seconds"))
+      assert.deepStrictEqual(log, [1, 2, 3])
+    }))
+})
+
+describe("gaps", () => {
+  it.simulation(
+    "after a long absence, each channel learns that it has missed the last message",
+    shortRetention,
+    (sim) =>
+      Effect.gen(function*() {
+        yield* start(sim)
+        const logs = [yield* follow(sim, "n1", news("vase")), yield* follow(sim, "n1", news("lamp"))]
+        const present = yield* follow(sim, "n2", news("vase"))
+        yield* Effect.all([sim.partition(["n1"]), publish(sim, "n0", [1], news("vase")), sim.advance("30 seconds")])
+        yield* Effect.andThen(sim.heal, sim.advance("30 seconds"))
+        assert.deepStrictEqual([...logs, present], [["gap"], ["gap"], [1]])
+      })
+  )
+
+  it.simulation(
+    "a message that died with its publisher becomes a gap after the retention",
+    shortRetention,
+    (sim) =>
+      Effect.gen(function*() {
+        yield* start(sim)
+        const log = yield* follow(sim, "n1")
+        yield* Effect.all([lose(sim, 1), publish(sim, "n0", [2]), sim.advance(5), sim.crash("n0")])
+        yield* sim.advance("11 seconds")
+        assert.deepStrictEqual(log, ["gap", 2])
+      })
+  )
+
+  it.simulation(
+    "messages from before a subscription are no gap, and cause no delay",
+    shortRetention,
+    (sim) =>
+      Effect.gen(function*() {
+        yield* start(sim)
+        yield* Effect.all([sim.partition(["n1"]), publish(sim, "n0", [1]), sim.advance("2 seconds")])
+        const log = yield* follow(sim, "n1")
+        yield* Effect.all([sim.advance("30 seconds"), sim.heal, sim.until(sim.isAgreed, { atMost: "1 minute" })])
+        yield* Effect.andThen(publish(sim, "n0", [2]), sim.advance(10))
+        assert.deepStrictEqual(log, [2])
+        yield* sim.advance("20 seconds")
+        assert.deepStrictEqual(log, [2])
+      })
+  )
+
+  it.simulation(
+    "a new node starts in the middle of a sequence without waiting",
+    options,
+    (sim) =>
+      Effect.gen(function*() {
+        yield* Effect.all([start(sim), publish(sim, "n0", Array.range(1, 20)), sim.advance(500), sim.join("new")])
+        const log = yield* follow(sim, "new")
+        yield* Effect.all([start(sim), publish(sim, "n0", [21]), sim.advance(10)])
+        assert.deepStrictEqual(log, [21])
+        yield* sim.advance("20 seconds")
+        assert.deepStrictEqual(log, [21])
+      })
+  )
+
+  it.simulation(
+    "a publisher stops telling its latest number when all members have confirmed it",
+    options,
+    (sim) =>
+      Effect.gen(function*() {
+        const told = () => sim.count("n1", GossipMetrics.messages, { kind: "LatestBatch", direction: "in" })
+        yield* Effect.all([start(sim), publish(sim, "n0", [1]), sim.advance("10 seconds")])
+        const before = told()
+        yield* sim.advance("30 seconds")
+        assert.isAbove(before, 0)
+        assert.strictEqual(told(), before)
+      })
+  )
+})

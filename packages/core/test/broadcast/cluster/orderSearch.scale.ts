@@ -1,0 +1,9 @@
+/** Run with `pnpm test:scale orderSearch`. */
+import { assert, it } from "@effect/vitest"
+import { search } from "./orderSearch.ts"
+
+it.each(Array.from({ length: 300 }, (_, seed) => seed))(
+  "no message is reordered, repeated or silently lost, with seed %i",
+  (seed) => assert.isUndefined(search(seed)),
+  120_000
+)

@@ -1,0 +1,168 @@
+/** A search for reordered, repeated and silently lost messages, under random faults and deploys. */
+import type * as Fault from "@effect-gossip/testkit/Fault"
+import * as Latency from "@effect-gossip/testkit/Latency"
+import * as Operation from "@effect-gossip/testkit/Operation"
+import * as Simulation from "@effect-gossip/testkit/Simulation"
+import { assert } from "@effect/vitest"
+import { Effect, Layer, Random, Schema, Stream } from "effect"
+import * as Topic from "../../../src/broadcast/Topic.ts"
+import { strategies, variants } from "../strategies.ts"
+
+class News extends Topic.Service<News>()("News", {
+  payload: Schema.Struct({ process: Schema.Int, index: Schema.Int, padding: Schema.String })
+}) {}
+
+type Entry = typeof News.payloadSchema.Type | "gap"
+
+const channels = ["", "room"]
+
+interface Process {
+  readonly node: string
+  isRunning: boolean
+  /** The times of the published messages of each channel. */
+  readonly published: ReadonlyArray<Array<number>>
+}
+
+interface Subscriber {
+  readonly process: Process
+  readonly channel: number
+  readonly since: number
+  readonly log: Array<Entry>
+}
+
+/** Faults that end within the retention, and stop no process. They must lose nothing. */
+const brief: Fault.Bounds = {
+  kinds: ["Partition", "OneWayPartition", "MissingLink", "Pause", "Link", "Block", "ResetConnections"],
+  minFaults: 3,
+  from: "1 second",
+  within: "20 seconds",
+  longest: "15 seconds"
+}
+
+/** All faults and operations. The nodes have a retention of 8 s, so that many faults outlast it. */
+const harsh: Fault.Bounds = {
+  kinds: [...brief.kinds!, "Partition", "Crash", "Slow", "Nat", "ClockJump", "ClockDrift"],
+  operations: Operation.kinds,
+  maxOperations: 1,
+  minFaults: 3,
+  from: "1 second",
+  within: "20 seconds",
+  shortest: "2 seconds",
+  longest: "25 seconds",
+  driftRates: [0.9, 1.1]
+}
+
+/** A clock that runs fast or jumps forward can make a message seem older than a subscription, by this time. */
+const slackOf = (faults: Fault.Schedule): number =>
+  faults.some((fault) => fault._tag === "ClockJump" && fault.by >= 60_000)
+    ? Infinity
+    : faults.some(({ _tag }) => _tag === "ClockDrift")
+    ? 5000
+    : 0
+
+const pause = (most: number) => Effect.flatMap(Random.nextIntBetween(0, most), Effect.sleep)
+
+class History {
+  readonly processes: Array<Process> = []
+  readonly subscribers: Array<Subscriber> = []
+  now = () => 0
+  isOver = false
+
+  /** Each process follows one channel from its start, and the other one from a later moment. */
+  layer(node: string) {
+    return Layer.effectDiscard(Effect.gen({ self: this }, function*() {
+      const process: Process = { node, isRunning: true, published: channels.map(() => []) }
+      for (const other of this.processes) other.isRunning &&= other.node !== node
+      const id = this.processes.push(process) - 1
+      yield* this.#subscribe(process, 0)
+      yield* Effect.forkScoped(Effect.andThen(pause(20_000), this.#subscribe(process, 1)))
+      // a publisher that falls silent can lose its last message
+      const end = this.now() + (yield* Random.nextIntBetween(5000, 45_000))
+      const burst = Effect.andThen(this.#burst(process, id), pause(2500))
+      yield* Effect.forkScoped(Effect.repeat(burst, { until: () => this.isOver || this.now() > end }))
+    })).pipe(Layer.provide(News.layer))
+  }
+
+  #subscribe(process: Process, channel: number) {
+    return Effect.gen({ self: this }, function*() {
+      const log: Array<Entry> = []
+      const record = (entry: Entry) => Effect.sync(() => log.push(entry))
+      const messages = yield* (yield* News).channel(channels[channel]!).subscribe({ onGap: () => record("gap") })
+      this.subscribers.push({ process, channel, since: this.now(), log })
+      yield* Effect.forkScoped(Stream.runForEach(messages, ({ payload }) => record(payload)))
+    })
+  }
+
+  #burst({ published }: Process, process: number) {
+    return Effect.gen({ self: this }, function*() {
+      for (let left = yield* Random.nextIntBetween(1, 3); left > 0; left--) {
+        const channel = (yield* Random.nextBoolean) ? 0 : 1
+        const padding = (yield* Random.next) < 0.05 ? "x".repeat(3000) : ""
+        const index = published[channel]!.push(this.now()) - 1
+        yield* (yield* News).channel(channels[channel]!).publish({ process, index, padding })
+      }
+    })
+  }
+}
+
+/**
+ * Checks what one subscriber has got from one publisher.
+ *
+ * @param isConnected whether both processes run at the end, and see each other
+ */
+const check = (subscriber: Subscriber, id: number, publisher: Process, isConnected: boolean, slack: number): void => {
+  const times = publisher.published[subscriber.channel]!
+  const pair = `${subscriber.process.node}, channel ${subscriber.channel}, from process ${id} at ${publisher.node}`
+  let last: number | undefined
+  let hasGap = false
+  const checkSkipped = (next: number) => {
+    const isSkipped = last === undefined ? times[next - 1]! > subscriber.since + slack : next > last + 1
+    assert(!isSkipped || hasGap, `silent loss before message ${next}: ${pair}`)
+  }
+  for (const entry of subscriber.log) {
+    if (entry === "gap") hasGap = true
+    else if (entry.process === id) {
+      assert(entry.index > (last ?? -1), `message ${entry.index} is reordered or repeated: ${pair}`)
+      checkSkipped(entry.index)
+      last = entry.index
+      hasGap = false
+    }
+  }
+  if (isConnected) checkSkipped(times.length)
+}
+
+const allStrategies = Object.values({ ...strategies, ...variants }).map(({ strategy }) => strategy)
+
+/** Runs one seed, which also chooses the strategy. Returns the description of a failure, or `undefined`. */
+export const search = (seed: number): string | undefined => {
+  const isBrief = seed % 3 === 2
+  const history = new History()
+  const found = Simulation.explore({
+    nodes: 4,
+    seeds: [seed],
+    // the history belongs to one run
+    maxShrinks: 0,
+    faults: isBrief ? brief : harsh,
+    link: { latency: Latency.uniform(1, 20), loss: 0.02, duplication: 0.02 },
+    gossip: isBrief ? {} : { broadcast: { retention: "8 seconds", dedupWindow: "30 seconds" } },
+    protocol: allStrategies[seed % allStrategies.length],
+    layer: ({ name }) => history.layer(name),
+    program: Effect.fnUntraced(function*(sim) {
+      history.now = sim.now
+      const slack = slackOf(sim.pending())
+      yield* sim.advance("45 seconds")
+      history.isOver = true
+      yield* sim.advance("20 seconds")
+      yield* sim.until(Effect.sync(() => sim.quietFor() >= 25_000), { atMost: "10 minutes", every: "1 second" })
+      const isAgreed = yield* sim.isAgreed
+      const runs = ({ isRunning, node }: Process) => isRunning && sim.running().includes(node)
+      for (const subscriber of history.subscribers) {
+        assert(!isBrief || !subscriber.log.includes("gap"), `a gap after brief faults at ${subscriber.process.node}`)
+        for (const [id, publisher] of history.processes.entries()) {
+          check(subscriber, id, publisher, isAgreed && runs(publisher) && runs(subscriber.process), slack)
+        }
+      }
+    })
+  })
+  return found._tag === "Held" ? undefined : Simulation.format(found)
+}
