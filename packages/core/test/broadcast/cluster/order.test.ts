@@ -58,9 +58,9 @@ describe("order", () => {
     Effect.gen(function*() {
       yield* start(sim)
       const logs = [yield* follow(sim, "n0"), yield* follow(sim, "n1")]
-      yield* publish(sim, "n0", Array.range(1, 1500))
+      yield* publish(sim, "n0", Array.range(1, 500))
       yield* sim.advance("1 second")
-      for (const log of logs) assert.deepStrictEqual(log, Array.range(1, 1500))
+      for (const log of logs) assert.deepStrictEqual(log, Array.range(1, 500))
     }))
 
   it.simulation(

@@ -1,5 +1,6 @@
 /** Run with `pnpm test:scale orderSearch`. */
 import { assert, it } from "@effect/vitest"
+import { bugs, find } from "./orderBugs.ts"
 import { search } from "./orderSearch.ts"
 
 it.each(Array.from({ length: 300 }, (_, seed) => seed))(
@@ -7,3 +8,7 @@ it.each(Array.from({ length: 300 }, (_, seed) => seed))(
   (seed) => assert.isUndefined(search(seed)),
   120_000
 )
+
+it.each(Object.entries(bugs))("the search finds that %s", (_, bug) => {
+  assert.match(find(bug), /reordered|silent loss/)
+}, 600_000)

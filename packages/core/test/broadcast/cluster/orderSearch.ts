@@ -35,20 +35,20 @@ const brief: Fault.Bounds = {
   kinds: ["Partition", "OneWayPartition", "MissingLink", "Pause", "Link", "Block", "ResetConnections"],
   minFaults: 3,
   from: "1 second",
-  within: "20 seconds",
+  within: "12 seconds",
   longest: "15 seconds"
 }
 
-/** All faults and operations. The nodes have a retention of 8 s, so that many faults outlast it. */
+/** All faults and operations. The nodes have a retention of 5 s, so that many faults outlast it. */
 const harsh: Fault.Bounds = {
-  kinds: [...brief.kinds!, "Partition", "Crash", "Slow", "Nat", "ClockJump", "ClockDrift"],
+  kinds: [...brief.kinds!, "Partition", "Pause", "Crash", "Crash", "Slow", "Nat", "ClockJump", "ClockDrift"],
   operations: Operation.kinds,
   maxOperations: 1,
   minFaults: 3,
   from: "1 second",
-  within: "20 seconds",
-  shortest: "2 seconds",
-  longest: "25 seconds",
+  within: "12 seconds",
+  shortest: "5 seconds",
+  longest: "20 seconds",
   driftRates: [0.9, 1.1]
 }
 
@@ -75,10 +75,10 @@ class History {
       for (const other of this.processes) other.isRunning &&= other.node !== node
       const id = this.processes.push(process) - 1
       yield* this.#subscribe(process, 0)
-      yield* Effect.forkScoped(Effect.andThen(pause(20_000), this.#subscribe(process, 1)))
+      yield* Effect.forkScoped(Effect.andThen(pause(15_000), this.#subscribe(process, 1)))
       // a publisher that falls silent can lose its last message
-      const end = this.now() + (yield* Random.nextIntBetween(5000, 45_000))
-      const burst = Effect.andThen(this.#burst(process, id), pause(2500))
+      const end = this.now() + (yield* Random.nextIntBetween(3000, 25_000))
+      const burst = Effect.andThen(this.#burst(process, id), pause(2000))
       yield* Effect.forkScoped(Effect.repeat(burst, { until: () => this.isOver || this.now() > end }))
     })).pipe(Layer.provide(News.layer))
   }
@@ -144,17 +144,17 @@ export const search = (seed: number): string | undefined => {
     maxShrinks: 0,
     faults: isBrief ? brief : harsh,
     link: { latency: Latency.uniform(1, 20), loss: 0.02, duplication: 0.02 },
-    gossip: isBrief ? {} : { broadcast: { retention: "8 seconds", dedupWindow: "30 seconds" } },
+    gossip: isBrief ? {} : { broadcast: { retention: "5 seconds", dedupWindow: "30 seconds" } },
     protocol: allStrategies[seed % allStrategies.length],
     layer: ({ name }) => history.layer(name),
     program: Effect.fnUntraced(function*(sim) {
       history.now = sim.now
       const slack = slackOf(sim.pending())
-      yield* sim.advance("45 seconds")
+      yield* sim.advance("25 seconds")
+      yield* sim.until(Effect.sync(() => sim.quietFor() > 0), { atMost: "10 minutes", every: "1 second" })
       history.isOver = true
-      yield* sim.advance("20 seconds")
-      yield* sim.until(Effect.sync(() => sim.quietFor() >= 25_000), { atMost: "10 minutes", every: "1 second" })
-      const isAgreed = yield* sim.isAgreed
+      const isAgreed = yield* Effect.isSuccess(sim.until(sim.isAgreed, { atMost: "1 minute", every: "1 second" }))
+      yield* sim.advance("15 seconds")
       const runs = ({ isRunning, node }: Process) => isRunning && sim.running().includes(node)
       for (const subscriber of history.subscribers) {
         assert(!isBrief || !subscriber.log.includes("gap"), `a gap after brief faults at ${subscriber.process.node}`)

@@ -1,0 +1,35 @@
+/** Bugs that are planted in the order of topics, to test that the search finds them. */
+import { Numbering } from "../../../src/broadcast/internal/order/numbering.ts"
+import { Sequence } from "../../../src/broadcast/internal/order/sequence.ts"
+import * as Plant from "../../planted/plant.ts"
+import { search } from "./orderSearch.ts"
+
+/** Makes a method of a sequence run with a changed follower. */
+const withFollower = (name: "add" | "giveUp", change: Partial<Sequence["follower"]>) =>
+  Plant.method(Sequence.prototype, name, (sound) =>
+    function(this: Sequence, ...input: Array<never>) {
+      Object.assign(this.follower, change)
+      Reflect.apply(sound, this, input)
+    })
+
+const oneSession = Plant.method(Numbering.prototype, "header", (sound) =>
+  function(this: Numbering, topic) {
+    Object.assign(this.kept, { session: 0 })
+    return sound.call(this, topic)
+  })
+
+export const bugs = {
+  "no batch is held back": withFollower("add", { isOrdered: false }),
+  "a gap is not reported": withFollower("giveUp", { onGap: () => {} }),
+  "the latest number is not told": Plant.method(Numbering.prototype, "unconfirmed", () => function*() {}),
+  "a restart keeps the session": oneSession
+}
+
+/** Returns the first failure that the search finds with a bug, within 50 seeds. */
+export const find = (bug: Plant.Plant): string => {
+  for (let seed = 0; seed < 50; seed++) {
+    const found = Plant.during(bug, () => search(seed))
+    if (found !== undefined) return found
+  }
+  return "nothing"
+}
