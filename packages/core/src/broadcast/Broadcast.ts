@@ -301,6 +301,8 @@ export const make: (
     node.gauge(BroadcastMetrics.rumorBytesHeld, {}, () => attached.machine().held.bytes)
     node.gauge(BroadcastMetrics.rumorsWanted, {}, () => attached.machine().pendingRequests)
 
+    const now = (): number => monotonicMillis(clock) + attached.machine().slept
+
     const updateTopics = Effect.ignore(attached.run<void>((machine, complete) => {
       machine.updateTopics()
       complete()
@@ -341,7 +343,7 @@ export const make: (
           () => Effect.sync(() => subscriptions.delete(topic))
         )
         if (tracking !== undefined) {
-          const follower = { ...tracking, onRumor: (rumor: Rumor) => deliver(subscription, rumor) }
+          const follower = { ...tracking, now, onRumor: (rumor: Rumor) => deliver(subscription, rumor) }
           yield* Effect.acquireRelease(
             Effect.sync(() => attached.machine().order.follow(topic, follower)),
             () => Effect.sync(() => attached.machine().order.unfollow(topic))
@@ -353,7 +355,7 @@ export const make: (
           () => Effect.andThen(Effect.sync(() => topics.delete(topic)), Effect.timeoutOption(updateTopics, "1 second"))
         )
       }),
-      now: () => monotonicMillis(clock) + attached.machine().slept,
+      now,
       settings,
       reports: Effect.sync(() => attached.machine().reports())
     })

@@ -118,7 +118,7 @@ export interface Channel<A> {
    *
    * If the subscriber has missed messages, the stream runs `onGap` in their place, and then continues. Later messages
    * wait meanwhile, so `onGap` can read the state again without a race. Without `onGap`, the stream fails like
-   * {@link messages}. If you run the stream again, it continues after the gap, or repeats an `onGap` that has failed. Run
+   * {@link messages}. After a failure, you can run the stream again: it continues after the gap, or repeats `onGap`. Run
    * it in one fiber at a time.
    *
    * The stream continues after a restart of the node. It ends when the node stops, and fails when the node gives up.

@@ -103,7 +103,8 @@ export class Order {
     const { number, session, sincePrevious } = header
     const age = this.#environment.clock.now - rumor.bornAt
     const sequence = this.#sequence(followed, { topic, origin, session })
-    sequence.add(rumor, { number, bornAt: this.#timeOf(age) }, this.#timeOf(age + sincePrevious))
+    const bornAt = followed.follower.now() - driftFactor * age
+    sequence.add(rumor, { number, bornAt }, bornAt - driftFactor * sincePrevious)
     this.#holes.update(sequence, number)
   }
 
@@ -152,7 +153,7 @@ export class Order {
     const followed = this.kept.topics.get(topic)
     if (followed !== undefined) {
       const sequence = this.#sequence(followed, { topic, origin, session })
-      sequence.learn({ number, bornAt: this.#timeOf(age) })
+      sequence.learn({ number, bornAt: followed.follower.now() - driftFactor * age })
       this.#holes.update(sequence)
     }
     const { members } = this.#environment.context
@@ -165,10 +166,6 @@ export class Order {
     for (const address of this.#confirmations.keys()) {
       if (!members.hasAddress(address)) this.#confirmations.delete(address)
     }
-  }
-
-  #timeOf(age: number): number {
-    return this.#environment.clock.now - driftFactor * age
   }
 
   #sequence(followed: Followed, name: Pick<Sequence, "topic" | "origin" | "session">): Sequence {

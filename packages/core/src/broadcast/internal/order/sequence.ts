@@ -2,7 +2,10 @@ import type { Subscription, Tracking } from "../../Broadcast.ts"
 import type { Rumor } from "../../Strategy.ts"
 
 /** A subscription whose rumors are numbered batches. */
-export interface Follower extends Tracking, Pick<Subscription, "onRumor"> {}
+export interface Follower extends Tracking, Pick<Subscription, "onRumor"> {
+  /** Reads the clock of `since`. The time of a step is not enough, because a subscription can be younger than the step. */
+  readonly now: () => number
+}
 
 /** The number of a batch, and the time at or before which it was published. */
 export interface Position {
