@@ -61,11 +61,10 @@ const make = Effect.gen(function*() {
     )
 
   // nobody needs to know of a missed signal
-  const typingIn = (room: string) =>
-    Effect.map(
-      typing.channel(room).subscribe({ onGap: () => Effect.void }),
-      Stream.map(({ payload: user }): Update => ({ _tag: "Typing", user }))
-    )
+  const typingIn = Effect.fnUntraced(function*(room: string) {
+    const signals = yield* typing.channel(room).subscribe({ onGap: () => Effect.void })
+    return Stream.map(signals, ({ payload: user }): Update => ({ _tag: "Typing", user }))
+  })
 
   const whisperedTo = (seat: Seat) =>
     whispers.received.pipe(

@@ -7,7 +7,7 @@ import { search } from "./orderSearch.ts"
 /** Makes a method of a sequence run with a changed follower. */
 const withFollower = (name: "add" | "giveUp", change: Partial<Sequence["follower"]>) =>
   Plant.method(Sequence.prototype, name, (sound) =>
-    function(this: Sequence, ...input: Array<never>) {
+    function(this: Sequence, ...input: Array<unknown>) {
       Object.assign(this.follower, change)
       Reflect.apply(sound, this, input)
     })
@@ -21,7 +21,7 @@ const oneSession = Plant.method(Numbering.prototype, "header", (sound) =>
 export const bugs = {
   "no batch is held back": withFollower("add", { isOrdered: false }),
   "a gap is not reported": withFollower("giveUp", { onGap: () => {} }),
-  "the latest number is not told": Plant.method(Numbering.prototype, "unconfirmed", () => function*() {}),
+  "the latest number is not told": Plant.method(Numbering.prototype, "unconfirmed", () => () => [].values()),
   "a restart keeps the session": oneSession
 }
 

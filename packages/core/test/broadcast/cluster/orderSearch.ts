@@ -155,11 +155,12 @@ export const search = (seed: number): string | undefined => {
       history.isOver = true
       const isAgreed = yield* Effect.isSuccess(sim.until(sim.isAgreed, { atMost: "1 minute", every: "1 second" }))
       yield* sim.advance("15 seconds")
+      const isSettled = isAgreed && sim.quietFor() >= 15_000
       const runs = ({ isRunning, node }: Process) => isRunning && sim.running().includes(node)
       for (const subscriber of history.subscribers) {
         assert(!isBrief || !subscriber.log.includes("gap"), `a gap after brief faults at ${subscriber.process.node}`)
         for (const [id, publisher] of history.processes.entries()) {
-          check(subscriber, id, publisher, isAgreed && runs(publisher) && runs(subscriber.process), slack)
+          check(subscriber, id, publisher, isSettled && runs(publisher) && runs(subscriber.process), slack)
         }
       }
     })

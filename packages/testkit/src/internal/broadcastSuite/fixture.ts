@@ -14,9 +14,10 @@ import type { Bounds } from "./options.ts"
 
 const topic = "testkit/News"
 
-/** A topic whose messages are numbered. */
+/** A topic whose messages are numbered. It has no order, which would hide the duplicates and losses of a strategy. */
 export class News extends Topic.Service<News>()(topic, {
-  payload: Schema.Struct({ n: Schema.Int, body: Schema.optionalKey(Schema.Uint8Array) })
+  payload: Schema.Struct({ n: Schema.Int, body: Schema.optionalKey(Schema.Uint8Array) }),
+  ordered: false
 }) {}
 
 /** A topic with the same name as `News`, but with a different schema. */

@@ -85,7 +85,7 @@ export class Numbering {
   }
 
   /** Returns the latest numbers that a member has not confirmed, as encoded messages. */
-  *unconfirmed(member: Address): Generator<Uint8Array> {
+  *unconfirmed(member: Address): IterableIterator<Uint8Array> {
     const { now } = this.#environment.context
     const { session, topics } = this.kept
     for (const [topic, { informed, latest, sentAt }] of topics) {
