@@ -45,10 +45,13 @@ const published = Effect.fnUntraced(function*(to: string) {
 /** Changes the format versions in the files of an installed release. */
 const setFormats = Effect.fnUntraced(function*(folder: string, { formats }: Release) {
   const fs = yield* FileSystem.FileSystem
-  const file = Path.join(folder, "node_modules/@effect-gossip/core/dist/internal/formatVersion.js")
+  const internal = Path.join(folder, "node_modules/@effect-gossip/core/dist/internal")
+  const file = Path.join(internal, (yield* fs.readDirectory(internal)).find((name) => /^shared-.*\.js$/.test(name))!)
   const text = yield* fs.readFileString(file)
+  const pattern = /\{\s+written: (\d+),\s+oldest: (\d+),\s+newest: (\d+)\s+\}/g
+  if (text.match(pattern)?.length !== 2) return yield* Effect.die(`${file} does not contain the two format versions`)
   const changed = text.replaceAll(
-    /\{ written: (\d+), oldest: (\d+), newest: (\d+) \}/g,
+    pattern,
     (_, written, oldest, newest) =>
       JSON.stringify(formats({ written: Number(written), oldest: Number(oldest), newest: Number(newest) }))
   )

@@ -16,7 +16,7 @@ import * as CliConfig from "effect/cli/CliConfig"
 import * as Command from "effect/cli/Command"
 import * as GlobalFlag from "effect/cli/GlobalFlag"
 import * as Effect from "effect/Effect"
-import * as Fs from "node:fs"
+import { createRequire } from "node:module"
 import { dashboard } from "./internal/commands/dashboard.ts"
 import { dev } from "./internal/commands/dev.ts"
 import { doctor } from "./internal/commands/doctor.ts"
@@ -39,9 +39,7 @@ const command = Command.make("effect-gossip").pipe(
   Command.withGlobalFlags([Output.Json])
 )
 
-const readVersion = Effect.sync((): string =>
-  JSON.parse(Fs.readFileSync(new URL("../package.json", import.meta.url), "utf8")).version
-)
+const readVersion = Effect.sync((): string => createRequire(import.meta.url)("@effect-gossip/cli/package.json").version)
 
 /**
  * Runs the command with these arguments, prints its result or its error, and returns the exit code.

@@ -76,6 +76,8 @@ export class ClusterStatus extends Context.Service<ClusterStatus, {
    * stops in order keeps each shard until its calls have ended.
    */
   readonly isReplaced: (member: string) => Effect.Effect<boolean>
+  /** Waits until a member is no registered runner. Its shards may not have new owners yet. */
+  readonly awaitUnregistered: (member: string) => Effect.Effect<void>
 }>()("@effect-gossip/cluster/ClusterStatus") {}
 
 /**
@@ -178,8 +180,11 @@ const make = Effect.gen(function*() {
     }).toSorted((a, b) => a.name < b.name ? -1 : 1)
   })
 
+  const lacks = (member: string) => (addresses: ReadonlyArray<RunnerAddress>) =>
+    addresses.every(({ host }) => host !== member)
+
   const isReplaced = Effect.fnUntraced(function*(member: string) {
-    if (SubscriptionRef.getUnsafe(registered).some(({ host }) => host === member)) return false
+    if (!lacks(member)(SubscriptionRef.getUnsafe(registered))) return false
     const { shards = [] } = (yield* readHoldings).get(member) ?? {}
     const hasOwner = new Set((yield* runners).flatMap((runner) => runner.shards))
     return shards.every((shard) => hasOwner.has(shard))
@@ -188,6 +193,8 @@ const make = Effect.gen(function*() {
   return Context.make(ClusterStatus, {
     runners,
     isReplaced,
+    awaitUnregistered: (member) =>
+      Stream.runDrain(Stream.takeUntil(SubscriptionRef.changes(registered), lacks(member))),
     changes: Stream.merge(membership.changes, published.changes).pipe(
       Stream.merge(SubscriptionRef.changes(registered)),
       Stream.groupedWithin(1024, publishDelay),

@@ -43,7 +43,6 @@ import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import * as Struct from "effect/Struct"
-import * as internal from "./internal/tls/transport.ts"
 
 /**
  * Options of the transport. `host`, `port`, `advertise`, `maxDatagramSize` and `maxInboundConnections` are those of
@@ -87,7 +86,9 @@ export type Options = typeof Options.Encoded
  * @since 0.1.0
  */
 export const make = (options: Options): Effect.Effect<Transport["Service"], BindError, Scope.Scope> =>
-  Effect.flatMap(decode(Options, options), internal.make)
+  Effect.flatMap(decode(Options, options), (settings) =>
+    // TLS loads on demand, so that other nodes start faster
+    Effect.flatMap(Effect.promise(() => import("./internal/tls/transport.ts")), ({ make }) => make(settings)))
 
 /**
  * Provides a `Transport` over TLS, and the fast `Cipher` of the runtime. See {@link make} for its failures.

@@ -13,6 +13,7 @@ import { createHash } from "node:crypto"
 import * as Fs from "node:fs"
 import * as Path from "node:path"
 import { build as bundle } from "rolldown"
+import { bundlePackage } from "../../../../scripts/release/bundle.ts"
 import { root, run, runTool } from "../../../../scripts/release/run.ts"
 
 /** The commit that benchmarks call "before". Its topics have no order, and wait for a timer. */
@@ -25,19 +26,25 @@ const cache = Path.join(root, "build/bench")
 
 export type Build = Effect.Success<ReturnType<typeof install>>
 
+const bundler = ["scripts/release/bundle.ts", "scripts/release/pureDeclarations.ts"]
+
+/** Writes one file for each module, as the commits without the bundler have published them. */
+const transpile = (folder: string, to: string) =>
+  runTool("tsc", [
+    ..."--ignoreConfig --noCheck --noResolve --target es2022 --module nodenext --verbatimModuleSyntax".split(" "),
+    ...["--rewriteRelativeImportExtensions", "--rootDir", Path.join(folder, "src"), "--outDir", to],
+    ...Fs.globSync("src/**/*.ts", { cwd: folder }).map((file) => Path.join(folder, file))
+  ])
+
 /** Writes the published JavaScript and the `package.json` of each package in the repository `from`. */
 const compile = Effect.fnUntraced(function*(from: string, to: string) {
   const fs = yield* FileSystem.FileSystem
+  const isBundled = yield* fs.exists(Path.join(from, bundler[0]!))
   for (const name of packages) {
     const source = Path.join(from, "packages", name)
     if (!(yield* fs.exists(source))) continue
-    const options = "--ignoreConfig --noCheck --noResolve --target es2022 --module nodenext --verbatimModuleSyntax"
-    yield* runTool("tsc", [
-      ...options.split(" "),
-      "--rewriteRelativeImportExtensions",
-      ...["--rootDir", Path.join(source, "src"), "--outDir", Path.join(to, name, "dist")],
-      ...Fs.globSync("src/**/*.ts", { cwd: source }).map((file) => Path.join(source, file))
-    ])
+    const dist = Path.join(to, name, "dist")
+    yield* isBundled ? Effect.promise(() => bundlePackage(source, dist)) : transpile(source, dist)
     const { publishConfig, ...manifest } = JSON.parse(yield* fs.readFileString(Path.join(source, "package.json")))
     yield* fs.writeFileString(Path.join(to, name, "package.json"), JSON.stringify({ ...manifest, ...publishConfig }))
   }
@@ -92,7 +99,7 @@ export const ofWorkingTree = Effect.gen(function*() {
   const fs = yield* FileSystem.FileSystem
   const hash = createHash("sha256")
   const inputs = packages.flatMap((name) => [`packages/${name}/package.json`, `packages/${name}/src/**/*.ts`])
-  for (const file of Fs.globSync(inputs, { cwd: root }).toSorted()) {
+  for (const file of Fs.globSync([...inputs, ...bundler], { cwd: root }).toSorted()) {
     hash.update(file).update(Fs.readFileSync(Path.join(root, file)))
   }
   const key = `tree-${hash.digest("hex").slice(0, 16)}`
@@ -108,7 +115,7 @@ export const ofCommit = Effect.fnUntraced(function*(revision: string) {
   const commit = (yield* run("git", ["rev-parse", "--verify", `${revision}^{commit}`])).trim()
   const checkOut = Effect.gen(function*() {
     const cwd = yield* fs.makeTempDirectoryScoped({ prefix: "effect-gossip-commit-" })
-    yield* run("git", ["archive", "--output", Path.join(cwd, "tree.tar"), commit, "packages"])
+    yield* run("git", ["archive", "--output", Path.join(cwd, "tree.tar"), commit])
     yield* run("tar", ["-xf", "tree.tar"], { cwd })
     return cwd
   })

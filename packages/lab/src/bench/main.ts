@@ -173,7 +173,7 @@ const sizes = Command.make(
     }
     if (json) yield* Console.log(JSON.stringify({ ...measured, targets, holds }))
   })
-).pipe(Command.withDescription("Memory, bytes and start-up time: about 3 minutes. Run `pnpm build` before"))
+).pipe(Command.withDescription("Memory, bytes and start-up time: about 3 minutes"))
 
 const soaking = Command.make(
   "soak",

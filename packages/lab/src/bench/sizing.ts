@@ -1,5 +1,6 @@
 /** `pnpm bench sizing`: the memory, bytes, messages and start-up time of a node. */
 import { GossipMetrics } from "@effect-gossip/core"
+import * as NodeServices from "@effect/platform-node/NodeServices"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Metric from "effect/Metric"
@@ -7,7 +8,8 @@ import * as References from "effect/References"
 import * as Schedule from "effect/Schedule"
 import type * as Scope from "effect/Scope"
 import * as broadcast from "./broadcast.ts"
-import { start as startProgram } from "./startup.ts"
+import * as Builds from "./builds.ts"
+import * as Startup from "./costs/startup.ts"
 import { cluster, Entries, type Node, start } from "./workloads.ts"
 
 const heapUsed = (): number => {
@@ -87,9 +89,11 @@ const median = (values: ReadonlyArray<number>): number => values.toSorted((a, b)
 
 /** Returns the median of three starts. */
 const startup = (form: "modules" | "bundle", of: "cpu" | "memory") =>
-  Effect.map(
-    Effect.replicateEffect(Effect.promise(() => startProgram(form)), 3),
-    (startups) => median(startups.map((each) => each[of]))
+  Builds.ofWorkingTree.pipe(
+    Effect.flatMap((build) => Effect.replicateEffect(Startup.start(build, form), 3)),
+    Effect.map((startups) => median(startups.map((each) => each[of]))),
+    Effect.provide(NodeServices.layer),
+    Effect.orDie
   )
 
 export const figures = {

@@ -30,7 +30,6 @@ import * as LocalMachine from "./localMachine.ts"
 import * as MissingLeases from "./missingLeases.ts"
 import * as Serving from "./serving.ts"
 import type { Settings } from "./settings.ts"
-import * as SharedDirectory from "./sharedDirectory.ts"
 import { describeNode } from "./startLine.ts"
 
 /** Passes on a service that the settings have found in the context. */
@@ -84,6 +83,7 @@ const layerGossip = (settings: Settings) =>
   Layer.unwrap(Effect.gen(function*() {
     const Node = Gossip.layer({ ...settings, discovery: undefined, store: undefined })
     if (settings.directory === undefined) return Node
+    const SharedDirectory = yield* Effect.promise(() => import("./sharedDirectory.ts"))
     const readiness = yield* Deferred.make<Readiness["Service"]>()
     const store = yield* SharedDirectory.make(settings.directory, settings, Deferred.await(readiness))
     return Node.pipe(

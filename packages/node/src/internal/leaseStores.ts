@@ -1,7 +1,6 @@
 /** The lease stores that an option can choose. Drivers load on demand, so that other nodes start faster. */
 import * as SqlLeaseStore from "@effect-gossip/core/lease/SqlLeaseStore"
 import * as Names from "@effect-gossip/core/Names"
-import * as NodeFileSystem from "@effect/platform-node/NodeFileSystem"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
@@ -36,6 +35,7 @@ export const layerKubernetes = (cluster: string, account = "/var/run/secrets/kub
     const namespace = (yield* read("namespace")).trim()
     const Store = yield* Effect.promise(() => import("@effect-gossip/core/lease/KubernetesLeaseStore"))
     const Http = yield* Effect.promise(() => import("@effect/platform-node/NodeHttpClient"))
+    const NodeFileSystem = yield* Effect.promise(() => import("@effect/platform-node/NodeFileSystem"))
     // without `fresh`, the application and the store would share one client, and with it the trusted authorities
     const Client = Layer.fresh(Http.layerNodeHttpOptions({ ca, keepAlive: true }))
     const options = { name: Names.resource("gossip", cluster), namespace, tokenFile: Path.join(account, "token") }

@@ -2,34 +2,44 @@
 import { Lease } from "@effect-gossip/core/lease/Lease"
 import { type Member, Membership } from "@effect-gossip/core/membership/Membership"
 import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
 import * as Schedule from "effect/Schedule"
 import { formerRunnerOf, RunnerInfo } from "../runner/runnerInfo.ts"
 import { machinePrefix } from "./runnerLease.ts"
 
-const pollInterval = "100 millis"
+/** The time between two attempts to read the leases, and the longest time for which the list waits for them. */
+const patience = "100 millis"
 
 export const make = Effect.gen(function*() {
   const lease = yield* Lease
   const membership = yield* Membership
   const info = yield* RunnerInfo
+  const scope = yield* Effect.scope
   const { id: self } = yield* membership.self
   /** `undefined` while the voters or the store do not answer. */
   let holders: ReadonlySet<string> | undefined
 
   // A short outage must move no shard. After `duration` this node has no shards, and needs the list only for its calls.
   const read = lease.holders(machinePrefix)
-  const readAgain = Effect.timeout(Effect.retry(read, Schedule.spaced(pollInterval)), lease.duration)
-  yield* Effect.catch(read, () => readAgain).pipe(
-    Effect.match({ onSuccess: (leases) => holders = new Set(leases.values()), onFailure: () => holders = undefined }),
-    Effect.andThen(Effect.sleep(pollInterval)),
-    Effect.forever,
-    Effect.forkScoped
-  )
+  const readAgain = Effect.timeout(Effect.retry(read, Schedule.spaced(patience)), lease.duration)
+  const update = Effect.match(Effect.catch(read, () => readAgain), {
+    onSuccess: (leases) => void (holders = new Set(leases.values())),
+    onFailure: () => holders = undefined
+  })
+
+  // the lease service usually answers from its memory, so most calls need no timer
+  let updating: Fiber.Fiber<void> | undefined
+  const isUpdating = () => updating !== undefined && updating.pollUnsafe() === undefined
+  const refresh = Effect.gen(function*() {
+    if (isUpdating()) return
+    updating = yield* Effect.forkIn(update, scope, { startImmediately: true })
+    if (isUpdating()) yield* Effect.timeoutOption(Fiber.await(updating), patience)
+  })
 
   const isRunner = ({ id, status }: Member) => id !== self && (holders?.has(id) ?? status === "Alive")
   return {
     list: Effect.map(
-      membership.members,
+      Effect.andThen(refresh, membership.members),
       (members) => members.filter(isRunner).flatMap((member) => formerRunnerOf(info, member) ?? [])
     )
   }

@@ -15,6 +15,7 @@ import { ClusterStatus } from "../../ClusterStatus.ts"
 
 export const endpoint = "effect-cluster"
 
+/** The time between two checks of a runner that is no longer registered. */
 const checkInterval = "100 millis"
 
 export const layer = Layer.effect(
@@ -23,14 +24,12 @@ export const layer = Layer.effect(
     const { codecFor } = yield* RpcSerialization
     const status = yield* ClusterStatus
     const context = yield* Effect.context<Gossip.Services | RpcSerialization>()
-    const clients = new Map<MemberRpc.ClientProtocol, string>()
 
-    yield* Effect.gen(function*() {
+    const resetIfReplaced = Effect.fnUntraced(function*(client: MemberRpc.ClientProtocol, member: string) {
+      yield* status.awaitUnregistered(member)
       yield* Effect.sleep(checkInterval)
-      for (const [client, member] of clients) {
-        if (yield* status.isReplaced(member)) yield* client.reset("its shards have moved")
-      }
-    }).pipe(Effect.forever, Effect.forkScoped)
+      if (yield* status.isReplaced(member)) yield* client.reset("its shards have moved")
+    })
 
     return {
       codecFor,
@@ -39,8 +38,7 @@ export const layer = Layer.effect(
           Scope.provide(yield* Effect.scope),
           Effect.provideContext(context)
         )
-        yield* Effect.addFinalizer(() => Effect.sync(() => clients.delete(client)))
-        clients.set(client, host)
+        yield* Effect.forkScoped(Effect.forever(resetIfReplaced(client, host)))
         return client
       })
     }

@@ -1,7 +1,11 @@
 /** All experiments of `pnpm bench costs`, in the order of its output. */
 import type { Experiment } from "./experiment.ts"
+import { idle } from "./idle.ts"
 import { sharedProcess } from "./sharedProcess.ts"
+import { startup } from "./startup.ts"
 
 export const experiments: ReadonlyArray<Experiment> = [
+  startup,
+  ...idle,
   ...sharedProcess
 ]

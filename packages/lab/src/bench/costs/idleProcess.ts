@@ -1,0 +1,47 @@
+/** A process with one idle node. It answers each order with its costs so far. */
+import * as Core from "@effect-gossip/core"
+import { NodeGossip } from "@effect-gossip/node"
+import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
+import { Array, Effect, Layer, References, Schedule, Schema } from "effect"
+import type { Setup, Usage } from "./idle.ts"
+
+const setup = process.env["SETUP"] as Setup
+
+/** Hosts an entity, and calls it on each runner. Other set-ups do not load Effect Cluster. */
+const runEntities = Effect.gen(function*() {
+  const Cluster = yield* Effect.promise(() => import("@effect-gossip/cluster"))
+  const Entity = yield* Effect.promise(() => import("effect/cluster/Entity"))
+  const Rpc = yield* Effect.promise(() => import("effect/rpc/Rpc"))
+  const Echo = Entity.make("Echo", [Rpc.make("Ping")])
+  const handlers = { Ping: () => Effect.void }
+  const Runner = Cluster.GossipCluster.layer({ storage: "none" })
+  const runner = yield* Layer.build(Runner)
+  const host = setup === "durable"
+    ? Effect.asVoid(
+      Layer.build(Cluster.DurableEntity.make(Echo, { state: Schema.Int, initial: 0 }).toLayer(() => handlers))
+    )
+    : Effect.asVoid(Layer.build(Echo.toLayer(handlers)))
+  yield* Effect.provideContext(host, runner)
+  const echoOf = yield* Effect.provideContext(Echo.client, runner)
+  yield* Effect.forEach(Array.range(1, 20), (id) => echoOf(String(id)).Ping(), { concurrency: "unbounded" })
+})
+
+const report = () => {
+  const { system, user } = process.cpuUsage()
+  const usage: Usage = { at: performance.now(), cpu: (system + user) / 1000, memory: process.memoryUsage.rss() / 1e6 }
+  process.send!(usage)
+}
+
+Effect.gen(function*() {
+  const { members } = yield* Core.Membership.Membership
+  const size = Number(process.env["PROCESSES"])
+  yield* Effect.repeat(members, { until: ({ length }) => length === size, schedule: Schedule.spaced(100) })
+  if (setup === "cluster" || setup === "durable") yield* runEntities
+  process.on("message", report).on("disconnect", () => process.exit())
+  return yield* Effect.never
+}).pipe(
+  Effect.scoped,
+  Effect.provide(NodeGossip.layer({ cluster: "idle" })),
+  Effect.provideService(References.MinimumLogLevel, "Error"),
+  NodeRuntime.runMain
+)

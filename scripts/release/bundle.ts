@@ -1,0 +1,54 @@
+/**
+ * Writes the JavaScript of the published packages. As a program, it writes the folder `dist` of each package.
+ *
+ * Node.js spends most of a start on resolving `import` statements. So all modules that the index of a package loads
+ * share one file, and the file of a public module only passes its exports on. Modules outside of the index and the
+ * targets of `import()` get further files, which load on demand. Each module is in exactly one file.
+ */
+import * as Fs from "node:fs"
+import * as Path from "node:path"
+import { build } from "rolldown"
+import { pureDeclarations } from "./pureDeclarations.ts"
+import { root } from "./run.ts"
+
+/** These internal modules keep their paths: the command of `cli`, and the module that the page of `dashboard` replaces. */
+const namedInternals = ["internal/main.ts", "internal/page.ts"]
+
+/** Bundles the sources of the package in `folder` into the folder `to`, with source maps. */
+export const bundlePackage = async (folder: string, to: string): Promise<void> => {
+  const source = Fs.realpathSync(Path.join(folder, "src"))
+  const entries = Fs.globSync("**/*.ts", { cwd: source })
+    .map((file) => file.replaceAll(Path.sep, "/"))
+    .filter((file) => !file.split("/").includes("internal") || namedInternals.includes(file))
+    .toSorted()
+  await build({
+    cwd: Path.dirname(source),
+    input: Object.fromEntries(entries.map((file) => [file.replace(/\.ts$/, ""), Path.join(source, file)])),
+    external: (id) => !id.startsWith(".") && !Path.isAbsolute(id),
+    treeshake: { moduleSideEffects: "no-external" },
+    platform: "neutral",
+    tsconfig: false,
+    transform: { target: "es2022" },
+    plugins: [pureDeclarations],
+    output: {
+      dir: to,
+      // a group includes the static imports of its modules
+      codeSplitting: { groups: [{ name: "shared", test: (id) => id === Path.join(source, "index.ts") }] },
+      chunkFileNames: "internal/[name]-[hash].js",
+      comments: { jsdoc: false },
+      // the minifier would undo `pureDeclarations`
+      minify: false,
+      minifyInternalExports: false,
+      sourcemap: true,
+      // the packages contain their sources
+      sourcemapExcludeSources: true
+    }
+  })
+}
+
+if (import.meta.main) {
+  for (const file of Fs.globSync("packages/*/tsconfig.build.json", { cwd: root })) {
+    const folder = Path.join(root, Path.dirname(file))
+    await bundlePackage(folder, Path.join(folder, "dist"))
+  }
+}
