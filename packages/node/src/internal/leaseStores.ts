@@ -10,11 +10,15 @@ import * as Path from "node:path"
 import { blame, invalid } from "./invalidOption.ts"
 import { openSqlite } from "./localMachine.ts"
 
+const openFile = Effect.fnUntraced(function*(filename: string) {
+  const sql = yield* openSqlite(filename, `If ${filename} is damaged, stop all processes and delete it`)
+  // only the store uses this connection, and it would otherwise change this setting twice for each statement
+  yield* Effect.ignore(sql`PRAGMA busy_timeout = 0`)
+  return sql
+})
+
 export const layerFile = (filename: string) =>
-  Layer.provide(
-    SqlLeaseStore.layerWith({}),
-    Layer.effect(SqlClient, openSqlite(filename, `If ${filename} is damaged, stop all processes and delete it`))
-  )
+  Layer.provide(SqlLeaseStore.layerWith({}), Layer.effect(SqlClient, openFile(filename)))
 
 export const layerSql = (cluster: string, option: string) =>
   Layer.unwrap(Effect.gen(function*() {
