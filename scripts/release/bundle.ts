@@ -30,6 +30,7 @@ export const bundlePackage = async (folder: string, to: string): Promise<void> =
     tsconfig: false,
     transform: { target: "es2022" },
     plugins: [pureDeclarations],
+    checks: { bundlerTimings: false },
     output: {
       dir: to,
       // a group includes the static imports of its modules

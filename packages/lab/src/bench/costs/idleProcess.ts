@@ -14,14 +14,13 @@ const runEntities = Effect.gen(function*() {
   const Rpc = yield* Effect.promise(() => import("effect/rpc/Rpc"))
   const Echo = Entity.make("Echo", [Rpc.make("Ping")])
   const handlers = { Ping: () => Effect.void }
-  const Runner = Cluster.GossipCluster.layer({ storage: "none" })
-  const runner = yield* Layer.build(Runner)
-  const host = setup === "durable"
-    ? Effect.asVoid(
-      Layer.build(Cluster.DurableEntity.make(Echo, { state: Schema.Int, initial: 0 }).toLayer(() => handlers))
-    )
-    : Effect.asVoid(Layer.build(Echo.toLayer(handlers)))
-  yield* Effect.provideContext(host, runner)
+  const runner = yield* Layer.build(Cluster.GossipCluster.layer({ storage: "none" }))
+  if (setup === "durable") {
+    const Durable = Cluster.DurableEntity.make(Echo, { state: Schema.Int, initial: 0 })
+    yield* Effect.provideContext(Layer.build(Durable.toLayer(() => Durable.of(handlers))), runner)
+  } else {
+    yield* Effect.provideContext(Layer.build(Echo.toLayer(handlers)), runner)
+  }
   const echoOf = yield* Effect.provideContext(Echo.client, runner)
   yield* Effect.forEach(Array.range(1, 20), (id) => echoOf(String(id)).Ping(), { concurrency: "unbounded" })
 })
