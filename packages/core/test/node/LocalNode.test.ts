@@ -488,6 +488,20 @@ describe("LocalNode", () => {
       assert.strictEqual(fixture.events.filter((event) => event === "got Ack").length, 16)
     }))
 
+  it.effect("runs the commands that wait for space in order, except those whose callers were interrupted", () =>
+    Effect.gen(function*() {
+      const fixture = yield* setup({ mailboxCapacity: 1 })
+      const ran: Array<number> = []
+      const command = (number: number) => fixture.run<number>((_, complete) => complete(ran.push(number)))
+      const callers = yield* Effect.forEach(
+        [0, 1, 2, 3],
+        (number) => Effect.forkChild(command(number), { startImmediately: true })
+      )
+      yield* Fiber.interrupt(callers[2]!)
+      yield* Fiber.join(callers[3]!)
+      assert.deepStrictEqual(ran, [0, 1, 3])
+    }))
+
   it.effect("a node that closes sends its last messages, fails all commands and removes its metrics", () =>
     Effect.gen(function*() {
       const fixture = yield* setup()

@@ -7,16 +7,11 @@ import type * as Scheduler from "effect/Scheduler"
 import { RingBuffer } from "../../internal/ringBuffer.ts"
 import type { Mail } from "./actor.ts"
 
-interface WaitingCommand {
-  readonly mail: Mail
-  readonly resume: (effect: Effect.Effect<void>) => void
-}
-
 export class Mailbox {
   readonly #mail = new RingBuffer<Mail>()
   readonly #commands = new RingBuffer<Mail>()
-  /** Commands whose callers wait, because the queue is full. */
-  readonly #waiting = new Set<WaitingCommand>()
+  /** Commands that wait because the queue is full. Their callers can still withdraw them. */
+  readonly #waiting = new Set<Mail>()
   readonly #capacity: number
   readonly #dispatcher: Scheduler.SchedulerDispatcher
   readonly #canSend: () => boolean
@@ -60,18 +55,15 @@ export class Mailbox {
     this.wake()
   }
 
-  /** Adds a command, and waits until there is space for it. */
-  command(mail: Mail): Effect.Effect<void> {
-    return Effect.callback((resume) => {
-      if (this.#commands.size < this.#capacity) {
-        this.#commands.push(mail)
-        this.wake()
-        return resume(Effect.void)
-      }
-      const waiting = { mail, resume }
-      this.#waiting.add(waiting)
-      return Effect.sync(() => this.#waiting.delete(waiting))
-    })
+  /** Adds a command. If it has to wait for space, returns an effect that withdraws it. */
+  command(mail: Mail): Effect.Effect<void> | undefined {
+    if (this.#commands.size >= this.#capacity) {
+      this.#waiting.add(mail)
+      return Effect.sync(() => this.#waiting.delete(mail))
+    }
+    this.#commands.push(mail)
+    this.wake()
+    return undefined
   }
 
   take(): Mail | undefined {
@@ -89,11 +81,10 @@ export class Mailbox {
 
   #nextCommand(): Mail | undefined {
     const command = this.#commands.shift()
-    const [first] = this.#waiting
-    if (command !== undefined && first !== undefined) {
-      this.#waiting.delete(first)
-      this.#commands.push(first.mail)
-      first.resume(Effect.void)
+    if (this.#waiting.size > 0) {
+      const [first] = this.#waiting
+      this.#waiting.delete(first!)
+      this.#commands.push(first!)
     }
     return command
   }

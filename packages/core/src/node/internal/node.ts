@@ -110,7 +110,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   const now = (): number => monotonicMillis(clock)
   const annotated = Effect.annotateLogs({ node: options.id })
   const fork = Effect.runForkWith(context)
-  const run = <A, E, R>(effect: Effect.Effect<A, E, R>) => Effect.forkIn(annotated(effect), scope)
+  const run = <A, E, R>(effect: Effect.Effect<A, E, R>, options?: { readonly startImmediately: boolean }) =>
+    Effect.forkIn(annotated(effect), scope, options)
 
   // ---------------------------------------------------------------------------
   // the status
@@ -260,7 +261,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
       stalls.check(firedAt, actor.timers.next)
       actor.fire(firedAt)
       actor.flush(now())
-      for (const request of requests.splice(0)) yield* run(network.request(request))
+      // start each request now, so that the peer works on it during the next turn of this node
+      for (const request of requests.splice(0)) yield* run(network.request(request), { startImmediately: true })
       for (const lookup of lookups.splice(0)) yield* run(network.resolve(lookup))
       if (actor.timers.next !== armed) arm()
       const isBusy = mailbox.size > 0 || outgoing.size > 0 || unreachable.length > 0
@@ -278,7 +280,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     connections.close()
     Deferred.doneUnsafe(failed, Effect.fail(error))
     for (let mail = mailbox.takeRest(); mail !== undefined; mail = mailbox.takeRest()) {
-      if (mail._tag === "Command") Deferred.doneUnsafe(mail.completion, Effect.fail(error))
+      if (mail._tag === "Command") mail.resume(Effect.fail(error))
     }
   }
 
@@ -328,7 +330,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
       (slot) => Effect.sync(() => actor.detach(slot, new GossipError({ reason: new Stopped() }), now()))
     )
     if (isMembership) actor.membership = slot
-    yield* mailbox.command({ _tag: "Callback", callback: () => slot.startOnce() })
+    mailbox.command({ _tag: "Callback", callback: () => slot.startOnce() })
     return {
       machine: () => {
         if (slot.machine !== undefined) return slot.machine as unknown as M
@@ -336,14 +338,11 @@ export const make = Effect.fnUntraced(function*(options: Options) {
       },
       tell: (action) => actor.defer(() => slot.call((machine) => action(machine as unknown as M))),
       run: <A>(action: (machine: M, complete: (result: A) => void) => void) =>
-        Effect.gen(function*() {
-          if (ended !== undefined) return yield* ended
-          const completion = Deferred.makeUnsafe<A, GossipError<Ended | Broken>>()
-          yield* mailbox.command({ _tag: "Command", slot, action, completion } as unknown as Command)
-          // the node may have ended in the meantime, so that it no longer reads its mailbox
-          if (hasEnded()) return yield* Deferred.await(failed)
-          return yield* Deferred.await(completion)
-        })
+        Effect.callback<A, GossipError<Ended | Broken>>((resume) =>
+          ended === undefined
+            ? mailbox.command({ _tag: "Command", slot, action, resume } as unknown as Command)
+            : resume(Effect.fail(ended))
+        )
     }
   })
 

@@ -2,7 +2,6 @@
  * A protocol in a node, with its current state machine. All code of the protocol runs through its slot. The slot catches
  * each defect, so that no other protocol notices it.
  */
-import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import type { Address } from "../../Address.ts"
 import { Broken, type Ended, GossipError } from "../../GossipError.ts"
@@ -20,7 +19,8 @@ export interface Command {
   readonly _tag: "Command"
   readonly slot: Slot
   readonly action: (machine: Machine, complete: (result: unknown) => void) => void
-  readonly completion: Deferred.Deferred<unknown, GossipError<Ended | Broken>>
+  /** Resumes the caller. Only the first call has an effect. */
+  readonly resume: (result: Effect.Effect<unknown, GossipError<Ended | Broken>>) => void
 }
 
 /** A defect is the first one in a row if the state machine has run for this many steps, or this many milliseconds. */
@@ -159,7 +159,7 @@ export class Slot implements Endpoint {
 
   #settle(command: Command, result: Effect.Effect<unknown, GossipError<Ended | Broken>>): void {
     this.#commands.delete(command)
-    Deferred.doneUnsafe(command.completion, result)
+    command.resume(result)
   }
 
   // ---------------------------------------------------------------------------
