@@ -17,7 +17,7 @@ export const fnv1a = (text: string): number => {
 /** Returns the 32-bit FNV-1a hash of some bytes. */
 export const fnv1aBytes = (bytes: Uint8Array): number => {
   let hash = 0x811c9dc5
-  for (const byte of bytes) hash = Math.imul(hash ^ byte, 0x01000193)
+  for (let i = 0; i < bytes.length; i++) hash = Math.imul(hash ^ bytes[i]!, 0x01000193)
   return hash >>> 0
 }
 

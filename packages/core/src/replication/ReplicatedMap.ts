@@ -445,7 +445,10 @@ const make = Effect.fnUntraced(function*<K, V>(
     limits: settings,
     store: Option.getOrUndefined(yield* Effect.serviceOption(ReplicaStore)),
     strategy: Option.getOrUndefined(yield* Effect.serviceOption(Strategy)),
-    onChanges: (changes) => changes.forEach(({ key }) => subscriptions.publish({ _tag: "Changed", key })),
+    onChanges: (changes) => {
+      if (subscriptions.size === 0) return
+      for (const { key } of changes) subscriptions.publish({ _tag: "Changed", key })
+    },
     onRestart: () => subscriptions.publish({ _tag: "Lagged" })
   })
   const changedKeys = () =>

@@ -196,10 +196,12 @@ const costing = Command.make(
     ),
     only: oneOrAll("only", "Measure only this row. Repeat the flag for more rows", costs.names),
     rounds: int("rounds", "How often each row is measured. With 0, each row has its own number", 0, 100, 0),
+    keys: int("keys", "Keys of a map. The rate of writes is measured with at most 200,000", 100, 1_000_000, 1_000_000),
     json
   },
-  Effect.fn(function*({ against, json, only, rounds }) {
-    const figures = yield* costs.measure({ only, against: Option.getOrUndefined(against), rounds: rounds || undefined })
+  Effect.fn(function*({ against, json, keys, only, rounds }) {
+    const options = { only, keys, against: Option.getOrUndefined(against), rounds: rounds || undefined }
+    const figures = yield* costs.measure(options)
     if (json) yield* Console.log(JSON.stringify(figures))
   })
 ).pipe(

@@ -19,8 +19,12 @@ export type HashKey = readonly [low: number, high: number]
 
 const rotate = (x: number, bits: number): number => (x << bits) | (x >>> (32 - bits))
 
-/** HalfSipHash-2-4 with an output of 64 bits: the variant of SipHash (Aumasson, Bernstein 2012) for 32-bit words. */
-export const hash = (key: HashKey, bytes: Uint8Array): Item => {
+/**
+ * HalfSipHash-2-4 with an output of 64 bits: the variant of SipHash (Aumasson, Bernstein 2012) for 32-bit words.
+ *
+ * @param length the number of bytes to hash, from the start
+ */
+export const hash = (key: HashKey, bytes: Uint8Array, length = bytes.length): Item => {
   let v0 = key[0]
   let v1 = key[1] ^ 0xee
   let v2 = 0x6c796765 ^ key[0]
@@ -44,7 +48,6 @@ export const hash = (key: HashKey, bytes: Uint8Array): Item => {
     rounds(2)
     v0 ^= word
   }
-  const { length } = bytes
   const whole = length & ~3
   for (let i = 0; i < whole; i += 4) {
     absorb(bytes[i]! | (bytes[i + 1]! << 8) | (bytes[i + 2]! << 16) | (bytes[i + 3]! << 24))

@@ -112,9 +112,9 @@ export interface Comparison {
    * Returns the next request, `"Done"` when all differences are known, or `"Failed"` if this comparison cannot find
    * them.
    */
-  readonly next: () => SessionRequest | "Done" | "Failed"
-  /** Handles the response. Returns `false` if the response is malformed. */
-  readonly receive: (response: SessionResponse) => boolean
+  readonly next: (shares?: number) => SessionRequest | "Done" | "Failed"
+  /** Handles the response to a request. Returns `false` if the response is malformed. */
+  readonly receive: (response: SessionResponse, request: SessionRequest) => boolean
 }
 
 /** Callbacks for the items that a comparison finds: items that this node lacks, and items that only this node has. */
@@ -145,9 +145,8 @@ export class RangeComparison<Key> implements Comparison {
    * peer lacks in these ranges.
    */
   readonly #unsent: Array<Path> = []
-  /** Whether the last request asked for entries that did not fit into an earlier response. */
-  #isPulling = false
-  #asked = 0
+  /** The open requests. `isPulling`: it asks for entries that did not fit into an earlier response. */
+  readonly #open = new Map<SessionRequest, { readonly isPulling: boolean; readonly asked: number }>()
   /**
    * Maximum number of ranges in the next request. If a request contains many ranges, the response has less room for
    * entries.
@@ -169,12 +168,18 @@ export class RangeComparison<Key> implements Comparison {
     return this
   }
 
-  next(): SessionRequest | "Done" {
-    this.#isPulling = this.#unknown.length === 0
-    const waiting = this.#isPulling ? this.#unsent : this.#unknown
+  /**
+   * Several requests can be open at once, because no two ranges overlap. `"Done"` is final only if none is open.
+   *
+   * @param shares the number of requests among which the ranges with unsent entries are divided
+   */
+  next(shares = 1): SessionRequest | "Done" {
+    const isPulling = this.#unknown.length === 0
+    const waiting = isPulling ? this.#unsent : this.#unknown
+    const most = isPulling ? Math.min(this.#window, waiting.length / shares) : this.#window
     const ranges: Array<Range> = []
     let size = 0
-    while (waiting.length > 0 && ranges.length < this.#window && size < this.#maxBytes / 4) {
+    while (waiting.length > 0 && ranges.length < most && size < this.#maxBytes / 4) {
       const path = waiting.pop()!
       const range = describe(this.#index, path, this.#isFull ? maxListed : few)
       if (this.#isFull && range._tag === "Hashes") {
@@ -185,23 +190,27 @@ export class RangeComparison<Key> implements Comparison {
       size += rangeSize(range)
     }
     if (ranges.length === 0) return "Done"
-    this.#asked = ranges.length
-    const mode = this.#isPulling ? "pull" : this.#mode()
-    return {
+    const mode = isPulling ? "pull" : this.#mode()
+    const request: SessionRequest = {
       _tag: "CompareRanges",
       ranges: packRanges(ranges),
       ...(mode === "pushPull" ? undefined : { mode: mode === "push" ? 1 : 2 })
     }
+    this.#open.set(request, { isPulling, asked: ranges.length })
+    return request
   }
 
-  receive(response: SessionResponse): boolean {
+  receive(response: SessionResponse, request: SessionRequest): boolean {
+    // the first response answers the comparison of the checksums
+    const { asked, isPulling } = this.#open.get(request) ?? { asked: 0, isPulling: false }
+    this.#open.delete(request)
     if (response._tag !== "RangesCompared") return false
     const ranges = response.ranges === undefined ? [] : unpackRanges(response.ranges)
     if (ranges === undefined || this.#unknown.length + this.#unsent.length + ranges.length > maxUnknown) return false
     const isStuck = response.entries === undefined && ranges.length > 0 &&
       ranges.every(({ _tag }) => _tag === "Postponed" || _tag === "Unsent")
-    this.#window = isStuck ? Math.max(1, this.#asked >>> 1) : Math.min(maxAsked, 2 * this.#window)
-    const waiting = this.#isPulling ? this.#unsent : this.#unknown
+    this.#window = isStuck ? Math.max(1, asked >>> 1) : Math.min(maxAsked, 2 * this.#window)
+    const waiting = isPulling ? this.#unsent : this.#unknown
     const isOverBudget = this.#index.budget()
     for (const range of ranges) {
       if (range._tag === "Unsent") this.#unsent.push(range.path)
@@ -210,7 +219,7 @@ export class RangeComparison<Key> implements Comparison {
         compare(this.#index, range, {
           lacking: this.#found.lacking,
           surplus: (path, theirs) => {
-            if (this.#isPulling) return
+            if (isPulling) return
             this.#index.forEachIn(path, (high, low) => {
               if (!theirs.has(keyOf(high, low))) this.#found.surplus(high, low)
             })

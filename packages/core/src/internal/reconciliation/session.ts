@@ -5,6 +5,10 @@
  * The caller sends each request that `next` returns to the peer, and passes the response to `receive`. The caller can
  * abandon a session at any time, because the next session finds the remaining differences. A session first requests the
  * missing entries, and then sends its own. This order avoids sending entries for which the peer has newer versions.
+ *
+ * Several requests for ranges or for missing entries can be open at once, so that the peer prepares a response while
+ * this node merges another one. Their responses can arrive in any order. The session begins to send its own
+ * entries, and ends, only when no request is open.
  */
 import { EntryPacker } from "./entryPacker.ts"
 import { forEachItem, ItemQueue } from "./items.ts"
@@ -53,8 +57,6 @@ export const defaults: Options = {
  */
 const maxFound = 65_536
 
-const none = new Uint32Array(0)
-
 /**
  * The result of a session. `Malformed`: the peer has sent a malformed response. `Endless`: the session needed more than
  * `maxRequests` requests.
@@ -82,9 +84,8 @@ export class Session<Key> {
   #comparison: Comparison | undefined
   readonly #lacking = new ItemQueue()
   readonly #surplus = new ItemQueue()
-  /** The items that identify the most recently requested entries. */
-  #wanted: Uint32Array = none
-  #last: SessionRequest["_tag"] | undefined
+  /** The requests without a response, the oldest first. */
+  readonly #open = new Set<SessionRequest>()
   #requests = 0
   #receivedBytes = 0
   #report = { received: 0, sent: 0, symbols: 0, hasFallenBack: false }
@@ -105,19 +106,28 @@ export class Session<Key> {
     return comparison instanceof Rateless ? { ...this.#report, symbols: comparison.symbols } : this.#report
   }
 
-  /** Returns the next request. Returns `undefined` at the end of the session. `outcome` then contains the result. */
-  next(): SessionRequest | undefined {
-    if (this.outcome !== undefined) return undefined
-    const request = this.#next()
-    if (request === undefined) this.outcome = "Reconciled"
-    else if (++this.#requests > this.#options.maxRequests) this.outcome = "Endless"
-    if (this.outcome !== undefined) return undefined
-    this.#last = request!._tag
-    return request
+  /**
+   * Returns the next request. Returns `undefined` if the session must wait for a response, or has ended. After the end,
+   * `outcome` contains the result.
+   *
+   * @param maxOpen maximum number of requests without a response
+   */
+  next(maxOpen = 1): SessionRequest | undefined {
+    const open = this.#open.size
+    if (this.outcome !== undefined || open >= maxOpen) return undefined
+    const request = open === 0 ? this.#next(maxOpen) : this.#overlapping(maxOpen - open)
+    if (request === undefined) {
+      if (open === 0) this.outcome = "Reconciled"
+    } else if (++this.#requests > this.#options.maxRequests) this.outcome = "Endless"
+    else {
+      this.#open.add(request)
+      return request
+    }
+    return undefined
   }
 
-  #next(): SessionRequest | undefined {
-    if (this.#last === undefined) {
+  #next(shares: number): SessionRequest | undefined {
+    if (this.#requests === 0) {
       const strategy = strategies.indexOf(this.#strategy)
       return { _tag: "CompareSets", ...packChecksum(this.#set.index.checksum), strategy }
     }
@@ -125,7 +135,7 @@ export class Session<Key> {
       const transfer = this.#transfer()
       if (transfer !== undefined) return transfer
     }
-    const request = this.#comparison?.next() ?? "Done"
+    const request = this.#comparison?.next(shares) ?? "Done"
     if (request === "Failed") {
       this.#report = { ...this.report, hasFallenBack: true }
       this.#comparison = this.#ranges.restart()
@@ -137,27 +147,39 @@ export class Session<Key> {
     return this.#transfer()
   }
 
-  /** Handles the response to the last request. */
-  receive(response: SessionResponse): void {
-    if (this.outcome === undefined && !this.#receive(response)) this.outcome = "Malformed"
+  /** Returns a request that does not depend on the responses to the open ones, if there is such a request. */
+  #overlapping(shares: number): SessionRequest | undefined {
+    // while the checksums are compared, no item is known to be missing
+    if (this.#comparison === undefined || this.#lacking.size > maxFound) return this.#nextWants()
+    if (this.#comparison !== this.#ranges || this.#surplus.size > maxFound) return undefined
+    const request = this.#ranges.next(shares)
+    return request === "Done" ? undefined : request
   }
 
-  #receive(response: SessionResponse): boolean {
-    if (response._tag === "SetsEqual") return this.#last === "CompareSets"
+  /** Handles the response to an open request. Default: the oldest one. */
+  receive(response: SessionResponse, request = this.#open.values().next().value): void {
+    if (this.outcome !== undefined) return
+    if (request === undefined || !this.#open.delete(request) || !this.#receive(response, request)) {
+      this.outcome = "Malformed"
+    }
+  }
+
+  #receive(response: SessionResponse, request: SessionRequest): boolean {
+    if (response._tag === "SetsEqual") return request._tag === "CompareSets"
     if ("entries" in response && response.entries !== undefined && !this.#merge(response.entries)) return false
-    if (this.#last === "TransferEntries") {
-      return response._tag === "EntriesTransferred" && this.#isServed(response.served)
+    if (request._tag === "TransferEntries") {
+      return response._tag === "EntriesTransferred" && this.#isServed(request.wants, response.served)
     }
     if (response._tag === "RangesCompared" && response.wants !== undefined) {
       forEachItem(unpackItems(response.wants), this.#found.surplus)
     }
-    if (this.#last === "CompareSets") {
+    if (request._tag === "CompareSets") {
       const { maxBytes, maxSymbols } = this.#options
       this.#comparison = response._tag === "CodedSymbols"
         ? new Rateless(this.#set.index, this.#found, maxSymbols, maxBytes)
         : this.#ranges
     }
-    return this.#comparison?.receive(response) === true
+    return this.#comparison?.receive(response, request) === true
   }
 
   // ---------------------------------------------------------------------------
@@ -179,7 +201,7 @@ export class Session<Key> {
    */
   #transfer(): SessionRequest | undefined {
     const wants = this.#nextWants()
-    if (wants !== undefined) return { _tag: "TransferEntries", wants }
+    if (wants !== undefined) return wants
     const { limit, maxBytes } = this.#options
     const { index, read } = this.#set
     const entries = new EntryPacker(maxBytes - headSize, maxBytes, limit)
@@ -195,11 +217,8 @@ export class Session<Key> {
     return { _tag: "TransferEntries", ...entries.packed() }
   }
 
-  /**
-   * Returns the items that identify the next entries to request. The number of items is chosen so that the entries fit
-   * into one response.
-   */
-  #nextWants(): Uint8Array | undefined {
+  /** Returns a request for as many missing entries as probably fit into one response. */
+  #nextWants(): SessionRequest | undefined {
     const { index } = this.#set
     const { received } = this.#report
     const { maxBytes } = this.#options
@@ -215,17 +234,15 @@ export class Session<Key> {
       items[size++] = high!
       items[size++] = low!
     }
-    this.#wanted = items.subarray(0, size)
-    return size === 0 ? undefined : packItems(this.#wanted)
+    return size === 0 ? undefined : { _tag: "TransferEntries", wants: packItems(items.subarray(0, size)) }
   }
 
   /** @param served number of requested items that the peer has handled. Undefined if it has handled all */
-  #isServed(served: number | undefined): boolean {
-    const all = this.#wanted.length / 2
+  #isServed(wants: Uint8Array = new Uint8Array(0), served?: number): boolean {
+    const all = wants.length / itemSize
     const count = served ?? all
     if (count > all || count === 0 && all > 0) return false
-    forEachItem(this.#wanted.subarray(2 * count), this.#lacking.push)
-    this.#wanted = none
+    forEachItem(unpackItems(wants.subarray(count * itemSize)), this.#lacking.push)
     return true
   }
 

@@ -22,6 +22,8 @@ export interface Options extends Settings {
   readonly stateOf?: ((name: string) => CopyState) | undefined
   /** Returns whether a first sync opens the sessions of a collection, so that anti-entropy must not. */
   readonly isReserved?: ((name: string) => boolean) | undefined
+  /** Maximum size of the payload of a rumor, in bytes. Default: no limit. */
+  readonly maxPayloadSize?: number | undefined
   /** Called with each event, after the step in which it happened. */
   readonly onEvent: (event: ReplicaEvent) => void
 }
@@ -39,6 +41,7 @@ export class ReplicaContext {
   readonly clock: ReplicaClock
   readonly selector: Selector
   readonly isReserved: Options["isReserved"]
+  readonly maxPayloadSize: number
   readonly #onEvent: (event: ReplicaEvent) => void
   #refusals = new Map<string, { collection: string; reason: Refusal; node: string; count: number; ahead: number }>()
 
@@ -53,6 +56,7 @@ export class ReplicaContext {
     this.clock = new ReplicaClock(node, this.members, options.maxClockSkew, kept?.clock ?? zero)
     this.selector = options.selector(node)
     this.isReserved = options.isReserved
+    this.maxPayloadSize = options.maxPayloadSize ?? Infinity
     this.#onEvent = options.onEvent
   }
 

@@ -248,6 +248,7 @@ export const make: (settings: Settings) => Effect.Effect<
       incarnation: () => runSync(membership.self).incarnation,
       stateOf: localCopies.stateOf,
       isReserved: localCopies.isReserved,
+      maxPayloadSize: broadcast.settings.maxPayloadSize,
       onEvent
     }),
     { onRestart: () => collections.forEach((reopen) => reopen()) }
@@ -334,7 +335,11 @@ export const make: (settings: Settings) => Effect.Effect<
       // wait until the commits of the previous state machine are finished
       if (committing !== undefined) yield* Scope.close(committing, Exit.void)
       committing = yield* Scope.fork(scope)
-      const { entries, isConsistent, meta: metadata } = yield* stored.load
+      let recovered = yield* Effect.map(
+        stored.load,
+        ({ entries, isConsistent, meta }) =>
+          store.isDurable ? { entries, metadata: meta, isWhole: isConsistent } : undefined
+      )
       const commit = store.isDurable
         ? yield* Scope.provide(
           makeCommitter(name, stored, ({ done }, isStored) => runStep(() => done(isStored)), ({ message, reason }) => {
@@ -353,7 +358,7 @@ export const make: (settings: Settings) => Effect.Effect<
         complete(machine.open(handle, {
           kind: options.kind,
           limits: options.limits,
-          recovered: store.isDurable ? { entries, metadata, isWhole: isConsistent } : undefined,
+          recovered,
           onChanges: (applied) => {
             changes += applied.length
             options.onChanges(applied)
@@ -365,6 +370,8 @@ export const make: (settings: Settings) => Effect.Effect<
       let result = yield* step
       // a timer between the steps would never fire under `TestClock`
       while (result._tag === "Restoring") result = yield* Effect.andThen(Effect.yieldNow, step)
+      // the callbacks above share this variable, and would keep the stored entries in memory
+      recovered = undefined
       if (result._tag === "NotOpen") return yield* Deferred.await(closed)
       if (result._tag === "Refused") {
         return yield* fail(new CollectionRefused({ collection: name, problem: result.problem }))

@@ -1,5 +1,9 @@
 import { assert, describe, it } from "@effect/vitest"
+import type { SessionRequest } from "../../../src/internal/reconciliation/messages.ts"
 import { strategies } from "../../../src/internal/reconciliation/reconcilable.ts"
+import { respond } from "../../../src/internal/reconciliation/responder.ts"
+import { defaults, Session } from "../../../src/internal/reconciliation/session.ts"
+import { generator } from "../../support/generator.ts"
 import { filled, reconcile } from "./replicas.ts"
 import { reconciles } from "./suite.ts"
 
@@ -68,6 +72,29 @@ describe("a session", () => {
     assert.isBelow(valueBytes, 60 * 20)
     assert.deepStrictEqual(a.content, b.content)
   })
+
+  for (const strategy of strategies) {
+    it(`transfers each entry once by ${strategy}, if several requests are open and end in any order`, () => {
+      const random = generator(strategy)
+      const maxBytes = 16_384
+      for (const [common, own] of [[0, 0], [0, 3], [300, 300]] as const) {
+        const [a, b] = [filled(1, common, "a", own), filled(2, common, "b", 2500)]
+        const session = new Session(a, { ...defaults, strategy, maxBytes })
+        const open: Array<SessionRequest> = []
+        let most = 0
+        while (true) {
+          for (let request = session.next(4); request !== undefined; request = session.next(4)) open.push(request)
+          if (session.outcome !== undefined) break
+          most = Math.max(most, open.length)
+          const [request] = open.splice(random.int(open.length), 1)
+          session.receive(respond(b, request!, maxBytes)!, request)
+        }
+        assert.deepStrictEqual([session.outcome, open.length, most], ["Reconciled", 0, 4])
+        assert.deepStrictEqual([a.written.length, b.written.length], [2500, own])
+        assert.deepStrictEqual(a.content, b.content)
+      }
+    })
+  }
 
   it("sends all entries to a new node with less than 5% overhead", () => {
     for (const strategy of strategies) {

@@ -78,6 +78,7 @@ export interface ClusterOptions extends Partial<Omit<Settings, "antiEntropy">> {
   /** Whether messages are encoded and decoded on their way, which is slower. */
   readonly isEncoded?: boolean
   readonly maxDatagramSize?: number
+  readonly maxPayloadSize?: number
   /** Whether rumors are delivered. If false, all rumors are lost. */
   readonly hasRumors?: boolean
   /** Returns a random offset for a node's wall clock, in milliseconds. */

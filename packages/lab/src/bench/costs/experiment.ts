@@ -25,6 +25,8 @@ export interface Row {
 export interface Round {
   /** The build of the working tree. */
   readonly now: Build
+  /** The value of `--keys`: the size of a map. */
+  readonly keys: number
   /** Runs two measurements after each other. Their order alternates, so a machine that slows down favours neither. */
   readonly inTurn: <A>(pair: Pair<Measurement<A>>) => Measurement<Pair<A>>
   /** Runs a measurement with the older commit, which is the reference, and with the working tree. */

@@ -1,11 +1,13 @@
 /** All experiments of `pnpm bench costs`, in the order of its output. */
 import type { Experiment } from "./experiment.ts"
 import { idle } from "./idle.ts"
+import { maps } from "./maps.ts"
 import { sharedProcess } from "./sharedProcess.ts"
 import { startup } from "./startup.ts"
 
 export const experiments: ReadonlyArray<Experiment> = [
   startup,
   ...idle,
+  ...maps,
   ...sharedProcess
 ]

@@ -42,6 +42,7 @@ const line = ({ title, unit }: Pick<Row, "title" | "unit">, result: Result): str
 export interface Options {
   /** The names of the rows to measure. */
   readonly only: ReadonlyArray<string>
+  readonly keys: number
   /** These override the defaults of each experiment. */
   readonly against: string | undefined
   readonly rounds: number | undefined
@@ -63,7 +64,7 @@ export const measure = Effect.fnUntraced(function*(options: Options) {
     }
     const inBoth: Round["inBoth"] = (measure) =>
       inTurn({ reference: Effect.flatMap(Cache.get(commits, against), measure), now: measure(now) })
-    return { now, inTurn, inBoth }
+    return { now, keys: options.keys, inTurn, inBoth }
   }
 
   const results: Record<string, Result> = {}

@@ -187,7 +187,14 @@ export class AntiEntropy {
     for (const session of this.#sessions) if (session.collection === collection) return
     const session = new Session(this.#context, collection, peer)
     this.#sessions.add(session)
-    this.#request(session, session.open())
+    session.run((response) => {
+      if (response !== undefined) this.#context.members.hear(peer.id)
+      return this.#collections.get(collection.name) === collection
+    }, (outcome) => {
+      this.#sessions.delete(session)
+      this.#endedAt.set(pairOf(collection, peer.id), this.#context.now)
+      if (outcome._tag === "Ended") this.#ended(session, outcome)
+    })
   }
 
   /**
@@ -207,18 +214,6 @@ export class AntiEntropy {
   isFilling(collection: ReplicatedCollection): boolean {
     for (const session of this.#sessions) if (session.isFirst && session.collection === collection) return true
     return false
-  }
-
-  #request(session: Session, message: Message): void {
-    this.#context.node.request(session.member.address, message, (response) => {
-      if (response !== undefined) this.#context.members.hear(session.peer)
-      const isOpen = this.#collections.get(session.collection.name) === session.collection
-      const next = isOpen ? session.receive(response) : undefined
-      if (next !== undefined && next._tag !== "Ended" && next._tag !== "Broken") return this.#request(session, next)
-      this.#sessions.delete(session)
-      this.#endedAt.set(pairOf(session.collection, session.peer), this.#context.now)
-      if (next?._tag === "Ended") this.#ended(session, next)
-    })
   }
 
   #ended(

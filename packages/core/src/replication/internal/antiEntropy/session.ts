@@ -31,6 +31,15 @@ export const envelopeSize = 512
 /** Maximum number of deleted entries that a node reports in one session. The next session reports the others. */
 const maxDeleted = 8192
 
+/** Maximum number of open requests in a session. The peer answers the next ones while this node merges a response. */
+const maxOpen = 4
+
+/**
+ * After a response that took longer than this many milliseconds, a session has only one open request. On a slow link,
+ * more of them would gain nothing, and would delay the other requests to the peer.
+ */
+const slowResponse = 500
+
 type Of<Tag extends Message["_tag"]> = Extract<Message, { readonly _tag: Tag }>
 
 /** The state of the peer at the start of the session. */
@@ -52,6 +61,9 @@ export type Outcome =
   }
   /** The peer is unreachable, has not opened the collection, or has sent a malformed response. */
   | { readonly _tag: "Broken" }
+
+/** The next requests of a session, or its result. */
+type Next = Array<Message> | Outcome
 
 const broken: Outcome = { _tag: "Broken" }
 
@@ -82,8 +94,9 @@ export class Session {
   readonly #collected: number
   readonly #missed: number
   readonly #isModeFixed: boolean
-  /** The first message, until the peer has answered it. */
-  #opening: Of<"SessionOpen"> | undefined
+  #maxOpen = 1
+  #hasSentVersions = false
+  #hasEnded = false
   #theirs: PeerState | undefined
   #report: Report | undefined
   /** The entries that this node has received from the peer. */
@@ -128,11 +141,32 @@ export class Session {
     )
   }
 
-  /** Returns the first message. */
-  open(): Message {
+  /**
+   * Runs the session, and calls `onEnd` once.
+   *
+   * @param onResponse called with each response, or with `undefined` if a request has failed. If it returns false, the
+   *   session ends as `Broken`
+   */
+  run(onResponse: (response: Message | undefined) => boolean, onEnd: (outcome: Outcome) => void): void {
+    const send = (message: Message): void => {
+      const sentAt = this.#context.now
+      this.#context.node.request(this.member.address, message, (response) => {
+        // another request of this session has failed
+        if (this.#hasEnded) return
+        this.#maxOpen = this.#context.now - sentAt > slowResponse ? 1 : maxOpen
+        const next = onResponse(response) ? this.#receive(message, response) : broken
+        if (Array.isArray(next)) return next.forEach(send)
+        this.#hasEnded = true
+        onEnd(next)
+      })
+    }
+    send(this.#open())
+  }
+
+  #open(): Message {
     const { entries, name, tombstones: { watermark } } = this.collection
     entries.refresh()
-    return this.#opening = {
+    return {
       _tag: "SessionOpen",
       collection: name,
       request: this.#reconciliation.next()!,
@@ -141,33 +175,31 @@ export class Session {
     }
   }
 
-  /** Handles a response. Returns the next message, or the result of the session. */
-  receive(response: Message | undefined): Message | Outcome {
-    const opening = this.#opening
-    this.#opening = undefined
+  #receive(request: Message, response: Message | undefined): Next {
     switch (response?._tag) {
       case "VersionsNeeded": {
-        if (opening === undefined) return broken
-        const { versionsHash: _, ...rest } = opening
-        return { ...rest, versions: this.#versions.pack() }
+        if (request._tag !== "SessionOpen" || this.#hasSentVersions) return broken
+        this.#hasSentVersions = true
+        const { versionsHash: _, ...rest } = request
+        return [{ ...rest, versions: this.#versions.pack() }]
       }
       case "SessionOpened":
-        return this.#theirs === undefined ? this.#opened(response) : broken
+        return request._tag === "SessionOpen" ? this.#opened(response) : broken
       case "ReconcileResponse": {
-        if (this.#theirs === undefined) return broken
-        if (this.#report !== undefined) return this.#reportDeleted()
+        if (request._tag !== "ReconcileRequest") return broken
+        if (this.#report !== undefined) return [this.#reportDeleted()]
         this.collection.entries.refresh()
-        this.#reconciliation.receive(response.response)
+        this.#reconciliation.receive(response.response, request.request)
         return this.#next()
       }
       case "SessionClosed":
-        return this.#theirs === undefined ? broken : this.#closed(response)
+        return request._tag === "SessionClose" ? this.#closed(response) : broken
       default:
         return broken
     }
   }
 
-  #opened({ response, ...state }: Of<"SessionOpened">): Message | Outcome {
+  #opened({ response, ...state }: Of<"SessionOpened">): Next {
     const { collection } = this
     const received = collection.readVersions(state.versions, this.peer)
     const versions = received && completeVersions(received, state.versionsHash, this.#versions)
@@ -198,16 +230,18 @@ export class Session {
     if (isBehind || isEmpty) this.#reconciliation.mode = "pushPull"
   }
 
-  #next(): Message | Outcome {
-    const request = this.#reconciliation.next()
-    if (request !== undefined) return this.#request(request)
+  #next(): Next {
+    const requests: Array<Message> = []
+    const next = () => this.#reconciliation.next(this.#maxOpen)
+    for (let request = next(); request !== undefined; request = next()) requests.push(this.#request(request))
     const { outcome, report } = this.#reconciliation
+    if (outcome === undefined) return requests
     if (outcome !== "Reconciled") {
       this.#context.drop(`Reconciliation${outcome}`)
       return broken
     }
     this.#report = report
-    return this.#reportDeleted()
+    return [this.#reportDeleted()]
   }
 
   #request(request: SessionRequest): Message {

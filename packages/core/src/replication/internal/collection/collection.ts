@@ -19,7 +19,7 @@ import type { CollectionKind, CollectionLimits, Entry, Refusal, Version } from "
 import { Persistence } from "../store/persistence.ts"
 import { ObservedWrites } from "../versions/observedWrites.ts"
 import { VectorFolding } from "../versions/vectorFolding.ts"
-import { type Dot, type ReplicaId, replicaId, replicaKey, VersionVector } from "../versions/versionVector.ts"
+import { type Dot, type KnownReplicas, type ReplicaId, replicaId, replicaKey, VersionVector } from "../versions/versionVector.ts"
 import {
   type BatchedWrite,
   unpackBatch,
@@ -29,7 +29,7 @@ import {
   unpackRemembered,
   type VersionedValue
 } from "./encoding.ts"
-import { Entries, entryOf, idOf, isNewer, isSameVersion, type StoredEntry } from "./entries.ts"
+import { Change, Entries, entryOf, idOf, isNewer, isSameVersion, type StoredEntry } from "./entries.ts"
 import type { Lifetime } from "./expiry.ts"
 import { WriteBatch } from "./writeBatch.ts"
 
@@ -94,6 +94,9 @@ export class ReplicatedCollection {
    * writes. Once that write is stable, the former replica's writes that are later than `after` also count as stable.
    */
   readonly #successors = new RecentMap<string, Dot & { readonly after: Time }>(maxSuccessors)
+  readonly #known: KnownReplicas = {
+    replica: (key) => this.entries.writers.get(key) ?? this.writes.observed.replica(key)
+  }
   #changes: Array<Entry> = []
 
   constructor(context: ReplicaContext, options: CollectionOptions) {
@@ -122,7 +125,8 @@ export class ReplicatedCollection {
     })
     this.retirement = kind._tag === "crdt" ? new Retirement(context, kind.states.hasCounters) : undefined
     this.replica = this.#firstReplica = replicaId(node, incarnation)
-    this.batch = new WriteBatch(maxDatagramSize - rumorOverhead - toUtf8(name).length - this.replica.bytes.length)
+    const datagramRoom = maxDatagramSize - rumorOverhead - toUtf8(name).length - this.replica.bytes.length
+    this.batch = new WriteBatch(datagramRoom, context.maxPayloadSize)
   }
 
   /** Whether this node or a peer has ever removed a tombstone. */
@@ -159,12 +163,16 @@ export class ReplicatedCollection {
     const time = this.#context.clock.tick()
     const id = idOf(key)
     const former = this.entries.get(id)
-    const after = former === undefined || former.replica === this.replica ? former?.details.after : timeOf(former)
+    const after = former === undefined || this.#isOwn(former) ? former?.details.after : timeOf(former)
     const lifetime = lifetimeOf(timeToLive, this.#context.now)
-    this.#put(id, { ...time, replica: this.replica, value, lifetime })
+    this.#put(id, versioned(time, this.replica, value, lifetime))
     if (after !== undefined) this.entries.get(id)!.setDetails({ after })
     this.recordWrite(time)
     return time
+  }
+
+  #isOwn({ replica }: StoredEntry): boolean {
+    return replica?.key === this.replica.key
   }
 
   recordWrite(time: Time): void {
@@ -202,7 +210,7 @@ export class ReplicatedCollection {
       // if the clock was behind, other members may already have the writes, so the new times must not be earlier
       if (ahead < 0) time = later(time, { counter, millis })
       time = next(time, Math.min(millis - ahead, now.millis))
-      this.#put(id, { ...time, replica: this.replica, value, lifetime })
+      this.#put(id, versioned(time, this.replica, value, lifetime))
     }
     // the application may still be waiting for the former replica's writes to become stable, so record one write that
     // represents them all
@@ -232,7 +240,7 @@ export class ReplicatedCollection {
     if (entry === undefined) return this.refuseMalformed(from)
     const { key, record } = entry
     if (this.kind._tag === "crdt") return this.#receiveState(key, record, from)
-    const value = unpackRecord(record, this.writes.observed, this.#context.now)
+    const value = unpackRecord(record, this.#known, this.#context.now)
     if (value === undefined) return this.refuseMalformed(from)
     if (this.tombstones.isDoubtful(key, value, from)) return this.tombstones.postpone()
     return this.#receiveValue(key, value, from)
@@ -271,7 +279,7 @@ export class ReplicatedCollection {
 
   /** Handles a report that an entry was deleted. Writes the entry again if the reporter cannot have known it. */
   #receiveReport(held: StoredEntry, from: string): Received {
-    if (held.replica !== this.replica || !this.folding.isUnshared(held)) {
+    if (!this.#isOwn(held) || !this.folding.isUnshared(held)) {
       this.tombstones.drop(held, from)
       return "Known"
     }
@@ -365,19 +373,19 @@ export class ReplicatedCollection {
     // if the wall clock was set back, the remaining lifetime of entries must not increase
     const ahead = Math.max(0, clock.last.millis - clock.now)
     const base = -clock.offset - ahead
-    const dropped = unpackDropped(record, this.writes.observed, base)
+    const dropped = unpackDropped(record, this.#known, base)
     if (dropped !== undefined) {
       const { at, entry } = dropped
       const copy = { ...entry, value: entry.value?.slice() }
       this.tombstones.dropped.add({ id, key: key.slice(), entry: copy, at })
       return true
     }
-    const deleted = unpackRemembered(record, this.writes.observed)
+    const deleted = unpackRemembered(record, this.#known)
     if (deleted !== undefined) {
       this.tombstones.remembered.restore(id, deleted)
       return true
     }
-    const entry = unpackRecord(record, this.writes.observed, base)
+    const entry = unpackRecord(record, this.#known, base)
     if (entry === undefined) return false
     clock.follow(entry)
     const { lifetime } = entry
@@ -397,7 +405,7 @@ export class ReplicatedCollection {
       : this.tombstones.unobserved(former.versioned) ?? this.tombstones.unobserved(former.details.replaced)
     const hidesLasting = former !== undefined && (former.lifetime === undefined || former.lifetime.hidesLasting)
     const lifetime = entry.lifetime && { ...entry.lifetime, hidesLasting }
-    const held = this.entries.put(id, { ...entry, lifetime })
+    const held = this.entries.put(id, versioned(entry, entry.replica, entry.value, lifetime))
     if (replaced !== undefined) held.setDetails({ replaced })
     this.tombstones.dropped.remove(id)
     this.#changed(held)
@@ -406,7 +414,7 @@ export class ReplicatedCollection {
   #changed(entry: StoredEntry): void {
     this.lastChanged = entry
     this.persistence?.note(entry.id, entry.key)
-    this.#changes.push(entryOf(entry))
+    this.#changes.push(new Change(entry))
   }
 
   /** Removes the values of expired entries, at most `maxExpired` in one call. */
@@ -415,7 +423,7 @@ export class ReplicatedCollection {
       const entry = this.entries.expiry.take(this.#context.now)
       if (entry === undefined) return
       this.entries.expire(entry)
-      this.#changes.push(entryOf(entry))
+      this.#changes.push(new Change(entry))
     }
   }
 
@@ -496,13 +504,12 @@ export class ReplicatedCollection {
 
   /** Adds a local write to the next rumor. */
   addToBatch(write: BatchedWrite): void {
-    const full = this.batch.add(write, this.replica.incarnation)
-    if (full !== undefined) this.#publish(full)
+    if (!this.batch.hasRoom(write)) this.publishBatch()
+    this.batch.add(write)
   }
 
   publishBatch(): void {
-    const batch = this.batch.take(this.replica.incarnation)
-    if (batch !== undefined) this.#publish(batch)
+    for (const batch of this.batch.take(this.replica.incarnation)) this.#publish(batch)
   }
 
   /**
@@ -515,12 +522,12 @@ export class ReplicatedCollection {
     if (batch === undefined) return void this.refuseMalformed(origin)
     const key = replicaKey(origin, batch.incarnation)
     if (key === this.replica.key) return
-    const replica = this.writes.observed.replica(key) ?? replicaId(origin, batch.incarnation)
+    const replica = this.#known.replica(key) ?? replicaId(origin, batch.incarnation)
     let upTo = batch.previous
     let isWhole = true
     for (const { key, time, timeToLive, value } of batch.writes) {
       const lifetime = lifetimeOf(timeToLive, publishedAt)
-      if (this.#receiveWrite(key, { ...time, replica, value, lifetime }) === "Refused") isWhole = false
+      if (this.#receiveWrite(key, versioned(time, replica, value, lifetime)) === "Refused") isWhole = false
       else if (isWhole) upTo = time
     }
     this.writes.record(replica, batch.previous, upTo)
@@ -537,6 +544,14 @@ export class ReplicatedCollection {
     return this.#receiveState(key, value, node)
   }
 }
+
+/** Lists the fields, because spread syntax would take a tenth of the time of a write. */
+const versioned = (
+  { counter, millis }: Time,
+  replica: ReplicaId,
+  value: Uint8Array | undefined,
+  lifetime: Lifetime | undefined
+): VersionedValue => ({ millis, counter, replica, lifetime, value })
 
 const lifetimeOf = (timeToLive: number | undefined, writtenAt: number): Lifetime | undefined =>
   timeToLive === undefined ? undefined : { timeToLive, expiresAt: writtenAt + timeToLive }

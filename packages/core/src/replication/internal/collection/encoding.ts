@@ -16,7 +16,7 @@
  */
 import { attempt, Malformed, numberSize, Reader, sizeOf, Writer } from "../../../internal/bytes.ts"
 import type { Time } from "../clock/timestamp.ts"
-import { type Dot, readReplicaId, type ReplicaId, VersionVector } from "../versions/versionVector.ts"
+import { type Dot, type KnownReplicas, readReplicaId, type ReplicaId, VersionVector } from "../versions/versionVector.ts"
 import type { Lifetime } from "./expiry.ts"
 
 const empty = new Uint8Array(0)
@@ -40,15 +40,15 @@ const expiredFlag = 4
 
 /** @param base the time from which the remaining lifetime is counted */
 export const packRecord = (entry: VersionedValue, base = 0): Uint8Array => {
-  const { lifetime, replica, value = empty } = entry
-  const writer = new Writer(25 + replica.bytes.length + value.length)
-  if (lifetime === undefined) writer.byte(entry.value === undefined ? 0 : 1).time(entry).raw(replica.bytes)
+  const { lifetime, replica, value } = entry
+  const writer = new Writer(25 + replica.bytes.length + (value?.length ?? 0))
+  if (lifetime === undefined) writer.byte(value === undefined ? 0 : 1).time(entry).raw(replica.bytes)
   else {
     const remaining = Math.max(0, Math.round(lifetime.expiresAt - base))
-    writer.byte(entry.value === undefined ? expiredFlag : timedFlag).time(entry).raw(replica.bytes)
+    writer.byte(value === undefined ? expiredFlag : timedFlag).time(entry).raw(replica.bytes)
       .number(lifetime.timeToLive).number(remaining)
   }
-  return writer.raw(value).done()
+  return writer.raw(value ?? empty).done()
 }
 
 const readFlag = (reader: Reader): boolean => {
@@ -62,7 +62,7 @@ const readFlag = (reader: Reader): boolean => {
  *
  * @param base the time from which the remaining lifetime is counted
  */
-export const unpackRecord = (bytes: Uint8Array, known: VersionVector, base = 0): VersionedValue | undefined =>
+export const unpackRecord = (bytes: Uint8Array, known: KnownReplicas, base = 0): VersionedValue | undefined =>
   attempt(bytes, (reader) => {
     const flag = reader.byte()
     const hasValue = flag === 1 || flag === timedFlag
@@ -86,7 +86,7 @@ export const packDropped = (at: Time, entry: VersionedValue, base: number): Uint
 /** Reads a dropped entry. Returns `undefined` for other records. The value is a view of the given bytes, not a copy. */
 export const unpackDropped = (
   bytes: Uint8Array,
-  known: VersionVector,
+  known: KnownReplicas,
   base: number
 ): { readonly at: Time; readonly entry: VersionedValue } | undefined => {
   if (bytes[0] !== droppedFlag) return undefined
@@ -108,7 +108,7 @@ export const packRemembered = (tombstone: VersionedValue): Uint8Array => {
 }
 
 /** Reads a remembered delete. Returns `undefined` for other records. */
-export const unpackRemembered = (bytes: Uint8Array, known: VersionVector): VersionedValue | undefined =>
+export const unpackRemembered = (bytes: Uint8Array, known: KnownReplicas): VersionedValue | undefined =>
   bytes[0] === rememberedFlag && bytes[1] === 0 ? unpackRecord(bytes.subarray(1), known) : undefined
 
 export const packEntry = (key: Uint8Array, record: Uint8Array): Uint8Array =>

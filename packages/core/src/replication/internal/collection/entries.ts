@@ -8,10 +8,11 @@ import { hash, type HashKey } from "../../../internal/reconciliation/items.ts"
 import type { RandomSource } from "../../../node/Protocol.ts"
 import type { ReplicaClock } from "../clock/replicaClock.ts"
 import type { Time } from "../clock/timestamp.ts"
-import type { CollectionKind, CollectionLimits, CollectionSize, Entry } from "../model.ts"
+import type { CollectionKind, CollectionLimits, CollectionSize, Entry, Version } from "../model.ts"
 import type { Dot, ReplicaId } from "../versions/versionVector.ts"
 import { packEntry, packRecord, type VersionedValue } from "./encoding.ts"
 import { Expiry, type Lifetime } from "./expiry.ts"
+import { Writers } from "./writers.ts"
 
 /** Properties that most entries do not have. */
 interface Details {
@@ -115,6 +116,7 @@ export class Entries {
   /** The tombstones in a map, in insertion order. */
   readonly tombstones = new Map<string, StoredEntry>()
   readonly expiry = new Expiry<StoredEntry>()
+  readonly writers = new Writers()
   bytes = 0
   readonly #kind: CollectionKind
   readonly #limits: CollectionLimits
@@ -171,7 +173,9 @@ export class Entries {
     const entry = this.#table.get(id) ?? this.#add(id)
     this.#unindex(entry)
     entry.text = value.value === undefined ? undefined : toText(value.value)
-    entry.replica = value.replica
+    const replica = this.writers.add(value.replica)
+    if (entry.replica !== undefined) this.writers.remove(entry.replica)
+    entry.replica = replica
     entry.millis = value.millis
     entry.counter = value.counter
     entry.lifetime = value.lifetime
@@ -181,7 +185,7 @@ export class Entries {
     if (value.value === undefined) this.tombstones.set(id, entry)
     else this.tombstones.delete(id)
     this.#resize(entry, id.length + (value.value?.length ?? 0))
-    const { bytes } = value.replica
+    const { bytes } = replica
     this.#reindex(
       entry,
       new Writer(id.length + bytes.length + 13)
@@ -206,6 +210,7 @@ export class Entries {
 
   remove(entry: StoredEntry): void {
     if (entry.slot >= 0) this.index.removeAt(entry.slot)
+    if (entry.replica !== undefined) this.writers.remove(entry.replica)
     entry.slot = removedSlot
     // release the value now, because the index still refers to this entry for some time
     entry.text = undefined
@@ -285,8 +290,9 @@ export class Entries {
     entry.slot = noSlot
   }
 
+  /** @param hashed the bytes that identify the version. They begin with the key */
   #reindex(entry: StoredEntry, hashed: Uint8Array): void {
-    const position = hash(this.#hashKey, entry.key).high
+    const position = hash(this.#hashKey, hashed, entry.id.length).high
     entry.slot = this.index.add(hash(this.#hashKey, hashed), position, entry)
   }
 }
@@ -294,13 +300,39 @@ export class Entries {
 /** Converts a key to a string, because a `Map` cannot compare arrays. */
 export const idOf = toText
 
+const versionOf = ({ counter, millis, replica }: StoredEntry): Version | undefined =>
+  replica && { timestamp: { millis, counter, node: replica.node }, incarnation: replica.incarnation }
+
 /** Returns an entry as applications see it. */
-export const entryOf = ({ counter, key, millis, replica, state, value }: StoredEntry): Entry => ({
-  key,
-  value,
-  state,
-  version: replica && { timestamp: { millis, counter, node: replica.node }, incarnation: replica.incarnation }
+export const entryOf = (entry: StoredEntry): Entry => ({
+  key: entry.key,
+  value: entry.value,
+  state: entry.state,
+  version: versionOf(entry)
 })
+
+/** An entry at the time of a change. It copies its bytes only on demand, because most listeners read none of them. */
+export class Change implements Entry {
+  readonly state: unknown
+  readonly version: Version | undefined
+  readonly #id: string
+  readonly #text: string | undefined
+
+  constructor(entry: StoredEntry) {
+    this.state = entry.state
+    this.version = versionOf(entry)
+    this.#id = entry.id
+    this.#text = entry.text
+  }
+
+  get key(): Uint8Array {
+    return fromText(this.#id)
+  }
+
+  get value(): Uint8Array | undefined {
+    return this.#text === undefined ? undefined : fromText(this.#text)
+  }
+}
 
 export const isSameVersion = (a: Dot, b: Dot): boolean =>
   a.millis === b.millis && a.counter === b.counter && a.replica.key === b.replica.key

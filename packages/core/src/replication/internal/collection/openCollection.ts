@@ -52,7 +52,7 @@ export class OpenCollection {
   readonly collection: ReplicatedCollection
   readonly stability: Stability
   readonly #context: ReplicaContext
-  readonly #options: OpenOptions
+  readonly #options: Pick<OpenOptions, "commit" | "onChanges">
   #former: Former
   #recovered = 0
   #damaged = 0
@@ -65,12 +65,13 @@ export class OpenCollection {
 
   private constructor(
     context: ReplicaContext,
-    options: OpenOptions,
+    { commit, onChanges }: OpenOptions,
     collection: ReplicatedCollection,
     former: Former
   ) {
     this.#context = context
-    this.#options = options
+    // the other options contain the stored entries
+    this.#options = { commit, onChanges }
     this.#former = former
     this.collection = collection
     this.stability = new Stability(context, collection)

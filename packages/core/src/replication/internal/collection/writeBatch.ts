@@ -1,48 +1,78 @@
-/** Collects new local writes into batches that each fit into one datagram. Each batch becomes a rumor. */
+/**
+ * Collects new local writes into batches. Each batch becomes a rumor.
+ *
+ * A few writes travel in datagrams, which need no connection. Many writes share a large rumor, because a rumor costs each
+ * node more than the writes in one datagram do.
+ */
 import { type Time, zero } from "../clock/timestamp.ts"
 import { type BatchedWrite, batchHeadSize, packBatch, writeSize } from "./encoding.ts"
 
+/** Writes that fill more than this number of datagrams share one large batch. */
+const maxDatagrams = 8
+
+/** Maximum size of a large batch in bytes. A node merges its writes in a few milliseconds. */
+const maxLargeSize = 32 * 1024
+
 export class WriteBatch {
+  readonly #smallSize: number
   readonly #maxSize: number
   #writes: Array<BatchedWrite> = []
   #size = batchHeadSize
   /** The time of the last write that was published. */
   #previous: Time = zero
 
-  /** @param maxSize maximum size of a batch in bytes. Only a single write may exceed it */
-  constructor(maxSize: number) {
-    this.#maxSize = maxSize
+  /**
+   * @param datagramRoom maximum size of a batch that fits into a datagram, in bytes
+   * @param maxPayloadSize maximum size of any batch in bytes. Only a single write may exceed these sizes
+   */
+  constructor(datagramRoom: number, maxPayloadSize: number) {
+    this.#smallSize = datagramRoom
+    this.#maxSize = Math.min(maxLargeSize, maxPayloadSize)
   }
 
   get isEmpty(): boolean {
     return this.#writes.length === 0
   }
 
-  /**
-   * Adds a write. If the current batch has no room for the write, the function returns the full batch and puts the
-   * write into a new one.
-   */
-  add(write: BatchedWrite, incarnation: number): Uint8Array | undefined {
-    const size = writeSize(write)
-    const full = this.#size + size > this.#maxSize ? this.take(incarnation) : undefined
-    this.#writes.push(write)
-    this.#size += size
-    return full
+  /** If this function returns false, call {@link take} before you add the write. */
+  hasRoom(write: BatchedWrite): boolean {
+    return this.#size + writeSize(write) <= this.#maxSize
   }
 
-  /** Returns the current batch, and starts a new one. Returns `undefined` if there are no writes. */
-  take(incarnation: number): Uint8Array | undefined {
-    const writes = this.#writes
-    if (writes.length === 0) return undefined
-    const batch = packBatch({ incarnation, previous: this.#previous, writes })
-    this.#previous = writes.at(-1)!.time
+  add(write: BatchedWrite): void {
+    this.#writes.push(write)
+    this.#size += writeSize(write)
+  }
+
+  /** Returns the collected writes as batches, and starts again. */
+  take(incarnation: number): Array<Uint8Array> {
+    const isLarge = this.#size > maxDatagrams * this.#smallSize
+    const parts = isLarge ? [this.#writes] : split(this.#writes, this.#smallSize)
     this.#writes = []
     this.#size = batchHeadSize
-    return batch
+    return parts.map((writes) => {
+      const batch = packBatch({ incarnation, previous: this.#previous, writes })
+      this.#previous = writes.at(-1)!.time
+      return batch
+    })
   }
 
   /** Sets the time of the last write before the next batch. This time is zero for the first batch of a replica. */
   restart(previous: Time = zero): void {
     this.#previous = previous
   }
+}
+
+const split = (writes: ReadonlyArray<BatchedWrite>, maxSize: number): Array<Array<BatchedWrite>> => {
+  const parts: Array<Array<BatchedWrite>> = []
+  let size = Infinity
+  for (const write of writes) {
+    if (size + writeSize(write) > maxSize) {
+      parts.push([])
+      size = batchHeadSize
+    }
+    parts.at(-1)!.push(write)
+    size += writeSize(write)
+  }
+  return parts
 }

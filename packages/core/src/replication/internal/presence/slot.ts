@@ -44,12 +44,15 @@ const writeSlot = (writer: Writer, { index, key, revision, service, value, versi
   return writer
 }
 
-const readSlot = (reader: Reader, owner: string): Slot => ({
+/** Returns `known` if it is equal to `text`, so that slots share the string. */
+const shared = (text: string, known: string | undefined): string => text === known ? known : text
+
+const readSlot = (reader: Reader, owner: string, before: Slot | undefined): Slot => ({
   owner,
   index: reader.number(),
   revision: reader.number(),
   version: reader.number(),
-  service: toText(reader.bytes()),
+  service: shared(toText(reader.bytes()), before?.service),
   key: toText(reader.bytes()),
   value: toText(reader.bytes())
 })
@@ -75,7 +78,7 @@ export const packSlots = (
 export const unpackSlots = ({ owner }: ListName, bytes: Uint8Array): Array<Slot> | undefined =>
   attempt(bytes, (reader) => {
     const slots: Array<Slot> = []
-    while (!reader.isAtEnd) slots.push(readSlot(reader, owner))
+    while (!reader.isAtEnd) slots.push(readSlot(reader, owner, slots.at(-1)))
     return slots
   })
 

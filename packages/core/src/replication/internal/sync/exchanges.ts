@@ -6,7 +6,6 @@ import type { Peer } from "../../../node/Protocol.ts"
 import { Session } from "../antiEntropy/session.ts"
 import type { ReplicatedCollection } from "../collection/collection.ts"
 import type { ReplicaContext } from "../context.ts"
-import type { Message } from "../messages.ts"
 
 /** `Fetch` needs a synced peer, and `Merge` any peer. `Give` needs a peer that refuses no entry. */
 export type Purpose = "Fetch" | "Merge" | "Give"
@@ -29,7 +28,7 @@ const maxSessions = 3
 export class Exchanges {
   readonly #context: ReplicaContext
   readonly #collections: ReadonlyMap<string, ReplicatedCollection>
-  /** The running exchanges, each with the time of its last request. */
+  /** The running exchanges, each with the time of its start or of its last response. */
   readonly #running = new Map<Exchange, number>()
   readonly #waiting: Array<Exchange> = []
   #progressAt = -Infinity
@@ -69,22 +68,19 @@ export class Exchanges {
       return exchange.complete(false)
     }
     const session = new Session(this.#context, collection, member, exchange.purpose === "Give" ? "push" : "pushPull")
-    this.#request(exchange, number, session, session.open())
-  }
-
-  #request(exchange: Exchange, number: number, session: Session, message: Message): void {
     this.#running.set(exchange, this.#context.now)
-    this.#context.node.request(session.member.address, message, (response) => {
+    session.run((response) => {
+      this.#running.set(exchange, this.#context.now)
+      // a peer that only opens sessions makes no progress
+      if (response?._tag === "ReconcileResponse") this.#progressAt = this.#context.now
       // the peer may have restarted since it has reported its state
       const isUseless = exchange.purpose === "Fetch" && response?._tag === "SessionOpened" && response.syncing === true
-      const isOpen = this.#collections.get(exchange.name) === session.collection
-      const next = isOpen && !isUseless ? session.receive(response) : { _tag: "Broken" } as const
-      // a peer that only opens sessions makes no progress
-      if (next._tag === "Ended" || response?._tag === "ReconcileResponse") this.#progressAt = this.#context.now
-      if (next._tag !== "Ended" && next._tag !== "Broken") return this.#request(exchange, number, session, next)
+      return !isUseless && this.#collections.get(exchange.name) === collection
+    }, (outcome) => {
+      if (outcome._tag === "Ended") this.#progressAt = this.#context.now
       this.#running.delete(exchange)
       const { gap } = session
-      if (next._tag === "Broken" || gap === "Restarted" || gap === "Premature") exchange.complete(false)
+      if (outcome._tag === "Broken" || gap === "Restarted" || gap === "Premature") exchange.complete(false)
       else if (gap === "Refused" && exchange.purpose === "Give") exchange.complete(false)
       else if (gap !== undefined && number < maxSessions) this.#open(exchange, number + 1)
       else exchange.complete(true)

@@ -74,8 +74,13 @@ class LazyReplicaId implements ReplicaId {
 export const replicaId = (node: string, incarnation: number): ReplicaId =>
   new LazyReplicaId(node, incarnation, replicaKey(node, incarnation))
 
-/** Reads an encoded id. If the vector `known` contains this replica, returns the existing object, to save memory. */
-export const readReplicaId = (reader: Reader, known?: VersionVector): ReplicaId => {
+/** Finds existing ids by their key. */
+export interface KnownReplicas {
+  readonly replica: (key: string) => ReplicaId | undefined
+}
+
+/** Reads an encoded id. If `known` contains this replica, returns the existing object, to save memory. */
+export const readReplicaId = (reader: Reader, known?: KnownReplicas): ReplicaId => {
   const name = reader.bytes()
   const node = name.length <= maxNodeIdSize ? fromUtf8(name) : undefined
   const incarnation = reader.number()

@@ -1,0 +1,47 @@
+import { assert, describe, it } from "@effect/vitest"
+import { bytesOf, Cluster } from "../cluster.ts"
+
+const keys = 600
+
+/** Starts the transfer of a map in about 50 responses. `open` counts the requests without a response. */
+const transfer = (latency: number) => {
+  const cluster = new Cluster(2, { hasRumors: false, maxChunk: 16_384, limits: { maxValueSize: 1000 } }).open()
+  const [source, joiner] = [cluster.nodes[0]!, cluster.nodes[1]!]
+  cluster.latency = () => latency
+  const value = new Uint8Array(1000)
+  source.writeAll(Array.from({ length: keys }, (_, key) => ({ key: bytesOf(`${key}`), value })))
+  const requests = { sent: 0, open: 0, most: 0, failing: -1 }
+  const request = cluster.request.bind(cluster)
+  cluster.request = (node, address, message, onResponse) => {
+    const fails = requests.sent++ === requests.failing
+    requests.most = Math.max(requests.most, ++requests.open)
+    request(node, address, message, (response, problem) => {
+      requests.open--
+      onResponse(fails ? undefined : response, problem)
+    })
+  }
+  const coversSource = () => joiner.collection.writes.observed.size > 0
+  return { cluster, coversSource, joiner, requests }
+}
+
+describe("a session that transfers many entries", () => {
+  for (const [link, latency, most] of [["fast", 5, 4], ["slow", 400, 1]] as const) {
+    it(`has up to ${most} open requests on a ${link} link`, () => {
+      const { cluster, coversSource, joiner, requests } = transfer(latency)
+      assert.isTrue(cluster.until(coversSource, 200_000))
+      assert.strictEqual(requests.most, most)
+      assert.deepStrictEqual(joiner.happened("Reconciled").map(({ received }) => received), [keys])
+    })
+  }
+
+  it("does not adopt the version vector if one of its open requests fails", () => {
+    const { cluster, coversSource, joiner, requests } = transfer(5)
+    requests.failing = 10
+    assert.isTrue(cluster.until(coversSource))
+    assert.strictEqual(joiner.handle.size().keys, keys)
+    // only the second session has ended
+    const [ended, ...others] = joiner.happened("Reconciled")
+    assert.isBelow(ended!.received, keys)
+    assert.isEmpty(others)
+  })
+})

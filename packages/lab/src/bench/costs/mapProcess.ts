@@ -1,0 +1,62 @@
+/**
+ * A process with one node and one map, for the rows of `pnpm bench costs` about maps.
+ *
+ * The command also runs this file on the packages of another commit, so it may import only public modules.
+ */
+import * as Membership from "@effect-gossip/core/membership/Membership"
+import * as ReplicatedMap from "@effect-gossip/core/replication/ReplicatedMap"
+import * as NodeGossip from "@effect-gossip/node/NodeGossip"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as ManagedRuntime from "effect/ManagedRuntime"
+import * as References from "effect/References"
+import * as Schedule from "effect/Schedule"
+import * as Schema from "effect/Schema"
+
+class Entries extends ReplicatedMap.Service<Entries>()("bench/Entries", { key: Schema.String, value: Schema.String }) {}
+
+// the node starts with the first order, and reads its port, its seed and its key from the environment
+const runtime = ManagedRuntime.make(Entries.layer.pipe(
+  Layer.provideMerge(NodeGossip.layer({ host: "127.0.0.1", socket: false })),
+  Layer.provide(Layer.succeed(References.MinimumLogLevel, "Error"))
+))
+
+/** Returns a key of 10 bytes, and a value of 100 bytes. */
+const entryAt = (index: number) => [`k${1e8 + index}`, `${index}`.padEnd(100, "x")] as const
+
+/** The number of keys that this process has written. */
+let written = 0
+
+const poll = <A, E, R>(read: Effect.Effect<A, E, R>, until: (value: A) => boolean) =>
+  Effect.asVoid(Effect.repeat(read, { until, schedule: Schedule.spaced("5 millis") }))
+
+const orders = {
+  awaitMembers: (count: number) =>
+    Membership.Membership.use(({ members }) => poll(members, ({ length }) => length === count)),
+  awaitKeys: (count: number) => Entries.use(({ size }) => poll(size, (keys) => keys === count)),
+  /** Writes new keys with 64 writers, until the map has `count` keys. Each writer awaits each of its writes. */
+  write: (count: number) =>
+    Entries.use((map) => {
+      const writer = Effect.gen(function*() {
+        while (written < count) yield* map.set(...entryAt(written++))
+      })
+      return Effect.replicateEffect(writer, 64, { concurrency: "unbounded", discard: true })
+    }),
+  /** Returns the bytes of the heap after a garbage collection. */
+  heap: () =>
+    Effect.sync(() => {
+      gc!()
+      return process.memoryUsage().heapUsed
+    })
+}
+
+export interface Order {
+  readonly name: keyof typeof orders
+  readonly count: number
+}
+
+// a failed order ends the process, and with it the benchmark
+process.on("message", async ({ count = 0, name }: Partial<Order>) => {
+  process.send!([name && await runtime.runPromise<unknown, unknown>(orders[name](count))])
+})
+process.on("disconnect", () => process.exit())
