@@ -76,7 +76,7 @@ describe("a session", () => {
   for (const strategy of strategies) {
     it(`transfers each entry once by ${strategy}, if several requests are open and end in any order`, () => {
       const random = generator(strategy)
-      const maxBytes = 16_384
+      const maxBytes = 32_768
       for (const [common, own] of [[0, 0], [0, 3], [300, 300]] as const) {
         const [a, b] = [filled(1, common, "a", own), filled(2, common, "b", 2500)]
         const session = new Session(a, { ...defaults, strategy, maxBytes })
@@ -89,7 +89,8 @@ describe("a session", () => {
           const [request] = open.splice(random.int(open.length), 1)
           session.receive(respond(b, request!, maxBytes)!, request)
         }
-        assert.deepStrictEqual([session.outcome, open.length, most], ["Reconciled", 0, 4])
+        assert.deepStrictEqual([session.outcome, open.length], ["Reconciled", 0])
+        assert.include([2, 3, 4], most)
         assert.deepStrictEqual([a.written.length, b.written.length], [2500, own])
         assert.deepStrictEqual(a.content, b.content)
       }

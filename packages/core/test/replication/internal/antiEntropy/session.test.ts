@@ -3,7 +3,7 @@ import { bytesOf, Cluster } from "../cluster.ts"
 
 const keys = 600
 
-/** Starts the transfer of a map in about 50 responses. `open` counts the requests without a response. */
+/** Starts the transfer of a map in about 50 responses. `open` counts the joiner's requests without a response. */
 const transfer = (latency: number) => {
   const cluster = new Cluster(2, { hasRumors: false, maxChunk: 16_384, limits: { maxValueSize: 1000 } }).open()
   const [source, joiner] = [cluster.nodes[0]!, cluster.nodes[1]!]
@@ -13,6 +13,7 @@ const transfer = (latency: number) => {
   const requests = { sent: 0, open: 0, most: 0, failing: -1 }
   const request = cluster.request.bind(cluster)
   cluster.request = (node, address, message, onResponse) => {
+    if (node !== joiner) return request(node, address, message, onResponse)
     const fails = requests.sent++ === requests.failing
     requests.most = Math.max(requests.most, ++requests.open)
     request(node, address, message, (response, problem) => {
@@ -25,8 +26,9 @@ const transfer = (latency: number) => {
 }
 
 describe("a session that transfers many entries", () => {
-  for (const [link, latency, most] of [["fast", 5, 4], ["slow", 400, 1]] as const) {
-    it(`has up to ${most} open requests on a ${link} link`, () => {
+  const links = [["has four open requests on a fast link", 5, 4], ["has one open request on a slow link", 400, 1]] as const
+  for (const [title, latency, most] of links) {
+    it(title, () => {
       const { cluster, coversSource, joiner, requests } = transfer(latency)
       assert.isTrue(cluster.until(coversSource, 200_000))
       assert.strictEqual(requests.most, most)

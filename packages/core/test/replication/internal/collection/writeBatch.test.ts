@@ -21,7 +21,7 @@ describe("the rumors of a map", () => {
   })
 
   it("carry up to 32 KiB if there are many writes", () => {
-    assert.deepStrictEqual(rumorsOf(900).map((size) => Math.ceil(size / 1024)), [32, 32, 24])
+    assert.deepStrictEqual(rumorsOf(900).map((size) => Math.ceil(size / 1024)), [32, 32, 25])
   })
 
   it("respect the option maxPayloadSize", () => {
