@@ -19,7 +19,14 @@ import type { CollectionKind, CollectionLimits, Entry, Refusal, Version } from "
 import { Persistence } from "../store/persistence.ts"
 import { ObservedWrites } from "../versions/observedWrites.ts"
 import { VectorFolding } from "../versions/vectorFolding.ts"
-import { type Dot, type KnownReplicas, type ReplicaId, replicaId, replicaKey, VersionVector } from "../versions/versionVector.ts"
+import {
+  type Dot,
+  type KnownReplicas,
+  type ReplicaId,
+  replicaId,
+  replicaKey,
+  VersionVector
+} from "../versions/versionVector.ts"
 import {
   type BatchedWrite,
   unpackBatch,

@@ -16,7 +16,13 @@
  */
 import { attempt, Malformed, numberSize, Reader, sizeOf, Writer } from "../../../internal/bytes.ts"
 import type { Time } from "../clock/timestamp.ts"
-import { type Dot, type KnownReplicas, readReplicaId, type ReplicaId, VersionVector } from "../versions/versionVector.ts"
+import {
+  type Dot,
+  type KnownReplicas,
+  readReplicaId,
+  type ReplicaId,
+  VersionVector
+} from "../versions/versionVector.ts"
 import type { Lifetime } from "./expiry.ts"
 
 const empty = new Uint8Array(0)

@@ -26,7 +26,10 @@ const transfer = (latency: number) => {
 }
 
 describe("a session that transfers many entries", () => {
-  const links = [["has four open requests on a fast link", 5, 4], ["has one open request on a slow link", 400, 1]] as const
+  const links = [
+    ["has four open requests on a fast link", 5, 4],
+    ["has one open request on a slow link", 400, 1]
+  ] as const
   for (const [title, latency, most] of links) {
     it(title, () => {
       const { cluster, coversSource, joiner, requests } = transfer(latency)
