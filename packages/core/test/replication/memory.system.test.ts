@@ -46,7 +46,8 @@ describe("the memory of a map", () => {
     })
     const store = Layer.succeed(ReplicaStore.ReplicaStore, {
       isDurable: true,
-      open: () => Effect.succeed({ load, commit: () => Effect.void })
+      open: (name) =>
+        name === Entries.key ? Effect.succeed({ load, commit: () => Effect.void }) : ReplicaStore.memory.open(name)
     })
     Simulation.runUnsafe({ ...options, layer: Layer.provide(Entries.layer, store) }, (sim) =>
       Effect.gen(function*() {

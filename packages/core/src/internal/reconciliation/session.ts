@@ -217,7 +217,7 @@ export class Session<Key> {
     return { _tag: "TransferEntries", ...entries.packed() }
   }
 
-  /** Returns a request for as many missing entries as probably fit into one response. */
+  /** Returns a request for missing entries. Their number is chosen so that they fit into one response. */
   #nextWants(): SessionRequest | undefined {
     const { index } = this.#set
     const { received } = this.#report
