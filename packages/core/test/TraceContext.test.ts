@@ -37,18 +37,16 @@ const listen = Effect.fnUntraced(function*(sim: Simulation.Simulation<News>) {
   return received
 })
 
-it.simulation("each message of a batch continues its own trace", {
-  ...options,
-  gossip: { broadcast: { maxRumors: 256 } }
-}, (sim) =>
+it.simulation("each message of a batch continues its own trace", options, (sim) =>
   Effect.gen(function*() {
     const received = yield* listen(sim)
-    const numbers = Array.range(1, 400)
+    // the first 256 messages travel alone
+    const numbers = Array.range(1, 600)
     const isTraced = (number: number) => number % 3 !== 0
     const send = (number: number) => isTraced(number) ? inTrace(number)(publish(`${number}`)) : publish(`${number}`)
     yield* sim.on("n0", withTracer(Effect.forEach(numbers, send)))
     yield* sim.advance("1 second")
-    assert.isBelow(sim.count("n0", BroadcastMetrics.rumorsPublished), 100)
+    assert.isBelow(sim.count("n0", BroadcastMetrics.rumorsPublished), 300)
     assert.deepStrictEqual(
       numbers.map((number) => received.has(`${number}`) && received.get(`${number}`)),
       numbers.map((number) => isTraced(number) ? traceIdOf(number) : undefined)

@@ -56,7 +56,7 @@ const interval = duration("1 second", { minimum: "10 millis", maximum: "1 hour" 
  * @since 0.1.0
  */
 export const TopicOptions = Schema.Struct({
-  /** `push`, `pull` or `pushPull`, the default. With `off` there are no comparisons, and lost rumors stay lost. */
+  /** `push`, `pull` or `pushPull`, the default. With `off` there are no comparisons, and lost rumors can stay lost. */
   mode: literals([...Mode.literals, "off"], "pushPull"),
   /** Time between two comparisons, 10 ms to 1 h. Default: 1 s. */
   interval,

@@ -65,14 +65,14 @@ export const Options = Schema.Struct({
    */
   retention: duration("1 minute", { minimum: "1 second", maximum: "1 day" }),
   /**
-   * Maximum number of rumors that a node keeps, 1 to 65,536. Default: 16,384. When a new rumor exceeds the limit, the
-   * node drops the oldest one, and counts it as `RumorsFull`. The option also limits how fast all nodes together can
-   * publish: at most this number of rumors in 8 seconds. Under load, a rumor carries up to 256 messages of a topic.
+   * Maximum number of rumors that a node keeps, 1 to 65,536. Default: 65,536. When a new rumor exceeds the limit, the
+   * node evicts an old one, and counts it as `RumorsFull`. It keeps its own rumors longer if a member has not
+   * acknowledged them. Under load, a rumor carries many messages of a topic.
    */
-  maxRumors: integer(16_384, count),
+  maxRumors: integer(maxRumorIds, count),
   /**
    * Maximum total size of the stored payloads in bytes, 1 KiB to 1 GiB. Default: 48 MiB. If a new payload would exceed
-   * this limit, the node drops the oldest rumors. All nodes together can publish this number of bytes in 8 seconds.
+   * this limit, the node evicts old rumors. With a higher value, a paused node can catch up after a longer time.
    */
   maxBytes: integer(48 * mebibyte, { minimum: 1024, maximum: 1024 * mebibyte }),
   /**
@@ -86,10 +86,10 @@ export const Options = Schema.Struct({
    */
   dedupWindow: duration("5 minutes", { minimum: "1 second", maximum: "1 day" }),
   /**
-   * Maximum number of rumor ids that a node remembers to detect duplicates, 1 to 65,536. Default: 65,536. If more
+   * Maximum number of rumor ids that a node remembers to detect duplicates, 1 to 1,048,576. Default: 262,144. If more
    * rumors than this arrive within `dedupWindow`, the node forgets the oldest ids early.
    */
-  maxSeen: integer(maxRumorIds, count),
+  maxSeen: integer(4 * maxRumorIds, { minimum: 1, maximum: 16 * maxRumorIds }),
   /** Maximum number of requested rumors that have not arrived, 1 to 65,536. Default: 4096. */
   maxPendingRequests: integer(4096, count),
   /** How nodes find and repair lost rumors: see `AntiEntropy`. */
@@ -214,8 +214,8 @@ export class Broadcast extends Context.Service<Broadcast, {
    * Publishes a payload on behalf of another protocol on this node. The node sends the rumor immediately after the
    * current step.
    *
-   * Call this function only within a step: in a state machine, or in a callback that a state machine has deferred. If
-   * rumors are published too fast, payloads are queued. If more than 16 MiB are waiting, the node drops the payload,
+   * Call this function only within a step: in a state machine, or in a callback that a state machine has deferred. While
+   * a member is behind, payloads are queued. If more than 16 MiB are waiting, the node drops the payload,
    * and counts it as `PublishQueueFull`.
    */
   readonly publishInStep: (topic: string, payload: Uint8Array) => void
@@ -234,6 +234,12 @@ export class Broadcast extends Context.Service<Broadcast, {
 
   /** The settings of this node. */
   readonly settings: Settings
+
+  /**
+   * Runs an effect. Until it ends, this node acknowledges no rumors, so busy publishers on all nodes wait. Use it while a
+   * subscriber catches up. Other nodes stop waiting after 3 s.
+   */
+  readonly holdBack: <A, E, R>(effect: Effect.Effect<A, E, R>) => Effect.Effect<A, E, R>
 
   /** Statistics of this node for each strategy. The key is the name of the strategy, or `anti-entropy`. */
   readonly reports: Effect.Effect<ReadonlyMap<string, SpreadReport>>
@@ -266,6 +272,7 @@ export const make: (
     const subscriptions = new Map<string, Subscription>()
     const topics = new Map<string, Strategy>()
     let waitingBytes = 0
+    let holds = 0
 
     const deliver = (subscription: Subscription, rumor: Rumor): void => {
       // a defect in one subscriber must not restart the protocol
@@ -286,6 +293,7 @@ export const make: (
       makeProtocol({
         ...settings,
         ...{ pacing, selection, strategy, strategies, topics, cipher, session, onRumor },
+        isBehind: () => holds > 0,
         isLeaving: lifecycle.isLeaving,
         onStrategy: strategyMetrics(node, () => attached.machine().reports())
       }),
@@ -308,6 +316,8 @@ export const make: (
       complete()
     }))
 
+    const resume = Effect.ignore(attached.run<void>((machine, complete) => complete(machine.resume())))
+
     const openBatch = (topic: string) => attached.machine().openBatch(topic)
 
     const publishMessage = Effect.fnUntraced(function*(topic: string, message: Uint8Array) {
@@ -315,13 +325,16 @@ export const make: (
         machine.publishMessage(topic, message, complete)
       )
       if (refusal !== undefined) return yield* fail(new PayloadTooLarge({ size: refusal.size, limit: refusal.limit }))
-      // without this pause, publishers would fill many batches in one turn of the node, faster than peers can fetch them
-      if (openBatch(topic) !== undefined) yield* Effect.yieldNow
     })
 
     return Broadcast.of({
       publish: (topic, message) =>
-        Effect.suspend(() => openBatch(topic)?.offer(message) === true ? Effect.void : publishMessage(topic, message)),
+        Effect.suspend(() => {
+          const batch = openBatch(topic)
+          if (batch === undefined) return publishMessage(topic, message)
+          // wait for the next turn if the batch is full, so that the node sends it, and other fibers run
+          return batch.offer(message) ? Effect.void : Effect.andThen(Effect.yieldNow, publishMessage(topic, message))
+        }),
       publishInStep: (topic, payload) => {
         const { length } = payload
         if (waitingBytes + length > maxWaitingBytes) return node.drop("PublishQueueFull")
@@ -355,6 +368,12 @@ export const make: (
           () => Effect.andThen(Effect.sync(() => topics.delete(topic)), Effect.timeoutOption(updateTopics, "1 second"))
         )
       }),
+      holdBack: (effect) =>
+        Effect.acquireUseRelease(
+          Effect.sync(() => holds++),
+          () => effect,
+          () => Effect.sync(() => --holds === 0 && fork(resume))
+        ),
       now,
       settings,
       reports: Effect.sync(() => attached.machine().reports())

@@ -6,6 +6,7 @@
  *
  * - it stores each rumor before it relays it, and delivers it once;
  * - it requests announced rumors that it lacks, over a connection if they do not fit into a datagram;
+ * - it slows publishers down to the members that acknowledge their rumors;
  * - it repairs losses by anti-entropy, and counts messages.
  *
  * Your own strategy needs a `kind` of 128 or above. The testkit's `BroadcastSuite` tests it.
@@ -133,6 +134,11 @@ export interface Host {
    * requests it.
    */
   readonly push: (to: Address, rumor: Rumor, options?: PushOptions) => void
+  /**
+   * Like `push`, for a peer that gets many rumors from this node. Under load, and for payloads up to 60 KiB that do not
+   * fit into a datagram, the node uses a lasting connection.
+   */
+  readonly mail: (to: Address, rumor: Rumor, options?: PushOptions) => void
   /** Tells a peer that this node has some rumors. The peer requests the rumors that it lacks. */
   readonly announce: (to: Address, rumors: ReadonlyArray<Rumor>) => void
   /**

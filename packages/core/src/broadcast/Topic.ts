@@ -41,6 +41,7 @@ import * as Context from "effect/Context"
 import type * as DateTime from "effect/DateTime"
 import type * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
+import * as FiberSet from "effect/FiberSet"
 import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
@@ -102,10 +103,10 @@ export interface Message<A> {
 export interface Channel<A> {
   /**
    * Publishes a message to all nodes, including this one. Completes when this node has begun to send the message.
-   * Under load, it completes when the message is in a batch, which the node sends within 20 ms.
+   * Under load, it completes when the message is in a batch, which the node sends in this turn of the event loop.
    *
-   * If messages are published too fast, this effect waits, so that all nodes can keep up. Dead or slow nodes never
-   * delay a publisher. Fails with `InvalidPayload` if the schema rejects the value, with `PayloadTooLarge`, or if the
+   * Under load, this effect slows down to the members that acknowledge its messages. A paused or dead member delays it
+   * for about a second. Fails with `InvalidPayload` if the schema rejects the value, with `PayloadTooLarge`, or if the
    * node has ended. With a tracer and within a sampled trace, the effect has the span `Topic.publish`, and the message
    * carries it in 26 more bytes.
    */
@@ -299,7 +300,11 @@ const make = Effect.fnUntraced(function*<A>(id: string, options: Options<Schema.
   const node = yield* LocalNode
   const observer = yield* ActionObserver
   const maxBytes = broadcast.settings.maxBytes + spareBytes
-  const channels = new Channels({ topic, node, capacity, maxBytes, decode: payloads.decode, now: broadcast.now })
+  const fork = yield* FiberSet.makeRuntime()
+  const channels = new Channels({
+    ...{ topic, node, capacity, maxBytes, decode: payloads.decode, now: broadcast.now },
+    holdBack: (effect) => fork(broadcast.holdBack(effect))
+  })
   const attributes = { topic }
   let published = 0
 

@@ -31,6 +31,11 @@ export class RingBuffer<A extends object> {
     if (this.#size > this.#peak) this.#peak = this.#size
   }
 
+  /** Returns an item without removing it. The oldest one has the index 0. */
+  at(index: number): A | undefined {
+    return index < this.#size ? this.#items[(this.#head + index) & (this.#items.length - 1)] : undefined
+  }
+
   /** Removes the oldest item. */
   shift(): A | undefined {
     if (this.#size === 0) return undefined

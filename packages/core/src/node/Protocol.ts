@@ -197,6 +197,14 @@ export interface ProtocolContext<In = AnyMessage> {
    * @param name the name of the recipient. Default: the member that is known at the address
    */
   readonly send: (to: Address, message: In, name?: string) => void
+  /**
+   * Sends a message of up to 65,535 bytes to a member on a lasting connection, for {@link Machine.receive}. Use it for
+   * large or very many messages. The message leaves immediately, and is lost if the connection breaks.
+   *
+   * Returns false and sends nothing if no connection is open, or if 4 MiB wait on it. With `open`, the node then opens a
+   * connection for later messages, at most once a second.
+   */
+  readonly stream: (to: Address, message: In, options?: { readonly open?: boolean }) => boolean
   /** Sends a datagram that contains only messages from {@link Machine.piggyback}, if there are any. */
   readonly gossip: (to: Address) => void
   /**
@@ -240,7 +248,7 @@ export interface Machine<In = AnyMessage> {
   readonly start: () => void
 
   /**
-   * Handles a message from `send` of a peer. The message matches its schema.
+   * Handles a message from `send` or `stream` of a peer. The message matches its schema.
    *
    * @param encoded the encoded message, so that the state machine can forward it unchanged
    */

@@ -53,6 +53,7 @@ const makeFake = (limit = 1000) => {
   })
   const broadcast = Layer.succeed(Broadcast, {
     publishInStep: () => {},
+    holdBack: (effect) => effect,
     now: () => 0,
     settings: { ...defaults, maxBytes: 1024 },
     reports: Effect.succeed(new Map()),

@@ -168,6 +168,8 @@ export const broadcastMessage: Arbitrary.Arbitrary<Message.Message> = oneOf<Mess
     { count: uint32, hash: uint32, wants: of([true, false]), offers: of([true, false]) },
     { ranges: some }
   ),
+  struct("AckRequest", { ids: rumorIds }, { fetch: of([true, false]), streamed: of([true, false]) }),
+  struct("RumorAck", {}, { last: rumorId, busy: of([true, false]) }),
   struct("Entrust", { ids: rumorIds }),
   struct("Entrusted", { lacking: rumorIds, leaving: Arbitrary.schema(Schema.Boolean) }),
   struct("LatestBatch", { ...batch, age: incarnation }),

@@ -15,6 +15,7 @@ import type { Message } from "./wire.ts"
 export interface Sent {
   readonly to: Address
   readonly message: Message
+  readonly isStreamed?: true
 }
 
 export interface Requested extends Sent {
@@ -79,6 +80,14 @@ export class Harness implements DirectoryContext<Message> {
   readonly isMissing = (): boolean => false
   readonly isOverConnection = (): boolean => false
   readonly send = (to: Address, message: Message): void => void this.sent.push({ to, message })
+  /** The peers to which a connection is open. */
+  readonly connected = new Set<Address>()
+  readonly stream: DirectoryContext<Message>["stream"] = (to, message, options) => {
+    const isOpen = this.connected.has(to)
+    if (isOpen) this.sent.push({ to, message, isStreamed: true })
+    else if (options?.open === true) this.connected.add(to)
+    return isOpen
+  }
   readonly gossip = (to: Address): void => void this.gossiped.push(to)
   readonly request = <In extends Message>(
     to: Address,

@@ -33,6 +33,7 @@ describe("Message", () => {
       [...Message.tags].sort(),
       [
         "Ack",
+        "AckRequest",
         "Alive",
         "BatchOffer",
         "BatchRequest",
@@ -89,6 +90,7 @@ describe("Message", () => {
         "Refusal",
         "ReplicaSummary",
         "Rumor",
+        "RumorAck",
         "RumorDigest",
         "SessionClose",
         "SessionClosed",

@@ -100,15 +100,16 @@ const broadcasting = Command.make(
 const publishing = Command.make(
   "topics",
   {
-    seconds: int("seconds", "Seconds for which each set-up is measured in each case", 1, 3600, 8),
-    warmUp: int("warm-up", "Seconds of load before the first case, which fill the stores", 0, 3600, 10),
+    seconds: int("seconds", "Seconds for which each set-up is measured in each case", 1, 60, 5),
+    warmUp: int("warm-up", "Seconds of the same load before each measurement", 1, 60, 3),
+    only: oneOrAll("only", "Measure only this case. Repeat the flag for more cases", topics.cases),
     json
   },
   Effect.fn(function*({ json, ...options }) {
     const figures = yield* topics.measure(options)
     if (json) yield* Console.log(JSON.stringify(figures))
   })
-).pipe(Command.withDescription("A topic in three processes, against Redis pub/sub: about 2 minutes, with redis-server"))
+).pipe(Command.withDescription("A topic in three processes, against Redis pub/sub: about 3 minutes, with redis-server"))
 
 const replicating = Command.make(
   "replication",

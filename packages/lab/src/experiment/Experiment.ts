@@ -307,6 +307,10 @@ class Context implements ProtocolContext {
     return false
   }
 
+  stream(): boolean {
+    return false
+  }
+
   send(to: Address, message: Message): void {
     this.#laboratory.messagesTo(to).push(message)
   }

@@ -37,6 +37,7 @@ class TestHost implements Host {
 
   readonly push = (to: Address, _: Rumor, options?: PushOptions) =>
     void this.pushed.push({ to, counter: options?.counter })
+  readonly mail = this.push
   readonly announce = (_: Address, rumors: ReadonlyArray<Rumor>) =>
     void this.announced.push(...rumors.map(({ id }) => id))
   readonly lazyPush = () => {}

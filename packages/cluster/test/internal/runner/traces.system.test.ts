@@ -65,9 +65,8 @@ const node = (name: string, host: string, url: string) =>
       shardingConfig: { shardsPerGroup: 2 }
     })
   ).pipe(
-    // a small store makes topics use batches early
     Layer.provideMerge(
-      Gossip.layer({ name, seeds: ["10.0.0.1:7946"], leaveTimeout: 0, broadcast: { maxRumors: 256 } })
+      Gossip.layer({ name, seeds: ["10.0.0.1:7946"], leaveTimeout: 0 })
     ),
     Layer.provide([Swim.layer(), MemoryTransport.layer({ address: Address.fromStringUnsafe(`${host}:7946`) })]),
     Layer.provideMerge(OtlpTracer.layer({ url, resource: { serviceName: name }, exportInterval: "50 millis" })),
@@ -128,7 +127,7 @@ layer(Layer.provide(Layer.effect(Cluster, Cluster.make), MemoryTransport.layerNe
 
   it.effect("for the messages of a topic, also in batches", () =>
     Effect.gen(function*() {
-      const texts = Array.makeBy(300, (index) => `news ${index}`)
+      const texts = Array.makeBy(500, (index) => `news ${index}`)
       yield* check(texts, (text) => News.use(({ publish }) => publish(text)), [
         "sender: Topic.publish",
         "receiver: Topic.receive"
@@ -141,7 +140,7 @@ layer(Layer.provide(Layer.effect(Cluster, Cluster.make), MemoryTransport.layerNe
       assert.isTrue(count > 0 && count < texts.length, `${count} rumors`)
     }))
 
-  it.effect("for the messages of a channel, also in batches", () =>
+  it.effect("for the messages of a channel", () =>
     check(
       Array.makeBy(20, (index) => `price ${index}`),
       (text) => Prices.use(({ channel }) => channel("ACME").publish(text)),

@@ -60,7 +60,7 @@ export interface OpenBatch {
  */
 export interface BroadcastMachine extends Machine<Message> {
   /**
-   * Publishes a payload. Do not change the bytes afterwards. If rumors are published too fast, the payload is queued.
+   * Publishes a payload. Do not change the bytes afterwards. While a member is behind, the payload is queued.
    *
    * @param onPublished called when the node has begun to spread the rumor
    */
@@ -71,7 +71,7 @@ export interface BroadcastMachine extends Machine<Message> {
    * @param onDone called when the node has sent the message, added it to a batch, or refused it
    */
   readonly publishMessage: (topic: string, message: Uint8Array, onDone: (refusal: TooLarge | undefined) => void) => void
-  /** Returns the batch that collects the messages of a topic, if the topic is busy. */
+  /** Returns the batch that collects the messages of a topic in this turn of the node, if there is one. */
   readonly openBatch: (topic: string) => OpenBatch | undefined
   /** Call this function after changing {@link Options.topics}. */
   readonly updateTopics: () => void
@@ -89,6 +89,8 @@ export interface BroadcastMachine extends Machine<Message> {
   readonly hasUnsent: boolean
   /** Spreads the waiting batches now. */
   readonly flush: () => void
+  /** Call this function when {@link Options.isBehind} has become false. */
+  readonly resume: () => void
   readonly custody: Custody
   readonly order: Pick<Order, "follow" | "unfollow">
   /** The time by which the clock of `Rumor.bornAt` is ahead of the monotonic clock, in milliseconds. */
@@ -137,6 +139,8 @@ export interface Options extends Settings {
   readonly cipher?: Cipher["Service"] | undefined
   /** Returns whether the node is leaving. Members then hand their rumors to another node. */
   readonly isLeaving?: (() => boolean) | undefined
+  /** Returns whether a subscriber is behind. The node then acknowledges no rumors, and its own publishers wait. */
+  readonly isBehind?: (() => boolean) | undefined
   readonly pacing?: Pacing | undefined
   /** Called once with each rumor, including this node's own. The function runs after the step of this state machine. */
   readonly onRumor: (rumor: Rumor) => void

@@ -1,6 +1,7 @@
 import type { ProtocolContext } from "../../node/Protocol.ts"
 import type { Options } from "./broadcastMachine.ts"
 import type { Message } from "./messages.ts"
+import type { Load } from "./publishing/load.ts"
 import type { RumorSender } from "./rumorSender.ts"
 import type { RumorStore } from "./rumorStore.ts"
 import type { SpreadCounts } from "./strategies/spreadCounts.ts"
@@ -11,6 +12,7 @@ export interface Environment {
   readonly options: Options
   readonly clock: RumorClock
   readonly counts: SpreadCounts
+  readonly load: Load
   readonly store: RumorStore
   readonly sender: RumorSender
 }

@@ -1,8 +1,11 @@
+import * as Bytes from "effect/Bytes"
 import type { Address } from "../../Address.ts"
 import { fnv1a, mix, randomUint32 } from "../../internal/hash.ts"
 import { IdSet } from "../../internal/idMap.ts"
 import { chunkSize, type MemberChange, type Protocol, type ProtocolContext, type Sender } from "../../node/Protocol.ts"
 import type { Rumor } from "../Strategy.ts"
+import { Acknowledger } from "./acks/acknowledger.ts"
+import { Recipients } from "./acks/recipients.ts"
 import { AntiEntropy } from "./antiEntropy.ts"
 import type * as Public from "./broadcastMachine.ts"
 import { Custody } from "./custody.ts"
@@ -11,11 +14,11 @@ import type * as Wire from "./messages.ts"
 import { maxPulledRumors, Message, unpackIds } from "./messages.ts"
 import { maxRumorSize, pulledRumorOverhead, pullResponseSize, sizeOf } from "./messageSizes.ts"
 import { isOneShot } from "./oneShot.ts"
-import { concat, maxHeaderSize } from "./order/batch.ts"
+import { maxHeaderSize } from "./order/batch.ts"
 import { initialOrder, type KeptOrder, Order } from "./order/order.ts"
 import { Batcher } from "./publishing/batcher.ts"
+import { Load, weightOf } from "./publishing/load.ts"
 import { PublishQueue } from "./publishing/publishQueue.ts"
-import { PublishRate } from "./publishing/publishRate.ts"
 import { minPieceSize } from "./pull/bulkPull.ts"
 import { type Content, contentId } from "./pull/contentId.ts"
 import { LazyPush } from "./pull/lazyPush.ts"
@@ -63,7 +66,8 @@ class BroadcastMachine implements Public.BroadcastMachine {
   #inherited: Iterable<HeldRumor>
   readonly #strategies: ActiveStrategies
   readonly #requests: PendingRequests
-  readonly #publishRate: PublishRate
+  readonly #recipients: Recipients
+  readonly #acknowledger: Acknowledger
   readonly #queue: PublishQueue
   readonly #batcher: Batcher
   /** Dead members, which may have missed rumors. */
@@ -84,10 +88,11 @@ class BroadcastMachine implements Public.BroadcastMachine {
   ) {
     const clock = new RumorClock(context, kept?.slept ?? 0)
     const counts = kept?.counts ?? new SpreadCounts(options.onStrategy ?? (() => {}))
-    const environment = {
-      ...{ context, options, clock, counts },
-      store: new RumorStore(options, clock.now, randomUint32(context.random)),
-      sender: new RumorSender(context, clock)
+    const load = new Load(clock)
+    const environment: Environment = {
+      ...{ context, options, clock, counts, load },
+      store: new RumorStore(options, clock.now, randomUint32(context.random), (held) => this.#recipients.spares(held)),
+      sender: new RumorSender(context, clock, load, (peer) => this.#recipients.isBehind(peer))
     }
     this.#environment = environment
     if (kept !== undefined) environment.store.inherit(kept.store)
@@ -95,12 +100,14 @@ class BroadcastMachine implements Public.BroadcastMachine {
     this.#startedAt = kept?.startedAt ?? clock.now
     this.#unreachable = new Set(kept?.unreachable)
     this.#process = fnv1a(`${context.id} ${context.address} ${context.wallClock}`)
-    this.#publishRate = new PublishRate(options, clock.now)
-    this.#queue = new PublishQueue(environment, this.#publishRate)
+    this.#recipients = new Recipients(environment, counts.of(options.strategy.name), () => this.#queue.resume())
+    // the rumors of other protocols get higher limits, so that they need not wait behind a flood of messages
+    this.#queue = new PublishQueue((topic) =>
+      isOneShot(topic) ? this.#recipients.holdBack(2) : options.isBehind?.() === true || this.#recipients.holdBack(1)
+    )
     this.#batcher = new Batcher(environment, {
-      publish: (topic, payload) => this.#publish(topic, concat(this.order.header(topic), payload)),
-      limit: (topic) => this.#payloadLimit(topic) - maxHeaderSize,
-      isDelayed: (topic) => this.#queue.has(topic)
+      publish: (topic, messages) => this.#publish(topic, Bytes.concat([this.order.header(topic), ...messages])),
+      limit: (topic) => this.#payloadLimit(topic) - maxHeaderSize
     }, kept?.batches)
     this.#strategies = new ActiveStrategies(environment, new LazyPush(environment))
     this.#requests = new PendingRequests(
@@ -108,6 +115,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
       counts.of(options.strategy.name),
       (rumor, from) => this.#receiveRumor(rumor, from)
     )
+    this.#acknowledger = new Acknowledger(environment, counts.of(options.strategy.name), this.#requests)
     this.custody = new Custody(environment, this.#requests)
     this.order = new Order(
       environment,
@@ -148,6 +156,11 @@ class BroadcastMachine implements Public.BroadcastMachine {
 
   flush(): void {
     this.#batcher.flush()
+  }
+
+  resume(): void {
+    this.#acknowledger.resume()
+    this.#queue.resume()
   }
 
   get pendingRequests(): number {
@@ -199,7 +212,10 @@ class BroadcastMachine implements Public.BroadcastMachine {
     this.#environment.clock.onClockSet()
   }
 
-  onMember({ address, id, status }: MemberChange): void {
+  onMember(change: MemberChange): void {
+    const { address, id, status } = change
+    this.#recipients.onMember(change)
+    if (status === "Dead" || status === "Left") this.#acknowledger.close(address)
     if (status === "Dead") this.#unreachable.add(id)
     // after a partition, both nodes may have missed rumors
     else if (this.#unreachable.delete(id) && status === "Alive") {
@@ -229,6 +245,10 @@ class BroadcastMachine implements Public.BroadcastMachine {
         }
         return
       }
+      case "AckRequest":
+        return this.#acknowledger.receive(message, from)
+      case "RumorAck":
+        return this.#recipients.receive(message, from)
       case "RumorDigest":
         return this.#antiEntropy?.receive(message, from)
       case "LatestBatch":
@@ -323,8 +343,10 @@ class BroadcastMachine implements Public.BroadcastMachine {
     }
     const rumor = this.#withSize({ ...this.#withId(content), bornAt: clock.now, hops: 0 })
     strategy.counts.published++
-    this.#add({ rumor, strategy })
+    const held = { rumor, strategy }
+    this.#add(held)
     strategy.instance.onRumor(rumor, undefined, undefined, false)
+    this.#recipients.add(held)
     return rumor.id
   }
 
@@ -382,6 +404,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
       payload: payload.length === payload.buffer.byteLength ? payload : payload.slice()
     })
     this.#add({ rumor, strategy })
+    this.#acknowledger.onRumor(id)
     // do not spread a rumor that arrived through anti-entropy, because most nodes already have it
     const isRepair = request === undefined ? message.repair === true : request.isRepair
     if (isRepair) return
@@ -399,8 +422,8 @@ class BroadcastMachine implements Public.BroadcastMachine {
   /** Stores a new rumor. Delivers the rumor to subscribers, unless it was published before this node started. */
   #add(held: HeldRumor): void {
     const { rumor, strategy } = held
-    const { clock: { now }, context, options, store } = this.#environment
-    this.#publishRate.add(rumor.payload.length, rumor.hops === 0)
+    const { clock: { now }, context, load, options, store } = this.#environment
+    load.add(weightOf(rumor.payload))
     const displaced = store.add(held, now, this.#requests.bytes)
     for (const _ of displaced) this.#drop("RumorsFull")
     this.#forget(displaced)
@@ -408,7 +431,6 @@ class BroadcastMachine implements Public.BroadcastMachine {
     this.#antiEntropy?.request()
     if (!isOneShot(rumor.topic)) this.order.add(rumor)
     if (rumor.bornAt < this.#startedAt) return
-    if (!isOneShot(rumor.topic)) this.#batcher.recordRumor()
     const counts = this.#countsOf(strategy)
     counts.delivered++
     if (rumor.hops > 0) {
@@ -496,6 +518,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
   /** Tells the strategies that some of their rumors are no longer in the store. */
   #forget(dropped: ReadonlyArray<HeldRumor>): void {
     if (dropped.length === 0) return
+    this.#recipients.forget()
     const ids = new Map<ActiveStrategy, Array<number>>()
     for (const { rumor, strategy } of dropped) {
       if (strategy === undefined) continue

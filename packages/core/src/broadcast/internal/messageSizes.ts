@@ -57,6 +57,9 @@ export const maxRumorSize = (rumor: Omit<Rumor, "isLarge" | "bornAt">): number =
       integer(rumor.strategy) + bytes(rumor.payload.length) + 3 * maxIntegerSize + 2
   )
 
+/** Maximum size of a payload that a node pushes on a connection, in bytes. Peers fetch larger ones. */
+export const maxStreamedSize = 60 * 1024
+
 /** Maximum size of a `PullResponse` without its rumors. */
 export const pullResponseSize = 64
 
@@ -73,6 +76,10 @@ export const sizeOf = (message: Message): number => {
       return framed(rumorFields(message))
     case "IHave":
       return framed(bytes(message.ids?.length) + bytes(message.large?.length) + flag(message.repair))
+    case "AckRequest":
+      return framed(bytes(message.ids.length) + flag(message.fetch) + flag(message.streamed))
+    case "RumorAck":
+      return framed(integer(message.last) + flag(message.busy))
     case "Entrusted":
       return framed(bytes(message.lacking.length) + flag(message.leaving))
     case "Entrust":

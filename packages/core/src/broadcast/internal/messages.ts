@@ -238,6 +238,27 @@ export const BatchOffer = Schema.TaggedStruct("BatchOffer", {
   ids: RumorIds.pipe(fieldId(4))
 })
 
+/** Maximum number of rumors in one {@link AckRequest}. A receiver ignores further ones. */
+export const maxAckedRumors = 512
+
+/** Asks a member to acknowledge rumors that the sender has published. */
+export const AckRequest = Schema.TaggedStruct("AckRequest", {
+  /** The rumors, in the order of their publication. */
+  ids: RumorIds.pipe(fieldId(1)),
+  /** Whether the member should request the rumors that it lacks from the sender. */
+  fetch: Schema.optionalKey(Schema.Boolean).pipe(fieldId(2)),
+  /** Whether the request travels on a connection. The answers then do the same. */
+  streamed: Schema.optionalKey(Schema.Boolean).pipe(fieldId(3))
+})
+
+/** Answers {@link AckRequest}: immediately, and again when the last missing rumor has arrived. */
+export const RumorAck = Schema.TaggedStruct("RumorAck", {
+  /** The member has all rumors of the request up to this one. Omitted if it acknowledges none. */
+  last: Schema.optionalKey(RumorId).pipe(fieldId(1)),
+  /** Whether the member withholds its acknowledgement, because one of its subscribers is behind. */
+  busy: Schema.optionalKey(Schema.Boolean).pipe(fieldId(2))
+})
+
 /** The messages of the broadcast protocol. */
 export const Message = Schema.Union([
   Rumor,
@@ -249,6 +270,8 @@ export const Message = Schema.Union([
   RumorDigest,
   PullRequest,
   PullResponse,
+  AckRequest,
+  RumorAck,
   Entrust,
   Entrusted,
   LatestBatch,

@@ -4,7 +4,8 @@ import type { Rumor } from "../Strategy.ts"
 import type { RumorClock } from "./environment.ts"
 import type * as Wire from "./messages.ts"
 import { type Message, packIds } from "./messages.ts"
-import { idsThatFit, maxRumorSize, sizeOf } from "./messageSizes.ts"
+import { idsThatFit, maxRumorSize, maxStreamedSize, sizeOf } from "./messageSizes.ts"
+import type { Load } from "./publishing/load.ts"
 import { countControl, countPayload, type Counts } from "./strategies/spreadCounts.ts"
 
 /**
@@ -27,6 +28,8 @@ export interface PushOptions {
 export class RumorSender {
   readonly #context: ProtocolContext<Message>
   readonly #clock: RumorClock
+  readonly #load: Load
+  readonly #isBehind: (peer: Address) => boolean
   /** The number of payload bytes that each peer got since `#burstsSince`. */
   #bursts = new Map<Address, number>()
   #burstsSince = -Infinity
@@ -42,9 +45,19 @@ export class RumorSender {
     readonly size: number
   } | undefined
 
-  constructor(context: ProtocolContext<Message>, clock: RumorClock) {
+  /** @param isBehind returns whether a peer cannot keep up with pushes on its connection */
+  constructor(context: ProtocolContext<Message>, clock: RumorClock, load: Load, isBehind: (peer: Address) => boolean) {
     this.#context = context
     this.#clock = clock
+    this.#load = load
+    this.#isBehind = isBehind
+  }
+
+  /** Sends a message without a payload on an open connection. Returns false if there is none. */
+  stream(to: Address, message: Message, counts: Counts): boolean {
+    const isSent = this.#context.stream(to, message)
+    if (isSent) countControl(counts, message)
+    return isSent
   }
 
   /** Sends a message without a payload. */
@@ -62,14 +75,30 @@ export class RumorSender {
   /** Sends a rumor in a datagram, or announces it if it does not fit. */
   push(to: Address, rumor: Rumor, counts: Counts, options?: PushOptions): void {
     if (rumor.isLarge) return this.#announce(to, this.#announcements([], [rumor.id]), counts)
+    const { message, size } = this.#build(rumor, options)
+    countPayload(counts, size)
+    this.#context.send(to, message)
+  }
+
+  /** Like {@link push}, but prefers a connection if the rumor is large or the load is high. */
+  mail(to: Address, rumor: Rumor, counts: Counts, options?: PushOptions): void {
+    const { isHigh } = this.#load
+    if ((isHigh || rumor.isLarge) && rumor.payload.length <= maxStreamedSize && !this.#isBehind(to)) {
+      const { message, size } = this.#build(rumor, options)
+      // a quiet node opens no connection, because the peer opens one to fetch the first large rumor
+      if (this.#context.stream(to, message, { open: isHigh })) return countPayload(counts, size)
+    }
+    this.push(to, rumor, counts, options)
+  }
+
+  #build(rumor: Rumor, options: PushOptions | undefined): { readonly message: Wire.Rumor; readonly size: number } {
     const now = this.#clock.now
     let last = this.#last
     if (last === undefined || last.rumor !== rumor || last.options !== options || last.now !== now) {
       const message = this.message(rumor, options)
       this.#last = last = { rumor, options, now, message, size: sizeOf(message) }
     }
-    countPayload(counts, last.size)
-    this.#context.send(to, last.message)
+    return last
   }
 
   /** Tells peers that this node has some rumors. */

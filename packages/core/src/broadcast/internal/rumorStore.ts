@@ -2,6 +2,7 @@ import { IdMap } from "../../internal/idMap.ts"
 import { RecentMap } from "../../internal/recentMap.ts"
 import { ItemIndex } from "../../internal/reconciliation/itemIndex.ts"
 import type { Item } from "../../internal/reconciliation/items.ts"
+import { RingBuffer } from "../../internal/ringBuffer.ts"
 import type { Settings } from "../Broadcast.ts"
 import type { Rumor } from "../Strategy.ts"
 import { isOneShot } from "./oneShot.ts"
@@ -28,6 +29,8 @@ export interface HeldRumor {
   pulledAt?: number
   /** Whether a leaving member has handed the rumor to this node. */
   isEntrusted?: boolean
+  /** For a rumor of this node: the number of its earlier publications. */
+  position?: number
 }
 
 /**
@@ -40,7 +43,10 @@ const oneShotRetention = 8000
  * Ratio of remembered rumor ids to stored rumors. Remembering an id is cheap, and avoids transferring the payload
  * again.
  */
-const idsPerRumor = 4
+const idsPerRumor = 2
+
+/** The fraction of the store that unacknowledged rumors can keep beyond their turn. Other publishers need the rest. */
+const sparedShare = 1 / 2
 
 /**
  * Extra time for which rumors are kept after the retention period, in milliseconds. It allows for clock differences
@@ -56,6 +62,8 @@ const pullTime = 60_000
 
 /**
  * Stores the rumors of a node with their payloads, the ids of recent rumors, and a filter that recognizes duplicates.
+ *
+ * A full store evicts the oldest rumor. It spares the rumors of this node that a member has not acknowledged.
  */
 export class RumorStore {
   readonly #settings: Settings
@@ -66,6 +74,11 @@ export class RumorStore {
   readonly #held = new IdMap<HeldRumor>()
   readonly #recent: IdMap<RecentRumor>
   #bytes = 0
+  readonly #spares: (held: HeldRumor) => boolean
+  /** The order of eviction. Each held rumor is in one of the two queues. */
+  #arrivals = new RingBuffer<HeldRumor>()
+  #spared = new RingBuffer<HeldRumor>()
+  #sparedBytes = 0
   /**
    * The result of the last call of {@link settled}. The index is created when it is needed, because most simulations do
    * not need it.
@@ -73,8 +86,12 @@ export class RumorStore {
   #settled: ItemIndex<number> | undefined
   #settledAt = -Infinity
 
-  /** @param salt a random number of 32 bits for the index */
-  constructor(settings: Settings, now: number, salt: number) {
+  /**
+   * @param salt a random number of 32 bits for the index
+   * @param spares returns whether a member may still need a rumor from this node
+   */
+  constructor(settings: Settings, now: number, salt: number, spares: (held: HeldRumor) => boolean) {
+    this.#spares = spares
     this.#salt = salt
     this.#settings = settings
     this.#keep = settings.retention + slack
@@ -156,7 +173,7 @@ export class RumorStore {
     const room = this.#settings.maxBytes - reserved - payload.length
     let displaced: Array<HeldRumor> | undefined
     while (this.#held.size > 0 && (this.#held.size >= this.#settings.maxRumors || this.#bytes > room)) {
-      const oldest: HeldRumor = this.#held.values().next().value
+      const oldest = this.#nextToEvict()
       this.#drop(oldest)
       const recent = this.#recent.get(oldest.rumor.id)
       if (recent !== undefined) recent.displacedAt = now
@@ -165,6 +182,22 @@ export class RumorStore {
     }
     this.#hold(held)
     return displaced ?? none
+  }
+
+  #nextToEvict(): HeldRumor {
+    const { maxBytes, maxRumors } = this.#settings
+    while (true) {
+      const spared = this.#spared.at(0)
+      const isFull = this.#spared.size > maxRumors * sparedShare || this.#sparedBytes > maxBytes * sparedShare
+      if (spared !== undefined && (isFull || this.#arrivals.size === 0 || !this.#spares(spared))) {
+        this.#sparedBytes -= spared.rumor.payload.length
+        return this.#spared.shift()!
+      }
+      const oldest = this.#arrivals.shift()!
+      if (!this.#spares(oldest)) return oldest
+      this.#spared.push(oldest)
+      this.#sparedBytes += oldest.rumor.payload.length
+    }
   }
 
   /**
@@ -198,7 +231,13 @@ export class RumorStore {
   sweep(now: number): ReadonlyArray<HeldRumor> {
     for (const { bornAt, id } of this.#recent.values()) if (now - bornAt >= this.#keep) this.#forget(id)
     const expired = [...this.#held.values()].filter((held) => this.#isExpired(held, now) && !this.#isPulled(held, now))
+    if (expired.length === 0) return none
     for (const held of expired) this.#drop(held)
+    // the next eviction finds the spared rumors again
+    this.#arrivals = new RingBuffer()
+    this.#spared = new RingBuffer()
+    this.#sparedBytes = 0
+    for (const held of this.#held.values()) this.#arrivals.push(held)
     return expired
   }
 
@@ -214,6 +253,7 @@ export class RumorStore {
 
   #hold(held: HeldRumor): void {
     this.#held.set(held.rumor.id, held)
+    this.#arrivals.push(held)
     this.#bytes += held.rumor.payload.length
   }
 

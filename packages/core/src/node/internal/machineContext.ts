@@ -64,6 +64,9 @@ export class MachineContext implements DirectoryContext {
     link.send(slot.protocol, to, message, name)
   }
 
+  readonly stream: DirectoryContext["stream"] = (to, message, options) =>
+    this.#actor.link.stream(this.#slot.protocol, to, message, options?.open === true)
+
   readonly gossip = (to: Address): void => this.#actor.link.gossip(this.#slot.protocol, to)
 
   readonly request = (to: Address, message: AnyMessage, onResponse: OnResponse<AnyMessage>, recipient?: Recipient) =>

@@ -9,11 +9,17 @@ import type { Actor, Lookup } from "./actor.ts"
 import * as Connections from "./link/connections.ts"
 import type { Local, Target } from "./link/handshake.ts"
 import { notServedBody, type Request } from "./link/link.ts"
-import { type Outcome, ProtocolConnections } from "./link/protocolConnections.ts"
+import { type Opening, type Outcome, ProtocolConnections } from "./link/protocolConnections.ts"
 import type { Mailbox } from "./mailbox.ts"
 
 /** The maximum duration of a lookup. The membership protocol looks up the name again later. */
 const lookupTimeout = "10 seconds"
+
+/**
+ * While this many inputs wait in the mailbox, a connection reads only one streamed message at a time. So a flood slows
+ * down its senders, and neither displaces nor delays probes.
+ */
+const maxReadAhead = 32
 
 const notResolved = (problem: string) => Effect.succeed({ addresses: [], problem })
 
@@ -67,6 +73,14 @@ export const make = Effect.fnUntraced(function*(
       const origin = { from: remote.address, remote, isReachable: isOpener }
       offer({ _tag: "Callback", callback: () => link.receiveFrame(origin, frame) })
     },
+    onMessage: (remote, bytes) => {
+      const handled = mailbox.size < maxReadAhead ? undefined : Deferred.makeUnsafe<void>()
+      inStep(() => {
+        if (handled !== undefined) Deferred.doneUnsafe(handled, Effect.void)
+        link.receiveStreamed(remote, bytes)
+      })
+      return handled === undefined ? Effect.void : Deferred.await(handled)
+    },
     onRequest: (remote, bytes) =>
       Effect.gen(function*() {
         const response = Deferred.makeUnsafe<Uint8Array | undefined>()
@@ -84,6 +98,8 @@ export const make = Effect.fnUntraced(function*(
     connections,
 
     sendFrame: (target: Target, frame: Uint8Array): boolean => protocols.send(target, frame),
+
+    streamTo: (target: Target, opening: Opening) => protocols.streamTo(target, opening),
 
     /** Sends a request, and runs its callback in a later step. */
     request: ({ body, kind, onOutcome, target }: Request): Effect.Effect<void> =>

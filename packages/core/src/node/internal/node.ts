@@ -169,6 +169,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     callbacks: {
       send: (to, datagram) => outgoing.send(to, datagram),
       sendFrame: (target, frame) => network.sendFrame(target, frame),
+      streamTo: (target, opening) => network.streamTo(target, opening),
       isHeardSince: (member, time) => connections.isHeardSince(member, time),
       watch: transport.hasSeparateDatagrams === true
         ? (member, onEvent) =>

@@ -113,7 +113,8 @@ describe("order", () => {
 
   it.simulation("a node reports a gap at once if it holds too many messages back", {
     ...noRepair,
-    gossip: { broadcast: { maxRumors: 64, antiEntropy: { mode: "off" } } }
+    // with a small store, the publisher would ask for acknowledgements, and so repair the loss
+    gossip: ({ name }) => ({ broadcast: { ...name === "n1" && { maxRumors: 64 }, antiEntropy: { mode: "off" } } })
   }, (sim) =>
     Effect.gen(function*() {
       yield* start(sim)

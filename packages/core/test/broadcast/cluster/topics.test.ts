@@ -51,7 +51,6 @@ describe("a topic", () => {
           const heard = yield* listen(sim)
           const start = sim.now()
           yield* sim.on("n0", Reports.use(({ publish }) => Effect.replicateEffect(publish("x".repeat(100)), 1000)))
-          // without batches, this store allows 64 messages per second
           assert.isBelow(sim.now() - start, 1000)
           yield* sim.stop("n0")
           yield* sim.advance("5 seconds")

@@ -17,7 +17,7 @@ import { uniform } from "../../../src/broadcast/PeerSelection.ts"
 import type { Host, Rumor, Strategy, StrategyInstance } from "../../../src/broadcast/Strategy.ts"
 import { Timers } from "../../../src/internal/timers.ts"
 import { MemberList } from "../../../src/node/internal/link/memberList.ts"
-import type { Peer, RandomSource } from "../../../src/node/Protocol.ts"
+import type { MemberChange, Peer, RandomSource } from "../../../src/node/Protocol.ts"
 import { generator } from "../../support/generator.ts"
 import * as Support from "../../support/harness.ts"
 import { decode, encode, encodeMessage, type Message } from "../../support/wire.ts"
@@ -102,6 +102,8 @@ export interface LabOptions extends Partial<Omit<Options, "onRumor" | "antiEntro
   readonly now?: number
   readonly wallClock?: number
   readonly previous?: BroadcastMachine
+  /** Whether the state machine learns of its members, so that it asks them for acknowledgements. */
+  readonly awaitsAcks?: boolean
   readonly kept?: unknown
   readonly maxDatagramSize?: number
   readonly maxRequestSize?: number
@@ -138,6 +140,8 @@ export class Lab extends Support.Harness {
     this.#fromAnyone = protocol.fromAnyone!
     this.machine = protocol.make(this, previous, options.kept ?? previous?.kept)
     this.step(() => this.machine.start())
+    if (options.awaitsAcks !== true) return
+    for (let at = 0; at < this.members.size; at++) this.setStatus(this.members.at(at), "Alive")
   }
 
   receive(message: Message, from: Address = addressOf(99)): void {
@@ -181,11 +185,13 @@ export class Lab extends Support.Harness {
     this.step(() => this.machine.updateTopics())
   }
 
+  setStatus(member: Peer, status: MemberChange["status"]): void {
+    this.step(() => this.machine.onMember!({ ...member, incarnation: 1, status }))
+  }
+
   /** Reports that a member was dead and is alive again. */
   reunite(index: number): void {
-    for (const status of ["Dead", "Alive"] as const) {
-      this.step(() => this.machine.onMember!({ ...peer(index), incarnation: 1, status }))
-    }
+    for (const status of ["Dead", "Alive"] as const) this.setStatus(peer(index), status)
   }
 
   override setClock(unixTime: number): void {
@@ -245,7 +251,7 @@ export class Cluster {
   readonly #events = new Timers<() => void>()
 
   constructor(nodes: number, options: LabOptions = {}) {
-    this.options = { ...options, nodes }
+    this.options = { awaitsAcks: true, ...options, nodes }
     for (let index = 0; index < nodes; index++) this.#add(new Lab({ ...this.options, index }), index)
   }
 
@@ -284,9 +290,10 @@ export class Cluster {
 
   #transmitAll(lab: Lab): void {
     const labAt = (address: Address) => this.labs.find((other) => other?.address === address)
-    for (const { message, to } of lab.sent.splice(0)) {
+    for (const { isStreamed, message, to } of lab.sent.splice(0)) {
       const other = labAt(to)
       if (other === undefined || this.loses(message, lab, other)) continue
+      if (isStreamed) other.connected.add(lab.address)
       this.#transmit(other, () => other.receive(overTheWire(message), lab.address))
     }
     for (const request of lab.requests.splice(0)) {

@@ -2,7 +2,7 @@ import { assert, describe, it } from "@effect/vitest"
 import { defaults, type Settings } from "../../../src/broadcast/Broadcast.ts"
 import { RumorStore } from "../../../src/broadcast/internal/rumorStore.ts"
 
-const make = (settings: Partial<Settings> = {}) => new RumorStore({ ...defaults, ...settings }, 0, 1)
+const make = (settings: Partial<Settings> = {}) => new RumorStore({ ...defaults, ...settings }, 0, 1, () => false)
 
 const held = (id: number, { bornAt = 0, size = 10 } = {}) => ({
   rumor: {
@@ -52,10 +52,10 @@ describe("RumorStore", () => {
     assert.deepStrictEqual(recentIds(store), [1, 2])
   })
 
-  it("remembers the ids of recent rumors, up to four times the number of rumors that it can store", () => {
+  it("remembers the ids of recent rumors, up to twice the number of rumors that it can store", () => {
     const store = make({ maxRumors: 2 })
     for (let id = 0; id < 20; id++) store.add(held(id), 0)
-    assert.deepStrictEqual(recentIds(store), [12, 13, 14, 15, 16, 17, 18, 19])
+    assert.deepStrictEqual(recentIds(store), [16, 17, 18, 19])
     assert.isTrue(store.has(0))
   })
 

@@ -22,6 +22,7 @@ it("queues at most 1 MiB of bulk frames for a peer, and still accepts control fr
       accept: () => Effect.void
     },
     onFrame: constVoid,
+    onMessage: () => Effect.void,
     onRequest: () => Effect.undefined,
     onUnreachable: constVoid
   })

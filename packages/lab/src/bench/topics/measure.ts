@@ -1,104 +1,123 @@
 /**
- * `pnpm bench topics`: compares a topic with default options to Redis pub/sub, for messages of 100 bytes.
+ * `pnpm bench topics`: compares a topic with default options to Redis pub/sub, and to an older commit.
  *
- * Each set-up has three processes, and all of them subscribe. A case ends when the last process has the last message.
- * The warm-up fills the stores. A case can begin with a burst, which equals half a second at the rate limit.
+ * Each case starts new processes for each set-up, and warms them up with its own load.
  */
-import { Array, Console, Effect, Number, Schedule } from "effect"
-import { randomBytes } from "node:crypto"
+import { Console, Effect, Number } from "effect"
 import * as Path from "node:path"
-import { freePort } from "../../../../../scripts/servers/freePort.ts"
+import type * as Broadcast from "../broadcast.ts"
+import * as Builds from "../builds.ts"
+import { resultOf } from "../costs/experiment.ts"
 import { startRedis } from "../redis.ts"
-import { startWorker } from "../worker.ts"
-import { type Order, processes, type Report, type Setup } from "./orders.ts"
-
-/** Lower bound for the rate in each case, relative to Redis in the same case. */
-const target = 0.25
-
-/** The number of publishers in each process. A publisher awaits each call before it makes the next one. */
-const cases = [
-  { name: "sequential", publishers: [1, 0, 0] },
-  { name: "concurrent", publishers: [256, 0, 0] },
-  { name: "everywhere", publishers: [64, 64, 64] }
-] as const
-
-/** An order must end before its timeout, so a long case consists of several orders. */
-const maxOrderMillis = 60_000
-
-/** Polls for the last messages of a case. A message counts as lost after at least 15 seconds. */
-const polling = { schedule: Schedule.spaced("10 millis"), times: 1500 }
+import * as Cluster from "./cluster.ts"
+import { processes, type Run, type Setup } from "./orders.ts"
 
 export interface Options {
-  /** Duration of a case and of the warm-up, in seconds. */
+  /** Duration of a measurement and of its warm-up, in seconds. */
   readonly seconds: number
   readonly warmUp: number
+  readonly only: ReadonlyArray<Case>
 }
 
-type Redis = Effect.Success<typeof startRedis>
-type Workers = Effect.Success<ReturnType<typeof startWorkers>>
+type Load = Omit<Run, "millis">
+type Result = Effect.Success<ReturnType<Cluster.Cluster["measure"]>>
 
-const startWorkers = Effect.fnUntraced(function*(setup: Setup, redis: Redis) {
-  const file = Path.join(import.meta.dirname, "process.ts")
-  const key = randomBytes(32).toString("base64")
-  const env = { SETUP: setup, ROLE: "process", PORT: String(yield* freePort), REDIS_URL: redis.url, KEY: key }
-  const workers = Array.makeBy(processes, (index) => startWorker<Order, Report>(file, { ...env, INDEX: `${index}` }))
-  return yield* Effect.all(workers, { concurrency: "unbounded" })
-})
+const flood = (size: number): Load => ({ publishers: 256, size })
+const steady: Load = { publishers: 1, size: 100, perSecond: 10_000 }
 
-const readTotals = Effect.fnUntraced(function*(workers: Workers) {
-  const reports = yield* Effect.forEach(workers, (ask) => ask({}), { concurrency: "unbounded" })
-  const sum = (key: keyof Report) => Number.sumAll(reports.map((report) => report[key]))
+const pauseMillis = 5000
+
+/** Two runs of the same build differ by up to this factor in the time to reach 64 nodes. */
+const noise = 1.1
+
+const isIntact = ({ gaps, lost, misordered }: Result): boolean => gaps + lost + misordered === 0
+
+const describe = ({ gaps, lost, misordered }: Result): string => `${lost} lost, ${gaps} gaps, ${misordered} misordered`
+
+const ratioOf = (now: number, reference: number): number => Number.round(now / reference, 2)
+
+const makeCases = Effect.fnUntraced(function*({ seconds, warmUp }: Options) {
+  const server = yield* startRedis
+  const tree = yield* Builds.ofWorkingTree
+  const older = yield* Effect.cached(Builds.ofCommit(Builds.before))
+
+  const warmedUp = Effect.fnUntraced(function*(setup: Setup, build: Builds.Build, load: Load, origins: number) {
+    const cluster = yield* Cluster.start(setup, build, server.url)
+    const first = yield* cluster.measure({ ...load, millis: 1000 * warmUp }, origins)
+    if (setup === "now" && !isIntact(first)) return yield* Effect.die(`the warm-up has ${describe(first)}`)
+    return cluster
+  })
+
+  const run = Effect.fnUntraced(function*(setup: Setup, build: Builds.Build, load: Load, origins = 1) {
+    const cluster = yield* warmedUp(setup, build, load, origins)
+    return yield* cluster.measure({ ...load, millis: 1000 * seconds }, origins)
+  }, Effect.scoped)
+
+  const rate = Effect.fnUntraced(function*(size: number, origins: number, atLeast: number) {
+    const redis = yield* run("redis", tree, flood(size), origins)
+    const now = yield* run("now", tree, flood(size), origins)
+    const ratio = ratioOf(now.perSecond, redis.perSecond)
+    const text = `${size} B from ${origins} of ${processes} processes: ${now.perSecond} per second, ` +
+      `${ratio}× Redis (at least ${atLeast}), ${describe(now)}`
+    return { text, redis, now, ratio, holds: ratio >= atLeast && isIntact(now) }
+  })
+
+  const latency = Effect.gen(function*() {
+    const redis = yield* run("redis", tree, steady)
+    const before = yield* run("before", yield* older, steady)
+    const now = yield* run("now", tree, steady)
+    const ratio = ratioOf(now.medianMs, redis.medianMs)
+    const text = `10,000 per second: median ${now.medianMs} ms, ${ratio}× Redis (at most 4), ` +
+      `p99 ${now.p99Ms} ms (before ${before.p99Ms}), ${describe(now)}`
+    return { text, redis, before, now, ratio, holds: ratio <= 4 && now.p99Ms <= before.p99Ms && isIntact(now) }
+  })
+
+  const paused = Effect.fnUntraced(function*(load: Load) {
+    const cluster = yield* warmedUp("now", tree, load, 1)
+    yield* Effect.forkScoped(Effect.delay(cluster.pause(pauseMillis), 500))
+    const now = yield* cluster.measure({ ...load, millis: pauseMillis + 2000 })
+    const isTold = load.perSecond === undefined && now.gaps > 0 && now.misordered === 0
+    const text = `a subscriber pauses for 5 s at ${now.perSecond} per second: ${describe(now)}`
+    return { text, now, holds: isIntact(now) || isTold }
+  }, Effect.scoped)
+
+  const spread = (build: Builds.Build) =>
+    Effect.flatMap(
+      build.program(Path.join(import.meta.dirname, "crowd.ts")),
+      (file) => resultOf<Effect.Success<ReturnType<typeof Broadcast.measure>>>([file])
+    )
+
+  const crowd = Effect.gen(function*() {
+    const before = yield* spread(yield* older)
+    const now = yield* spread(tree)
+    const ratio = ratioOf(now.t100Ms, before.t100Ms)
+    const text = `100 B reach 64 nodes of one process in ${now.t100Ms} ms (before ${before.t100Ms}), ` +
+      `with ${now.payloadPerNode} copies for each node (at most 1.1)`
+    const isComplete = now.complete === now.publishes
+    return { text, before, now, ratio, holds: ratio <= noise && now.payloadPerNode <= 1.1 && isComplete }
+  })
+
   return {
-    delivered: sum("delivered") / processes,
-    lost: sum("published") * processes - sum("delivered"),
-    duplicates: sum("duplicates"),
-    cpuMicros: sum("cpuMicros")
+    small: rate(100, 1, 0.8),
+    large: rate(10_000, 1, 0.25),
+    everywhere: rate(100, processes, 0.25),
+    latency,
+    paused: paused(steady),
+    pausedAtFullRate: paused(flood(100)),
+    crowd
   }
 })
 
-const measureCase = Effect.fnUntraced(function*(workers: Workers, publishers: ReadonlyArray<number>, seconds: number) {
-  const before = yield* readTotals(workers)
-  const start = performance.now()
-  for (let left = 1000 * seconds; left > 0; left -= maxOrderMillis) {
-    const millis = Math.min(left, maxOrderMillis)
-    const runs = workers.map((ask, index) => ask({ run: { publishers: publishers[index]!, millis } }))
-    yield* Effect.all(runs, { concurrency: "unbounded" })
-  }
-  const after = yield* Effect.repeat(readTotals(workers), { ...polling, until: ({ lost }) => lost <= before.lost })
-  const delivered = after.delivered - before.delivered
-  return {
-    perSecond: Math.round(1000 * delivered / (performance.now() - start)),
-    /** The sum for the three processes, without the Redis server. */
-    cpuMicrosPerMessage: Number.round((after.cpuMicros - before.cpuMicros) / delivered, 1)
-  }
-})
-
-const measureSetup = Effect.fnUntraced(function*(setup: Setup, redis: Redis, { seconds, warmUp }: Options) {
-  const workers = yield* startWorkers(setup, redis)
-  yield* measureCase(workers, cases[2].publishers, warmUp)
-  const results = yield* Effect.forEach(cases, ({ name, publishers }) =>
-    Effect.tap(
-      measureCase(workers, publishers, seconds),
-      ({ perSecond }) => Console.log(`${setup.padEnd(8)}${name} ${String(perSecond).padStart(8)} messages per second`)
-    ))
-  const { duplicates, lost } = yield* readTotals(workers)
-  return { results, lost, duplicates }
-}, Effect.scoped)
+export const cases = ["small", "large", "everywhere", "latency", "paused", "pausedAtFullRate", "crowd"] as const
+type Case = typeof cases[number]
 
 export const measure = Effect.fnUntraced(function*(options: Options) {
-  const server = yield* startRedis
-  const plain = yield* measureSetup("plain", server, options)
-  const redis = yield* measureSetup("redis", server, options)
-  const sealed = yield* measureSetup("sealed", server, options)
-  const rows = cases.map((which, index) => {
-    const row = { redis: redis.results[index]!, plain: plain.results[index]!, sealed: sealed.results[index]! }
-    return { ...which, ...row, ratio: Math.min(row.plain.perSecond, row.sealed.perSecond) / row.redis.perSecond }
-  })
-  const ratio = Math.min(...rows.map((row) => row.ratio))
-  const lost = redis.lost + plain.lost + sealed.lost
-  const duplicates = redis.duplicates + plain.duplicates + sealed.duplicates
-  const holds = ratio >= target && lost === 0 && duplicates === 0
-  const summary = `${ratio.toFixed(2)}× Redis in the worst case (at least ${target})`
-  yield* Console.log(`${holds ? "✓" : "✗"} ${summary}, ${lost} lost, ${duplicates} duplicates`)
-  return { cases: rows, ratio, target, lost, duplicates, holds }
+  const all = yield* makeCases(options)
+  const rows: Record<string, { readonly holds: boolean }> = {}
+  for (const name of options.only) {
+    const { text, ...row } = yield* all[name]
+    rows[name] = row
+    yield* Console.log(`${row.holds ? "✓" : "✗"} ${text}`)
+  }
+  return { ...rows, holds: Object.values(rows).every(({ holds }) => holds) }
 }, Effect.scoped)

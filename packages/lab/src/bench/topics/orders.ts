@@ -1,21 +1,35 @@
 /** The messages between the processes of `pnpm bench topics`. */
 
-/** `plain` and `sealed` are gossip nodes without and with a cluster key. */
-export const setups = ["redis", "plain", "sealed"] as const
+/** `now` and `before` are gossip nodes of the working tree and of the older commit. */
+export const setups = ["redis", "before", "now"] as const
 export type Setup = typeof setups[number]
 
 export const processes = 3
 
+export interface Run {
+  /** The number of concurrent publishers. Each one awaits a call before it makes the next one. */
+  readonly publishers: number
+  /** The size of a message, in bytes. */
+  readonly size: number
+  readonly millis: number
+  /** Replaces the publishers with this steady rate. The messages then carry the time of their publication. */
+  readonly perSecond?: number
+}
+
 /** Asks a process to publish for some time, or only to report. */
 export interface Order {
-  readonly run?: { readonly publishers: number; readonly millis: number }
+  readonly run?: Run
 }
 
 /** The totals of a process since its start. */
 export interface Report {
+  readonly pid: number
   readonly published: number
-  /** Number of different messages that the subscriber has received. */
   readonly delivered: number
-  readonly duplicates: number
+  /** Messages that have arrived twice, or after a later one of their publisher. */
+  readonly misordered: number
+  readonly gaps: number
   readonly cpuMicros: number
+  /** The latencies since the last report without a run, in milliseconds. */
+  readonly latencies: ReadonlyArray<number>
 }

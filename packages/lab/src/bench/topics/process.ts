@@ -1,11 +1,11 @@
 /** One process of `pnpm bench topics`. It subscribes to all messages, and publishes when it gets an order. */
-import { Gossip, Membership, Swim, Topic } from "@effect-gossip/core"
-import { UdpTransport } from "@effect-gossip/transport-udp"
+import { Membership, Topic } from "@effect-gossip/core"
+import { NodeGossip } from "@effect-gossip/node"
 import * as NodeRedis from "@effect/platform-node/NodeRedis"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import { Config, Effect, Layer, References, Schedule, Schema, Stream } from "effect"
 import { on } from "node:events"
-import { type Order, processes, type Report, setups } from "./orders.ts"
+import { type Order, processes, type Report, type Run, setups } from "./orders.ts"
 
 const env = Effect.runSync(Config.all({
   setup: Config.Literals(setups, "SETUP"),
@@ -16,30 +16,36 @@ const env = Effect.runSync(Config.all({
 }))
 
 const host = "127.0.0.1"
-const payloadSize = 100
 
 // -----------------------------------------------------------------------------
 // counting
 // -----------------------------------------------------------------------------
 
-const totals = { published: 0, delivered: 0, duplicates: 0 }
+const totals = { published: 0, delivered: 0, misordered: 0, gaps: 0 }
+const latencies: Array<number> = []
 
-/** For each publishing process: the first missing number, and the higher numbers that have arrived. */
-const origins = Array.from({ length: processes }, () => ({ next: 0, ahead: new Set<number>() }))
+/** The highest id from each process. */
+const highest = Array.from({ length: processes }, () => -1)
 
-const nextMessage = (): string => `${totals.published++ * processes + env.index}`.padEnd(payloadSize, "x")
+/** All processes of a machine share this clock. */
+const micros = (): number => Number(process.hrtime.bigint() / 1000n)
+
+/** A message begins with its id. At a steady rate, it ends with `@` and the time. */
+const nextMessage = ({ perSecond, size }: Run): string => {
+  const id = `${totals.published++ * processes + env.index}`
+  return perSecond === undefined ? id.padEnd(size, "x") : id.padEnd(size - timeSize, "x") + timeText()
+}
+
+const timeSize = 17
+const timeText = (): string => `@${micros()}`.padEnd(timeSize)
 
 const receive = (message: string): void => {
-  const id = Number.parseInt(message, 10)
-  const origin = origins[id % processes]!
-  const number = Math.floor(id / processes)
-  if (number < origin.next || origin.ahead.has(number)) {
-    totals.duplicates++
-    return
-  }
+  const id = Number.parseInt(message.slice(0, 12), 10)
   totals.delivered++
-  origin.ahead.add(number)
-  while (origin.ahead.delete(origin.next)) origin.next++
+  if (id > highest[id % processes]!) highest[id % processes] = id
+  else totals.misordered++
+  if (message.at(-timeSize) !== "@" || id % processes === env.index) return
+  latencies.push((micros() - Number(message.slice(1 - timeSize))) / 1000)
 }
 
 // -----------------------------------------------------------------------------
@@ -48,17 +54,38 @@ const receive = (message: string): void => {
 
 const orders = on(process, "message", { close: ["disconnect"] }) as AsyncIterable<[Order]>
 
+interface Client<E> {
+  /** Publishes one message after the other, until a time. */
+  readonly publishUntil: (run: Run, end: number) => Effect.Effect<void, E>
+  readonly publishMany: (run: Run, count: number) => Effect.Effect<void, E>
+}
+
+const publishSteadily = Effect.fnUntraced(function*<E>(client: Client<E>, run: Run, perSecond: number) {
+  const start = performance.now()
+  for (let sent = 0, elapsed = 0; elapsed < run.millis; elapsed = performance.now() - start) {
+    const due = Math.floor(elapsed * perSecond / 1000)
+    yield* client.publishMany(run, due - sent)
+    sent = due
+    yield* Effect.sleep(1)
+  }
+})
+
+const perform = <E>(client: Client<E>, run: Run) =>
+  run.perSecond !== undefined ? publishSteadily(client, run, run.perSecond) : Effect.replicateEffect(
+    client.publishUntil(run, performance.now() + run.millis),
+    run.publishers,
+    { concurrency: "unbounded", discard: true }
+  )
+
 /** Answers each order of the parent process with a report. */
-const obey = <E>(publishUntil: (end: number) => Effect.Effect<void, E>) =>
+const obey = <E>(client: Client<E>) =>
   Stream.runForEach(
     Stream.fromAsyncIterable(orders, String),
     Effect.fnUntraced(function*([{ run }]) {
-      if (run !== undefined) {
-        const publisher = publishUntil(performance.now() + run.millis)
-        yield* Effect.replicateEffect(publisher, run.publishers, { concurrency: "unbounded" })
-      }
+      if (run !== undefined) yield* perform(client, run)
       const { system, user } = process.cpuUsage()
-      process.send!({ ...totals, cpuMicros: user + system } satisfies Report)
+      const report = { ...totals, pid: process.pid, cpuMicros: user + system }
+      process.send!({ ...report, latencies: run === undefined ? latencies.splice(0) : [] } satisfies Report)
     })
   )
 
@@ -73,12 +100,20 @@ const redis = Effect.gen(function*() {
     use(() => client.duplicate().connect()),
     (subscriber) => Effect.sync(() => subscriber.destroy())
   )
+  // by default, Redis disconnects a subscriber that is 32 MiB behind
+  yield* use(() => client.configSet("client-output-buffer-limit", "pubsub 0 0 0"))
   yield* use(() => subscriber.subscribe("bench/Messages", receive))
-  yield* obey((end) =>
-    use(async () => {
-      while (performance.now() < end) await client.publish("bench/Messages", nextMessage())
-    })
-  )
+  const publish = (run: Run) => client.publish("bench/Messages", nextMessage(run))
+  yield* obey({
+    publishUntil: (run, end) =>
+      use(async () => {
+        while (performance.now() < end) await publish(run)
+      }),
+    publishMany: (run, count) =>
+      Effect.sync(() => {
+        for (let i = 0; i < count; i++) void publish(run)
+      })
+  })
 }).pipe(
   Effect.scoped,
   // a timeout for each command would slow the client down
@@ -92,26 +127,34 @@ const redis = Effect.gen(function*() {
 
 class Messages extends Topic.Service<Messages>()("bench/Messages", { payload: Schema.String }) {}
 
-const Node = Messages.layer.pipe(
-  Layer.provideMerge(Gossip.layer({
-    name: `n${env.index}`,
-    seeds: [`${host}:${env.port}`],
-    ...(env.setup === "sealed" && { keys: env.key })
-  })),
-  Layer.provide([Swim.layer(), UdpTransport.layer({ host, port: env.index === 0 ? env.port : 0 })])
+const Node = Layer.provideMerge(
+  Messages.layer,
+  NodeGossip.layer({
+    ...{ host, cluster: "bench", name: `n${env.index}`, keys: env.key, socket: false },
+    port: env.index === 0 ? env.port : 0,
+    seeds: [`${host}:${env.port}`]
+  })
 )
 
 const gossip = Effect.gen(function*() {
-  const { messages, publish } = yield* Messages
+  const topic = yield* Messages
   const { members } = yield* Membership.Membership
+  const onGap = () => Effect.sync(() => void totals.gaps++)
+  // the older commit reports no gaps
+  const messages = env.setup === "before" ? topic.messages : yield* topic.subscribe({ onGap })
   yield* messages.pipe(
     Stream.runForEach(({ payload }) => Effect.sync(() => receive(payload))),
     Effect.forkScoped({ startImmediately: true })
   )
   yield* Effect.repeat(members, { until: ({ length }) => length === processes, schedule: Schedule.spaced(50) })
-  yield* obey(Effect.fnUntraced(function*(end) {
-    while (performance.now() < end) yield* publish(nextMessage())
-  }))
+  yield* obey({
+    publishUntil: Effect.fnUntraced(function*(run, end) {
+      while (performance.now() < end) yield* topic.publish(nextMessage(run))
+    }),
+    publishMany: Effect.fnUntraced(function*(run, count) {
+      for (let i = 0; i < count; i++) yield* topic.publish(nextMessage(run))
+    })
+  })
 }).pipe(Effect.scoped, Effect.provide(Node), Effect.orDie)
 
 NodeRuntime.runMain(Effect.provideService(env.setup === "redis" ? redis : gossip, References.MinimumLogLevel, "Error"))

@@ -1,108 +1,69 @@
 import type { Environment } from "../environment.ts"
+import { weightOf } from "./load.ts"
 import { MessageBatch } from "./messageBatch.ts"
 
-/** Maximum time for which a message waits in a batch, in milliseconds. */
-export const lingerTime = 20
-
-/** Time for which a topic uses no batches after a batch has collected only one message, in milliseconds. */
-const pauseTime = 250
-
-/** A topic keeps using batches while each of them collects at least this number of messages. */
-const worthwhileSize = 4
-
-/** The fraction of `maxRumors` that topics can use in one retention period. The rest is for bursts and one-shot rumors. */
-const steadyShare = 2 / 3
-
-/** The fraction of `maxRumors` that topics can use at once before batching begins. */
-const burstShare = 1 / 16
-
-/** Upper bound for the load, where 1 is a full burst. It makes batching end soon after the load ends. */
-const maxLoad = 17 / 16
-
 export interface Publisher {
-  /** Publishes a payload as one rumor. */
-  readonly publish: (topic: string, payload: Uint8Array) => void
-  /** Returns the maximum size of a payload, in bytes. */
+  /** Publishes messages as one rumor. */
+  readonly publish: (topic: string, messages: ReadonlyArray<Uint8Array>) => void
+  /** Returns the maximum size of the messages in a rumor, in bytes. */
   readonly limit: (topic: string) => number
-  /** Returns whether the rate limit delays a message of the topic. */
-  readonly isDelayed: (topic: string) => boolean
 }
 
 /**
- * Combines the messages of a busy topic into fewer rumors.
- *
- * A node begins to batch when rumors arrive too fast for the store to keep them for the retention period. A leaky bucket
- * measures this load. Even then, the first message of a topic leaves immediately, and only the following ones wait.
+ * Under a high load, combines the messages that a topic gets in one turn of the node into one rumor. No message waits
+ * for a later turn. So batches grow by themselves when the node is busy or publishers have had to wait.
  */
 export class Batcher {
   /** The open batch of each topic. A restart keeps them, because their publishers have already resumed. */
   readonly batches: Map<string, MessageBatch>
   readonly #environment: Environment
   readonly #publisher: Publisher
-  readonly #paused = new Set<string>()
-  #load = 0
-  #drainedAt: number
+  /** The weight of the messages of this turn. Undefined before the first one. */
+  #inTurn: number | undefined
 
   constructor(environment: Environment, publisher: Publisher, batches = new Map<string, MessageBatch>()) {
     this.#environment = environment
     this.#publisher = publisher
     this.batches = batches
-    this.#drainedAt = environment.clock.now
   }
 
-  /** Records a new rumor of a topic, from this node or from a peer. */
-  recordRumor(): void {
-    const { clock: { now }, options: { maxRumors, retention } } = this.#environment
-    const drained = (now - this.#drainedAt) / retention * steadyShare / burstShare
-    this.#drainedAt = now
-    this.#load = Math.min(maxLoad, Math.max(0, this.#load - drained) + 1 / (maxRumors * burstShare))
-  }
-
-  /** Publishes a message immediately, or within `lingerTime`. */
+  /** Publishes a message immediately, or at the end of this turn. */
   add(topic: string, message: Uint8Array): void {
-    const batch = this.batches.get(topic)
-    if (batch === undefined) {
-      this.#publisher.publish(topic, message)
-      return this.#openIfBusy(topic)
+    if (this.#inTurn === undefined) {
+      this.#inTurn = 0
+      // a timer without a delay expires at the end of the turn
+      this.#environment.context.setTimer(0, () => this.#endTurn())
     }
-    if (batch.offer(message)) return
-    this.#publish(topic, batch)
-    if (!batch.offer(message)) this.#publisher.publish(topic, message)
+    const batch = this.batches.get(topic) ?? this.#open(topic)
+    if (batch?.offer(message) === true) return
+    if (batch !== undefined) this.#publish(topic, batch.take())
+    if (batch?.offer(message) !== true) this.#publish(topic, [message])
   }
 
   /** Publishes and closes all batches. */
   flush(): void {
-    for (const [topic, batch] of this.batches) this.#publish(topic, batch)
+    for (const [topic, batch] of this.batches) this.#publish(topic, batch.take())
     this.batches.clear()
   }
 
-  #publish(topic: string, batch: MessageBatch): void {
-    const payload = batch.take()
-    if (payload !== undefined) this.#publisher.publish(topic, payload)
+  #endTurn(): void {
+    this.flush()
+    this.#environment.load.endTurn(this.#inTurn!)
+    this.#inTurn = undefined
   }
 
-  #openIfBusy(topic: string): void {
-    if (this.#load >= 1 && !this.#paused.has(topic)) this.#open(topic)
-  }
-
-  #open(topic: string): void {
-    const { context } = this.#environment
-    if (context.members.size === 0) return
+  #open(topic: string): MessageBatch | undefined {
+    if (!this.#environment.load.isHigh) return undefined
     const batch = new MessageBatch(this.#publisher.limit(topic))
     this.batches.set(topic, batch)
-    context.setTimer(lingerTime, () => {
-      if (this.batches.get(topic) === batch) this.#close(topic, batch)
-    })
+    return batch
   }
 
-  #close(topic: string, batch: MessageBatch): void {
-    this.batches.delete(topic)
-    this.#publish(topic, batch)
-    if (batch.added >= worthwhileSize) return this.#open(topic)
-    if (batch.added > 1 || this.#publisher.isDelayed(topic)) return this.#openIfBusy(topic)
-    if (batch.added === 0) return
-    // the publisher may wait for a reply to each message, and then batches would only slow it down
-    this.#paused.add(topic)
-    this.#environment.context.setTimer(pauseTime, () => this.#paused.delete(topic))
+  #publish(topic: string, messages: ReadonlyArray<Uint8Array>): void {
+    if (messages.length === 0) return
+    if (this.#inTurn !== undefined) this.#inTurn += messages.reduce((sum, message) => sum + weightOf(message), 0)
+    // the rumor itself counts too
+    this.#environment.load.add(messages.length - 1)
+    this.#publisher.publish(topic, messages)
   }
 }

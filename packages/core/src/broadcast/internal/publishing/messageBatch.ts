@@ -1,44 +1,33 @@
 /** Collects the messages of a batch. `../order/batch.ts` describes the format. */
-import { Writer } from "../../../internal/bytes.ts"
+import { maxStreamedSize } from "../messageSizes.ts"
+import { maxHeaderSize } from "../order/batch.ts"
 
 /** Maximum number of messages that this node puts into a batch. */
-export const maxBatchMessages = 256
-
-/** Maximum size of a batch with several messages, in bytes. */
-export const maxBatchBytes = 32 * 1024
+const maxBatchMessages = 1024
 
 export class MessageBatch {
   readonly #maxBytes: number
   #messages: Array<Uint8Array> = []
-  #frames = 0
   #bytes = 0
-  /** Number of all added messages, including those that were taken. */
-  added = 0
 
-  /** @param maxPayloadSize maximum size of the payload of a rumor, in bytes */
-  constructor(maxPayloadSize: number) {
-    this.#maxBytes = Math.min(maxBatchBytes, maxPayloadSize)
+  /** @param maxSize maximum size of the messages in a rumor, in bytes */
+  constructor(maxSize: number) {
+    this.#maxBytes = Math.min(maxStreamedSize - maxHeaderSize, maxSize)
   }
 
   /** Adds a message. Returns false if the batch has no room for it. */
   offer(message: Uint8Array): boolean {
-    const frames = this.#frames + 1
-    if (frames > maxBatchMessages || this.#bytes + message.length > this.#maxBytes) return false
+    if (this.#messages.length === maxBatchMessages || this.#bytes + message.length > this.#maxBytes) return false
     this.#messages.push(message)
-    this.#frames = frames
     this.#bytes += message.length
-    this.added++
     return true
   }
 
-  /** Removes the messages, and returns them as one payload. Returns `undefined` if there are none. */
-  take(): Uint8Array | undefined {
-    if (this.#messages.length === 0) return undefined
-    const writer = new Writer(this.#bytes)
-    for (const message of this.#messages) writer.raw(message)
+  /** Removes and returns the messages. */
+  take(): ReadonlyArray<Uint8Array> {
+    const messages = this.#messages
     this.#messages = []
-    this.#frames = 0
     this.#bytes = 0
-    return writer.done()
+    return messages
   }
 }

@@ -9,9 +9,10 @@ import * as Hex from "effect/encoding/Hex"
 import { toUtf8 } from "../../../internal/bytes.ts"
 import type { Cipher } from "../../../transport/Cipher.ts"
 import type { Rumor } from "../../Strategy.ts"
+import { maxStreamedSize } from "../messageSizes.ts"
 
 /** A rumor has a random id if its payload has at most this many bytes. Payloads this small are never sent in pieces. */
-export const maxWholeSize = 8 * 1024
+export const maxWholeSize = maxStreamedSize
 
 export type Content = Pick<Rumor, "origin" | "payload" | "publishedAt" | "strategy" | "topic">
 

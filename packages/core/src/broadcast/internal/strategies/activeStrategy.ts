@@ -66,6 +66,10 @@ export class ActiveStrategy implements Host {
     this.#environment.sender.push(to, rumor, this.counts, options)
   }
 
+  mail(to: Address, rumor: Rumor, options?: PushOptions): void {
+    this.#environment.sender.mail(to, rumor, this.counts, options)
+  }
+
   announce(to: Address, rumors: ReadonlyArray<Rumor>): void {
     this.#environment.sender.announce([to], rumors, this.counts)
   }

@@ -2,6 +2,7 @@ import type { Address } from "../../../Address.ts"
 import { IdMap } from "../../../internal/idMap.ts"
 import type { Options } from "../../DirectMailWithRepair.ts"
 import type { Host, PushOptions, Rumor, Strategy, StrategyInstance } from "../../Strategy.ts"
+import { maxStreamedSize } from "../messageSizes.ts"
 import { lazyPushes } from "../pull/lazyPush.ts"
 import * as kinds from "./kinds.ts"
 
@@ -56,7 +57,7 @@ class DirectMailWithRepair implements StrategyInstance {
     const { batchInterval, extra, fanOut, roundInterval } = this.#settings
     const { members, now, round } = this.#host
     const peers = lazyPushes(members.size + 1, extra)
-    if (requested || rumor.isLarge || fanOut === 0) return this.#host.lazyPush(rumor, peers)
+    if (requested || rumor.payload.length > maxStreamedSize || fanOut === 0) return this.#host.lazyPush(rumor, peers)
     this.#pushToNext(rumor, from === undefined ? members.size : counter ?? 0)
     this.#waiting.set(rumor.id, {
       rumor,
@@ -95,11 +96,11 @@ class DirectMailWithRepair implements StrategyInstance {
    */
   #push(to: Address, rumor: Rumor, options: PushOptions | undefined): void {
     const { batchInterval } = this.#settings
-    if (batchInterval === 0) return this.#host.push(to, rumor, options)
+    if (batchInterval === 0) return this.#host.mail(to, rumor, options)
     if (this.#batch.push({ to, rumor, options }) > 1) return
     this.#host.setTimer(Math.max(0, this.#batchSentAt + batchInterval - this.#host.now), () => {
       this.#batchSentAt = this.#host.now
-      for (const { options, rumor, to } of this.#batch.splice(0)) this.#host.push(to, rumor, options)
+      for (const { options, rumor, to } of this.#batch.splice(0)) this.#host.mail(to, rumor, options)
     })
   }
 

@@ -1,10 +1,12 @@
 /** The buffer of one subscriber of a topic. */
+import type * as Effect from "effect/Effect"
 import { RingBuffer } from "../../../internal/ringBuffer.ts"
 import { batchSize, type Buffer } from "../../../internal/subscription.ts"
 import type { MessagesMissed } from "../../BroadcastError.ts"
 import type { Rumor } from "../../Strategy.ts"
 import type { Message } from "../../Topic.ts"
 import type { Run } from "../order/batch.ts"
+import { Watcher } from "./watcher.ts"
 
 /** The messages of one channel in one batch. All subscribers of the channel share it. */
 export interface Delivery<A> {
@@ -33,6 +35,9 @@ export const countOf = ({ runs }: Delivery<unknown>): number => runs.reduce((sum
 /** A subscriber takes no further batch at once if it already has this number of messages. */
 const maxTaken = 1024
 
+/** A subscriber is behind if its buffer is filled to this fraction. The rest is for the batches that are on their way. */
+const behindShare = 1 / 8
+
 const overflow: Gap = { _tag: "Gap", bornAt: Infinity, kind: "BufferFull" }
 
 export interface Limits {
@@ -41,6 +46,8 @@ export interface Limits {
   /** Maximum total size of the batches, in bytes. The buffer always keeps the newest one, even if it is larger. */
   readonly maxBytes: number
   readonly onDrop: (delivery: Delivery<unknown>) => void
+  /** See `Watcher`. */
+  readonly holdBack: (effect: Effect.Effect<void>) => void
 }
 
 /** If the buffer is full, a gap replaces its oldest batches. */
@@ -49,7 +56,10 @@ export class Inbox<A> implements Buffer<Event<A>> {
   readonly since: number
   /** The parts that the subscriber has taken and decoded, but not yet handled. */
   readonly ready: Array<Part<A>> = []
+  /** How often the subscriber has taken events. */
+  takes = 0
   readonly #limits: Limits
+  readonly #watcher: Watcher
   readonly #events = new RingBuffer<Event<A>>()
   #batches = 0
   #bytes = 0
@@ -60,6 +70,12 @@ export class Inbox<A> implements Buffer<Event<A>> {
   constructor(since: number, limits: Limits) {
     this.since = since
     this.#limits = limits
+    this.#watcher = new Watcher(limits.holdBack)
+  }
+
+  get isBehind(): boolean {
+    const { capacity, maxBytes } = this.#limits
+    return this.#batches > Math.ceil(capacity * behindShare) || this.#bytes > maxBytes * behindShare
   }
 
   get size(): number {
@@ -83,9 +99,11 @@ export class Inbox<A> implements Buffer<Event<A>> {
       this.#hasOverflown = true
       if (dropped._tag === "Delivery") onDrop(dropped)
     }
+    this.#watcher.check(this)
   }
 
   take(): ReadonlyArray<Event<A>> {
+    this.takes++
     if (this.ready.length > 0) return []
     const taken: Array<Event<A>> = this.#hasOverflown ? [overflow] : []
     this.#hasOverflown = false

@@ -209,7 +209,8 @@ export class Connection {
     const isFirstOfTurn = !this.#isFlushDue
     this.#enqueue(type, body)
     // write a single call without delay, and let the peer work on a batch while this node fills the next one
-    if (type === RecordType.Data && (isFirstOfTurn || this.#queue.length > maxBatchedCalls)) this.#flush()
+    const isUrgent = type === RecordType.Data || type === RecordType.Message
+    if (isUrgent && (isFirstOfTurn || this.#queue.length > maxBatchedCalls)) this.#flush()
   }
 
   /**

@@ -122,7 +122,7 @@ export class Receiver {
     if (route.isIdempotent) this.#seen.add(fingerprint)
   }
 
-  /** Decodes a request. Returns `undefined` if no protocol can handle it. */
+  /** Decodes a request or a streamed message. Returns `undefined` if no protocol can handle it. */
   request(bytes: Uint8Array): Routed | undefined {
     if (this.#decoder.skips!(bytes, 0, bytes.length)) return undefined
     const request = this.#decoder.decode(bytes)

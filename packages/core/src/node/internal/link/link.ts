@@ -7,20 +7,22 @@ import { constVoid } from "effect/Function"
 import type { Address } from "../../../Address.ts"
 import * as GossipMetrics from "../../../GossipMetrics.ts"
 import { type AnyMessage, kindAt } from "../../../internal/codec.ts"
+import { RateLimit } from "../../../internal/rateLimit.ts"
 import { RecentMap } from "../../../internal/recentMap.ts"
 import type { Directory, Recipient } from "../../Directory.ts"
 import { notServed, type OnResponse, type Protocol, type RandomSource, type Sender } from "../../Protocol.ts"
 import type { Warn } from "../../Status.ts"
 import type { Counters } from "../counters.ts"
 import { assemble, headerSize, senderHash, senderOf, toAddress, toName } from "../frame.ts"
-import type { Remote } from "./connection.ts"
+import type { Connection, Remote } from "./connection.ts"
 import type { Target } from "./handshake.ts"
 import { type Incoming, type Origin, Receiver } from "./incoming.ts"
 import { MemberList } from "./memberList.ts"
 import { Message } from "./messages.ts"
 import { pack } from "./packing.ts"
 import { Paths } from "./paths.ts"
-import { keyOf, type Outcome, type Response } from "./protocolConnections.ts"
+import { keyOf, maxFrameSize, type Opening, type Outcome, type Response } from "./protocolConnections.ts"
+import { RecordType } from "./records.ts"
 import { ResponseLimits } from "./responseLimits.ts"
 import { acceptsAnyone, encodeFor, type Endpoint, Routes, type Traffic } from "./routes.ts"
 
@@ -50,6 +52,8 @@ export interface Callbacks {
   readonly send: (to: Address, datagram: Uint8Array) => boolean
   /** Sends a frame over a connection. Returns false if too many bytes wait. */
   readonly sendFrame: (target: Target, frame: Uint8Array) => boolean
+  /** Returns an open connection that has room for a message. */
+  readonly streamTo: (target: Target, opening: Opening) => Pick<Connection, "send"> | undefined
   readonly request: (request: Request) => void
   readonly warn: Warn
 }
@@ -78,6 +82,9 @@ interface Batch {
 /** Maximum number of unknown sources whose last message is kept. */
 const maxUnidentified = 64
 
+/** Minimum time between two attempts to open a connection for `stream`, in milliseconds. */
+const reopenInterval = 1000
+
 export class Link {
   /** Maximum size of the messages in a datagram, in bytes. */
   readonly room: number
@@ -102,6 +109,7 @@ export class Link {
   /** The sender in the header of this node's datagrams. */
   readonly #self: number
   readonly #limits = new ResponseLimits()
+  readonly #openings = new RateLimit({ limit: 1, period: reopenInterval, maxKeys: 4096 })
   /** The last refused message of each unknown source. It is handled if the source turns out to be a member. */
   readonly #unidentified = new RecentMap<Address, Incoming>(maxUnidentified)
   /** The peer that has sent the current message over a connection instead of in a datagram. Answers do the same. */
@@ -242,6 +250,17 @@ export class Link {
     this.#received.push(refused)
   }
 
+  /** Handles a message from `ProtocolContext.stream` of a peer. */
+  receiveStreamed(remote: Remote, bytes: Uint8Array): void {
+    const routed = this.#receiver.request(bytes)
+    if (routed === undefined) return
+    const { message, route: { acceptsAnyone, endpoint } } = routed
+    if (endpoint.protocol === this.protocol) return this.#options.counters.drop("Unexpected")
+    this.#options.counters.message(message._tag, "in")
+    const sender = this.#senderOf(acceptsAnyone, remote.address, remote.id)
+    if (sender !== undefined) endpoint.receive(sender, message, bytes)
+  }
+
   /** Returns the encoded response to a request, or `undefined` to refuse it. */
   respond(remote: Remote, bytes: Uint8Array): Uint8Array | undefined {
     const { counters, maxRequestSize } = this.#options
@@ -276,10 +295,28 @@ export class Link {
     return false
   }
 
+  #encode(protocol: Traffic, message: AnyMessage): Uint8Array {
+    if (this.#encoded?.message !== message) this.#encoded = { message, bytes: encodeFor(protocol, message) }
+    return this.#encoded.bytes
+  }
+
+  /** See `ProtocolContext.stream`. */
+  stream(protocol: Traffic, to: Address, message: AnyMessage, opens: boolean): boolean {
+    const name = this.#nameAt(to, true)
+    if (name === undefined) return false
+    const connection = this.#options.callbacks.streamTo(
+      { address: to, name, purpose: "bulk", share: protocol.isEssential ? 1 : 0.5 },
+      opens ? () => this.#openings.take(to, 1, this.#host.now) : undefined
+    )
+    if (connection === undefined) return false
+    const bytes = this.#encode(protocol, message)
+    if (this.#countSent(protocol, message, bytes, maxFrameSize)) connection.send(RecordType.Message, bytes)
+    return true
+  }
+
   /** See `ProtocolContext.send`. */
   send(protocol: Traffic, to: Address, message: AnyMessage, name?: string): void {
-    if (this.#encoded?.message !== message) this.#encoded = { message, bytes: encodeFor(protocol, message) }
-    const { bytes } = this.#encoded
+    const bytes = this.#encode(protocol, message)
     if (!this.#countSent(protocol, message, bytes, this.room)) return
     if (to === this.#bypassing?.address && protocol !== this.protocol) {
       return this.#bypass(protocol, to, bytes, this.#bypassing.id)

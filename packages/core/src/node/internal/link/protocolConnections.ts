@@ -1,5 +1,5 @@
 /**
- * Carries the requests of the protocols, and the frames that cannot travel in datagrams.
+ * Carries the requests of the protocols, their streamed messages, and the frames that cannot travel in datagrams.
  *
  * A node has two connections to a peer: `control` for probes and votes, and `bulk` for everything that can be large. So
  * a probe never waits for bulk data. Only the opener of a connection sends requests, but both sides send frames.
@@ -21,8 +21,14 @@ const maxRequests = 256
 /** The node drops frames for a peer while this many bytes wait to be sent to it. */
 const maxUnsent = 1024 * 1024
 
-/** A frame is never larger than a UDP datagram can be. */
-const maxFrameSize = 65_535
+/** The same limit for streamed messages. */
+const maxStreamed = 4 * 1024 * 1024
+
+/** A frame or a streamed message is never larger than a UDP datagram can be. */
+export const maxFrameSize = 65_535
+
+/** Present if a protocol wants its own connection for streamed messages. Returns whether the node may open one now. */
+export type Opening = (() => boolean) | undefined
 
 /**
  * A request may take this many milliseconds, and one more for each byte. The limit only stops a peer that sends
@@ -52,12 +58,16 @@ interface Opened {
   /** How long the first request has been the first, in milliseconds. */
   waited: number
   hasFrames: boolean
+  /** Until this many further ticks have passed, streamed messages keep the connection from making room for others. */
+  streamTicks: number
 }
 
 export interface Options {
   readonly connections: Connections
   /** @param isOpener whether this node has opened the connection */
   readonly onFrame: (remote: Remote, frame: Uint8Array, isOpener: boolean) => void
+  /** The connection reads no further record until the effect has ended. */
+  readonly onMessage: (remote: Remote, message: Uint8Array) => Effect.Effect<void>
   /** Returns the response to a request, or `undefined` to refuse it. */
   readonly onRequest: (remote: Remote, request: Uint8Array) => Effect.Effect<Uint8Array | undefined>
   /** Called when frames were lost, because no connection reaches a peer. */
@@ -73,6 +83,8 @@ export class ProtocolConnections {
   readonly #opened = new Map<string, Opened>()
   /** The accepted connections on which frames have arrived. They also reach a peer that accepts no connections. */
   readonly #returns = new Map<string, Connection>()
+  /** All accepted connections, also those without frames. */
+  readonly #accepted = new Map<string, Connection>()
   #count = 0
 
   constructor(options: Options) {
@@ -110,6 +122,19 @@ export class ProtocolConnections {
     return true
   }
 
+  /** Returns an open connection that has room for a streamed message. It prefers the one that this node has opened. */
+  streamTo(target: Target, opening: Opening): Connection | undefined {
+    const key = keyOf(target)
+    const opened = this.#opened.get(key)
+    const own = live(opened?.connection)
+    if (opening !== undefined) {
+      if (own !== undefined) opened!.streamTicks = 2
+      else if (opening()) this.#open(target, false)
+    }
+    const connection = own?.remote === undefined ? live(this.#accepted.get(key)) : own
+    return connection !== undefined && connection.unsent < maxStreamed ? connection : undefined
+  }
+
   #shared(target: Target): Opened | undefined {
     const opened = this.#opened.get(keyOf(target))
     return live(opened?.connection) === undefined ? this.#open(target, false) : opened
@@ -120,10 +145,9 @@ export class ProtocolConnections {
     this.#count++
     const requests: Array<Request> = []
     const connection: Connection = this.#options.connections.open(target, {
-      isBusy: () => requests.length > 0 || connection.remote === undefined,
+      isBusy: () => requests.length > 0 || connection.remote === undefined || opened.streamTicks > 0,
       onRecord: (record) =>
-        Effect.sync(() => {
-          if (record.type !== RecordType.Response) return this.#receive(connection, record, true)
+        record.type !== RecordType.Response ? this.#receive(connection, record, true) : Effect.sync(() => {
           opened.waited = 0
           requests.shift()?.onOutcome(
             record.body.length === 0
@@ -133,6 +157,7 @@ export class ProtocolConnections {
           if (isForOneRequest) connection.close(ended("it has answered"))
         }),
       onTick: () => {
+        if (opened.streamTicks > 0) opened.streamTicks--
         if (requests.length === 0) return
         opened.waited += tickInterval
         const limit = responseTimeout + requests[0]!.body.length + connection.unread
@@ -140,7 +165,7 @@ export class ProtocolConnections {
       },
       onEnd: (end) => Effect.sync(() => this.#ended(target, opened, end))
     })
-    const opened: Opened = { connection, requests, waited: 0, hasFrames: false }
+    const opened: Opened = { connection, requests, waited: 0, hasFrames: false, streamTicks: 0 }
     if (!isForOneRequest) this.#opened.set(keyOf(target), opened)
     return opened
   }
@@ -160,6 +185,7 @@ export class ProtocolConnections {
     const { onRequest } = this.#options
     const remote = connection.remote!
     const key = keyOf({ address: remote.address, name: remote.id, purpose })
+    this.#accepted.set(key, connection)
     return {
       isBusy: constFalse,
       onRecord: (record: LinkRecord) => {
@@ -169,18 +195,22 @@ export class ProtocolConnections {
             (body) => connection.send(RecordType.Response, body ?? empty)
           )
         }
-        this.#returns.set(key, connection)
-        return Effect.sync(() => this.#receive(connection, record, false))
+        if (record.type === RecordType.Frame) this.#returns.set(key, connection)
+        return this.#receive(connection, record, false)
       },
-      onEnd: () => Effect.sync(() => void (this.#returns.get(key) === connection && this.#returns.delete(key)))
+      onEnd: () =>
+        Effect.sync(() => {
+          for (const all of [this.#returns, this.#accepted]) if (all.get(key) === connection) all.delete(key)
+        })
     }
   }
 
   /** Skips records of other types, which a later release may add. */
-  #receive(connection: Connection, { body, type }: LinkRecord, isOpener: boolean): void {
+  #receive(connection: Connection, { body, type }: LinkRecord, isOpener: boolean): Effect.Effect<void> {
+    if (body.length > maxFrameSize) return Effect.void
+    if (type === RecordType.Message) return this.#options.onMessage(connection.remote!, body)
     // copy the frame, because a view would keep a larger chunk in the mailbox
-    if (type === RecordType.Frame && body.length <= maxFrameSize) {
-      this.#options.onFrame(connection.remote!, body.slice(), isOpener)
-    }
+    if (type === RecordType.Frame) this.#options.onFrame(connection.remote!, body.slice(), isOpener)
+    return Effect.void
   }
 }

@@ -25,7 +25,9 @@ export const RecordType = {
   /** The message that answers the oldest open request. An empty body refuses the request. */
   Response: 5,
   /** Bytes of a connection from `LocalNode.connect`. */
-  Data: 6
+  Data: 6,
+  /** One message from `ProtocolContext.stream`. Unlike a frame, it says nothing about the path of datagrams. */
+  Message: 7
 } as const
 
 export const recordHeaderSize = 5

@@ -28,6 +28,15 @@ const fillScratch = (queue: ByteQueue, start: number, end: number): Uint8Array =
   return scratch.subarray(0, end)
 }
 
+/** Removes `count` bytes from the queue. The result is valid only until the next use of `scratch`. */
+const borrow = (queue: ByteQueue, count: number): Uint8Array => {
+  if (count === 0) return scratch.subarray(0, 0)
+  const first = queue.takeUpTo(count)
+  if (first.length === count) return first
+  scratch.set(first)
+  return fillScratch(queue, first.length, count)
+}
+
 export class Records {
   readonly #noise: Established
   readonly #peerRole: Role
@@ -61,7 +70,7 @@ export class Records {
   open(received: ByteQueue): Array<Uint8Array> | undefined {
     const data: Array<Uint8Array> = []
     while (received.size >= (this.#length ?? lengthSize)) {
-      const bytes = fillScratch(received, 0, this.#length ?? lengthSize)
+      const bytes = borrow(received, this.#length ?? lengthSize)
       if (this.#length === undefined) {
         this.#length = bytes[0]! << 8 | bytes[1]!
         continue
@@ -93,7 +102,17 @@ export class Records {
 
   #append(output: Array<Uint8Array>, type: number, chunks: ReadonlyArray<Uint8Array>): void {
     const queue = this.#unsealed
-    for (const chunk of chunks) queue.push(chunk)
+    for (const chunk of chunks) {
+      // keep a large chunk within one record, so that the peer need not join its pieces
+      const needsOwnRecord = chunk.length > maxBodySize / 2 && queue.size + chunk.length > maxBodySize
+      if (needsOwnRecord && chunk.length <= maxBodySize) this.#drain(output, type)
+      queue.push(chunk)
+    }
+    this.#drain(output, type)
+  }
+
+  #drain(output: Array<Uint8Array>, type: number): void {
+    const queue = this.#unsealed
     while (queue.size > 0) {
       scratch[0] = type
       const plaintext = fillScratch(queue, 1, 1 + Math.min(queue.size, maxBodySize))

@@ -1,18 +1,18 @@
 import { assert, describe, it } from "@effect/vitest"
-import { lingerTime } from "../../../../src/broadcast/internal/publishing/batcher.ts"
-import { splitBatch } from "../../../../src/broadcast/internal/publishing/messageBatch.ts"
+import { framesOf, splitBatch } from "../../../../src/broadcast/internal/order/batch.ts"
 import { Reader, Writer } from "../../../../src/internal/bytes.ts"
 import { Cluster, Lab, type LabOptions, rumor } from "../harness.ts"
 
 const frame = (number: number, size: number) =>
-  new Writer(size + 3).number(size).uint32(number).raw(new Uint8Array(size - 4)).done()
+  new Writer(size + 3).number(size).byte(0x20).uint32(number).raw(new Uint8Array(size - 5)).done()
 
 const publish = (lab: Lab, number: number, { size = 100, topic = "topic" } = {}) =>
   lab.step(() => lab.machine.publishMessage(topic, frame(number, size), assert.isUndefined))
 
 const messagesOf = (lab: Lab): Array<number> =>
   lab.delivered.filter(({ topic }) => topic === "topic").flatMap(({ payload }) =>
-    splitBatch(payload)!.map((message) => new Reader(new Reader(message).bytes()).uint32())
+    framesOf(payload, splitBatch(payload, new Set([""]))!.get("")![0]!)
+      .map((message) => new Reader(new Reader(message).bytes().subarray(1)).uint32())
   )
 
 const range = (length: number) => Array.from({ length }, (_, index) => index)
@@ -26,19 +26,27 @@ const busyLab = (options: LabOptions = {}) => {
 }
 
 describe("batches of messages", () => {
-  it("a quiet node sends a burst without waiting for a timer", () => {
+  it("a quiet node sends each message of a burst immediately", () => {
     const lab = new Lab()
-    for (const number of range(1024)) publish(lab, number)
-    assert.lengthOf(lab.delivered, 1024)
+    for (const number of range(256)) publish(lab, number)
+    assert.lengthOf(lab.delivered, 256)
   })
 
-  it("a busy node sends the first message immediately, and the following ones in one rumor", () => {
+  it("a busy node sends the messages of one turn in one rumor, at the end of the turn", () => {
     const lab = busyLab()
     for (const number of range(100)) publish(lab, number)
-    assert.deepStrictEqual(messagesOf(lab), [0])
-    lab.advance(lingerTime)
+    lab.advance(0)
     assert.deepStrictEqual(messagesOf(lab), range(100))
-    assert.lengthOf(lab.delivered, 2)
+    assert.lengthOf(lab.delivered, 1)
+  })
+
+  it("a node begins to batch if it is too slow for a high rate", () => {
+    const lab = new Lab()
+    for (const number of range(640)) {
+      publish(lab, number)
+      if (number % 32 === 31) lab.advance(100)
+    }
+    assert.lengthOf(lab.delivered, 256 + 12)
   })
 
   it("a node stops batching within a second after the load", () => {
@@ -48,18 +56,9 @@ describe("batches of messages", () => {
     assert.lengthOf(lab.delivered, 10)
   })
 
-  it("a publisher that waits for each of its messages is rarely delayed", () => {
-    const lab = busyLab()
-    for (let millis = 0, next = 0; millis < 1000; millis++) {
-      if (lab.delivered.length === next) publish(lab, next++)
-      lab.advance(1)
-    }
-    assert.isAbove(lab.delivered.length, 900)
-  })
-
   it("a batch never exceeds the limits of its receivers", () => {
     const lab = busyLab({ maxPayloadSize: 2000 })
-    for (const number of range(700)) publish(lab, number, { size: number < 600 ? 4 : 900 })
+    for (const number of range(700)) publish(lab, number, { size: number < 600 ? 5 : 900 })
     lab.advance(1000)
     assert.deepStrictEqual(messagesOf(lab), range(700))
     for (const { payload } of lab.delivered) assert.isAtMost(payload.length, 2000)
@@ -68,16 +67,7 @@ describe("batches of messages", () => {
   it("a restart after a defect sends the open batch", () => {
     const lab = busyLab()
     for (const number of range(3)) publish(lab, number)
-    assert.deepStrictEqual(messagesOf(new Lab({ kept: lab.machine.kept })), [1, 2])
-  })
-
-  it("a saturated topic delays the write of a replica by at most 30 ms", () => {
-    const lab = new Lab({ maxBytes: 16 * 1024 * 1024 })
-    for (const number of range(3000)) publish(lab, number, { size: 1000 })
-    lab.tryPublish("write", "oneshot:map")
-    lab.advance(30)
-    assert.lengthOf(lab.published, 1)
-    assert.isBelow(messagesOf(lab).length, 2000)
+    assert.deepStrictEqual(messagesOf(new Lab({ kept: lab.machine.kept })), [0, 1, 2])
   })
 
   it("with 1,000 messages and 200 writes per second, a node gets all messages after an outage of 50 s [slow]", () => {
@@ -95,7 +85,6 @@ describe("batches of messages", () => {
     for (const lab of cluster.labs) {
       const messages = messagesOf(lab)
       assert.deepStrictEqual([messages.length, new Set(messages).size], [90_000, 90_000])
-      assert.strictEqual(lab.dropped("RumorsFull"), 0)
     }
   })
 

@@ -35,7 +35,15 @@ const c = addressOf(3)
 const payload = (size: number) => Uint8Array.from({ length: size }, (_, index) => index * 7)
 
 describe("rumors that do not fit into a datagram", () => {
-  it("a large rumor is announced instead of pushed, and is sent over a stream on request", () => {
+  it("a large rumor is pushed on an open connection, unless it exceeds 60 KiB", () => {
+    const lab = new Lab()
+    lab.connected.add(a)
+    for (const size of [60 * 1024, 60 * 1024 + 1]) lab.publish(payload(size))
+    const pushed = lab.sent.filter(({ message }) => message._tag === "Rumor")
+    assert.deepStrictEqual(pushed.map(({ isStreamed, to }) => [to, isStreamed]), [[a, true]])
+  })
+
+  it("without a connection, a large rumor is announced, and is sent over a stream on request", () => {
     const lab = new Lab()
     const id = lab.publish(payload(20_000))
     assert.deepStrictEqual(lab.messages("Rumor"), [])
@@ -310,7 +318,7 @@ describe("payloads that exceed the size of a response", () => {
 
   it("a payload is refused if it does not match the id of its rumor", () => {
     const lab = new Lab()
-    lab.receive(rumor(1, { payload: payload(10_000) }))
+    lab.receive(rumor(1, { payload: payload(100_000) }))
     assert.strictEqual(lab.dropped("WrongHash"), 1)
     assert.deepStrictEqual(lab.delivered, [])
   })

@@ -1,0 +1,170 @@
+import * as Fault from "@effect-gossip/testkit/Fault"
+import * as Simulation from "@effect-gossip/testkit/Simulation"
+import { assert, describe, it } from "@effect/vitest"
+import * as Effect from "effect/Effect"
+import * as Schema from "effect/Schema"
+import type * as Scope from "effect/Scope"
+import * as Stream from "effect/Stream"
+import * as DirectMail from "../../../src/broadcast/DirectMail.ts"
+import * as DirectMailWithRepair from "../../../src/broadcast/DirectMailWithRepair.ts"
+import * as PushThenPull from "../../../src/broadcast/PushThenPull.ts"
+import * as RumorMongering from "../../../src/broadcast/RumorMongering.ts"
+import * as Topic from "../../../src/broadcast/Topic.ts"
+
+class News extends Topic.Service<News>()("test/News", {
+  payload: Schema.Struct({ at: Schema.Finite, body: Schema.Uint8Array })
+}) {}
+
+type Sim = Simulation.Simulation<News>
+
+/** A flood of 600 messages of 10 kB fills this store three times. */
+const smallStore = { broadcast: { maxBytes: 2 * 1024 * 1024 } }
+
+const run = (
+  options: Partial<Pick<Simulation.Options<News>, "nodes" | "gossip" | "protocol" | "link">>,
+  test: (sim: Sim) => Effect.Effect<void, unknown, Scope.Scope>
+) =>
+  Simulation.runUnsafe(
+    { nodes: 3, seed: 1, layer: News.layer, ...options },
+    (sim) => Effect.andThen(sim.until(sim.isAgreed, { atMost: "10 seconds" }), test(sim))
+  )
+
+/** Records the delay of each message at a node, and the gaps. */
+const listen = Effect.fnUntraced(function*(sim: Sim, name: string, work: Effect.Effect<unknown> = Effect.void) {
+  const heard = { delays: [] as Array<number>, gaps: 0 }
+  yield* sim.on(
+    name,
+    Effect.gen(function*() {
+      const messages = yield* (yield* News).subscribe({ onGap: () => Effect.sync(() => heard.gaps++) })
+      yield* Effect.forkScoped(
+        Stream.runForEach(messages, ({ payload }) => Effect.map(work, () => heard.delays.push(sim.now() - payload.at)))
+      )
+    })
+  )
+  return heard
+})
+
+const outcome = ({ delays, gaps }: Effect.Success<ReturnType<typeof listen>>) => ({ messages: delays.length, gaps })
+
+/** Publishes bursts with a pause of 1 ms. Returns the total time, and the longest time of a burst. */
+const publish = (sim: Sim, name: string, { bursts = 1, count = 600, size = 10_000 } = {}) =>
+  sim.on(
+    name,
+    Effect.gen(function*() {
+      const { publish } = yield* News
+      const body = new Uint8Array(size)
+      const start = sim.now()
+      let longest = 0
+      for (let burst = 0; burst < bursts; burst++) {
+        const at = sim.now()
+        for (let i = 0; i < count; i++) yield* publish({ at, body })
+        longest = Math.max(longest, sim.now() - at)
+        yield* Effect.sleep(1)
+      }
+      return { millis: sim.now() - start, longest }
+    })
+  )
+
+describe("a busy topic", () => {
+  it.each([[5, 100], [2, 10_000]])("delivers %i messages of %i bytes each millisecond, within 3 ms", (count, size) => {
+    run({}, (sim) =>
+      Effect.gen(function*() {
+        const { delays } = yield* listen(sim, "n1")
+        const { millis } = yield* publish(sim, "n0", { bursts: 400, count, size })
+        yield* sim.advance(3)
+        assert.isBelow(millis, 420)
+        assert.lengthOf(delays, 400 * count)
+        assert.isAtMost(Math.max(...delays.slice(delays.length / 2)), 3)
+      }))
+  })
+
+  it.each([
+    ["the default strategy", {}],
+    ["relays", { nodes: 7, protocol: DirectMailWithRepair.layer({ fanOut: 2 }) }],
+    ["direct mail", { protocol: DirectMail.layer() }],
+    ["rumor mongering", { protocol: RumorMongering.layer() }],
+    ["push-then-pull", { protocol: PushThenPull.layer() }],
+    ["a latency of 100 ms", { link: { latency: 100 } }]
+  ])("loses nothing of two floods that exceed the store, with %s", (_, options) => {
+    run({ gossip: smallStore, ...options }, (sim) =>
+      Effect.gen(function*() {
+        const heard = yield* listen(sim, "n2")
+        yield* Effect.forEach(["n0", "n1"], (name) => publish(sim, name, { count: 400 }), { concurrency: 2 })
+        yield* sim.advance("3 seconds")
+        assert.deepStrictEqual(outcome(heard), { messages: 800, gaps: 0 })
+      }))
+  })
+
+  it.each([
+    ["has a link of 500 kB/s", Fault.link(["n2"], { bandwidth: 500_000, latency: 10 })],
+    ["gets no datagrams", Fault.blockUdp(["n2"])],
+    ["loses its connections", Fault.resetConnections(["n2"], { at: 10 })]
+  ])("slows down to a member that %s", (_, fault) => {
+    run({ gossip: smallStore }, (sim) =>
+      Effect.gen(function*() {
+        const heard = yield* listen(sim, "n2")
+        yield* publish(sim, "n0", { count: 2 })
+        yield* sim.advance("1 second")
+        yield* sim.inject(fault)
+        const before = sim.network.totals().streamBytesSent
+        yield* publish(sim, "n0")
+        yield* sim.advance("3 seconds")
+        assert.deepStrictEqual(outcome(heard), { messages: 602, gaps: 0 })
+        assert.isBelow(sim.network.totals().streamBytesSent - before, 1.2 * 2 * 600 * 10_000)
+      }))
+  })
+
+  it.each([
+    ["only the publisher cannot reach", Fault.missingLink("n0", "n2")],
+    ["accepts no connections", Fault.blockTcp(["n2"])]
+  ])("reaches a member that %s", (_, fault) => {
+    run({}, (sim) =>
+      Effect.gen(function*() {
+        const heard = yield* listen(sim, "n2")
+        yield* sim.inject(fault)
+        yield* publish(sim, "n0", { bursts: 600, count: 2, size: 100 })
+        yield* sim.advance("1 second")
+        assert.deepStrictEqual(outcome(heard), { messages: 1200, gaps: 0 })
+      }))
+  })
+
+  it("slows down to subscribers that need the CPU, but not to one that waits", () => {
+    run({ nodes: 2, link: { latency: 0 }, gossip: smallStore }, (sim) =>
+      Effect.gen(function*() {
+        // the flood is larger than the buffer of a subscriber
+        const work = Effect.replicateEffect(Effect.yieldNow, 10)
+        const busy = [yield* listen(sim, "n0", work), yield* listen(sim, "n1", work)]
+        const waiting = yield* listen(sim, "n1", Effect.sleep(1))
+        const { millis } = yield* publish(sim, "n0", { count: 1000, size: 50_000 })
+        yield* sim.advance("5 seconds")
+        for (const heard of busy) assert.deepStrictEqual(outcome(heard), { messages: 1000, gaps: 0 })
+        assert.isAbove(waiting.gaps, 0)
+        assert.isBelow(millis, 100)
+      }))
+  })
+
+  it("loses nothing at a subscriber that is paused for 5 s, at 10,000 messages per second [slow]", () => {
+    run({}, (sim) =>
+      Effect.gen(function*() {
+        const heard = yield* listen(sim, "n2")
+        yield* sim.inject(Fault.pause("n2", { at: 200, for: 5000 }))
+        const { longest } = yield* publish(sim, "n0", { bursts: 5500, count: 10, size: 100 })
+        yield* sim.advance("1 second")
+        assert.deepStrictEqual(outcome(heard), { messages: 55_000, gaps: 0 })
+        assert.isAtMost(longest, 1000)
+      }))
+  })
+
+  it("waits one second for a paused subscriber at full rate, which then learns of its gap", () => {
+    run({ gossip: smallStore }, (sim) =>
+      Effect.gen(function*() {
+        const [healthy, paused] = [yield* listen(sim, "n1"), yield* listen(sim, "n2")]
+        yield* sim.inject(Fault.pause("n2", { for: 5000 }))
+        const { millis } = yield* publish(sim, "n0")
+        assert.isBelow(millis, 1500)
+        yield* sim.advance("15 seconds")
+        assert.deepStrictEqual(outcome(healthy), { messages: 600, gaps: 0 })
+        assert.isAbove(paused.gaps, 0)
+      }))
+  })
+})

@@ -1,0 +1,135 @@
+import { assert, describe, it } from "@effect/vitest"
+import { packIds } from "../../../../src/broadcast/internal/messages.ts"
+import { addressOf, Cluster, idsOf, Lab, type LabOptions, peer, rumor } from "../harness.ts"
+
+const a = addressOf(1)
+
+/** A member may lag behind by 32 rumors. */
+const small = { maxRumors: 256, antiEntropy: { mode: "off" } } as const
+
+const lab = (options: LabOptions = {}) => new Lab({ nodes: 2, awaitsAcks: true, ...small, ...options })
+
+const publish = (lab: Lab, count: number, topic = "topic") => {
+  for (let i = 0; i < count; i++) lab.tryPublish(new Uint8Array(1), topic)
+}
+
+/** Acknowledges the first rumors of the last request. */
+const acknowledge = (lab: Lab, count: number) =>
+  lab.receive({ _tag: "RumorAck", last: idsOf(lab.messages("AckRequest").at(-1)!.message.ids)[count - 1]! }, a)
+
+const holds = (lab: Lab, id: number): boolean => {
+  lab.clear()
+  lab.receive({ _tag: "IWant", ids: packIds([id]) }, a)
+  return lab.messages("Rumor").length === 1
+}
+
+describe("acknowledgements", () => {
+  it("a quiet node asks for none", () => {
+    const node = lab({ maxRumors: 65_536 })
+    for (let second = 0; second < 100; second++) {
+      publish(node, 5)
+      node.advance(1000)
+    }
+    assert.isEmpty(node.messages("AckRequest"))
+  })
+
+  it("a publisher waits until the member acknowledges its rumors", () => {
+    const node = lab()
+    publish(node, 100)
+    node.advance(500)
+    assert.lengthOf(node.published, 32)
+    acknowledge(node, 5)
+    assert.lengthOf(node.published, 37)
+  })
+
+  it("a publisher waits one second for a silent member, and not for a dead one", () => {
+    const [silent, dead] = [lab(), lab()]
+    for (const node of [silent, dead]) publish(node, 1000)
+    silent.advance(1000)
+    dead.setStatus(peer(1), "Dead")
+    assert.deepStrictEqual([silent.published.length, dead.published.length], [1000, 1000])
+  })
+
+  it("a publisher waits three seconds for a member that answers, but acknowledges nothing", () => {
+    const node = lab()
+    publish(node, 1000)
+    for (let millis = 0; millis < 3000; millis += 100) {
+      assert.lengthOf(node.published, 32)
+      node.receive({ _tag: "RumorAck" }, a)
+      node.advance(100)
+    }
+    assert.lengthOf(node.published, 1000)
+  })
+
+  it("a publisher continues at half the pace of a member that catches up", () => {
+    const node = lab()
+    publish(node, 200)
+    node.advance(1000)
+    node.receive({ _tag: "RumorAck" }, a)
+    publish(node, 100)
+    const before = node.published.length
+    node.advance(200)
+    acknowledge(node, 20)
+    assert.deepStrictEqual([before, node.published.length], [216, 226])
+  })
+
+  it("a member that has joined need not acknowledge earlier rumors", () => {
+    const node = lab({ awaitsAcks: false })
+    publish(node, 1000)
+    node.setStatus(peer(1), "Alive")
+    publish(node, 1000)
+    assert.lengthOf(node.published, 1032)
+  })
+
+  it("topics take turns, and the rumors of other protocols do not wait behind them", () => {
+    const node = lab()
+    publish(node, 100)
+    publish(node, 1, "other")
+    publish(node, 1, "oneshot:map")
+    acknowledge(node, 3)
+    assert.deepStrictEqual(node.delivered.slice(32).map(({ topic }) => topic), ["oneshot:map", "topic", "other"])
+  })
+
+  it("a flood of another node evicts a rumor of this node only after its acknowledgement", () => {
+    const node = lab()
+    const id = node.publish()
+    for (let other = 0; other < 1000; other++) node.receive(rumor(other), a)
+    assert.isTrue(holds(node, id))
+    node.advance(200)
+    acknowledge(node, 1)
+    node.receive(rumor(1000), a)
+    assert.isFalse(holds(node, id))
+  })
+
+  it("the rumors that wait for a dead member leave room for those of other nodes", () => {
+    const node = lab()
+    node.setStatus(peer(1), "Dead")
+    publish(node, 1000)
+    node.receive(rumor(1), a)
+    publish(node, 100)
+    assert.isTrue(holds(node, 1))
+  })
+
+  it("a member answers immediately, and again when it has all rumors and its subscribers have caught up", () => {
+    let isBehind = false
+    const node = lab({ isBehind: () => isBehind })
+    node.receive(rumor(1), a)
+    node.receive({ _tag: "AckRequest", ids: packIds([1, 2, 3]) }, a)
+    node.receive(rumor(3), a)
+    isBehind = true
+    node.receive(rumor(2), a)
+    const acks = () => node.messages("RumorAck").map(({ message }) => message.last)
+    assert.deepStrictEqual(acks(), [1])
+    isBehind = false
+    node.step(() => node.machine.resume())
+    assert.deepStrictEqual(acks(), [1, 3])
+  })
+
+  it("every rumor of a burst reaches all nodes, even if 10% of the messages are lost", () => {
+    const cluster = new Cluster(4, { maxRumors: 320 })
+    cluster.loses = () => cluster.random.nextDoubleUnsafe() < 0.1
+    publish(cluster.labs[0]!, 500)
+    cluster.advance(30_000)
+    for (const lab of cluster.labs) assert.strictEqual(lab.delivered.length, 500)
+  })
+})
