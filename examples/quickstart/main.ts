@@ -17,4 +17,4 @@ const program = Effect.gen(function*() {
 
 const Main = Lines.layer.pipe(Layer.provideMerge(NodeGossip.layer({ cluster: "hello" })))
 
-program.pipe(Effect.provide([Main, NodeStdio.layer]), NodeRuntime.runMain)
+program.pipe(Effect.scoped, Effect.provide([Main, NodeStdio.layer]), NodeRuntime.runMain)

@@ -147,7 +147,7 @@ export const search = (seed: number): string | undefined => {
     gossip: isBrief ? {} : { broadcast: { retention: "5 seconds", dedupWindow: "30 seconds" } },
     protocol: allStrategies[seed % allStrategies.length],
     layer: ({ name }) => history.layer(name),
-    program: Effect.fnUntraced(function*(sim) {
+    program: Effect.fnUntraced(function*(sim: Simulation.Simulation) {
       history.now = sim.now
       const slack = slackOf(sim.pending())
       yield* sim.advance("25 seconds")

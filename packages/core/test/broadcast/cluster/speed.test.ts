@@ -20,9 +20,9 @@ type Sim = Simulation.Simulation<News>
 /** A flood of 600 messages of 10 kB fills this store three times. */
 const smallStore = { broadcast: { maxBytes: 2 * 1024 * 1024 } }
 
-const run = (
+const run = <E>(
   options: Partial<Pick<Simulation.Options<News>, "nodes" | "gossip" | "protocol" | "link">>,
-  test: (sim: Sim) => Effect.Effect<void, unknown, Scope.Scope>
+  test: (sim: Sim) => Effect.Effect<void, E, Scope.Scope>
 ) =>
   Simulation.runUnsafe(
     { nodes: 3, seed: 1, layer: News.layer, ...options },
