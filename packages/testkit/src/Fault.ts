@@ -708,8 +708,8 @@ export const storeOutage = (
 export interface Bounds {
   /**
    * Kinds of faults. `MissingLink` draws a {@link missingLink}. `Spoofing` is an attack: it draws a {@link link} that swaps
-   * source addresses. `EntityStoreOutage` draws a {@link storeOutage} that leaves the leases alone. Default: all kinds
-   * except `Spoofing` and `EntityStoreOutage`.
+   * source addresses. `EntityStoreOutage` draws a {@link storeOutage} that leaves the leases alone. `Crash` and `Kill`
+   * together are as frequent as one other kind. Default: all kinds except `Spoofing` and `EntityStoreOutage`.
    */
   readonly kinds?: ReadonlyArray<Kind | "MissingLink" | "Spoofing" | "EntityStoreOutage"> | undefined
   /**

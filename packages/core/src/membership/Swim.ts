@@ -17,7 +17,7 @@
  *   confirmations lasts longer. The next probe tells a suspected member about the suspicion.
  * - A probe contains a hash of the member table. Two nodes sync when their tables have differed for some time.
  *   memberlist does not compare tables in this way.
- * - Each node keeps a connection to a few members. If it closes, the port refuses a new one, and probes get no answer, the
+ * - Each node keeps a connection to two members. If one closes, the port refuses a new one, and probes get no answer, the
  *   member is dead without a suspicion timeout. SWIM and memberlist do not have this rule.
  * - Nodes regularly try to reach dead members and absent seeds, so that partitions heal.
  * - A node detects that its process was paused. After a pause, the node gives other members more time to answer.
@@ -66,11 +66,11 @@ export const Options = Schema.Struct({
    */
   streamProbe: boolean(true),
   /**
-   * Number of members to which the node keeps a connection, 0 to 16. It then notices within `probeTimeout` that their
-   * process has ended. With a higher number, this still works if more processes end together. Set 0 if a proxy that can
-   * restart forwards both TCP and UDP. Default: 3.
+   * The members form a ring, and a node keeps a connection to this many neighbors on each side, 0 to 8. It then notices
+   * within `probeTimeout` that their process has ended. This works for up to twice as many processes that end together.
+   * With 0, a killed process gets the normal suspicion timeout. Default: 1.
    */
-  watchedMembers: integer(3, { minimum: 0, maximum: 16 }),
+  watchedNeighbors: integer(1, { minimum: 0, maximum: 8 }),
   /**
    * Controls how long a member has to refute a suspicion, 1 to 1000. Once `suspicionMultiplier - 2` other members have
    * confirmed the suspicion, the timeout is `suspicionMultiplier * max(1, log10(n)) * probeInterval`. Default: 4.

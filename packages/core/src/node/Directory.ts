@@ -69,7 +69,8 @@ export type Recipient = "Anyone" | "Seed"
  *
  * - `Closed`: the other side has closed the open connection. It has not announced this, and no bytes from this node have
  *   caused it. The kernel does so when a process ends.
- * - `Refused`: the connection has not opened, because the port is closed, or another node has it.
+ * - `Refused`: the connection has not opened, because the port is closed, or another node has it. The member does not
+ *   watch this node either.
  * - `Failed`: any other end.
  *
  * @category models

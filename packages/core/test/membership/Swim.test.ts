@@ -15,7 +15,7 @@ describe("Swim", () => {
     assert.deepStrictEqual(Swim.defaults, {
       probeInterval: 1000,
       probeTimeout: 500,
-      watchedMembers: 3,
+      watchedNeighbors: 1,
       indirectProbes: 3,
       streamProbe: true,
       suspicionMultiplier: 4,

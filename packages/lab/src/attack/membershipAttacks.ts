@@ -63,12 +63,13 @@ const forgedRecords = (
 const deaths = forgedRecords({
   name: "deaths",
   about: "reports deaths in the names of several nodes",
-  updates: (member) => [
-    ...[intruder, "n2", "n3"].map((from) => ({ _tag: "Dead", ...member, from } as const)),
+  updates: (member, round) => {
+    const reports = [intruder, "n2", "n3"].map((from) => ({ _tag: "Dead", ...member, from } as const))
+    // the report of a refused port shortens the check
+    if (round % 2 === 1) return [{ _tag: "Suspect", ...member, from: intruder, refused: true }, ...reports]
     // forge a leave first, because a node double-checks a death report only for a live member
-    { _tag: "Left", ...member },
-    { _tag: "Dead", ...subject(member, 1), from: intruder }
-  ],
+    return [...reports, { _tag: "Left", ...member }, { _tag: "Dead", ...subject(member, 1), from: intruder }]
+  },
   isCounted: ({ status }) => status === "Dead",
   effect: "are dead"
 })

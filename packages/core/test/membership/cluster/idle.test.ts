@@ -41,9 +41,9 @@ describe("an idle node", () => {
   }
 
   it("stays within 75 bytes per second with short names, including the keep-alives of its watches", () => {
-    const idle = (watchedMembers: number) =>
+    const idle = (watchedNeighbors: number) =>
       Simulation.runUnsafe(
-        { nodes: 4, seed: 1, protocol: Swim.layer({ watchedMembers }) },
+        { nodes: 4, seed: 1, protocol: Swim.layer({ watchedNeighbors }) },
         (sim) =>
           Effect.gen(function*() {
             yield* sim.advance("10 seconds")
@@ -53,7 +53,7 @@ describe("an idle node", () => {
             return { datagrams: rate("datagramBytesSent"), streams: rate("streamBytesSent") }
           })
       )
-    const { datagrams, streams } = idle(Swim.defaults.watchedMembers)
+    const { datagrams, streams } = idle(Swim.defaults.watchedNeighbors)
     // the periodic syncs use connections too
     const keepAlives = streams - idle(0).streams
     assert.isAtMost(keepAlives, 1)

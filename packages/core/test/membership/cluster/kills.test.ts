@@ -3,6 +3,7 @@ import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
+import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
 import * as Swim from "../../../src/membership/Swim.ts"
 import { Transport } from "../../../src/transport/Transport.ts"
@@ -55,7 +56,23 @@ describe("a killed process is dead at all nodes within a second", () => {
 
   it("with a cluster key", () => simulate({ nodes: 5, gossip: { keys: keyOf(1) } }, (sim) => killAll(sim, ["n0"])))
 
-  it("if three of five are killed together", () => simulate({ nodes: 5 }, (sim) => killAll(sim, ["n1", "n2", "n3"])))
+  it("if any two of four are killed together", () => {
+    for (const other of ["n1", "n2", "n3"]) simulate({ nodes: 4 }, (sim) => killAll(sim, ["n0", other]))
+  })
+
+  it("if four of five are killed together, with watchedNeighbors: 2", () =>
+    simulate(
+      { nodes: 5, protocol: Swim.layer({ watchedNeighbors: 2 }) },
+      (sim) => killAll(sim, ["n1", "n2", "n3", "n4"])
+    ))
+
+  it("that has restarted after a loss of power", () =>
+    simulate({ nodes: 2 }, (sim) =>
+      Effect.gen(function*() {
+        yield* sim.inject(Fault.crash("n1", { for: 100 }))
+        yield* sim.advance("3 seconds")
+        yield* killAll(sim, ["n1"])
+      })))
 
   it("if it has just joined", () =>
     simulate({ nodes: 3 }, (sim) =>
@@ -116,6 +133,25 @@ describe("no node declares a member dead", () => {
         assert.deepStrictEqual(yield* reported(sim, "Suspected"), [])
       })))
 
+  it("if a proxy restarts that forwards both TCP and UDP to it", () => {
+    const hasEnded = Latch.makeUnsafe()
+    const behindProxy = Layer.effect(
+      Transport,
+      Transport.useSync((inner): Transport["Service"] => ({
+        ...inner,
+        accept: (handler, isReady) =>
+          inner.accept((from, socket) => Effect.raceFirst(handler(from, socket), hasEnded.await), isReady)
+      }))
+    )
+    simulate({ nodes: 2, protocol: ({ name }) => name === "n1" ? behindProxy : Layer.empty }, (sim) =>
+      Effect.gen(function*() {
+        const inbound = { to: ["n1"], oneWay: true, for: 2000 }
+        yield* sim.inject([Fault.rejectTcp(["n0"], inbound), Fault.blockUdp(["n0"], inbound)])
+        yield* hasEnded.release
+        yield* assertNoDeath(sim, 8000)
+      }))
+  })
+
   it("if its proxy restarts while 30% of the datagrams are lost, even without helpers", () =>
     simulate({ nodes: 2 }, (sim) =>
       Effect.gen(function*() {
@@ -165,7 +201,7 @@ describe("a killed process gets the normal suspicion timeout", () => {
   )
   const cases = {
     "if probes use the same connections, as with TLS": withoutDatagrams,
-    "with watchedMembers: 0": Swim.layer({ watchedMembers: 0 }),
+    "with watchedNeighbors: 0": Swim.layer({ watchedNeighbors: 0 }),
     "with Heartbeat": protocols.Heartbeat,
     "with ClusterBus": protocols.ClusterBus
   }

@@ -91,11 +91,11 @@ const faults = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
     Schema.Struct({ mtu: Schema.Literals([100, 500, 1200]) })
   ])
   const guests = ["guest0", "guest1"].filter((name) => !bounds.nodes.includes(name))
+  const protocol = Schema.Literals(["UDP", "TCP"])
   const oneWay = Schema.optionalKey(Schema.Boolean)
   // the second group; without it, the fault applies to all other nodes; `withoutOverlap` removes nodes that are in both
   // groups
   const other = Schema.optionalKey(group)
-  const block = { at, for: span, group, to: other, oneWay }
   const restart = {
     at,
     for: bounds.stayAway ? Schema.optionalKey(span) : span,
@@ -123,11 +123,7 @@ const faults = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
     Partition: Schema.TaggedStruct("Partition", { at, for: span, group, from: other }),
     OneWayPartition: Schema.TaggedStruct("OneWayPartition", { at, for: span, from: group, to: other }),
     Link: Schema.TaggedStruct("Link", { at, for: span, group, to: other, link, oneWay }),
-    Block: Schema.Union([
-      Schema.TaggedStruct("Block", { ...block, protocol: Schema.Literal("UDP") }),
-      Schema.TaggedStruct("Block", { ...block, protocol: Schema.Literal("TCP") }),
-      Schema.TaggedStruct("Block", { ...block, protocol: Schema.Literal("TCP"), rejects: Schema.Literal(true) })
-    ]),
+    Block: Schema.TaggedStruct("Block", { at, for: span, protocol, group, to: other, oneWay }),
     ResetConnections: Schema.TaggedStruct("ResetConnections", { at, group, from: other }),
     Nat: Schema.TaggedStruct("Nat", { ...lasting, reachable: Schema.Boolean }),
     Lookups: Schema.TaggedStruct("Lookups", {
@@ -176,7 +172,9 @@ const faults = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
       : Schema.TaggedStruct("StoreOutage", { ...atEntityStore, mode: Schema.Literal(mode) })
   ))
   const schemas = { ...kinds, Spoofing: spoofing, EntityStoreOutage: entityStoreOutage }
+  const killsToo = bounds.kinds.includes("Crash") && bounds.kinds.includes("Kill")
   const drawn = bounds.kinds
+    .filter((kind) => !killsToo || kind !== "Kill")
     .filter((kind) => bounds.size > 1 || kind !== "Partition" && kind !== "OneWayPartition")
     .filter((kind) => bounds.nodes.length > 1 || kind !== "MissingLink")
   const fault = Schema.Union(
@@ -188,7 +186,17 @@ const faults = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
   )
   return Arbitrary.schema(schedule, {
     shrink: (value) => shrink(value, bounds.from).filter((candidate) => candidate.length >= bounds.minFaults)
-  }).pipe(Arbitrary.map((faults) => faults.map((fault) => withoutOverlap(withinBounds(fault, bounds)))))
+  }).pipe(Arbitrary.map((faults) => faults.map((fault) => withoutOverlap(withinBounds(variantOf(fault, killsToo), bounds)))))
+}
+
+/**
+ * Turns half of the crashes into kills, and lets half of the firewalls for TCP reject it. The start time decides, because
+ * a further draw would change the schedules of all recorded seeds.
+ */
+const variantOf = (fault: Fault, killsToo: boolean): Fault => {
+  if (fault.at % 2 === 0) return fault
+  if (fault._tag === "Crash" && killsToo) return { ...fault, _tag: "Kill" }
+  return fault._tag === "Block" && fault.protocol === "TCP" ? { ...fault, rejects: true } : fault
 }
 
 /**

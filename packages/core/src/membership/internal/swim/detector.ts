@@ -37,13 +37,14 @@ export class SwimDetector implements FailureDetector {
       this.#health,
       (target, nonce) => this.#probing.probeIndirectly(target, nonce)
     )
-    const watch = settings.watchedMembers > 0 ? state.context.watch : undefined
+    const watch = settings.watchedNeighbors > 0 ? state.context.watch : undefined
     this.#watching = watch && new Watching(state, settings, watch, {
       onOpened: (entry) => this.#probing.tryDatagram(entry),
       onRefused: (entry) => {
         // Silence is a second piece of evidence only if it is new. Otherwise the member may be frozen, or probes may
         // need the connections too.
-        if (entry.state.status === "Alive" && this.#probing.isPrompt(entry)) this.#refusalProbes.witness(entry)
+        const isNew = entry.state.status === "Alive" && this.#probing.isPrompt(entry) === true
+        if (isNew) this.#refusalProbes.witness(entry)
       }
     })
   }
@@ -87,7 +88,8 @@ export class SwimDetector implements FailureDetector {
   }
 
   onRefusal(entry: Entry): void {
-    this.#refusalProbes.follow(entry)
+    // a member that was slow, or has needed a connection, gets the normal check
+    if (this.#probing.isPrompt(entry) !== false) this.#refusalProbes.follow(entry)
   }
 
   probe(entry: Entry): void {

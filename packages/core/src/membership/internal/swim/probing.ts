@@ -71,8 +71,8 @@ export class Probing {
   readonly #relays = new Map<Entry, Entry>()
   /** The peer that last forwarded an ack from any member. */
   #lastRelay: Entry | undefined
-  /** The members that have answered their last probe in time, directly and in a datagram. */
-  readonly #prompt = new WeakSet<Entry>()
+  /** Whether each member has answered its last probe in time, and in a datagram. */
+  readonly #prompt = new WeakMap<Entry, boolean>()
   #periodEndsAt = Infinity
   /** Open probes over connections. */
   readonly #streams = new Set<Probe>()
@@ -203,7 +203,7 @@ export class Probing {
    * time.
    */
   #askOthers(probe: Probe): void {
-    this.#prompt.delete(probe.target)
+    this.#prompt.set(probe.target, false)
     probe.asked = this.probeIndirectly(probe.target, probe.nonce)
     this.#probeOverStream(probe)
   }
@@ -283,9 +283,12 @@ export class Probing {
     if (probe.nacks.size < probe.asked) probe.nacks.add(from)
   }
 
-  /** Returns whether datagrams to a member and back have worked at the last attempt, so that its silence would be new. */
-  isPrompt(target: Entry): boolean {
-    return this.#prompt.has(target)
+  /**
+   * Returns whether datagrams to a member and back have worked at the last attempt, so that its silence would be new.
+   * Returns `undefined` before the first attempt.
+   */
+  isPrompt(target: Entry): boolean | undefined {
+    return this.#prompt.get(target)
   }
 
   /** Finds out whether a member is prompt. In a large cluster, its next periodic probe can be minutes away. */
@@ -296,8 +299,7 @@ export class Probing {
 
   #recordAnswer(target: Entry, dueAt: number): void {
     const { context, now } = this.#state
-    if (now < dueAt && !context.isOverConnection()) this.#prompt.add(target)
-    else this.#prompt.delete(target)
+    this.#prompt.set(target, now < dueAt && !context.isOverConnection())
   }
 
   // ---------------------------------------------------------------------------

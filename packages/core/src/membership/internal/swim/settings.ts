@@ -5,7 +5,7 @@ export interface SwimSettings extends GossipMachineSettings {
   readonly probeTimeout: number
   readonly indirectProbes: number
   readonly streamProbe: boolean
-  readonly watchedMembers: number
+  readonly watchedNeighbors: number
   readonly localHealthMax: number
   readonly nacks: boolean
   readonly buddySystem: boolean

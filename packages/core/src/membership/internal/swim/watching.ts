@@ -1,8 +1,9 @@
 /**
  * Notices that the process of a member has ended. Its kernel then closes its connections, and its port refuses new ones.
  *
- * Each node keeps a connection to the members that follow it on a ring. A refusal counts only directly after such a
- * connection has closed. So a firewall that has rejected connections for some time is no evidence.
+ * Each node keeps a connection to its neighbors on both sides of a ring, so two neighbors watch each other. A refusal
+ * counts only directly after such a connection has closed. So a firewall that has rejected connections for some time is no
+ * evidence.
  */
 import type { DirectoryContext, WatchEvent } from "../../../node/Directory.ts"
 import type { Timer } from "../../../node/Protocol.ts"
@@ -63,14 +64,14 @@ export class Watching {
     if (this.#hasTimer) return
     this.#hasTimer = true
     const { context, now } = this.#state
-    const hasRoom = this.#watches.size < this.#settings.watchedMembers
+    const hasRoom = this.#watches.size < 2 * this.#settings.watchedNeighbors
     context.setTimer(hasRoom ? 0 : Math.max(0, this.#chosenAt + choiceInterval - now), () => this.#choose())
   }
 
   #choose(): void {
     this.#hasTimer = false
     this.#chosenAt = this.#state.now
-    const chosen = this.#state.phase === "running" ? this.#successors() : []
+    const chosen = this.#state.phase === "running" ? [...this.#neighbors(1), ...this.#neighbors(-1)] : []
     for (const [entry, watch] of this.#watches) {
       if (chosen.includes(entry)) continue
       watch.pending?.cancel()
@@ -85,17 +86,19 @@ export class Watching {
   }
 
   /** The ring is ordered by hashes, because processes with similar names often share a machine, and end together. */
-  #successors(): Array<Entry> {
+  #neighbors(direction: 1 | -1): Array<Entry> {
     const { self, table } = this.#state
-    const distance = ({ keyHash }: Entry) => (keyHash - self.keyHash) >>> 0
+    const count = this.#settings.watchedNeighbors
+    const distance = ({ keyHash }: Entry) => direction * (keyHash - self.keyHash) >>> 0
     const nearest: Array<Entry> = []
     for (const entry of table.live) {
       // a former process with the address of this node needs no connection
       if (entry.state.address === self.state.address) continue
-      const place = nearest.findLastIndex((other) => distance(other) < distance(entry)) + 1
-      if (place === this.#settings.watchedMembers) continue
+      let place = nearest.length
+      while (place > 0 && distance(nearest[place - 1]!) > distance(entry)) place--
+      if (place === count) continue
       nearest.splice(place, 0, entry)
-      nearest.splice(this.#settings.watchedMembers)
+      nearest.splice(count)
     }
     return nearest
   }

@@ -59,6 +59,8 @@ export interface Handlers {
   readonly isBusy: () => boolean
   /** Whether the connection stays open without use. It then sends a keep-alive about once a minute. */
   readonly isLasting?: boolean
+  /** Called at the opener, after the handshake. */
+  readonly onOpen?: () => void
   readonly onTick?: () => void
   /** Further services for `onRecord`. */
   readonly context?: Context.Context<never>

@@ -311,7 +311,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     accept,
     open: (target, handlers) => {
       const connection = new Connection(runtime)
-      const life = run(add(connection, "opened", target, handlers), connect(connection, target))
+      const opening = Effect.map(connect(connection, target), () => handlers.onOpen?.())
+      const life = run(add(connection, "opened", target, handlers), opening)
       // start later, so that no handler runs before the caller has the connection
       runtime.schedule(() => track(fork(life)))
       return connection

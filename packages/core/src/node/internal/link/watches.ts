@@ -19,9 +19,6 @@ const maxAccepted = 32
 const unwatched = ended("it is no longer watched")
 const stopping = ended("it is stopping")
 
-/** The acceptor sends an empty `Data` record when the connection opens, and a second one before its node stops. */
-const signal = (connection: Connection) => connection.send(RecordType.Data, empty)
-
 export class Watches {
   readonly #connections: Connections
   readonly #opened = new Set<Connection>()
@@ -31,30 +28,36 @@ export class Watches {
     connections.servers.set(watchPurpose, {
       check: () =>
         Effect.sync(() => connections.accepted(watchPurpose).length < maxAccepted ? undefined : "ConnectionsFull"),
-      accept: (connection) => {
-        signal(connection)
+      accept: ({ remote }) => {
+        // after a loss of power, the connection of the former process still looks open
+        this.#acceptedFrom(remote!)?.close(unwatched)
         return { isBusy: constFalse, onRecord: () => Effect.void, onEnd: () => Effect.void }
       }
     })
   }
 
-  watch({ address, id }: Peer, onEvent: (event: WatchEvent) => void): Timer {
-    let isOpen = false
-    const eventOf = ({ isAbsent, kind }: End): WatchEvent =>
-      isAbsent === true ? "Refused" : isOpen && kind === "Lost" && !connection.awaitsAnswer ? "Closed" : "Failed"
+  #acceptedFrom({ address, id }: Peer): Connection | undefined {
+    return this.#connections.accepted(watchPurpose).find(({ remote }) => remote?.id === id && remote.address === address)
+  }
+
+  watch(member: Peer, onEvent: (event: WatchEvent) => void): Timer {
+    const eventOf = ({ isAbsent, kind }: End): WatchEvent => {
+      // a kernel closes all connections of a process. If the member still watches this node, only its proxy has gone
+      if (isAbsent === true) return this.#acceptedFrom(member) === undefined ? "Refused" : "Failed"
+      return connection.remote !== undefined && kind === "Lost" && !connection.awaitsAnswer ? "Closed" : "Failed"
+    }
     const connection: Connection = this.#connections.open(
-      { address, name: id, purpose: watchPurpose },
+      { address: member.address, name: member.id, purpose: watchPurpose },
       {
         isBusy: constFalse,
         isLasting: true,
-        onRecord: () =>
-          Effect.sync(() => {
-            if (isOpen) return connection.close(stopping)
-            isOpen = true
-            // otherwise the next tick would answer with a `Pong`, and a reset could follow that unexpectedly
-            connection.send(RecordType.Ping, empty)
-            onEvent("Opened")
-          }),
+        onOpen: () => {
+          // otherwise the next tick would answer the handshake with a `Pong`, and a reset could follow that unexpectedly
+          connection.send(RecordType.Ping, empty)
+          onEvent("Opened")
+        },
+        // the only record is that of `release`
+        onRecord: () => Effect.sync(() => connection.close(stopping)),
         onEnd: (end) => Effect.sync(() => void (this.#opened.delete(connection) && onEvent(eventOf(end))))
       }
     )
@@ -74,7 +77,7 @@ export class Watches {
   /** Tells the watchers of this node that it stops on purpose. They may not have heard of its leave yet. */
   release(): void {
     for (const connection of this.#connections.accepted(watchPurpose)) {
-      signal(connection)
+      connection.send(RecordType.Data, empty)
       connection.close(stopping)
     }
   }
