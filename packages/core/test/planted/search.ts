@@ -8,7 +8,8 @@ import { during, type Plant } from "./plant.ts"
 const nothing: Plant = () => () => {}
 
 const options = ({ protocol, swim, ...search }: Search, broken: Bug["plant"] = nothing) => {
-  const sound = protocol ?? Swim.layer(swim)
+  // these searches kill no process, so watches would only cost time
+  const sound = protocol ?? Swim.layer({ ...swim, watchedNeighbors: 0 })
   return { ...search, protocol: typeof broken === "function" ? sound : broken.protocol(sound) }
 }
 

@@ -66,14 +66,6 @@ describe("a killed process is dead at all nodes within a second", () => {
       (sim) => killAll(sim, ["n1", "n2", "n3", "n4"])
     ))
 
-  it("that has restarted after a loss of power", () =>
-    simulate({ nodes: 2 }, (sim) =>
-      Effect.gen(function*() {
-        yield* sim.inject(Fault.crash("n1", { for: 100 }))
-        yield* sim.advance("3 seconds")
-        yield* killAll(sim, ["n1"])
-      })))
-
   it("if it has just joined", () =>
     simulate({ nodes: 3 }, (sim) =>
       Effect.gen(function*() {
@@ -143,13 +135,16 @@ describe("no node declares a member dead", () => {
           inner.accept((from, socket) => Effect.raceFirst(handler(from, socket), hasEnded.await), isReady)
       }))
     )
-    simulate({ nodes: 2, protocol: ({ name }) => name === "n1" ? behindProxy : Layer.empty }, (sim) =>
-      Effect.gen(function*() {
-        const inbound = { to: ["n1"], oneWay: true, for: 2000 }
-        yield* sim.inject([Fault.rejectTcp(["n0"], inbound), Fault.blockUdp(["n0"], inbound)])
-        yield* hasEnded.release
-        yield* assertNoDeath(sim, 8000)
-      }))
+    simulate(
+      { nodes: 2, protocol: ({ name }) => name === "n1" ? behindProxy : Layer.empty },
+      (sim) =>
+        Effect.gen(function*() {
+          const inbound = { to: ["n1"], oneWay: true, for: 2000 }
+          yield* sim.inject([Fault.rejectTcp(["n0"], inbound), Fault.blockUdp(["n0"], inbound)])
+          yield* hasEnded.release
+          yield* assertNoDeath(sim, 8000)
+        })
+    )
   })
 
   it("if its proxy restarts while 30% of the datagrams are lost, even without helpers", () =>

@@ -186,7 +186,9 @@ const faults = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
   )
   return Arbitrary.schema(schedule, {
     shrink: (value) => shrink(value, bounds.from).filter((candidate) => candidate.length >= bounds.minFaults)
-  }).pipe(Arbitrary.map((faults) => faults.map((fault) => withoutOverlap(withinBounds(variantOf(fault, killsToo), bounds)))))
+  }).pipe(
+    Arbitrary.map((faults) => faults.map((fault) => withoutOverlap(withinBounds(variantOf(fault, killsToo), bounds))))
+  )
 }
 
 /**

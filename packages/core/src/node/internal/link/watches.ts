@@ -28,22 +28,20 @@ export class Watches {
     connections.servers.set(watchPurpose, {
       check: () =>
         Effect.sync(() => connections.accepted(watchPurpose).length < maxAccepted ? undefined : "ConnectionsFull"),
-      accept: ({ remote }) => {
-        // after a loss of power, the connection of the former process still looks open
-        this.#acceptedFrom(remote!)?.close(unwatched)
-        return { isBusy: constFalse, onRecord: () => Effect.void, onEnd: () => Effect.void }
-      }
+      accept: () => ({ isBusy: constFalse, onRecord: () => Effect.void, onEnd: () => Effect.void })
     })
   }
 
-  #acceptedFrom({ address, id }: Peer): Connection | undefined {
-    return this.#connections.accepted(watchPurpose).find(({ remote }) => remote?.id === id && remote.address === address)
+  #isWatchedBy({ address, id }: Peer): boolean {
+    return this.#connections.accepted(watchPurpose).some(({ remote }) =>
+      remote?.id === id && remote.address === address
+    )
   }
 
   watch(member: Peer, onEvent: (event: WatchEvent) => void): Timer {
     const eventOf = ({ isAbsent, kind }: End): WatchEvent => {
       // a kernel closes all connections of a process. If the member still watches this node, only its proxy has gone
-      if (isAbsent === true) return this.#acceptedFrom(member) === undefined ? "Refused" : "Failed"
+      if (isAbsent === true) return this.#isWatchedBy(member) ? "Failed" : "Refused"
       return connection.remote !== undefined && kind === "Lost" && !connection.awaitsAnswer ? "Closed" : "Failed"
     }
     const connection: Connection = this.#connections.open(
