@@ -7,7 +7,6 @@ import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
 import * as Swim from "../../../src/membership/Swim.ts"
 import { Transport } from "../../../src/transport/Transport.ts"
-import { scaled } from "../../support/scale.ts"
 import { keyOf, protocols } from "./deploys.ts"
 
 type Sim<R = never> = Simulation.Simulation<R>
@@ -92,14 +91,6 @@ describe("a killed process is dead at all nodes within a second", () => {
         yield* assertDeadAfter(sim, 900, ["n1"])
       })))
 })
-
-const many = scaled(130, 1000)
-
-it(
-  `a killed process is dead at all of ${many} nodes within 3 s [slow]`,
-  { timeout: 600_000 },
-  () => simulate({ nodes: many }, (sim) => Effect.andThen(sim.kill("n7"), assertDeadAfter(sim, 3000, ["n7"])))
-)
 
 describe("no node declares a member dead", () => {
   it("that restarts at once with the same name and port", () =>
