@@ -1,7 +1,6 @@
 /** The runner processes of one measurement, and a client in this process that calls their entities. */
 import { Effect, Layer, References } from "effect"
 import { randomBytes } from "node:crypto"
-import * as Path from "node:path"
 import * as Processes from "../../../../../examples/processes.ts"
 import { freePort } from "../../../../../scripts/servers/freePort.ts"
 import type * as Postgres from "../../../../../scripts/servers/postgres.ts"
@@ -13,11 +12,10 @@ export interface Runner extends Processes.Example {
   readonly name: string
 }
 
-const main = Path.join(import.meta.dirname, "runner.ts")
-
 const newKey = () => randomBytes(32).toString("base64")
 
-export const start = Effect.fnUntraced(function*(setup: Setup, postgres: Postgres.Server) {
+/** @param main the program of a runner */
+export const start = Effect.fnUntraced(function*(main: string, setup: Setup, postgres: Postgres.Server) {
   const common = { setup, key: newKey(), database: yield* postgres.create(`run_${randomBytes(8).toString("hex")}`) }
   const clientPort = yield* freePort
   const started: Array<Runner> = []

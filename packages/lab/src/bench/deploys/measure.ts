@@ -5,7 +5,9 @@
  * time, and never repeats a call. With gossip, it also has an open stream to each entity.
  */
 import { Console, Effect, Option, Random, Record } from "effect"
+import * as Path from "node:path"
 import * as Postgres from "../../../../../scripts/servers/postgres.ts"
+import * as Builds from "../builds.ts"
 import * as Cluster from "./cluster.ts"
 import { type Figures, type Name, type Row, rows, seconds } from "./rows.ts"
 import { hasStreams, type Setup } from "./setups.ts"
@@ -32,8 +34,8 @@ const exceeded = (figures: Figures, bounds: Figures) =>
     (figures[name] ?? Infinity) <= bound ? [] : [`${name} is ${figures[name]}, expected at most ${bound}`]
   )
 
-const measureOne = Effect.fnUntraced(function*(row: Row, setup: Setup, postgres: Postgres.Server) {
-  const cluster = yield* Cluster.start(setup, postgres)
+const measureOne = Effect.fnUntraced(function*(main: string, row: Row, setup: Setup, postgres: Postgres.Server) {
+  const cluster = yield* Cluster.start(main, setup, postgres)
   const result = yield* Effect.timeoutOption(runEvent(row, cluster), setup === "plain" ? "5 minutes" : "90 seconds")
   const figures: Figures = Option.getOrElse(result, () => ({}))
   const misses = Option.isSome(result)
@@ -45,13 +47,15 @@ const measureOne = Effect.fnUntraced(function*(row: Row, setup: Setup, postgres:
 
 /** Measures each of the rows with each of the set-ups that it applies to. */
 export const measure = Effect.fnUntraced(function*(names: ReadonlyArray<Name>, setups: ReadonlyArray<Setup>) {
+  // a runner that loads TypeScript takes the processors from the other runners for several seconds
+  const main = yield* (yield* Builds.ofWorkingTree).program(Path.join(import.meta.dirname, "runner.ts"))
   const postgres = yield* Postgres.start
   const results: { [name in Name]?: { [setup in Setup]?: Figures } } = {}
   const misses: Array<string> = []
   for (const name of names) {
     const row: Row = rows[name]
     for (const setup of setups.filter((setup) => setup in row.bounds)) {
-      const { figures, misses: missed } = yield* measureOne(row, setup, postgres)
+      const { figures, misses: missed } = yield* measureOne(main, row, setup, postgres)
       results[name] = { ...results[name], [setup]: figures }
       misses.push(...missed.map((miss) => `${name}, ${setup}: ${miss}`))
       const text = Object.entries(figures).map((figure) => figure.join(" ")).join(", ")
