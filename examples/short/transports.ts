@@ -26,7 +26,9 @@ const program = <E, R>(title: string, transport: (index: number) => Layer.Layer<
 
     yield* Console.log(`\n${title}`)
     const receivers = yield* Effect.forEach(others, ({ address, name, news }) =>
-      Stream.take(news.messages, 1).pipe(
+      news.messages.pipe(
+        Stream.filter(Topic.isMessage),
+        Stream.take(1),
         Stream.runForEach(({ payload }) => Console.log(`  a ${a.address} ──"${payload}"──▶ ${name} ${address}`)),
         Effect.forkChild({ startImmediately: true })
       ))

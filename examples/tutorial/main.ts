@@ -8,14 +8,15 @@ const item = process.argv[2] ?? "tea"
 const program = Effect.gen(function*() {
   const news = yield* News
   const prices = yield* Prices
+  const messages = yield* news.subscribe({ onGap: () => Console.log("some news is missing") })
   yield* prices.set(item, 3)
   yield* news.publish(`buy ${item}`).pipe(Effect.repeat(Schedule.spaced("2 seconds")), Effect.forkChild)
   yield* Stream.runForEach(
-    news.messages,
+    messages,
     ({ payload }) => Effect.flatMap(prices.size, (size) => Console.log(`${payload} (items on the list: ${size})`))
   )
 })
 
 const Main = App.pipe(Layer.provideMerge(NodeGossip.layer({ cluster: "cafe" })))
 
-program.pipe(Effect.provide(Main), NodeRuntime.runMain)
+program.pipe(Effect.scoped, Effect.provide(Main), NodeRuntime.runMain)

@@ -3,10 +3,11 @@ import { Simulation } from "@effect-gossip/testkit"
 import { Console, Effect, Stream } from "effect"
 import { App, News } from "./app.ts"
 
-const listen = (name: string) =>
-  News.use((news) =>
-    Stream.runForEach(news.messages, ({ hops, payload }) => Console.log(`${name} hears "${payload}", hops: ${hops}`))
-  )
+const listen = Effect.fn(function*(name: string) {
+  const news = yield* News
+  const messages = yield* news.subscribe({ onGap: () => Console.log(`${name} has missed some news`) })
+  yield* Stream.runForEach(messages, ({ hops, payload }) => Console.log(`${name} hears "${payload}", hops: ${hops}`))
+})
 
 Simulation.runUnsafe({ nodes: 6, layer: App, protocol: RumorMongering.layer() }, (sim) =>
   Effect.gen(function*() {

@@ -33,7 +33,7 @@ const RoomLive = Room.toLayer(Effect.gen(function*() {
   const entry = yield* (yield* Rooms).register({ visits })
   // only these rooms read the news
   if (entityId === "room-1" || entityId === "room-2") {
-    const news = yield* (yield* News).channel("today").subscribe()
+    const news = yield* (yield* News).channel("today").subscribe({ onGap: Effect.die })
     yield* Effect.forkScoped(Stream.runForEach(news, ({ payload }) => Effect.sync(() => read.push(payload))))
   }
   return {

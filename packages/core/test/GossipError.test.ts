@@ -43,7 +43,7 @@ describe("the type of an operation lists only its own reasons", () => {
   it("topics", () => {
     type Service = Topic.Topic<string>
     expectTypeOf<Reasons<Service["publish"]>>().toEqualTypeOf<Command | "InvalidPayload" | "PayloadTooLarge">()
-    expectTypeOf<Reasons<Service["messages"]>>().toEqualTypeOf<"GaveUp" | "MessagesMissed">()
+    expectTypeOf<Reasons<Service["messages"]>>().toEqualTypeOf<"GaveUp">()
     expectTypeOf<Reasons<Topic.Definition<never, string, Schema.String>["layer"]>>().toEqualTypeOf<
       "InvalidOption" | "TopicTaken"
     >()

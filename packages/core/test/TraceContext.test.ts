@@ -31,7 +31,10 @@ const listen = Effect.fnUntraced(function*(sim: Simulation.Simulation<News>) {
   const received = new Map<string, string | undefined>()
   const current = Effect.match(Effect.currentSpan, { onFailure: () => undefined, onSuccess: ({ traceId }) => traceId })
   const handle = News.use(({ messages }) =>
-    Stream.runForEach(messages, Topic.traced(({ payload }) => Effect.map(current, (id) => received.set(payload, id))))
+    Stream.runForEach(
+      Stream.filter(messages, Topic.isMessage),
+      Topic.traced(({ payload }) => Effect.map(current, (id) => received.set(payload, id)))
+    )
   )
   yield* sim.on("n1", Effect.forkScoped(handle, { startImmediately: true }))
   return received

@@ -54,7 +54,9 @@ describe("nodes under TestClock", { timeout: 10_000 }, () => {
         const a = yield* Layer.build(node(1, protocol))
         const scope = yield* Scope.make()
         const b = yield* Layer.buildWithScope(node(2, protocol), scope)
-        const messages = yield* Effect.forkChild(Stream.runHead(Context.get(a, Sales).messages))
+        const messages = yield* Effect.forkChild(
+          Stream.runHead(Stream.filter(Context.get(a, Sales).messages, Topic.isMessage))
+        )
         yield* TestClock.adjust("2 seconds")
         assert.strictEqual(yield* statusAt(a, "n2"), "Alive")
         yield* Context.get(b, Sales).publish("sold out")

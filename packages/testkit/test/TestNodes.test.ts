@@ -46,7 +46,9 @@ describe("TestNodes.start", () => {
       it.effect(`starts two nodes that reach each other if ${situation}`, () =>
         Effect.gen(function*() {
           const [a, b] = yield* TestNodes.start([node(1, seeds, atStart), node(2, seeds, atStart)])
-          const heard = yield* Effect.forkChild(Stream.runHead(Context.get(b, News).messages))
+          const heard = yield* Effect.forkChild(
+            Stream.runHead(Stream.filter(Context.get(b, News).messages, Topic.isMessage))
+          )
           yield* TestClock.adjust("1 second")
           yield* Context.get(a, News).publish("sale")
           yield* Context.get(a, Prices).set("tea", 250)

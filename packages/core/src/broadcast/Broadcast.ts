@@ -177,11 +177,11 @@ export interface Subscription {
 export interface Tracking {
   /** Whether a batch waits for the earlier batches of its publisher. Their `bornAt` then never decreases. */
   readonly isOrdered: boolean
-  /** Time without progress after which the node stops waiting for a batch that its publisher cannot supply. */
+  /** Time without progress after which the node reports a missing batch. */
   readonly gapTimeout: number
   /** Returns the time from which batches are needed. The node does not wait for earlier ones. */
   readonly since: () => number
-  /** Called in the place of missing batches, with the time at which the last of them was published. */
+  /** Called for missing batches, with the time at which the last of them was published. They can still arrive. */
   readonly onGap: (bornAt: number) => void
 }
 

@@ -54,35 +54,12 @@ export class InvalidPayload extends Schema.TaggedError<InvalidPayload>()("Invali
 }
 
 /**
- * A subscriber may have missed messages. The application should read its state again.
- *
- * @category errors
- * @since 0.1.0
- */
-export class MessagesMissed extends Schema.TaggedError<MessagesMissed>()("MessagesMissed", {
-  topic: Schema.String,
-  /** The name of the channel. Empty for the topic itself. */
-  channel: Schema.String,
-  /**
-   * - `Lost`: messages have not reached this node. They can belong to other channels.
-   * - `BufferFull`: this subscriber was too slow.
-   * - `Unreadable`: the schema of this node rejects a payload.
-   */
-  kind: Schema.Literals(["Lost", "BufferFull", "Unreadable"])
-}) {
-  override get message() {
-    const channel = this.channel === "" ? "" : `channel ${JSON.stringify(this.channel)} of `
-    return `a subscriber of ${channel}topic ${this.topic} has missed messages (${this.kind}): to read the state again and continue, use subscribe({ onGap })`
-  }
-}
-
-/**
  * All reasons for a {@link BroadcastError}.
  *
  * @category errors
  * @since 0.1.0
  */
-export type Reason = PayloadTooLarge | TopicTaken | InvalidPayload | MessagesMissed
+export type Reason = PayloadTooLarge | TopicTaken | InvalidPayload
 
 /**
  * The failure of a topic. `R` lists the possible reasons. The error has the message of its `reason`.

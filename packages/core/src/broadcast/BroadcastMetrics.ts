@@ -9,7 +9,7 @@
  *   `TooManyPulls`, `TopicBufferFull`;
  * - a rumor is `TooOld`, has a payload that does not match the hash in its id (`WrongHash`), has an unknown strategy
  *   (`UnknownStrategy`), or did not arrive after it was requested (`NoAnswer`);
- * - the node has stopped waiting for missing batches of a topic: `MessagesMissed`;
+ * - the node has reported missing batches of a topic as a gap: `MessagesMissed`;
  * - the schema rejects a payload: `InvalidPayload`;
  * - a message has caused a defect in a subscriber: `SubscriberDefect`.
  *

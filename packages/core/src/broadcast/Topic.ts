@@ -54,18 +54,11 @@ import { boolean, decode, duration, integer } from "../internal/optionSchema.ts"
 import { LocalNode } from "../node/LocalNode.ts"
 import * as TraceContext from "../TraceContext.ts"
 import { Broadcast } from "./Broadcast.ts"
-import {
-  type BroadcastError,
-  fail,
-  InvalidPayload,
-  MessagesMissed,
-  type PayloadTooLarge,
-  type TopicTaken
-} from "./BroadcastError.ts"
+import { type BroadcastError, fail, InvalidPayload, type PayloadTooLarge, type TopicTaken } from "./BroadcastError.ts"
 import { TopicName } from "./internal/messages.ts"
 import { isOneShot, oneShotPrefix } from "./internal/oneShot.ts"
 import { channelFrame, concat, traceFrame } from "./internal/order/batch.ts"
-import { Channels, type OnGaps } from "./internal/streams/channels.ts"
+import { Channels } from "./internal/streams/channels.ts"
 import { makePayloads } from "./internal/streams/payloads.ts"
 import { Strategy } from "./Strategy.ts"
 
@@ -80,6 +73,7 @@ import { Strategy } from "./Strategy.ts"
  * @since 0.1.0
  */
 export interface Message<A> {
+  readonly _tag: "Message"
   readonly payload: A
   /** The name of the node that published the message. */
   readonly origin: string
@@ -93,6 +87,31 @@ export interface Message<A> {
   /** The span of the publisher, if it has published within a sampled trace. {@link traced} continues that trace. */
   readonly span?: Tracer.ExternalSpan
 }
+
+/**
+ * Tells a subscriber that it may have missed messages. The application should read its state again.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export interface Gap {
+  readonly _tag: "Gap"
+  /**
+   * - `Lost`: messages have not reached this node in time. They can belong to other channels.
+   * - `BufferFull`: this subscriber was too slow.
+   * - `Unreadable`: the schema of this node rejects a payload.
+   */
+  readonly kind: "Lost" | "BufferFull" | "Unreadable"
+}
+
+/**
+ * Returns whether an element of a stream is a message. A subscriber that can ignore gaps uses
+ * `Stream.filter(topic.messages, Topic.isMessage)`.
+ *
+ * @category guards
+ * @since 0.1.0
+ */
+export const isMessage = <A>(element: Message<A> | Gap): element is Message<A> => element._tag === "Message"
 
 /**
  * The messages of a topic that share a name, such as those of one room.
@@ -118,27 +137,24 @@ export interface Channel<A> {
    * Subscribes until the scope closes. The stream has each message that is published after this effect has returned.
    *
    * If the subscriber has missed messages, the stream runs `onGap` in their place, and then continues. Later messages
-   * wait meanwhile, so `onGap` can read the state again without a race. Without `onGap`, the stream fails like
-   * {@link messages}. After a failure, you can run the stream again: it continues after the gap, or repeats `onGap`. Run
-   * it in one fiber at a time.
+   * wait meanwhile, so `onGap` can read the state again without a race. If `onGap` fails, the stream fails, and
+   * `Stream.retry` repeats `onGap`. Without `onGap`, the stream emits its gaps, like {@link messages}.
    *
-   * The stream continues after a restart of the node. It ends when the node stops, and fails when the node gives up.
+   * Each consumer needs its own subscription. The stream continues after a restart of the node. It ends when the node
+   * stops, and fails when the node gives up.
    */
   readonly subscribe: {
-    (): Effect.Effect<Channel<A>["messages"], never, Scope.Scope>
+    (): Effect.Effect<Stream.Stream<Message<A> | Gap, GossipError<GaveUp>>, never, Scope.Scope>
     <E = never, R = never>(
-      options: { readonly onGap: (gap: MessagesMissed) => Effect.Effect<unknown, E, R> }
+      options: { readonly onGap: (gap: Gap) => Effect.Effect<unknown, E, R> }
     ): Effect.Effect<Stream.Stream<Message<A>, E | GossipError<GaveUp>, R>, never, Scope.Scope>
   }
 
   /**
-   * The messages that are published while the stream runs. At a gap, the stream logs a warning, and fails with
-   * `MessagesMissed`. For a subscriber that must outlive a gap, use {@link subscribe}.
-   *
-   * If the schema rejects a payload, the stream only logs a warning and continues. So one faulty publisher cannot end
-   * the streams of all nodes.
+   * The messages that are published while the stream runs. In the place of missed messages, the stream emits a
+   * {@link Gap}, and continues. A forked stream starts later: to miss no early message, use {@link subscribe}.
    */
-  readonly messages: Stream.Stream<Message<A>, BroadcastError<MessagesMissed> | GossipError<GaveUp>>
+  readonly messages: Stream.Stream<Message<A> | Gap, GossipError<GaveUp>>
 }
 
 /**
@@ -177,7 +193,7 @@ export interface Options<S extends Schema.Codec<unknown, unknown>> {
   readonly ordered?: boolean | undefined
   /**
    * Time without progress after which the node reports a missing message as a gap, 100 ms to 1 h. Default: 5 s. While the
-   * publisher is unreachable or still has the message, the node waits until the `retention` has passed.
+   * publisher is unreachable, its later messages still wait, until the `retention` has passed.
    */
   readonly gapTimeout?: Duration.Input | undefined
 }
@@ -266,9 +282,10 @@ export const Service =
  *
  * class Evict extends Topic.Service<Evict>()("app/Evict", { payload: Schema.String }) {}
  *
- * const subscriber = Evict.use(({ messages }) =>
- *   Stream.runForEach(messages, Topic.traced(({ payload }) => Effect.log(`evicting ${payload}`)))
- * )
+ * const subscriber = Effect.gen(function*() {
+ *   const messages = yield* (yield* Evict).subscribe({ onGap: () => Effect.log("evicting all keys") })
+ *   yield* Stream.runForEach(messages, Topic.traced(({ payload }) => Effect.log(`evicting ${payload}`)))
+ * })
  * ```
  *
  * @category tracing
@@ -343,25 +360,9 @@ const make = Effect.fnUntraced(function*<A>(id: string, options: Options<Schema.
     })
   }
 
-  const failAtGap = (channel: string): OnGaps<BroadcastError<MessagesMissed>> => (kinds, done) => {
-    done()
-    const kind = kinds.find((kind) => kind !== "Unreadable")
-    if (kind === undefined) return Effect.void
-    const gap = new MessagesMissed({ topic, channel, kind })
-    // nobody sees the failure of a forked fiber
-    node.warn(`MessagesMissed ${topic}`, `a stream has failed, because ${gap.message}`)
-    return fail(gap)
-  }
-
-  const subscribe = <E, R>(channel: string, onGap: (gap: MessagesMissed) => Effect.Effect<unknown, E, R>) =>
-    channels.subscribe(
-      channel,
-      (kinds, done) => Effect.map(onGap(new MessagesMissed({ topic, channel, kind: kinds[0]! })), done)
-    )
-
   const channel = (name: string): Channel<A> => {
     const prefix = channelFrame(name)
-    const failing = Effect.suspend(() => channels.subscribe(name, failAtGap(name)))
+    const withGaps = Effect.suspend(() => channels.subscribe(name, (gap) => Effect.succeed([gap])))
     const subject = name === "" ? id : `${id}[${name}]`
     return observed<Channel<A>>(
       observer,
@@ -370,10 +371,11 @@ const make = Effect.fnUntraced(function*<A>(id: string, options: Options<Schema.
       {
         publish: (payload) =>
           TraceContext.produce("Topic.publish", attributes, (trace) => publish(prefix, payload, trace)),
-        subscribe:
-          ((options?: Parameters<Channel<A>["subscribe"]>[0]) =>
-            options === undefined ? failing : subscribe(name, options.onGap)) as Channel<A>["subscribe"],
-        messages: Stream.unwrap(failing)
+        subscribe: ((options?: Parameters<Channel<A>["subscribe"]>[0]) =>
+          options === undefined
+            ? withGaps
+            : channels.subscribe(name, (gap) => Effect.as(options.onGap(gap), []))) as Channel<A>["subscribe"],
+        messages: Stream.unwrap(withGaps)
       }
     )
   }

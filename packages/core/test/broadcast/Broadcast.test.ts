@@ -28,7 +28,7 @@ const agree = (sim: Simulation.Simulation<Numbers | Others>) => sim.until(sim.is
 /** Collects the messages that the current process of a node receives. */
 const collect = Effect.fnUntraced(function*(sim: Simulation.Simulation<Numbers | Others>, name: string) {
   const told: Array<number> = []
-  const messages = yield* sim.on(name, Numbers.useSync((numbers) => numbers.messages))
+  const messages = yield* sim.on(name, Numbers.useSync((numbers) => Stream.filter(numbers.messages, Topic.isMessage)))
   const fiber = yield* Effect.forkScoped(
     Stream.runForEach(messages, ({ payload }) => Effect.sync(() => void told.push(payload))),
     { startImmediately: true }

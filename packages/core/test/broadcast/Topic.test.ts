@@ -13,7 +13,7 @@ import * as SchemaTransformation from "effect/SchemaTransformation"
 import * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 import { Broadcast, defaults, type Subscription } from "../../src/broadcast/Broadcast.ts"
-import { fail, MessagesMissed, PayloadTooLarge, TopicTaken } from "../../src/broadcast/BroadcastError.ts"
+import { fail, PayloadTooLarge, TopicTaken } from "../../src/broadcast/BroadcastError.ts"
 import { channelFrame, concat, maxBatchMessages, writeHeader } from "../../src/broadcast/internal/order/batch.ts"
 import { type Rumor, Strategy } from "../../src/broadcast/Strategy.ts"
 import * as Topic from "../../src/broadcast/Topic.ts"
@@ -92,6 +92,8 @@ const collect = Effect.fnUntraced(function*<A, E>(stream: Stream.Stream<A, E>) {
   return { collected, fiber }
 })
 
+const messagesOf = <A>({ messages }: Topic.Channel<A>) => Stream.filter(messages, Topic.isMessage)
+
 const settle = Effect.forEach(Array.from({ length: 20 }), () => Effect.yieldNow, { discard: true })
 
 describe("Topic", () => {
@@ -111,7 +113,8 @@ describe("Topic", () => {
       const [first, second] = [yield* collect(evict.messages), yield* collect(evict.messages)]
       yield* evict.publish({ key: "user:1" })
       yield* settle
-      const message = {
+      const message: Topic.Message<{ key: string }> = {
+        _tag: "Message",
         payload: { key: "user:1" },
         origin: "a",
         publishedAt: DateTime.makeUnsafe(1_700_000_000_000),
@@ -129,7 +132,7 @@ describe("Topic", () => {
     ({ payload }) =>
       Effect.gen(function*() {
         const evict = yield* Evict
-        const { collected } = yield* collect(evict.messages)
+        const { collected } = yield* collect(messagesOf(evict))
         yield* evict.publish(payload)
         yield* settle
         assert.deepStrictEqual(collected.map((message) => message.payload), [payload])
@@ -142,8 +145,8 @@ describe("Topic", () => {
     }) {}
     const fake = makeFake()
     return Effect.gen(function*() {
-      const evict = yield* collect((yield* Evict).messages)
-      const later = yield* collect((yield* Later).messages)
+      const evict = yield* collect(messagesOf(yield* Evict))
+      const later = yield* collect(messagesOf(yield* Later))
       fake.deliver("test/Evict", Schema.encodeSync(toCodec(Later.payloadSchema))({ key: "k", why: "because" }).slice())
       fake.deliver("test/Later", encodeEvict({ key: "k" }))
       yield* settle
@@ -156,7 +159,7 @@ describe("Topic", () => {
   it.effect("refuses a payload that does not fit the schema", () =>
     Effect.gen(function*() {
       const evict = yield* Evict
-      const { collected } = yield* collect(evict.messages)
+      const { collected } = yield* collect(messagesOf(evict))
       for (const wrong of [{ key: 1 }, {}, undefined, { key: "k", at: 0.5 }]) {
         const error = yield* Effect.flip(evict.publish(wrong as never))
         assert.strictEqual(error.reason._tag, "InvalidPayload")
@@ -180,7 +183,7 @@ describe("Topic", () => {
     const fake = makeFake()
     return Effect.gen(function*() {
       const evict = yield* Evict
-      const [first, second] = [yield* collect(evict.messages), yield* collect(evict.messages)]
+      const [first, second] = [yield* collect(messagesOf(evict)), yield* collect(messagesOf(evict))]
       const wrong = [
         new Uint8Array(0),
         new Uint8Array(100).fill(255),
@@ -202,7 +205,7 @@ describe("Topic", () => {
     const deliver = (messages: ReadonlyArray<Uint8Array>) =>
       fake.deliver("test/Evict", Uint8Array.from(messages.flatMap((bytes) => [...bytes])))
     return Effect.gen(function*() {
-      const { collected } = yield* collect((yield* Evict).messages)
+      const { collected } = yield* collect(messagesOf(yield* Evict))
       const [first, last] = [encodeEvict({ key: "first" }), encodeEvict({ key: "last" })]
       deliver([first, Uint8Array.of(0), Uint8Array.of(1, 255), last])
       deliver([first, last.subarray(0, -1)])
@@ -229,7 +232,7 @@ describe("Topic", () => {
     const fake = makeFake()
     return Effect.gen(function*() {
       const breaking = yield* Breaking
-      const { collected } = yield* collect(breaking.messages)
+      const { collected } = yield* collect(messagesOf(breaking))
       yield* breaking.publish("bad")
       yield* breaking.publish("good")
       yield* settle
@@ -275,7 +278,7 @@ describe("Topic", () => {
     return Effect.gen(function*() {
       const large = yield* Large
       const { fiber: _, ...slow } = yield* collect(
-        Stream.mapEffect(large.messages, ({ payload }) => Effect.as(Effect.sleep("1 second"), payload.length))
+        Stream.mapEffect(messagesOf(large), ({ payload }) => Effect.as(Effect.sleep("1 second"), payload.length))
       )
       yield* large.publish(new Uint8Array(1))
       // the slow subscriber has taken this message
@@ -293,7 +296,7 @@ describe("Topic", () => {
     const fake = makeFake()
     return Effect.gen(function*() {
       const evict = yield* Evict
-      const { collected } = yield* collect(evict.messages)
+      const { collected } = yield* collect(messagesOf(evict))
       yield* settle
       fake.deliver("test/Evict", encodeEvict({ key: "k" }))
       assert.deepStrictEqual(collected, [])
@@ -306,7 +309,7 @@ describe("Topic", () => {
     const fake = makeFake()
     return Effect.gen(function*() {
       const evict = yield* Evict
-      const { collected, fiber } = yield* collect(evict.messages)
+      const { collected, fiber } = yield* collect(messagesOf(evict))
       fake.deliver("test/Evict", encodeEvict({ key: "last" }))
       fake.end(new Stopped())
       yield* Fiber.join(fiber)
@@ -319,7 +322,7 @@ describe("Topic", () => {
     const fake = makeFake()
     return Effect.gen(function*() {
       const evict = yield* Evict
-      const { fiber } = yield* collect(evict.messages)
+      const { fiber } = yield* collect(messagesOf(evict))
       fake.end(new GaveUp({ restarts: 3, cause: new Error("broken") }))
       const error = yield* Effect.flip(Fiber.join(fiber))
       assert.strictEqual(error._tag, "GossipError")
@@ -407,7 +410,7 @@ describe("gaps and channels", () => {
     (words, fake) =>
       Effect.gen(function*() {
         const log: Array<string> = []
-        const onGap = ({ kind }: MessagesMissed) => Effect.map(settle, () => log.push(kind))
+        const onGap = ({ kind }: Topic.Gap) => Effect.map(settle, () => log.push(kind))
         const messages = yield* words.subscribe({ onGap })
         yield* words.publish("a")
         fake.lose("Words")
@@ -418,23 +421,18 @@ describe("gaps and channels", () => {
       })
   )
 
-  test(
-    "without `onGap`, a stream fails at a gap, and its next run continues after it",
-    (words, fake) =>
-      Effect.gen(function*() {
-        const log: Array<string> = []
-        const [messages, plain] = [yield* words.channel("room").subscribe(), yield* collect(words.messages)]
-        yield* words.channel("room").publish("a")
-        fake.lose("Words")
-        yield* words.channel("room").publish("b")
-        const { reason } = yield* Effect.flip(Stream.runForEach(messages, record(log)))
-        assert.deepStrictEqual(reason, new MessagesMissed({ topic: "Words", channel: "room", kind: "Lost" }))
-        assert.deepStrictEqual(log, ["a"])
-        yield* Stream.runForEach(Stream.take(messages, 1), record(log))
-        assert.deepStrictEqual(log, ["a", "b"])
-        assert.strictEqual((yield* Effect.flip(Fiber.join(plain.fiber))).reason._tag, "MessagesMissed")
-      })
-  )
+  test("without `onGap`, a stream emits its gaps and continues", (words, fake) =>
+    Effect.gen(function*() {
+      const streams = [yield* collect(yield* words.subscribe()), yield* collect(words.messages)]
+      fake.deliver("Words", concat(frameOf("a"), Uint8Array.of(1, 255)))
+      fake.lose("Words")
+      yield* words.publish("b")
+      yield* settle
+      for (const { collected } of streams) {
+        const log = collected.map((element) => element._tag === "Gap" ? element.kind : element.payload)
+        assert.deepStrictEqual(log, ["a", "Unreadable", "Lost", "b"])
+      }
+    }))
 
   test("the next run of a stream repeats an `onGap` that has failed", (words, fake) =>
     Effect.gen(function*() {
@@ -451,7 +449,7 @@ describe("gaps and channels", () => {
     "the channels of a batch reach only their own subscribers, and others are not decoded",
     (words, fake) =>
       Effect.gen(function*() {
-        const streams = yield* Effect.forEach(["", "é", "b"], (name) => collect(words.channel(name).messages))
+        const streams = yield* Effect.forEach(["", "é", "b"], (name) => collect(messagesOf(words.channel(name))))
         const messages = [["é", "1"], ["", "2"], ["", "3"], ["b", "4"], ["é", "5"]] as const
         const frames = messages.map(([channel, word]) => concat(channelFrame(channel), frameOf(word)))
         fake.deliver("Words", [...frames, channelFrame("nobody"), Uint8Array.of(1, 255), frameOf("6")].reduce(concat))

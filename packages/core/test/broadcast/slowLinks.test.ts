@@ -18,7 +18,10 @@ describe("a link with 64 kbit/s", () => {
       Effect.gen(function*() {
         yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
         let received = 0
-        const messages = yield* sim.on("n1", Reports.useSync((reports) => reports.messages))
+        const messages = yield* sim.on(
+          "n1",
+          Reports.useSync((reports) => Stream.filter(reports.messages, Topic.isMessage))
+        )
         yield* Effect.forkScoped(Stream.runForEach(messages, () => Effect.sync(() => received++)))
         for (let i = 0; i < count; i++) {
           yield* sim.on("n0", Reports.use((reports) => reports.publish(`${i}`.padEnd(size, "x"))))

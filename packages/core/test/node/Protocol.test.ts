@@ -319,7 +319,10 @@ describe("a defect in a protocol", () => {
         Layer.mergeAll(Layer.effectDiscard(attach(protocol)), average(node, index), News.layer)
       run({ nodes: 3, layer }, (sim, lines) =>
         Effect.gen(function*() {
-          const first = yield* sim.on("n1", Effect.forkScoped(News.use(({ messages }) => Stream.runHead(messages))))
+          const first = yield* sim.on(
+            "n1",
+            Effect.forkScoped(News.use(({ messages }) => Stream.runHead(Stream.filter(messages, Topic.isMessage))))
+          )
           yield* sim.advance("3 seconds")
           yield* sim.on("n0", News.use((news) => news.publish(1)))
           yield* sim.advance("5 seconds")

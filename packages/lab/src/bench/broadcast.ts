@@ -95,6 +95,7 @@ const listen = Effect.fnUntraced(function*(nodes: ReadonlyArray<Node>) {
   let done: () => void = () => {}
   for (const node of nodes) {
     yield* Context.get(node, Load).messages.pipe(
+      Stream.filter((message) => "payload" in message),
       Stream.runForEach(({ payload }) =>
         Effect.sync(() => {
           copies++

@@ -65,7 +65,7 @@ const write = Effect.gen(function*() {
 })
 
 const read = Effect.gen(function*() {
-  yield* Stream.runHead((yield* Sales).messages)
+  yield* Stream.runHead(Stream.filter((yield* Sales).messages, Core.Topic.isMessage))
   yield* Effect.sleep("1 second")
   yield* (yield* MemberRpc.client(Calls)).to("n1").Ping()
   assert.deepStrictEqual(yield* (yield* Prices).get("a"), Option.some(1))

@@ -31,7 +31,7 @@ const everySecond = Schedule.spaced("1 second")
 const Sender = Schema.Struct({ channel: Schema.String, id: Schema.Int })
 type Sender = typeof Sender.Type
 
-// The ledger finds the losses. An order would only delay the keys that follow a missing batch.
+// The ledger finds the losses, so the subscriber ignores gaps. An order would only delay the keys that follow a missing batch.
 class Batches extends Topic.Service<Batches>()("@effect-gossip/services/Invalidations", {
   payload: Schema.Struct({
     id: Sender.fields.id,

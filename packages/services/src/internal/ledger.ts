@@ -4,8 +4,8 @@
  * Each sender numbers its batches, lists its latest number in `Presence`, and marks its last batch. A node has missed
  * nothing if it has all numbers, and each sender is either listed or finished. All times are in milliseconds.
  *
- * The gaps of a topic are not enough for a cache. A topic waits for an unreachable publisher as long as the retention
- * lasts, and never learns of messages that died with their publisher.
+ * The gaps of a topic are not enough for a cache. A topic does not know of a sender that is cut off or has crashed, or of
+ * keys that were never published. It finds the loss of a last message only after a time that grows with the cluster.
  */
 
 /** A batch may take this long to arrive. The time covers several rounds of anti-entropy. */

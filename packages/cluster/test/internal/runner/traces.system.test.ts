@@ -49,8 +49,10 @@ const handlers = Layer.mergeAll(
   Layer.provide(MemberRpc.layerServer(Calls), Calls.toLayer({ Ask: handle })),
   Room.toLayer({ Say: ({ payload }) => handle(payload) }),
   Layer.effectDiscard(Effect.gen(function*() {
-    yield* Effect.forkScoped(Stream.runForEach((yield* News).messages, receive), { startImmediately: true })
-    yield* Effect.forkScoped(Stream.runForEach(yield* (yield* Prices).channel("ACME").subscribe(), receive))
+    yield* Effect.forkScoped(Stream.runForEach(yield* (yield* News).subscribe({ onGap: Effect.die }), receive))
+    yield* Effect.forkScoped(
+      Stream.runForEach(yield* (yield* Prices).channel("ACME").subscribe({ onGap: Effect.die }), receive)
+    )
   }))
 )
 

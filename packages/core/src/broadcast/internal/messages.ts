@@ -228,13 +228,13 @@ export const LatestBatch = Schema.TaggedStruct("LatestBatch", {
 /** Confirms {@link LatestBatch}. The publisher repeats that message until it gets this one. */
 export const LatestBatchAck = Schema.TaggedStruct("LatestBatchAck", batch)
 
-/** Asks a publisher for the rumor ids of a missing batch and of the following ones. */
+/** Asks a publisher for the rumor ids of a missing batch and of the ones before it. */
 export const BatchRequest = Schema.TaggedStruct("BatchRequest", batch)
 
 /** Answers {@link BatchRequest}. */
 export const BatchOffer = Schema.TaggedStruct("BatchOffer", {
   ...batch,
-  /** The rumors of consecutive batches. Empty if the publisher no longer has the requested batch. */
+  /** The rumors of consecutive batches, the newest first. Empty if the publisher no longer has the requested batch. */
   ids: RumorIds.pipe(fieldId(4))
 })
 

@@ -18,6 +18,8 @@ const noRepair = {
   protocol: DirectMail.layer(),
   gossip: { broadcast: { antiEntropy: { mode: "off" } } }
 } as const
+/** Only a request to the publisher repairs a loss soon. */
+const onlyRequests = { ...noRepair, gossip: { broadcast: { antiEntropy: { interval: "50 seconds" } } } } as const
 
 const news = (channel = "") => News.useSync((topic) => topic.channel(channel))
 const loose = Loose.useSync((topic): Topic.Channel<number> => topic)
@@ -81,10 +83,7 @@ describe("order", () => {
       })
   )
 
-  it.simulation("a node fetches a missing message from its publisher", {
-    ...noRepair,
-    gossip: { broadcast: { antiEntropy: { interval: "50 seconds" } } }
-  }, (sim) =>
+  it.simulation("a node fetches a missing message from its publisher", onlyRequests, (sim) =>
     Effect.gen(function*() {
       yield* start(sim)
       const log = yield* follow(sim, "n1")
@@ -159,7 +158,8 @@ describe("a subscriber of a channel loses nothing", () => {
     const [title, before] of [
       ["right after `subscribe` has returned", () => Effect.void],
       ["while one link is missing for 15 s", during(Fault.missingLink("n0", "n1", { for: "15 seconds" }))],
-      ["while its process is frozen for 8 s", during(Fault.pause("n1", { for: "8 seconds" }))]
+      ["while its process is frozen for 8 s", during(Fault.pause("n1", { for: "8 seconds" }))],
+      ["during a partition of 15 s", during(Fault.partition(["n1"], { for: "15 seconds" }))]
     ] as const
   ) {
     it.simulation(title, options, (sim) =>
@@ -179,10 +179,23 @@ describe("a subscriber of a channel loses nothing", () => {
       const log = yield* follow(sim, "n1")
       yield* Effect.all([lose(sim, 1), publish(sim, "n0", [2]), sim.advance(5), sim.partition(["n0"])])
       yield* Effect.all([publish(sim, "n0", [3]), sim.advance("40 seconds")])
-      assert.deepStrictEqual(log, [])
+      assert.deepStrictEqual(log, ["gap"])
       yield* Effect.andThen(sim.heal, sim.advance("30 seconds"))
-      assert.deepStrictEqual(log, [1, 2, 3])
+      assert.deepStrictEqual(log, ["gap", 1, 2, 3])
     }))
+
+  it.simulation(
+    "if its process freezes for 8 s while a message is missing",
+    onlyRequests,
+    (sim) =>
+      Effect.gen(function*() {
+        yield* start(sim)
+        const log = yield* follow(sim, "n1")
+        yield* Effect.all([lose(sim, 1), publish(sim, "n0", [2]), sim.advance(20)])
+        yield* Effect.andThen(sim.inject(Fault.pause("n1", { for: "8 seconds" })), sim.advance("12 seconds"))
+        assert.deepStrictEqual(log, [1, 2])
+      })
+  )
 })
 
 describe("gaps", () => {
@@ -201,14 +214,16 @@ describe("gaps", () => {
   )
 
   it.simulation(
-    "a message that died with its publisher becomes a gap after the retention",
+    "a message that died with its publisher is a gap after 5 s, and later ones follow after the retention",
     shortRetention,
     (sim) =>
       Effect.gen(function*() {
         yield* start(sim)
         const log = yield* follow(sim, "n1")
         yield* Effect.all([lose(sim, 1), publish(sim, "n0", [2]), sim.advance(5), sim.crash("n0")])
-        yield* sim.advance("11 seconds")
+        yield* sim.advance(5100)
+        assert.deepStrictEqual(log, ["gap"])
+        yield* sim.advance("6 seconds")
         assert.deepStrictEqual(log, ["gap", 2])
       })
   )
@@ -242,6 +257,34 @@ describe("gaps", () => {
         assert.deepStrictEqual(log, [21])
       })
   )
+
+  it.simulation(
+    "a subscriber waits only for the end of a long hole that began before it",
+    onlyRequests,
+    (sim) =>
+      Effect.gen(function*() {
+        yield* start(sim)
+        const cut = yield* sim.partition(["n0"])
+        yield* Effect.andThen(publish(sim, "n0", Array.range(1, 150)), sim.advance(50))
+        const log = yield* follow(sim, "n1")
+        yield* Effect.all([sim.advance(50), publish(sim, "n0", [151]), sim.advance(10), cut.heal])
+        yield* Effect.andThen(publish(sim, "n0", [152]), sim.advance(600))
+        assert.deepStrictEqual(log, [151, 152])
+      })
+  )
+
+  it.simulation("a subscriber gets the end of a hole whose start has expired", {
+    ...noRepair,
+    gossip: { broadcast: { retention: "20 seconds", antiEntropy: { interval: "19 seconds" } } }
+  }, (sim) =>
+    Effect.gen(function*() {
+      yield* start(sim)
+      const log = yield* follow(sim, "n1")
+      yield* Effect.all([sim.partition(["n0"]), publish(sim, "n0", [1]), sim.advance("30 seconds"), sim.heal])
+      yield* Effect.all([sim.until(sim.isAgreed, { atMost: "1 minute" }), lose(sim, 2), publish(sim, "n0", [3])])
+      yield* sim.advance("7 seconds")
+      assert.deepStrictEqual(log, ["gap", 2, 3])
+    }))
 
   it.simulation(
     "a publisher stops telling its latest number when all members have confirmed it",

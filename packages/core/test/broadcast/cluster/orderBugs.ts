@@ -5,7 +5,7 @@ import * as Plant from "../../planted/plant.ts"
 import { search } from "./orderSearch.ts"
 
 /** Makes a method of a sequence run with a changed follower. */
-const withFollower = (name: "add" | "giveUp", change: Partial<Sequence["follower"]>) =>
+const withFollower = (name: "add" | "report", change: Partial<Sequence["follower"]>) =>
   Plant.method(Sequence.prototype, name, (sound) =>
     function(this: Sequence, ...input: Array<unknown>) {
       Object.assign(this.follower, change)
@@ -20,8 +20,13 @@ const oneSession = Plant.method(Numbering.prototype, "header", (sound) =>
 
 export const bugs = {
   "no batch is held back": withFollower("add", { isOrdered: false }),
-  "a gap is not reported": withFollower("giveUp", { onGap: () => {} }),
+  "a gap is not reported": withFollower("report", { onGap: () => {} }),
   "the latest number is not told": Plant.method(Numbering.prototype, "unconfirmed", () => () => [].values()),
+  "a partition ends the wait": Plant.method(Sequence.prototype, "report", (sound) =>
+    function(this: Sequence, hole) {
+      sound.call(this, hole)
+      this.next = Math.max(this.next, hole.number + 1)
+    }),
   "a restart keeps the session": oneSession
 }
 

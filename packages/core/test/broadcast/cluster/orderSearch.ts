@@ -41,7 +41,7 @@ const brief: Fault.Bounds = {
 
 /** All faults and operations. The nodes have a retention of 5 s, so that many faults outlast it. */
 const harsh: Fault.Bounds = {
-  kinds: [...brief.kinds!, "Partition", "Pause", "Crash", "Crash", "Slow", "Nat", "ClockJump", "ClockDrift"],
+  kinds: [...brief.kinds!, "Partition", "Pause", "Crash", "Kill", "Slow", "Nat", "ClockJump", "ClockDrift"],
   operations: Operation.kinds,
   maxOperations: 1,
   minFaults: 3,
@@ -51,6 +51,9 @@ const harsh: Fault.Bounds = {
   longest: "20 seconds",
   driftRates: [0.9, 1.1]
 }
+
+/** A flood does not fit into this store. */
+const smallStore = { maxBytes: 256 * 1024, maxPayloadSize: 64 * 1024 }
 
 /** A clock that runs fast or jumps forward can make a message seem older than a subscription, by this time. */
 const slackOf = (faults: Fault.Schedule): number =>
@@ -67,6 +70,8 @@ class History {
   readonly subscribers: Array<Subscriber> = []
   now = () => 0
   isOver = false
+  /** The number of floods that may still begin. A flood starts batches, connections and acknowledgements. */
+  floods = 0
 
   /** Each process follows one channel from its start, and the other one from a later moment. */
   layer(node: string) {
@@ -95,9 +100,11 @@ class History {
 
   #burst({ published }: Process, process: number) {
     return Effect.gen({ self: this }, function*() {
-      for (let left = yield* Random.nextIntBetween(1, 3); left > 0; left--) {
+      const isFlood = this.floods > 0 && (yield* Random.next) < 0.1
+      if (isFlood) this.floods--
+      for (let left = isFlood ? 60 : yield* Random.nextIntBetween(1, 3); left > 0; left--) {
         const channel = (yield* Random.nextBoolean) ? 0 : 1
-        const padding = (yield* Random.next) < 0.05 ? "x".repeat(3000) : ""
+        const padding = "x".repeat(isFlood ? 10_000 : (yield* Random.next) < 0.05 ? 3000 : 0)
         const index = published[channel]!.push(this.now()) - 1
         yield* (yield* News).channel(channels[channel]!).publish({ process, index, padding })
       }
@@ -137,6 +144,7 @@ const allStrategies = Object.values({ ...strategies, ...variants }).map(({ strat
 export const search = (seed: number): string | undefined => {
   const isBrief = seed % 3 === 2
   const history = new History()
+  history.floods = seed % 5 === 1 ? 2 : 0
   const found = Simulation.explore({
     nodes: 4,
     seeds: [seed],
@@ -144,7 +152,7 @@ export const search = (seed: number): string | undefined => {
     maxShrinks: 0,
     faults: isBrief ? brief : harsh,
     link: { latency: Latency.uniform(1, 20), loss: 0.02, duplication: 0.02 },
-    gossip: isBrief ? {} : { broadcast: { retention: "5 seconds", dedupWindow: "30 seconds" } },
+    gossip: isBrief ? {} : { broadcast: { retention: "5 seconds", dedupWindow: "30 seconds", ...smallStore } },
     protocol: allStrategies[seed % allStrategies.length],
     layer: ({ name }) => history.layer(name),
     program: Effect.fnUntraced(function*(sim: Simulation.Simulation) {
@@ -158,9 +166,10 @@ export const search = (seed: number): string | undefined => {
       const isSettled = isAgreed && sim.quietFor() >= 15_000
       const runs = ({ isRunning, node }: Process) => isRunning && sim.running().includes(node)
       for (const subscriber of history.subscribers) {
-        assert(!isBrief || !subscriber.log.includes("gap"), `a gap after brief faults at ${subscriber.process.node}`)
+        // after brief faults, a gap excuses no loss
+        const log = subscriber.log.filter((entry) => !isBrief || entry !== "gap")
         for (const [id, publisher] of history.processes.entries()) {
-          check(subscriber, id, publisher, isSettled && runs(publisher) && runs(subscriber.process), slack)
+          check({ ...subscriber, log }, id, publisher, isSettled && runs(publisher) && runs(subscriber.process), slack)
         }
       }
     })

@@ -17,7 +17,10 @@ const listen = Effect.fnUntraced(function*(sim: Simulation.Simulation<Reports>) 
     heard.set(name, 0)
     const messages = Reports.use((reports) =>
       Effect.forkScoped(
-        Stream.runForEach(reports.messages, () => Effect.sync(() => heard.set(name, heard.get(name)! + 1)))
+        Stream.runForEach(
+          Stream.filter(reports.messages, Topic.isMessage),
+          () => Effect.sync(() => heard.set(name, heard.get(name)! + 1))
+        )
       )
     )
     yield* sim.on(name, messages)
@@ -107,10 +110,15 @@ describe("a topic", () => {
             yield* sim.on(
               name,
               Reports.use((reports) =>
-                Effect.forkScoped(Stream.runForEach(reports.messages, ({ payload }) =>
-                  Effect.map(now, (now) => {
-                    delays[Number(payload)]!.push(now - published[Number(payload)]!)
-                  })))
+                Effect.forkScoped(
+                  Stream.runForEach(
+                    Stream.filter(reports.messages, Topic.isMessage),
+                    ({ payload }) =>
+                      Effect.map(now, (now) => {
+                        delays[Number(payload)]!.push(now - published[Number(payload)]!)
+                      })
+                  )
+                )
               )
             )
           }

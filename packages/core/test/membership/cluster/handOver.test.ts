@@ -138,7 +138,11 @@ describe("a leaving node", () => {
         let count = 0
         yield* sim.on(
           "n1",
-          News.use(({ messages }) => Effect.forkScoped(Stream.runForEach(messages, () => Effect.sync(() => count++))))
+          News.use(({ messages }) =>
+            Effect.forkScoped(
+              Stream.runForEach(Stream.filter(messages, Topic.isMessage), () => Effect.sync(() => count++))
+            )
+          )
         )
         yield* sim.advance("3 seconds")
         yield* sim.on(

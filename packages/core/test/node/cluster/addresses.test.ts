@@ -30,6 +30,7 @@ const messagesArrive = Effect.fnUntraced(function*(sim: Simulation.Simulation<Al
       name,
       Alerts.use(({ messages }) =>
         messages.pipe(
+          Stream.filter(Topic.isMessage),
           Stream.runForEach(({ payload }) => Effect.sync(() => heard.get(name)!.add(payload))),
           Effect.forkScoped
         )

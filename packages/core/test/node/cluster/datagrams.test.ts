@@ -49,6 +49,7 @@ const everythingArrives = (sim: Simulation.Simulation<Alerts | Settings>) =>
         name,
         Alerts.use(({ messages }) =>
           messages.pipe(
+            Stream.filter(Topic.isMessage),
             Stream.runForEach(({ payload }) => Effect.sync(() => heard.get(name)!.add(payload))),
             Effect.forkScoped
           )

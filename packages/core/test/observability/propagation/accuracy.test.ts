@@ -100,7 +100,9 @@ it.simulation("a canary takes as long as a message of a topic", {
   Effect.gen(function*() {
     yield* sim.until(sim.isAgreed, { atMost: "10 seconds" })
     let lastAt = 0
-    const listen = News.use(({ messages }) => Stream.runForEach(messages, () => Effect.sync(() => lastAt = sim.now())))
+    const listen = News.use(({ messages }) =>
+      Stream.runForEach(Stream.filter(messages, Topic.isMessage), () => Effect.sync(() => lastAt = sim.now()))
+    )
     for (const name of sim.running()) yield* sim.on(name, Effect.forkScoped(listen, { startImmediately: true }))
     const publishedAt = sim.now()
     yield* sim.on("n0", News.use(({ publish }) => publish("real")))

@@ -62,7 +62,10 @@ const underLoad = Effect.fnUntraced(
     const publish = Load.use((load) => load.publish(new Uint8Array(1280 + 7 * counts.published++ % 100)))
     const peer = (yield* sim.on(from!, MemberRpc.client(Calls))).to(to!)
     const endless = [
-      yield* fork(to!, Load.use(({ messages }) => Stream.runForEach(messages, () => count("received")))),
+      yield* fork(
+        to!,
+        Load.use(({ messages }) => Stream.runForEach(Stream.filter(messages, Topic.isMessage), () => count("received")))
+      ),
       yield* fork(from!, Effect.forever(Effect.andThen(peer.Slow(), count("calls")))),
       yield* fork(from!, Stream.runForEach(peer.Ticks(), () => count("ticks")))
     ]

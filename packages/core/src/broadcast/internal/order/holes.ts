@@ -11,10 +11,10 @@ const minInterval = 100
 /** The wait for the batches that were missing at one moment. */
 interface Wait {
   readonly upTo: Position
-  /** The last time at which one of these batches arrived. */
+  /** The time of the next request. */
+  askAt: number
+  /** The last time at which one of these batches arrived, or at which the publisher offered one. */
   progressAt: number
-  /** The last time at which the publisher offered the first missing batch. */
-  offeredAt: number
   /** The number of a batch that the publisher cannot supply. */
   refused: number | undefined
 }
@@ -22,8 +22,12 @@ interface Wait {
 /**
  * Fetches the missing batches of all sequences from their publishers, and decides when to give up.
  *
- * Time alone does not prove a loss, because a partition can end within the retention. So the node gives up after
- * `gapTimeout` without progress only if the publisher no longer has the batch, or if the retention has passed.
+ * After `gapTimeout` without progress, the node reports a gap. But time alone does not prove a loss, because a partition
+ * can end within the retention. So the node skips a hole only if the publisher no longer has it, or if the retention has
+ * passed.
+ *
+ * The node fetches a hole from its end. Only a batch tells the time of the previous one, and the start of a hole can be
+ * older than all subscribers, or already evicted.
  */
 export class Holes {
   readonly #environment: Environment
@@ -46,7 +50,8 @@ export class Holes {
     const { now } = this.#environment.clock
     const wait = this.#waits.get(sequence)
     if (wait === undefined || sequence.next > wait.upTo.number) {
-      this.#waits.set(sequence, { upTo: sequence.latest, progressAt: now, offeredAt: -Infinity, refused: undefined })
+      const askAt = now + this.#intervalOf(sequence)
+      this.#waits.set(sequence, { upTo: sequence.latest, askAt, progressAt: now, refused: undefined })
     } else if (arrived <= wait.upTo.number) wait.progressAt = now
     this.#setTimer(sequence, this.#intervalOf(sequence))
     this.#limitMemory()
@@ -59,17 +64,17 @@ export class Holes {
   receive(sequence: Sequence, offer: typeof Wire.BatchOffer.Type, from: Address): void {
     const { clock, store } = this.#environment
     const wait = this.#waits.get(sequence)
-    if (wait === undefined || offer.number !== sequence.next) return
+    if (wait === undefined || offer.number < sequence.next) return
     const ids = unpackIds(offer.ids)!
     // if the store knows the id of a missing batch, this node has refused the rumor
     const isOffered = ids.length > 0 && !store.has(ids[0]!)
-    if (isOffered) wait.offeredAt = clock.now
+    if (isOffered) wait.progressAt = clock.now
     else wait.refused = offer.number
     // without an order, no message waits for the batch, so anti-entropy is fast enough
     if (sequence.follower.isOrdered) this.#requests.add(from, ids, [], true)
   }
 
-  /** Returns the time without progress after which the node asks the publisher. Until then, a rumor may be spreading. */
+  /** Returns the time before each request. Before the first one, a rumor may still be spreading. */
   #intervalOf({ follower }: Sequence): number {
     return Math.max(minInterval, Math.min(this.#environment.options.antiEntropy.settling / 2, follower.gapTimeout / 4))
   }
@@ -77,35 +82,41 @@ export class Holes {
   #setTimer(sequence: Sequence, delay: number): void {
     if (this.#timed.has(sequence)) return
     this.#timed.add(sequence)
-    this.#environment.context.setTimer(Math.ceil(delay), () => {
+    const { clock, context } = this.#environment
+    const dueAt = clock.now + Math.ceil(delay)
+    context.setTimer(Math.ceil(delay), () => {
       this.#timed.delete(sequence)
-      this.#check(sequence)
+      this.#check(sequence, Math.max(0, clock.now - dueAt))
     })
   }
 
-  #check(sequence: Sequence): void {
+  /** @param lateness the time for which this node was paused, and could make no progress */
+  #check(sequence: Sequence, lateness: number): void {
+    const { now } = this.#environment.clock
     const wait = this.#waits.get(sequence)
     if (wait === undefined || sequence.isComplete) return this.forget(sequence)
-    const remaining = wait.progressAt + this.#intervalOf(sequence) - this.#environment.clock.now
-    if (remaining > 0) return this.#setTimer(sequence, remaining)
+    wait.progressAt = Math.min(now, wait.progressAt + lateness)
+    if (wait.askAt > now) return this.#setTimer(sequence, wait.askAt - now)
+    wait.askAt = now + this.#intervalOf(sequence)
     const hole = sequence.endOfHole()
     // the subscribers that needed the missing batches may have ended
     sequence.learn(hole)
     if (sequence.next <= hole.number) {
-      if (this.#isHopeless(sequence, wait, hole)) sequence.giveUp(wait.upTo)
-      else this.#ask(sequence)
+      const isOverdue = now - wait.progressAt >= sequence.follower.gapTimeout
+      if (isOverdue) sequence.report(hole)
+      if (isOverdue && this.#isHopeless(sequence, wait, hole)) sequence.giveUp(wait.upTo)
+      else this.#ask(sequence, hole)
     }
     this.update(sequence)
   }
 
-  #isHopeless({ follower, next, origin }: Sequence, wait: Wait, hole: Position): boolean {
+  #isHopeless({ origin }: Sequence, wait: Wait, hole: Position): boolean {
     const { clock: { now }, context, options } = this.#environment
-    if (now - Math.max(wait.progressAt, wait.offeredAt) < follower.gapTimeout) return false
     const isRepaired = options.antiEntropy.mode !== "off" && origin !== context.id
-    return !isRepaired || wait.refused === next || now - hole.bornAt >= options.retention
+    return !isRepaired || wait.refused === hole.number || now - hole.bornAt >= options.retention
   }
 
-  #ask({ next: number, origin, session, topic }: Sequence): void {
+  #ask({ origin, session, topic }: Sequence, { number }: Position): void {
     const { context, counts, options, sender } = this.#environment
     const publisher = context.members.get(origin)
     if (publisher === undefined || options.antiEntropy.mode === "off") return

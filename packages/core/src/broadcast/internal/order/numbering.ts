@@ -9,7 +9,7 @@ import { type Header, writeHeader } from "./batch.ts"
 /** Time after which a batch counts as the last one for now, in milliseconds. Earlier, the next batch may reveal a loss. */
 const quietTime = 1000
 
-/** Maximum number of ids in an answer. Anti-entropy repairs larger losses. */
+/** Maximum number of ids in an answer. A larger hole takes several requests. */
 const maxOffered = 64
 
 /** The batches that this node has published on one topic. */
@@ -70,14 +70,14 @@ export class Numbering {
     }
   }
 
-  /** Lists the requested batches, up to the first one that this node no longer has. */
+  /** Lists the requested batch and the ones before it, as far as this node still has them. */
   answer(request: typeof Wire.BatchRequest.Type): typeof Wire.BatchOffer.Type {
     const published = this.#find(request)
     const room = this.#environment.context.maxDatagramSize - utf8Size(request.topic)
     const limit = Math.min(maxOffered, idsThatFit(room))
     const ids: Array<number> = []
     while (published !== undefined && ids.length < limit) {
-      const id = this.#heldId(published, request.number + ids.length)
+      const id = this.#heldId(published, request.number - ids.length)
       if (id === undefined) break
       ids.push(id)
     }

@@ -24,7 +24,7 @@ interface Early {
 /**
  * Puts the batches of one publishing process on one topic in order.
  *
- * Each batch and each gap leaves with a time that never decreases. A subscriber ignores everything before its own start,
+ * Each batch and each skipped hole leaves with a time that never decreases. A subscriber ignores everything before its own start,
  * so it sees a complete suffix of the sequence, even if the times are imprecise.
  */
 export class Sequence {
@@ -42,6 +42,8 @@ export class Sequence {
   usedAt = -Infinity
   readonly #early = new Map<number, Early>()
   #time = -Infinity
+  /** The missing batches up to this number were reported as a gap, and nothing was delivered since. */
+  #reported = 0
 
   constructor({ origin, session, topic }: Pick<Sequence, "topic" | "origin" | "session">, follower: Follower) {
     this.topic = topic
@@ -90,12 +92,19 @@ export class Sequence {
     this.#release()
   }
 
+  /** Reports a gap for the first hole, but keeps waiting for its batches. */
+  report({ bornAt, number }: Position): void {
+    if (number <= this.#reported) return
+    this.#reported = number
+    this.follower.onGap(Math.max(this.#time, bornAt))
+  }
+
   /** Stops waiting for the missing batches up to a position. Reports a gap for each hole. */
   giveUp(upTo: Position): void {
     const ends = [...this.#early.values()].map(({ previous }) => previous).filter(({ number }) => number < upTo.number)
     for (const { bornAt, number } of [...ends.toSorted((a, b) => a.number - b.number), upTo]) {
       if (number < this.next) continue
-      this.follower.onGap(this.#advance(bornAt))
+      this.report({ number, bornAt: this.#advance(bornAt) })
       this.next = number + 1
       this.#release()
     }
@@ -105,7 +114,9 @@ export class Sequence {
     while (this.#early.has(this.next)) {
       const early = this.#remove(this.next++)
       const bornAt = this.#advance(early.bornAt)
-      if (early.rumor !== undefined) this.follower.onRumor({ ...early.rumor, bornAt })
+      if (early.rumor === undefined) continue
+      this.#reported = 0
+      this.follower.onRumor({ ...early.rumor, bornAt })
     }
   }
 

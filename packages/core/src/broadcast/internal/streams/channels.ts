@@ -7,11 +7,10 @@ import { shorten } from "../../../internal/binary.ts"
 import { Subscriptions } from "../../../internal/subscription.ts"
 import { unreadableData } from "../../../internal/unreadableData.ts"
 import type { LocalNode } from "../../../node/LocalNode.ts"
-import type { MessagesMissed } from "../../BroadcastError.ts"
 import type { Rumor } from "../../Strategy.ts"
-import type { Message } from "../../Topic.ts"
+import type * as Topic from "../../Topic.ts"
 import { channelKey, splitBatch } from "../order/batch.ts"
-import { countOf, type Delivery, type Event, type Gap, Inbox, type Limits } from "./inbox.ts"
+import { countOf, type Delivery, type Event, type Gap, Inbox, type Limits, type Part } from "./inbox.ts"
 import type { Payloads } from "./payloads.ts"
 
 export interface Options<A> extends Omit<Limits, "onDrop"> {
@@ -22,11 +21,8 @@ export interface Options<A> extends Omit<Limits, "onDrop"> {
   readonly now: () => number
 }
 
-/** Handles adjacent gaps. It calls `done` when the stream may continue after them. */
-export type OnGaps<E, R = never> = (
-  kinds: ReadonlyArray<MessagesMissed["kind"]>,
-  done: () => void
-) => Effect.Effect<unknown, E, R>
+/** Returns the elements that a stream emits in the place of a gap. */
+type OnGap<B, E, R> = (gap: Topic.Gap) => Effect.Effect<ReadonlyArray<B>, E, R>
 
 export class Channels<A> {
   /** Number of messages that subscribers have read. A message counts once. */
@@ -67,9 +63,14 @@ export class Channels<A> {
     }
   }
 
-  /** Reports batches that have never arrived. They can have had messages of any channel. */
+  /** Reports batches that have not arrived. They can have had messages of any channel. */
   lose(bornAt: number): void {
-    this.#options.node.drop("MessagesMissed")
+    const { node, topic } = this.#options
+    node.drop("MessagesMissed")
+    node.warn(
+      `MessagesMissed ${topic}`,
+      `messages of topic ${topic} have not reached this node. Its streams report a gap`
+    )
     this.#tellAll({ _tag: "Gap", bornAt, kind: "Lost" })
   }
 
@@ -79,10 +80,10 @@ export class Channels<A> {
     for (const subscriptions of this.#channels.values()) subscriptions.end(reason)
   }
 
-  subscribe<E, R>(
+  subscribe<B, E, R>(
     channel: string,
-    onGaps: OnGaps<E, R>
-  ): Effect.Effect<Stream.Stream<Message<A>, E | GossipError<GaveUp>, R>, never, Scope.Scope> {
+    onGap: OnGap<B, E, R>
+  ): Effect.Effect<Stream.Stream<Topic.Message<A> | B, E | GossipError<GaveUp>, R>, never, Scope.Scope> {
     const key = channelKey(channel)
     const join = Effect.withFiber((fiber) => {
       const inbox = new Inbox<A>(this.#options.now(), this.#limits)
@@ -90,7 +91,7 @@ export class Channels<A> {
       if (this.#end !== undefined) subscriptions.end(this.#end.reason)
       this.#channels.set(key, subscriptions)
       this.#inboxes.add(inbox)
-      const read = (events: ReadonlyArray<Event<A>>) => this.#read(inbox, events, onGaps)
+      const read = (events: ReadonlyArray<Event<A>>) => this.#read(inbox, events, onGap)
       const { close, stream } = subscriptions.open(inbox, fiber.currentDispatcher, read)
       const leave = Effect.sync(() => {
         close()
@@ -106,23 +107,32 @@ export class Channels<A> {
     for (const subscriptions of this.#channels.values()) subscriptions.publish(gap)
   }
 
-  #read<E, R>(
+  #read<B, E, R>(
     { ready }: Inbox<A>,
     events: ReadonlyArray<Event<A>>,
-    onGaps: OnGaps<E, R>
-  ): Effect.Effect<ReadonlyArray<Message<A>>, E, R> {
+    onGap: OnGap<B, E, R>
+  ): Effect.Effect<ReadonlyArray<Topic.Message<A> | B>, E, R> {
     const unpack = (event: Event<A>) =>
       event._tag === "Gap"
         ? Effect.sync(() => ready.push(event.kind))
         : Effect.map(this.#decode(event), (parts) => ready.push(...parts))
-    return Effect.flatMap(Effect.forEach(events, unpack, { discard: true }), () => {
-      const isGap = typeof ready[0] === "string"
-      const end = ready.findIndex((part) => typeof part === "string" !== isGap)
-      const count = end === -1 ? ready.length : end
-      if (isGap) return Effect.as(onGaps(ready.slice(0, count) as Array<Gap["kind"]>, () => ready.splice(0, count)), [])
-      const parts = ready.splice(0, count) as Array<ReadonlyArray<Message<A>>>
-      return Effect.succeed(count === 1 ? parts[0]! : ([] as Array<Message<A>>).concat(...parts))
-    })
+    const countWhile = (matches: (part: Part<A>) => boolean) => {
+      const end = ready.findIndex((part) => !matches(part))
+      return end === -1 ? ready.length : end
+    }
+    return Effect.flatMap(
+      Effect.forEach(events, unpack, { discard: true }),
+      (): Effect.Effect<ReadonlyArray<Topic.Message<A> | B>, E, R> => {
+        const [kind] = ready
+        if (typeof kind === "string") {
+          // the gap stays until its handler has succeeded
+          const remove = Effect.sync(() => ready.splice(0, countWhile((part) => part === kind)))
+          return Effect.tap(onGap({ _tag: "Gap", kind }), remove)
+        }
+        const parts = ready.splice(0, countWhile(Array.isArray)) as Array<ReadonlyArray<Topic.Message<A>>>
+        return Effect.succeed(parts.length === 1 ? parts[0]! : ([] as Array<Topic.Message<A>>).concat(...parts))
+      }
+    )
   }
 
   #decode(delivery: Delivery<A>): Effect.Effect<NonNullable<Delivery<A>["decoded"]>> {

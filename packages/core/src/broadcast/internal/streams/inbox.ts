@@ -2,9 +2,8 @@
 import type * as Effect from "effect/Effect"
 import { RingBuffer } from "../../../internal/ringBuffer.ts"
 import { batchSize, type Buffer } from "../../../internal/subscription.ts"
-import type { MessagesMissed } from "../../BroadcastError.ts"
 import type { Rumor } from "../../Strategy.ts"
-import type { Message } from "../../Topic.ts"
+import type * as Topic from "../../Topic.ts"
 import type { Run } from "../order/batch.ts"
 import { Watcher } from "./watcher.ts"
 
@@ -22,13 +21,13 @@ export interface Gap {
   readonly _tag: "Gap"
   /** The time at or before which the last missed message was published. */
   readonly bornAt: number
-  readonly kind: MessagesMissed["kind"]
+  readonly kind: Topic.Gap["kind"]
 }
 
 export type Event<A> = Delivery<A> | Gap
 
 /** Adjacent messages, or the gap between them. */
-export type Part<A> = ReadonlyArray<Message<A>> | MessagesMissed["kind"]
+export type Part<A> = ReadonlyArray<Topic.Message<A>> | Topic.Gap["kind"]
 
 export const countOf = ({ runs }: Delivery<unknown>): number => runs.reduce((sum, { count }) => sum + count, 0)
 

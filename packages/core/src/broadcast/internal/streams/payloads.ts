@@ -54,7 +54,11 @@ export const makePayloads = <A>(schema: Schema.Codec<A, unknown>) => {
     for (const run of runs) {
       const span = run.trace && TraceContext.decode(run.trace)
       const add = (payload: A) =>
-        messages.push(span ? { payload, origin, publishedAt, hops, span } : { payload, origin, publishedAt, hops })
+        messages.push(
+          span
+            ? { _tag: "Message", payload, origin, publishedAt, hops, span }
+            : { _tag: "Message", payload, origin, publishedAt, hops }
+        )
       const payloads = tryDecode(batch, run)
       payloads?.forEach(add)
       for (const frame of payloads === undefined ? framesOf(batch, run) : []) {
