@@ -37,6 +37,8 @@ export const bundlePackage = async (folder: string, to: string): Promise<void> =
       codeSplitting: { groups: [{ name: "shared", test: (id) => id === Path.join(source, "index.ts") }] },
       chunkFileNames: "internal/[name]-[hash].js",
       comments: { jsdoc: false },
+      // one other character would double the memory that V8 needs for the text of the file
+      charset: "ascii",
       // the minifier would undo `pureDeclarations`
       minify: false,
       minifyInternalExports: false,
