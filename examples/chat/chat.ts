@@ -11,8 +11,8 @@ import { Hosts, Room, Rooms, RoomsLive } from "./rooms.ts"
 import { Settings } from "./settings.ts"
 import { Whispers } from "./whispers.ts"
 
-/** A user is typing. This news is useful only for a moment, so it needs no store. Each room has a channel. */
-export class Typing extends Topic.Service<Typing>()("chat/Typing", { payload: Name }) {}
+/** A user is typing. This news is useful only for a moment, so it needs no store and no order. Each room has a channel. */
+export class Typing extends Topic.Service<Typing>()("chat/Typing", { payload: Name, ordered: false }) {}
 
 export class Online extends Presence.Service<Online>()("chat/Online", {
   key: Seat,

@@ -62,18 +62,6 @@ const noDuplicates = always("no signal or whisper appears twice", ({ lines }) =>
   return twice !== undefined && `sees ${twice} twice`
 })
 
-const signalOrder = always("the signals of one process appear in order", (tab, { lines }) => {
-  const seen = new Map(tab.lines.map((text, place) => [text, place]))
-  const places = new Map<Tab, number>()
-  for (const { from, text, to } of lines) {
-    const place = seen.get(text)
-    if (to !== undefined || place === undefined) continue
-    if (place < (places.get(from) ?? 0)) return `sees ${text} before an earlier signal`
-    places.set(from, place)
-  }
-  return false
-})
-
 const privacy = always("only its recipient sees a whisper", (tab, { lines }) => {
   const overheard = lines.find(({ text, to }) => to !== undefined && to.user !== tab.user && tab.lines.includes(text))
   return overheard !== undefined && `sees ${overheard.text}`
@@ -147,7 +135,6 @@ export const invariants = {
   sentOrder,
   allMessages,
   noDuplicates,
-  signalOrder,
   privacy,
   delivery,
   keptSubject,

@@ -13,6 +13,7 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
+import { withoutCorruption } from "../support/withoutCorruption.ts"
 
 class Notes extends ReplicatedMap.Service<Notes>()("test/Notes", { key: Schema.Int, value: Schema.Int }) {}
 
@@ -88,13 +89,6 @@ const acknowledged = Invariant.eventually<Notes>(
       }
     })
 )
-
-// replace corruption with loss: a flipped bit can turn an entry into another valid one, which only an authenticated
-// transport detects
-const withoutCorruption = (fault: Fault.Fault): Fault.Fault =>
-  fault._tag === "Link" && fault.link.corruption !== undefined
-    ? { ...fault, link: { loss: fault.link.corruption } }
-    : fault
 
 const nodes = ["n0", "n1", "n2", "n3", "n4"]
 

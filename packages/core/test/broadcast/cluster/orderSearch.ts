@@ -1,11 +1,12 @@
 /** A search for reordered, repeated and silently lost messages, under random faults and deploys. */
-import type * as Fault from "@effect-gossip/testkit/Fault"
+import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Latency from "@effect-gossip/testkit/Latency"
 import * as Operation from "@effect-gossip/testkit/Operation"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import { assert } from "@effect/vitest"
-import { Effect, Layer, Random, Schema, Stream } from "effect"
+import { Arbitrary, Effect, Layer, Random, Schema, Stream } from "effect"
 import * as Topic from "../../../src/broadcast/Topic.ts"
+import { withoutCorruption } from "../../support/withoutCorruption.ts"
 import { strategies, variants } from "../strategies.ts"
 
 class News extends Topic.Service<News>()("News", {
@@ -52,6 +53,13 @@ const harsh: Fault.Bounds = {
   driftRates: [0.9, 1.1]
 }
 
+const nodes = ["n0", "n1", "n2", "n3"]
+
+const schedulesOf = (bounds: Fault.Bounds) =>
+  Arbitrary.map(Fault.arbitraryUnsafe(nodes, bounds), (schedule): Fault.Schedule => schedule.map(withoutCorruption))
+
+const schedules = { brief: schedulesOf(brief), harsh: schedulesOf(harsh) }
+
 /** A flood does not fit into this store. */
 const smallStore = { maxBytes: 256 * 1024, maxPayloadSize: 64 * 1024 }
 
@@ -71,7 +79,11 @@ class History {
   now = () => 0
   isOver = false
   /** The number of floods that may still begin. A flood starts batches, connections and acknowledgements. */
-  floods = 0
+  floods: number
+
+  constructor(floods: number) {
+    this.floods = floods
+  }
 
   /** Each process follows one channel from its start, and the other one from a later moment. */
   layer(node: string) {
@@ -143,14 +155,13 @@ const allStrategies = Object.values({ ...strategies, ...variants }).map(({ strat
 /** Runs one seed, which also chooses the strategy. Returns the description of a failure, or `undefined`. */
 export const search = (seed: number): string | undefined => {
   const isBrief = seed % 3 === 2
-  const history = new History()
-  history.floods = seed % 5 === 1 ? 2 : 0
+  const floods = seed % 5 === 1 ? 2 : 0
+  let history = new History(floods)
   const found = Simulation.explore({
-    nodes: 4,
+    nodes,
     seeds: [seed],
-    // the history belongs to one run
     maxShrinks: 0,
-    faults: isBrief ? brief : harsh,
+    faults: isBrief ? schedules.brief : schedules.harsh,
     link: { latency: Latency.uniform(1, 20), loss: 0.02, duplication: 0.02 },
     gossip: isBrief ? {} : { broadcast: { retention: "5 seconds", dedupWindow: "30 seconds", ...smallStore } },
     protocol: allStrategies[seed % allStrategies.length],
@@ -172,7 +183,7 @@ export const search = (seed: number): string | undefined => {
           check({ ...subscriber, log }, id, publisher, isSettled && runs(publisher) && runs(subscriber.process), slack)
         }
       }
-    })
+    }, Effect.ensuring(Effect.sync(() => history = new History(floods))))
   })
   return found._tag === "Held" ? undefined : Simulation.format(found)
 }

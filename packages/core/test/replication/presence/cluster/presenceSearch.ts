@@ -17,6 +17,7 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Schema from "effect/Schema"
 import * as Stream from "effect/Stream"
+import { withoutCorruption } from "../../../support/withoutCorruption.ts"
 
 class Jobs extends Presence.Service<Jobs>()("test/Jobs", { key: Schema.Int, value: Schema.Int }) {}
 
@@ -104,12 +105,6 @@ const presence = Invariant.eventually<Services>(
       }
     })
 )
-
-// replace corruption with loss, because a flipped bit can turn an entry into another valid one
-const withoutCorruption = (fault: Fault.Fault): Fault.Fault =>
-  fault._tag === "Link" && fault.link.corruption !== undefined
-    ? { ...fault, link: { loss: fault.link.corruption } }
-    : fault
 
 const nodes = ["n0", "n1", "n2", "n3", "n4"]
 
