@@ -3,11 +3,23 @@ import { it } from "@effect-gossip/testkit/Vitest"
 import { assert, describe } from "@effect/vitest"
 import { Array, Effect, Layer, Schema, Stream } from "effect"
 import * as DirectMail from "../../../src/broadcast/DirectMail.ts"
+import { Strategy } from "../../../src/broadcast/Strategy.ts"
 import * as Topic from "../../../src/broadcast/Topic.ts"
 import * as GossipMetrics from "../../../src/GossipMetrics.ts"
 
 class News extends Topic.Service<News>()("News", { payload: Schema.Int }) {}
 class Loose extends Topic.Service<Loose>()("Loose", { payload: Schema.Int, ordered: false }) {}
+
+class Other extends Topic.Service<Other>()("Other", { payload: Schema.Int }) {}
+
+/** A strategy with a defect. */
+const breaking: Strategy = {
+  ...{ kind: 200, name: "breaking", roundInterval: 1000 },
+  make: () => ({
+    onRumor: () => assert.fail("planted"),
+    ...{ onDuplicate: () => {}, receive: () => {}, onRound: () => false, forget: () => {} }
+  })
+}
 
 type Sim = Simulation.Simulation<News | Loose>
 
@@ -185,6 +197,34 @@ describe("a subscriber of a channel loses nothing", () => {
     }))
 
   it.simulation(
+    "if its node restarts after a defect while a message is missing",
+    onlyRequests,
+    (sim) =>
+      Effect.gen(function*() {
+        yield* start(sim)
+        const log = yield* follow(sim, "n1")
+        yield* Effect.all([lose(sim, 1), publish(sim, "n0", [2]), sim.advance(20)])
+        const broken = Layer.provide(Other.layer, Layer.succeed(Strategy, breaking))
+        yield* sim.on("n1", Effect.forkScoped(Effect.provide(Other.use(({ publish }) => publish(0)), broken)))
+        yield* sim.advance("10 seconds")
+        assert.deepStrictEqual([sim.count("n1", GossipMetrics.restarts), log], [1, [1, 2]])
+      })
+  )
+
+  it.simulation("if its node joins a busy publisher", options, (sim) =>
+    Effect.gen(function*() {
+      let last = 0
+      const next = News.use(({ publish }) => publish(++last))
+      yield* start(sim)
+      yield* sim.on("n0", Effect.forkScoped(Effect.replicateEffect(Effect.delay(next, 2), 1000)))
+      yield* Effect.andThen(sim.advance("1 second"), sim.join("new"))
+      const [log, first] = [yield* follow(sim, "new"), last + 1]
+      yield* sim.advance("1500 millis")
+      assert.isAtMost(log[0] as number, first)
+      assert.deepStrictEqual(log, Array.range(log[0] as number, 1000))
+    }))
+
+  it.simulation(
     "if its process freezes for 8 s while a message is missing",
     onlyRequests,
     (sim) =>
@@ -210,6 +250,19 @@ describe("gaps", () => {
         yield* Effect.all([sim.partition(["n1"]), publish(sim, "n0", [1], news("vase")), sim.advance("30 seconds")])
         yield* Effect.andThen(sim.heal, sim.advance("30 seconds"))
         assert.deepStrictEqual([...logs, present], [["gap"], ["gap"], [1]])
+      })
+  )
+
+  it.simulation(
+    "a process that was frozen for longer than the retention learns of its loss",
+    shortRetention,
+    (sim) =>
+      Effect.gen(function*() {
+        yield* start(sim)
+        const log = yield* follow(sim, "n1")
+        yield* Effect.andThen(sim.inject(Fault.pause("n1", { for: "60 seconds" })), sim.advance("30 seconds"))
+        yield* Effect.andThen(publish(sim, "n0", [1]), sim.advance("50 seconds"))
+        assert.deepStrictEqual(log, ["gap"])
       })
   )
 
