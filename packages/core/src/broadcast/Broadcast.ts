@@ -30,7 +30,7 @@ import { Cipher } from "../transport/Cipher.ts"
 import * as AntiEntropy from "./AntiEntropy.ts"
 import { type BroadcastError, fail, PayloadTooLarge, TopicTaken } from "./BroadcastError.ts"
 import * as BroadcastMetrics from "./BroadcastMetrics.ts"
-import { type BroadcastMachine, makeProtocol, type TooLarge } from "./internal/broadcastMachine.ts"
+import { type BroadcastMachine, makeProtocol } from "./internal/broadcastMachine.ts"
 import { messageCargo } from "./internal/messageCargo.ts"
 import { maxRumorIds } from "./internal/messages.ts"
 import { Pacing } from "./internal/pacing.ts"
@@ -237,7 +237,7 @@ export class Broadcast extends Context.Service<Broadcast, {
 
   /**
    * Runs an effect. Until it ends, this node acknowledges no rumors, so busy publishers on all nodes wait. Use it while a
-   * subscriber catches up. Other nodes stop waiting after 3 s.
+   * subscriber catches up. Other nodes stop waiting after 30 s.
    */
   readonly holdBack: <A, E, R>(effect: Effect.Effect<A, E, R>) => Effect.Effect<A, E, R>
 
@@ -318,23 +318,24 @@ export const make: (
 
     const resume = Effect.ignore(attached.run<void>((machine, complete) => complete(machine.resume())))
 
-    const openBatch = (topic: string) => attached.machine().openBatch(topic)
-
-    const publishMessage = Effect.fnUntraced(function*(topic: string, message: Uint8Array) {
-      const refusal = yield* attached.run<TooLarge | undefined>((machine, complete) =>
-        machine.publishMessage(topic, message, complete)
+    const submit: Broadcast["Service"]["publish"] = (topic, message) => {
+      const { outbox } = attached.machine()
+      const refusal = attached.machine().checkMessage(topic, message)
+      if (refusal !== undefined) return fail(new PayloadTooLarge({ size: refusal.size, limit: refusal.limit }))
+      const submission = { topic, message }
+      const isBatchFull = outbox.batches.has(topic) && !outbox.hasWaiting(topic)
+      outbox.add(submission)
+      const send = attached.run<void>((machine, complete) => machine.publishMessage(submission, complete))
+      return Effect.ensuring(
+        // wait for the next turn if the batch is full, so that the node sends it, and other fibers run
+        isBatchFull ? Effect.andThen(Effect.yieldNow, send) : send,
+        Effect.sync(() => outbox.remove(submission))
       )
-      if (refusal !== undefined) return yield* fail(new PayloadTooLarge({ size: refusal.size, limit: refusal.limit }))
-    })
+    }
 
     return Broadcast.of({
       publish: (topic, message) =>
-        Effect.suspend(() => {
-          const batch = openBatch(topic)
-          if (batch === undefined) return publishMessage(topic, message)
-          // wait for the next turn if the batch is full, so that the node sends it, and other fibers run
-          return batch.offer(message) ? Effect.void : Effect.andThen(Effect.yieldNow, publishMessage(topic, message))
-        }),
+        Effect.suspend(() => attached.machine().outbox.offer(topic, message) ? Effect.void : submit(topic, message)),
       publishInStep: (topic, payload) => {
         const { length } = payload
         if (waitingBytes + length > maxWaitingBytes) return node.drop("PublishQueueFull")

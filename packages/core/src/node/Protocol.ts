@@ -198,13 +198,18 @@ export interface ProtocolContext<In = AnyMessage> {
    */
   readonly send: (to: Address, message: In, name?: string) => void
   /**
-   * Sends a message of up to 65,535 bytes to a member on a lasting connection, for {@link Machine.receive}. Use it for
-   * large or very many messages. The message leaves immediately, and is lost if the connection breaks.
+   * Sends a message to a member on a lasting connection, for {@link Machine.receive}. Use it for large or very many
+   * messages. The message leaves immediately, and is lost if the connection breaks. An `attachment` follows it without a
+   * copy, so do not change it afterwards. Together they have at most 65,535 bytes.
    *
    * Returns false and sends nothing if no connection is open, or if 4 MiB wait on it. With `open`, the node then opens a
    * connection for later messages, at most once a second.
    */
-  readonly stream: (to: Address, message: In, options?: { readonly open?: boolean }) => boolean
+  readonly stream: (
+    to: Address,
+    message: In,
+    options?: { readonly open?: boolean; readonly attachment?: Uint8Array }
+  ) => boolean
   /** Sends a datagram that contains only messages from {@link Machine.piggyback}, if there are any. */
   readonly gossip: (to: Address) => void
   /**
@@ -251,8 +256,9 @@ export interface Machine<In = AnyMessage> {
    * Handles a message from `send` or `stream` of a peer. The message matches its schema.
    *
    * @param encoded the encoded message, so that the state machine can forward it unchanged
+   * @param attachment the bytes that have followed a message from `stream`, if any. They can be a view of a larger buffer
    */
-  readonly receive: (sender: Sender, message: In, encoded: Uint8Array) => void
+  readonly receive: (sender: Sender, message: In, encoded: Uint8Array, attachment?: Uint8Array) => void
 
   /** Returns the response to a request, or `undefined` to refuse it. After a reset, a request can arrive twice. */
   readonly respond?: (sender: Sender, message: In) => In | undefined

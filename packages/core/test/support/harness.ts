@@ -16,6 +16,7 @@ export interface Sent {
   readonly to: Address
   readonly message: Message
   readonly isStreamed?: true
+  readonly attachment?: Uint8Array | undefined
 }
 
 export interface Requested extends Sent {
@@ -84,7 +85,7 @@ export class Harness implements DirectoryContext<Message> {
   readonly connected = new Set<Address>()
   readonly stream: DirectoryContext<Message>["stream"] = (to, message, options) => {
     const isOpen = this.connected.has(to)
-    if (isOpen) this.sent.push({ to, message, isStreamed: true })
+    if (isOpen) this.sent.push({ to, message, isStreamed: true, attachment: options?.attachment })
     else if (options?.open === true) this.connected.add(to)
     return isOpen
   }

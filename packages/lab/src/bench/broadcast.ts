@@ -14,6 +14,7 @@ import {
   Topic
 } from "@effect-gossip/core"
 import { Broadcast } from "@effect-gossip/core/broadcast/Broadcast"
+import type { LocalNode } from "@effect-gossip/core/node/LocalNode"
 import { UdpTransport } from "@effect-gossip/transport-udp"
 import { Context, Duration, Effect, Exit, Layer, References, Schedule, Schema, Scope, Stream } from "effect"
 import { combine } from "../../../core/src/broadcast/internal/strategies/spreadReport.ts"
@@ -43,6 +44,8 @@ export interface Options {
   readonly strategy: Strategy
   /** Delay between one message reaching all nodes and the next message being published. */
   readonly pause: Duration.Input
+  /** Makes a node. Default: `Gossip.layer` with `Swim`, without a cluster key. */
+  readonly node?: (name: string, seed: string | undefined) => ReturnType<typeof plainNode>
 }
 
 /** Maximum time until a message has reached all nodes. */
@@ -58,20 +61,23 @@ const median = (values: Array<number>): number => quantile(values.sort((a, b) =>
 
 const round = (value: number, digits = 2): number => Number(value.toFixed(digits))
 
+const plainNode = (
+  name: string,
+  seed: string | undefined
+): Layer.Layer<Broadcast | LocalNode | Membership.Membership, Error> =>
+  Gossip.layer({ name, ...(seed !== undefined && { seeds: [seed] }) }).pipe(
+    Layer.provide([Swim.layer(), UdpTransport.layer({ host: "127.0.0.1", port: 0 })])
+  )
+
 /** Starts a node in its own scope, so that all nodes can leave at the same time. */
 const start = Effect.fnUntraced(function*(
   scope: Scope.Scope,
   name: string,
   seed: string | undefined,
-  strategy: Strategy
+  { node = plainNode, strategy }: Options
 ) {
-  const node = Load.layer.pipe(
-    Layer.provideMerge(Gossip.layer({ name, ...(seed !== undefined && { seeds: [seed] }) })),
-    Layer.provide(Swim.layer()),
-    Layer.provide(strategies[strategy]),
-    Layer.provide(UdpTransport.layer({ host: "127.0.0.1", port: 0 }))
-  )
-  return yield* Layer.buildWithScope(node, yield* Scope.fork(scope, "sequential"))
+  const layer = Load.layer.pipe(Layer.provideMerge(Layer.provide(node(name, seed), strategies[strategy])))
+  return yield* Layer.buildWithScope(layer, yield* Scope.fork(scope, "sequential"))
 })
 
 type Node = Effect.Success<ReturnType<typeof start>>
@@ -135,10 +141,10 @@ export const measure = Effect.fnUntraced(
   function*(options: Options) {
     const { publishes, size, strategy } = options
     const scope = yield* Effect.acquireRelease(Scope.make("parallel"), (scope) => Scope.close(scope, Exit.void))
-    const first = yield* start(scope, "n0", undefined, strategy)
+    const first = yield* start(scope, "n0", undefined, options)
     const seed = (yield* Context.get(first, Membership.Membership).self).address
     const nodes = [first]
-    for (let index = 1; index < options.nodes; index++) nodes.push(yield* start(scope, `n${index}`, seed, strategy))
+    for (let index = 1; index < options.nodes; index++) nodes.push(yield* start(scope, `n${index}`, seed, options))
     yield* areAgreed(nodes).pipe(
       Effect.repeat({ until: (isAgreed) => isAgreed, schedule: Schedule.spaced("100 millis") }),
       Effect.timeout("1 minute")

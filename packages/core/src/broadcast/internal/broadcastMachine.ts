@@ -15,6 +15,7 @@ import type { Custody } from "./custody.ts"
 import * as machine from "./machine.ts"
 import type { Message } from "./messages.ts"
 import type { Order } from "./order/order.ts"
+import type { Outbox, Submission } from "./publishing/outbox.ts"
 import type { SpreadReport } from "./strategies/spreadReport.ts"
 
 // -----------------------------------------------------------------------------
@@ -42,17 +43,6 @@ export interface TooLarge {
 }
 
 /**
- * A batch that the state machine will send. Adding a message sends nothing and sets no timer, so it needs no step.
- *
- * @category models
- * @since 0.1.0
- */
-export interface OpenBatch {
-  /** Adds a message. Returns false if the batch has no room for it. */
-  readonly offer: (message: Uint8Array) => boolean
-}
-
-/**
  * The state machine of one node.
  *
  * @category models
@@ -66,13 +56,14 @@ export interface BroadcastMachine extends Machine<Message> {
    */
   readonly publish: (topic: string, payload: Uint8Array, onPublished: (result: PublishResult) => void) => void
   /**
-   * Like `publish`, for a `SchemaBinary` frame. Under load, several such messages share one rumor.
+   * Like `publish`, for a `SchemaBinary` frame in the `outbox`. Under load, several such messages share one rumor.
    *
-   * @param onDone called when the node has sent the message, added it to a batch, or refused it
+   * @param onDone called when the node has sent the message, or added it to a batch
    */
-  readonly publishMessage: (topic: string, message: Uint8Array, onDone: (refusal: TooLarge | undefined) => void) => void
-  /** Returns the batch that collects the messages of a topic in this turn of the node, if there is one. */
-  readonly openBatch: (topic: string) => OpenBatch | undefined
+  readonly publishMessage: (submission: Submission, onDone: () => void) => void
+  /** Checks the size of a message before it enters the `outbox`. It needs no step. */
+  readonly checkMessage: (topic: string, message: Uint8Array) => TooLarge | undefined
+  readonly outbox: Outbox
   /** Call this function after changing {@link Options.topics}. */
   readonly updateTopics: () => void
   /**
@@ -85,8 +76,6 @@ export interface BroadcastMachine extends Machine<Message> {
   readonly held: { readonly rumors: number; readonly bytes: number }
   /** Number of requested rumors that have not arrived yet. */
   readonly pendingRequests: number
-  /** Whether published payloads wait in a batch. */
-  readonly hasUnsent: boolean
   /** Spreads the waiting batches now. */
   readonly flush: () => void
   /** Call this function when {@link Options.isBehind} has become false. */

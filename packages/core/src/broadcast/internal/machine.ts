@@ -18,6 +18,7 @@ import { maxHeaderSize } from "./order/batch.ts"
 import { initialOrder, type KeptOrder, Order } from "./order/order.ts"
 import { Batcher } from "./publishing/batcher.ts"
 import { Load, weightOf } from "./publishing/load.ts"
+import type { Outbox, Submission } from "./publishing/outbox.ts"
 import { PublishQueue } from "./publishing/publishQueue.ts"
 import { minPieceSize } from "./pull/bulkPull.ts"
 import { type Content, contentId } from "./pull/contentId.ts"
@@ -54,7 +55,7 @@ interface Kept {
   readonly counts: SpreadCounts
   readonly unreachable: ReadonlySet<string>
   readonly order: KeptOrder
-  readonly batches: Batcher["batches"]
+  readonly outbox: Outbox
 }
 
 class BroadcastMachine implements Public.BroadcastMachine {
@@ -108,7 +109,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
     this.#batcher = new Batcher(environment, {
       publish: (topic, messages) => this.#publish(topic, Bytes.concat([this.order.header(topic), ...messages])),
       limit: (topic) => this.#payloadLimit(topic) - maxHeaderSize
-    }, kept?.batches)
+    }, kept?.outbox)
     this.#strategies = new ActiveStrategies(environment, new LazyPush(environment))
     this.#requests = new PendingRequests(
       environment,
@@ -133,7 +134,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
       startedAt: this.#startedAt,
       slept: clock.slept,
       unreachable: this.#unreachable,
-      batches: this.#batcher.batches
+      outbox: this.outbox
     }
   }
 
@@ -150,8 +151,8 @@ class BroadcastMachine implements Public.BroadcastMachine {
     return this.#environment.clock.slept
   }
 
-  get hasUnsent(): boolean {
-    return this.#batcher.batches.size > 0
+  get outbox(): Outbox {
+    return this.#batcher.outbox
   }
 
   flush(): void {
@@ -228,11 +229,11 @@ class BroadcastMachine implements Public.BroadcastMachine {
   // messages
   // ---------------------------------------------------------------------------
 
-  receive(sender: Sender, message: Message): void {
+  receive(sender: Sender, message: Message, _: Uint8Array, attachment?: Uint8Array): void {
     const from = sender.address
     switch (message._tag) {
       case "Rumor":
-        return this.#receiveRumor(message, from)
+        return this.#receiveRumor(attachment === undefined ? message : { ...message, payload: attachment }, from)
       case "IHave":
         return this.#requests.add(from, unpack(message.ids), unpack(message.large), message.repair === true)
       case "IWant":
@@ -275,7 +276,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
         countPayload(counts, message.length)
       }
     }
-    return messages
+    return messages.length === 0 ? none : messages
   }
 
   #drop(reason: string): void {
@@ -307,17 +308,15 @@ class BroadcastMachine implements Public.BroadcastMachine {
     this.#queue.add(topic, () => onPublished({ _tag: "Published", id: this.#publish(topic, payload) }))
   }
 
-  publishMessage(topic: string, message: Uint8Array, onDone: (refusal: Public.TooLarge | undefined) => void): void {
-    const refusal = this.#checkSize(topic, message, maxHeaderSize)
-    if (refusal !== undefined) return onDone(refusal)
-    this.#queue.add(topic, () => {
-      this.#batcher.add(topic, message)
-      onDone(undefined)
+  publishMessage(submission: Submission, onDone: () => void): void {
+    this.#queue.add(submission.topic, () => {
+      this.#batcher.add(submission)
+      onDone()
     })
   }
 
-  openBatch(topic: string): Public.OpenBatch | undefined {
-    return this.#batcher.batches.get(topic)
+  checkMessage(topic: string, message: Uint8Array): Public.TooLarge | undefined {
+    return this.#checkSize(topic, message, maxHeaderSize)
   }
 
   #checkSize(topic: string, { length: size }: Uint8Array, reserved = 0): Public.TooLarge | undefined {
@@ -400,8 +399,8 @@ class BroadcastMachine implements Public.BroadcastMachine {
     const rumor = this.#withSize({
       ...{ id, topic, origin, publishedAt, bornAt, strategy: kind },
       hops: hops + 1,
-      // copy the payload, so that the store does not keep the whole datagram in memory
-      payload: payload.length === payload.buffer.byteLength ? payload : payload.slice()
+      // copy the payload if the store would keep a much larger buffer in memory
+      payload: payload.length >= 0.9 * payload.buffer.byteLength ? payload : payload.slice()
     })
     this.#add({ rumor, strategy })
     this.#acknowledger.onRumor(id)

@@ -38,7 +38,7 @@ export const messageCargo = ({ machine, run }: Attached<BroadcastMachine>): Carg
 
   return {
     name: "the topic messages",
-    isEmpty: () => !machine().hasUnsent && machine().custody.ids().length === 0,
+    isEmpty: () => machine().outbox.batches.size === 0 && machine().custody.ids().length === 0,
     standingOf: (peer) =>
       Effect.map(entrust(peer, []), (receipt) => {
         if (receipt === undefined) return "Silent"

@@ -17,6 +17,7 @@ const maxBurst = 64 * 1024
 const burstInterval = 100
 
 const maxUint32 = 0xffff_ffff
+const nothing = new Uint8Array(0)
 
 export interface PushOptions {
   readonly counter?: number
@@ -42,6 +43,8 @@ export class RumorSender {
     readonly options: PushOptions | undefined
     readonly now: number
     readonly message: Wire.Rumor
+    /** The message without its payload. */
+    head?: Wire.Rumor
     readonly size: number
   } | undefined
 
@@ -84,14 +87,17 @@ export class RumorSender {
   mail(to: Address, rumor: Rumor, counts: Counts, options?: PushOptions): void {
     const { isHigh } = this.#load
     if ((isHigh || rumor.isLarge) && rumor.payload.length <= maxStreamedSize && !this.#isBehind(to)) {
-      const { message, size } = this.#build(rumor, options)
+      const built = this.#build(rumor, options)
+      // as an attachment, the payload needs no copy on either side
+      built.head ??= { ...built.message, payload: nothing }
       // a quiet node opens no connection, because the peer opens one to fetch the first large rumor
-      if (this.#context.stream(to, message, { open: isHigh })) return countPayload(counts, size)
+      const isSent = this.#context.stream(to, built.head, { open: isHigh, attachment: rumor.payload })
+      if (isSent) return countPayload(counts, built.size)
     }
     this.push(to, rumor, counts, options)
   }
 
-  #build(rumor: Rumor, options: PushOptions | undefined): { readonly message: Wire.Rumor; readonly size: number } {
+  #build(rumor: Rumor, options: PushOptions | undefined) {
     const now = this.#clock.now
     let last = this.#last
     if (last === undefined || last.rumor !== rumor || last.options !== options || last.now !== now) {

@@ -65,7 +65,7 @@ export class MachineContext implements DirectoryContext {
   }
 
   readonly stream: DirectoryContext["stream"] = (to, message, options) =>
-    this.#actor.link.stream(this.#slot.protocol, to, message, options?.open === true)
+    this.#actor.link.stream(this.#slot.protocol, to, message, options?.open === true, options?.attachment)
 
   readonly gossip = (to: Address): void => this.#actor.link.gossip(this.#slot.protocol, to)
 

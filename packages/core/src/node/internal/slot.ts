@@ -114,9 +114,9 @@ export class Slot implements Endpoint {
     }
   }
 
-  receive(sender: Sender, message: AnyMessage, encoded: Uint8Array): void {
+  receive(sender: Sender, message: AnyMessage, encoded: Uint8Array, attachment?: Uint8Array): void {
     try {
-      this.#enter().receive(sender, message, encoded)
+      this.#enter().receive(sender, message, encoded, attachment)
     } catch (cause) {
       this.fail(cause)
     }

@@ -1,21 +1,36 @@
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
+import * as TestNodes from "@effect-gossip/testkit/TestNodes"
 import { assert, describe, it } from "@effect/vitest"
+import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
+import * as Fiber from "effect/Fiber"
+import * as Layer from "effect/Layer"
+import * as Option from "effect/Option"
+import * as Scheduler from "effect/Scheduler"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
+import * as TestClock from "effect/testing/TestClock"
+import * as Address from "../../../src/Address.ts"
 import * as DirectMail from "../../../src/broadcast/DirectMail.ts"
 import * as DirectMailWithRepair from "../../../src/broadcast/DirectMailWithRepair.ts"
 import * as PushThenPull from "../../../src/broadcast/PushThenPull.ts"
 import * as RumorMongering from "../../../src/broadcast/RumorMongering.ts"
 import * as Topic from "../../../src/broadcast/Topic.ts"
+import * as Gossip from "../../../src/Gossip.ts"
+import * as MembershipMetrics from "../../../src/membership/MembershipMetrics.ts"
+import * as Swim from "../../../src/membership/Swim.ts"
+import * as ReplicatedMap from "../../../src/replication/ReplicatedMap.ts"
+import * as MemoryTransport from "../../../src/transport/MemoryTransport.ts"
 
 class News extends Topic.Service<News>()("test/News", {
   payload: Schema.Struct({ at: Schema.Finite, body: Schema.Uint8Array })
 }) {}
 
-type Sim = Simulation.Simulation<News>
+class Prices extends ReplicatedMap.Service<Prices>()("test/Prices", { key: Schema.Int, value: Schema.String }) {}
+
+type Sim = Simulation.Simulation<News | Prices>
 
 /** A flood of 600 messages of 10 kB fills this store three times. */
 const smallStore = { broadcast: { maxBytes: 2 * 1024 * 1024 } }
@@ -25,7 +40,7 @@ const run = <E>(
   test: (sim: Sim) => Effect.Effect<void, E, Scope.Scope>
 ) =>
   Simulation.runUnsafe(
-    { nodes: 3, seed: 1, layer: News.layer, ...options },
+    { nodes: 3, seed: 1, layer: Layer.merge(News.layer, Prices.layer), ...options },
     (sim) => Effect.andThen(sim.until(sim.isAgreed, { atMost: "10 seconds" }), test(sim))
   )
 
@@ -111,6 +126,7 @@ describe("a busy topic", () => {
         yield* sim.advance("3 seconds")
         assert.deepStrictEqual(outcome(heard), { messages: 602, gaps: 0 })
         assert.isBelow(sim.network.totals().streamBytesSent - before, 1.2 * 2 * 600 * 10_000)
+        for (const { name } of sim.nodes) assert.strictEqual(sim.count(name, MembershipMetrics.suspicions), 0)
       }))
   })
 
@@ -167,4 +183,74 @@ describe("a busy topic", () => {
         assert.isAbove(paused.gaps, 0)
       }))
   })
+
+  it("keeps the order in which concurrent publishers have called `publish`", () => {
+    run({ nodes: 2, gossip: smallStore }, (sim) =>
+      Effect.gen(function*() {
+        const { publish, subscribe } = yield* sim.on("n0", News)
+        const messages = yield* subscribe()
+        let calls = 0
+        const publisher = (size: number) =>
+          Effect.replicateEffect(Effect.suspend(() => publish({ at: calls++, body: new Uint8Array(size) })), 200).pipe(
+            // a fiber could otherwise yield between its number and its call
+            Effect.provideService(Scheduler.PreventSchedulerYield, true)
+          )
+        yield* sim.on("n0", Effect.forEach([10, 100, 1000, 10_000, 100], publisher, { concurrency: "unbounded" }))
+        const order = (yield* Stream.runCollect(Stream.take(messages, 1000))).map(({ payload }) => payload.at)
+        assert.deepStrictEqual(order, order.toSorted((a, b) => a - b))
+      }))
+  })
+
+  it("waits one second for a member that has crashed", () => {
+    run({ gossip: smallStore }, (sim) =>
+      Effect.gen(function*() {
+        const heard = yield* listen(sim, "n1")
+        yield* sim.crash("n2")
+        const { millis } = yield* publish(sim, "n0")
+        assert.isBelow(millis, 1500)
+        yield* sim.advance(10)
+        assert.deepStrictEqual(outcome(heard), { messages: 600, gaps: 0 })
+      }))
+  })
+
+  it("loses nothing if the publisher stops right after a flood", () => {
+    run({ gossip: smallStore, link: { latency: 20 } }, (sim) =>
+      Effect.gen(function*() {
+        const all = [yield* listen(sim, "n1"), yield* listen(sim, "n2")]
+        yield* publish(sim, "n0")
+        yield* sim.stop("n0")
+        yield* sim.advance("3 seconds")
+        for (const heard of all) assert.deepStrictEqual(outcome(heard), { messages: 600, gaps: 0 })
+      }))
+  })
+
+  it("does not hold the writes of a map back", () => {
+    run({ gossip: smallStore, link: { latency: 10 } }, (sim) =>
+      Effect.gen(function*() {
+        const flood = yield* Effect.forkScoped(publish(sim, "n0", { count: 1000 }))
+        for (let key = 0; key < 6; key++) {
+          yield* sim.on("n0", Prices.use((prices) => prices.set(key, "new")))
+          yield* sim.advance(100)
+          assert.deepStrictEqual(yield* sim.on("n1", Prices.use((prices) => prices.get(key))), Option.some("new"))
+        }
+        assert.isUndefined(flood.pollUnsafe())
+      }))
+  })
+
+  it.effect("delivers a flood while `TestClock` stands still", () =>
+    Effect.gen(function*() {
+      const node = (host: number) =>
+        News.layer.pipe(
+          Layer.provide(Gossip.layer({ name: `n${host}`, seeds: ["10.0.0.1:7946"], ...smallStore })),
+          Layer.provide(Swim.layer()),
+          Layer.provide(MemoryTransport.layer({ address: Address.fromStringUnsafe(`10.0.0.${host}:7946`) }))
+        )
+      const [a, b] = yield* TestNodes.start([node(1), node(2)])
+      yield* TestClock.adjust("1 second")
+      const messages = yield* Context.get(b, News).subscribe()
+      const all = yield* Effect.forkScoped(Stream.runDrain(Stream.take(messages, 5000)))
+      const message = { at: 0, body: new Uint8Array(1000) }
+      yield* Effect.replicateEffect(Context.get(a, News).publish(message), 5000, { discard: true })
+      yield* Fiber.join(all)
+    }).pipe(Effect.provide(MemoryTransport.layerNetwork)))
 })

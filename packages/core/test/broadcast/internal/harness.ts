@@ -144,12 +144,14 @@ export class Lab extends Support.Harness {
     for (let at = 0; at < this.members.size; at++) this.setStatus(this.members.at(at), "Alive")
   }
 
-  receive(message: Message, from: Address = addressOf(99)): void {
+  receive(message: Message, from: Address = addressOf(99), attachment?: Uint8Array): void {
     // refuse strangers as the link layer does
     if (!this.members.hasAddress(from) && !this.#fromAnyone.includes(message._tag)) {
       return this.drop("Stranger")
     }
-    this.step(() => this.machine.receive(Support.senderAt(from), message as BroadcastMessage, new Uint8Array(0)))
+    this.step(() =>
+      this.machine.receive(Support.senderAt(from), message as BroadcastMessage, new Uint8Array(0), attachment)
+    )
   }
 
   respond(message: Message, from: Address = addressOf(99)): Message | undefined {
@@ -290,11 +292,11 @@ export class Cluster {
 
   #transmitAll(lab: Lab): void {
     const labAt = (address: Address) => this.labs.find((other) => other?.address === address)
-    for (const { isStreamed, message, to } of lab.sent.splice(0)) {
+    for (const { attachment, isStreamed, message, to } of lab.sent.splice(0)) {
       const other = labAt(to)
       if (other === undefined || this.loses(message, lab, other)) continue
       if (isStreamed) other.connected.add(lab.address)
-      this.#transmit(other, () => other.receive(overTheWire(message), lab.address))
+      this.#transmit(other, () => other.receive(overTheWire(message), lab.address, attachment))
     }
     for (const request of lab.requests.splice(0)) {
       const other = labAt(request.to)

@@ -136,10 +136,10 @@ describe("a record", () => {
   test("is as large as Noise allows", function*() {
     const { relay, toClient, toServer } = yield* intercept()
     const { receiver, sender } = yield* relay
-    yield* sender.write("a".repeat(40_000), "b".repeat(40_000))
+    yield* sender.write("a".repeat(30_000), "b".repeat(50_000))
     yield* toServer.write(toClient.bytes())
     assert.deepStrictEqual(receiver.chunks.map(({ length }) => length).filter(Boolean), [65_518, 14_482])
-    assert.strictEqual(receiver.text(), "a".repeat(40_000) + "b".repeat(40_000))
+    assert.strictEqual(receiver.text(), "a".repeat(30_000) + "b".repeat(50_000))
   })
 
   test("that is incomplete yields an empty chunk", function*() {

@@ -10,7 +10,7 @@ import * as Builds from "../builds.ts"
 import { resultOf } from "../costs/experiment.ts"
 import { startRedis } from "../redis.ts"
 import * as Cluster from "./cluster.ts"
-import { processes, type Run, type Setup } from "./orders.ts"
+import { maxPublishers, processes, type Run, type Setup } from "./orders.ts"
 
 export interface Options {
   /** Duration of a measurement and of its warm-up, in seconds. */
@@ -22,7 +22,7 @@ export interface Options {
 type Load = Omit<Run, "millis">
 type Result = Effect.Success<ReturnType<Cluster.Cluster["measure"]>>
 
-const flood = (size: number): Load => ({ publishers: 256, size })
+const flood = (size: number): Load => ({ publishers: maxPublishers, size })
 const steady: Load = { publishers: 1, size: 100, perSecond: 10_000 }
 
 const pauseMillis = 5000
@@ -32,7 +32,10 @@ const noise = 1.1
 
 const isIntact = ({ gaps, lost, misordered }: Result): boolean => gaps + lost + misordered === 0
 
-const describe = ({ gaps, lost, misordered }: Result): string => `${lost} lost, ${gaps} gaps, ${misordered} misordered`
+const isHealthy = (result: Result): boolean => isIntact(result) && result.suspicions === 0
+
+const describe = ({ gaps, lost, misordered, suspicions }: Result): string =>
+  `${lost} lost, ${gaps} gaps, ${misordered} misordered, ${suspicions} suspicions`
 
 const ratioOf = (now: number, reference: number): number => Number.round(now / reference, 2)
 
@@ -59,7 +62,7 @@ const makeCases = Effect.fnUntraced(function*({ seconds, warmUp }: Options) {
     const ratio = ratioOf(now.perSecond, redis.perSecond)
     const text = `${size} B from ${origins} of ${processes} processes: ${now.perSecond} per second, ` +
       `${ratio}× Redis (at least ${atLeast}), ${describe(now)}`
-    return { text, redis, now, ratio, holds: ratio >= atLeast && isIntact(now) }
+    return { text, redis, now, ratio, holds: ratio >= atLeast && isHealthy(now) }
   })
 
   const latency = Effect.gen(function*() {
@@ -69,7 +72,7 @@ const makeCases = Effect.fnUntraced(function*({ seconds, warmUp }: Options) {
     const ratio = ratioOf(now.medianMs, redis.medianMs)
     const text = `10,000 per second: median ${now.medianMs} ms, ${ratio}× Redis (at most 4), ` +
       `p99 ${now.p99Ms} ms (before ${before.p99Ms}), ${describe(now)}`
-    return { text, redis, before, now, ratio, holds: ratio <= 4 && now.p99Ms <= before.p99Ms && isIntact(now) }
+    return { text, redis, before, now, ratio, holds: ratio <= 4 && now.p99Ms <= before.p99Ms && isHealthy(now) }
   })
 
   const paused = Effect.fnUntraced(function*(load: Load) {

@@ -5,6 +5,7 @@ export const setups = ["redis", "before", "now"] as const
 export type Setup = typeof setups[number]
 
 export const processes = 3
+export const maxPublishers = 256
 
 export interface Run {
   /** The number of concurrent publishers. Each one awaits a call before it makes the next one. */
@@ -29,6 +30,8 @@ export interface Report {
   /** Messages that have arrived twice, or after a later one of their publisher. */
   readonly misordered: number
   readonly gaps: number
+  /** How often the process has seen a member become suspected or dead. */
+  readonly suspicions: number
   readonly cpuMicros: number
   /** The latencies since the last report without a run, in milliseconds. */
   readonly latencies: ReadonlyArray<number>

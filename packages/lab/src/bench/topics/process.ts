@@ -3,9 +3,9 @@ import { Membership, Topic } from "@effect-gossip/core"
 import { NodeGossip } from "@effect-gossip/node"
 import * as NodeRedis from "@effect/platform-node/NodeRedis"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
-import { Config, Effect, Layer, References, Schedule, Schema, Stream } from "effect"
+import { Config, Effect, Layer, References, Schema, Stream } from "effect"
 import { on } from "node:events"
-import { type Order, processes, type Report, type Run, setups } from "./orders.ts"
+import { maxPublishers, type Order, processes, type Report, type Run, setups } from "./orders.ts"
 
 const env = Effect.runSync(Config.all({
   setup: Config.Literals(setups, "SETUP"),
@@ -21,18 +21,18 @@ const host = "127.0.0.1"
 // counting
 // -----------------------------------------------------------------------------
 
-const totals = { published: 0, delivered: 0, misordered: 0, gaps: 0 }
+const totals = { published: 0, delivered: 0, misordered: 0, gaps: 0, suspicions: 0 }
 const latencies: Array<number> = []
 
-/** The highest id from each process. */
-const highest = Array.from({ length: processes }, () => -1)
+/** The highest id from each publisher of each process. */
+const highest = Array.from({ length: maxPublishers * processes }, () => -1)
 
 /** All processes of a machine share this clock. */
 const micros = (): number => Number(process.hrtime.bigint() / 1000n)
 
 /** A message begins with its id. At a steady rate, it ends with `@` and the time. */
-const nextMessage = ({ perSecond, size }: Run): string => {
-  const id = `${totals.published++ * processes + env.index}`
+const nextMessage = ({ perSecond, size }: Run, publisher = 0): string => {
+  const id = `${(totals.published++ * maxPublishers + publisher) * processes + env.index}`
   return perSecond === undefined ? id.padEnd(size, "x") : id.padEnd(size - timeSize, "x") + timeText()
 }
 
@@ -42,7 +42,7 @@ const timeText = (): string => `@${micros()}`.padEnd(timeSize)
 const receive = (message: string): void => {
   const id = Number.parseInt(message.slice(0, 12), 10)
   totals.delivered++
-  if (id > highest[id % processes]!) highest[id % processes] = id
+  if (id > highest[id % highest.length]!) highest[id % highest.length] = id
   else totals.misordered++
   if (message.at(-timeSize) !== "@" || id % processes === env.index) return
   latencies.push((micros() - Number(message.slice(1 - timeSize))) / 1000)
@@ -56,7 +56,7 @@ const orders = on(process, "message", { close: ["disconnect"] }) as AsyncIterabl
 
 interface Client<E> {
   /** Publishes one message after the other, until a time. */
-  readonly publishUntil: (run: Run, end: number) => Effect.Effect<void, E>
+  readonly publishUntil: (run: Run, publisher: number, end: number) => Effect.Effect<void, E>
   readonly publishMany: (run: Run, count: number) => Effect.Effect<void, E>
 }
 
@@ -70,12 +70,12 @@ const publishSteadily = Effect.fnUntraced(function*<E>(client: Client<E>, run: R
   }
 })
 
-const perform = <E>(client: Client<E>, run: Run) =>
-  run.perSecond !== undefined ? publishSteadily(client, run, run.perSecond) : Effect.replicateEffect(
-    client.publishUntil(run, performance.now() + run.millis),
-    run.publishers,
-    { concurrency: "unbounded", discard: true }
-  )
+const perform = <E>(client: Client<E>, run: Run) => {
+  if (run.perSecond !== undefined) return publishSteadily(client, run, run.perSecond)
+  const end = performance.now() + run.millis
+  const publishers = Array.from({ length: run.publishers }, (_, publisher) => client.publishUntil(run, publisher, end))
+  return Effect.all(publishers, { concurrency: "unbounded", discard: true })
+}
 
 /** Answers each order of the parent process with a report. */
 const obey = <E>(client: Client<E>) =>
@@ -103,11 +103,11 @@ const redis = Effect.gen(function*() {
   // by default, Redis disconnects a subscriber that is 32 MiB behind
   yield* use(() => client.configSet("client-output-buffer-limit", "pubsub 0 0 0"))
   yield* use(() => subscriber.subscribe("bench/Messages", receive))
-  const publish = (run: Run) => client.publish("bench/Messages", nextMessage(run))
+  const publish = (run: Run, publisher?: number) => client.publish("bench/Messages", nextMessage(run, publisher))
   yield* obey({
-    publishUntil: (run, end) =>
+    publishUntil: (run, publisher, end) =>
       use(async () => {
-        while (performance.now() < end) await publish(run)
+        while (performance.now() < end) await publish(run, publisher)
       }),
     publishMany: (run, count) =>
       Effect.sync(() => {
@@ -138,7 +138,7 @@ const Node = Layer.provideMerge(
 
 const gossip = Effect.gen(function*() {
   const topic = yield* Messages
-  const { members } = yield* Membership.Membership
+  const { awaitMembers, changes } = yield* Membership.Membership
   const onGap = () => Effect.sync(() => void totals.gaps++)
   // the older commit reports no gaps
   const messages = env.setup === "before" ? topic.messages as never : yield* topic.subscribe({ onGap })
@@ -146,10 +146,15 @@ const gossip = Effect.gen(function*() {
     Stream.runForEach(({ payload }) => Effect.sync(() => receive(payload))),
     Effect.forkScoped({ startImmediately: true })
   )
-  yield* Effect.repeat(members, { until: ({ length }) => length === processes, schedule: Schedule.spaced(50) })
+  yield* changes.pipe(
+    Stream.filter(({ _tag }) => _tag === "Suspected" || _tag === "Died"),
+    Stream.runForEach(() => Effect.sync(() => totals.suspicions++)),
+    Effect.forkScoped
+  )
+  yield* awaitMembers(processes)
   yield* obey({
-    publishUntil: Effect.fnUntraced(function*(run, end) {
-      while (performance.now() < end) yield* topic.publish(nextMessage(run))
+    publishUntil: Effect.fnUntraced(function*(run, publisher, end) {
+      while (performance.now() < end) yield* topic.publish(nextMessage(run, publisher))
     }),
     publishMany: Effect.fnUntraced(function*(run, count) {
       for (let i = 0; i < count; i++) yield* topic.publish(nextMessage(run))

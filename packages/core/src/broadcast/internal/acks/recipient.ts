@@ -8,8 +8,12 @@ export const tickInterval = 200
 const minPatience = 5
 const maxPatience = 15
 
-/** A member is stuck after this many ticks in which it has answered, but has acknowledged nothing. */
+/**
+ * A member is stuck after this many ticks in which it has answered, but has acknowledged nothing. It gets more time
+ * while a subscriber works through its buffer.
+ */
 const maxIdleTicks = 15
+const maxBusyTicks = 150
 
 /** Bounds of the window, in bytes. */
 const minWindow = 128 * 1024
@@ -65,7 +69,7 @@ export class Recipient {
 
   /** Whether publishers do not wait for the member. */
   get isAbsent(): boolean {
-    return this.isSilent || this.#idleTicks >= maxIdleTicks
+    return this.isSilent || this.#idleTicks >= (this.#wasBusy ? maxBusyTicks : maxIdleTicks)
   }
 
   get isAsked(): boolean {
@@ -120,8 +124,8 @@ export class Recipient {
 
   /** Records an answer: the member has all rumors before a position. */
   answered(position: number, isBusy: boolean, now: number): void {
-    this.#wasBusy ||= isBusy
     const { isAbsent } = this
+    this.#wasBusy ||= isBusy
     const before = this.#lag.weight
     if (this.#unansweredSince !== undefined) this.#delay ??= now - this.#unansweredSince
     this.#unansweredSince = undefined

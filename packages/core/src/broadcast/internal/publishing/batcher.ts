@@ -1,6 +1,7 @@
 import type { Environment } from "../environment.ts"
 import { weightOf } from "./load.ts"
 import { MessageBatch } from "./messageBatch.ts"
+import { Outbox, type Submission } from "./outbox.ts"
 
 export interface Publisher {
   /** Publishes messages as one rumor. */
@@ -14,36 +15,40 @@ export interface Publisher {
  * for a later turn. So batches grow by themselves when the node is busy or publishers have had to wait.
  */
 export class Batcher {
-  /** The open batch of each topic. A restart keeps them, because their publishers have already resumed. */
-  readonly batches: Map<string, MessageBatch>
+  readonly outbox: Outbox
   readonly #environment: Environment
   readonly #publisher: Publisher
   /** The weight of the messages of this turn. Undefined before the first one. */
   #inTurn: number | undefined
 
-  constructor(environment: Environment, publisher: Publisher, batches = new Map<string, MessageBatch>()) {
+  constructor(environment: Environment, publisher: Publisher, outbox = new Outbox()) {
     this.#environment = environment
     this.#publisher = publisher
-    this.batches = batches
+    this.outbox = outbox
   }
 
-  /** Publishes a message immediately, or at the end of this turn. */
-  add(topic: string, message: Uint8Array): void {
+  /** Publishes a message immediately, or at the end of this turn. Later messages of its topic fill the batch. */
+  add(submission: Submission): void {
     if (this.#inTurn === undefined) {
       this.#inTurn = 0
       // a timer without a delay expires at the end of the turn
       this.#environment.context.setTimer(0, () => this.#endTurn())
     }
-    const batch = this.batches.get(topic) ?? this.#open(topic)
-    if (batch?.offer(message) === true) return
-    if (batch !== undefined) this.#publish(topic, batch.take())
-    if (batch?.offer(message) !== true) this.#publish(topic, [message])
+    const { topic } = submission
+    const batch = this.outbox.batches.get(topic) ?? this.#open(topic)
+    for (const message of this.outbox.takeUpTo(submission)) {
+      if (batch?.offer(message) === true) continue
+      if (batch !== undefined) this.#publish(topic, batch.take())
+      if (batch?.offer(message) !== true) this.#publish(topic, [message])
+    }
+    this.outbox.fill(topic)
   }
 
   /** Publishes and closes all batches. */
   flush(): void {
-    for (const [topic, batch] of this.batches) this.#publish(topic, batch.take())
-    this.batches.clear()
+    const { batches } = this.outbox
+    for (const [topic, batch] of batches) this.#publish(topic, batch.take())
+    batches.clear()
   }
 
   #endTurn(): void {
@@ -55,7 +60,7 @@ export class Batcher {
   #open(topic: string): MessageBatch | undefined {
     if (!this.#environment.load.isHigh) return undefined
     const batch = new MessageBatch(this.#publisher.limit(topic))
-    this.batches.set(topic, batch)
+    this.outbox.batches.set(topic, batch)
     return batch
   }
 

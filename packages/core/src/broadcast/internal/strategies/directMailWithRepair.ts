@@ -21,6 +21,12 @@ export const makeStrategy = (settings: Settings): Strategy => ({
  */
 const lazyPushesAfterPush = 3
 
+/**
+ * A large rumor can wait this many milliseconds on the connection to a slow peer. An earlier announcement would make
+ * the peer fetch a second copy.
+ */
+const queueTime = 500
+
 /** Returns the size of a group after `hops` hops, if each node divides its group into `fanOut` smaller groups. */
 const groupSize = (members: number, fanOut: number, hops: number): number => {
   if (fanOut === 1) return members
@@ -63,7 +69,7 @@ class DirectMailWithRepair implements StrategyInstance {
       rumor,
       arrivedIn: round,
       // wait until the pushed payloads have arrived at all nodes
-      announceAt: now + roundInterval / 2 + batchInterval,
+      announceAt: now + roundInterval / 2 + batchInterval + (rumor.isLarge ? queueTime : 0),
       peers: Math.min(lazyPushesAfterPush, peers)
     })
     this.#host.requestRounds()

@@ -204,12 +204,12 @@ export class Connection {
   // writing
   // ---------------------------------------------------------------------------
 
-  /** Queues a record. Do not change `body` afterwards. The caller must limit {@link unsent}. */
-  send(type: number, body: Uint8Array): void {
+  /** Queues a record of `body` and `rest`. Do not change them afterwards. The caller must limit {@link unsent}. */
+  send(type: number, body: Uint8Array, rest?: Uint8Array): void {
     this.wasUsed = true
     this.#awaitsAnswer = true
     const isFirstOfTurn = !this.#isFlushDue
-    this.#enqueue(type, body)
+    this.#enqueue(type, body, rest)
     // write a single call without delay, and let the peer work on a batch while this node fills the next one
     const isUrgent = type === RecordType.Data || type === RecordType.Message
     if (isUrgent && (isFirstOfTurn || this.#queue.length > maxBatchedCalls)) this.#flush()
@@ -241,17 +241,19 @@ export class Connection {
     if (this.unsent === 0) this.#enqueue(type, empty)
   }
 
-  #enqueue(type: number, body: Uint8Array): void {
+  #enqueue(type: number, body: Uint8Array, rest: Uint8Array = empty): void {
     if (this.end !== undefined) return
+    const length = body.length + rest.length
     // extend the queued record, so that the peer parses all its calls at once
     const isJoined = type === RecordType.Data && this.#isOneDataRecord && this.#queued > 0
-    if (isJoined) this.#queue[0] = recordHeader(type, this.#queued - recordHeaderSize + body.length)
+    if (isJoined) this.#queue[0] = recordHeader(type, this.#queued - recordHeaderSize + length)
     else {
       this.#isOneDataRecord = type === RecordType.Data && this.#queued === 0
-      this.#queue.push(recordHeader(type, body.length))
+      this.#queue.push(recordHeader(type, length))
     }
     if (body.length > 0) this.#queue.push(body)
-    const size = (isJoined ? 0 : recordHeaderSize) + body.length
+    if (rest.length > 0) this.#queue.push(rest)
+    const size = (isJoined ? 0 : recordHeaderSize) + length
     this.#queued += size
     this.#owesAnswer = false
     this.#flushSoon()

@@ -59,7 +59,8 @@ const ownPurposes = ["control", "bulk", inquiryPurpose, watchPurpose]
 export interface Server {
   /** Returns the reason why the server refuses a peer, or `undefined`. */
   readonly check?: (remote: Remote) => Effect.Effect<RefusalReason | undefined>
-  readonly accept: (connection: Connection) => Handlers
+  /** @param isNamed whether the opener has asked for this node by its name */
+  readonly accept: (connection: Connection, isNamed: boolean) => Handlers
 }
 
 export interface Connections {
@@ -249,9 +250,9 @@ export const make = Effect.fnUntraced(function*(options: Options) {
       })
       const accepted = yield* (socket.handshakes ?? handshakes).run(from, handshake)
       if (Option.isNone(accepted)) return connection.reset(silent)
-      const { purpose, remote } = accepted.value
+      const { isNamed, purpose, remote } = accepted.value
       connection.open(remote)
-      const handlers = yield* Effect.sync(() => servers.get(purpose)?.accept(connection)).pipe(
+      const handlers = yield* Effect.sync(() => servers.get(purpose)?.accept(connection, isNamed)).pipe(
         Effect.catchDefect((defect) => Effect.as(logDefect(purpose)(defect), undefined))
       )
       if (handlers === undefined) return connection.reset(stopped)

@@ -176,7 +176,7 @@ export class Handshake {
   accept(
     from: Address,
     check: (remote: Remote, purpose: string) => Effect.Effect<RefusalReason | undefined>
-  ): Effect.Effect<{ readonly remote: Remote; readonly purpose: string }, End> {
+  ): Effect.Effect<{ readonly remote: Remote; readonly purpose: string; readonly isNamed: boolean }, End> {
     return Effect.gen({ self: this }, function*() {
       const { address, admit, id } = this.#local
       const { host } = parts(from)
@@ -201,7 +201,7 @@ export class Handshake {
       const reason = yield* check(remote, hello.purpose)
       if (reason !== undefined) return yield* this.#refuse(reason)
       yield* this.#send({ _tag: "Welcome", id, address })
-      return { remote, purpose: hello.purpose }
+      return { remote, purpose: hello.purpose, isNamed: hello.to !== undefined }
     })
   }
 

@@ -13,7 +13,7 @@ import type { Directory, Recipient } from "../../Directory.ts"
 import { notServed, type OnResponse, type Protocol, type RandomSource, type Sender } from "../../Protocol.ts"
 import type { Warn } from "../../Status.ts"
 import type { Counters } from "../counters.ts"
-import { assemble, headerSize, senderHash, senderOf, toAddress, toName } from "../frame.ts"
+import { assemble, endOfMessage, headerSize, senderHash, senderOf, toAddress, toName } from "../frame.ts"
 import type { Connection, Remote } from "./connection.ts"
 import type { Target } from "./handshake.ts"
 import { type Incoming, type Origin, Receiver } from "./incoming.ts"
@@ -251,14 +251,16 @@ export class Link {
   }
 
   /** Handles a message from `ProtocolContext.stream` of a peer. */
-  receiveStreamed(remote: Remote, bytes: Uint8Array): void {
+  receiveStreamed(remote: Remote, record: Uint8Array): void {
+    const bytes = record.subarray(0, endOfMessage(record, 0))
+    const attachment = bytes.length < record.length ? record.subarray(bytes.length) : undefined
     const routed = this.#receiver.request(bytes)
     if (routed === undefined) return
     const { message, route: { acceptsAnyone, endpoint } } = routed
     if (endpoint.protocol === this.protocol) return this.#options.counters.drop("Unexpected")
     this.#options.counters.message(message._tag, "in")
     const sender = this.#senderOf(acceptsAnyone, remote.address, remote.id)
-    if (sender !== undefined) endpoint.receive(sender, message, bytes)
+    if (sender !== undefined) endpoint.receive(sender, message, bytes, attachment)
   }
 
   /** Returns the encoded response to a request, or `undefined` to refuse it. */
@@ -301,7 +303,7 @@ export class Link {
   }
 
   /** See `ProtocolContext.stream`. */
-  stream(protocol: Traffic, to: Address, message: AnyMessage, opens: boolean): boolean {
+  stream(protocol: Traffic, to: Address, message: AnyMessage, opens: boolean, attachment?: Uint8Array): boolean {
     const name = this.#nameAt(to, true)
     if (name === undefined) return false
     const connection = this.#options.callbacks.streamTo(
@@ -310,7 +312,8 @@ export class Link {
     )
     if (connection === undefined) return false
     const bytes = this.#encode(protocol, message)
-    if (this.#countSent(protocol, message, bytes, maxFrameSize)) connection.send(RecordType.Message, bytes)
+    const limit = maxFrameSize - (attachment?.length ?? 0)
+    if (this.#countSent(protocol, message, bytes, limit)) connection.send(RecordType.Message, bytes, attachment)
     return true
   }
 

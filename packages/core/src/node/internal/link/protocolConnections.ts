@@ -83,14 +83,16 @@ export class ProtocolConnections {
   readonly #opened = new Map<string, Opened>()
   /** The accepted connections on which frames have arrived. They also reach a peer that accepts no connections. */
   readonly #returns = new Map<string, Connection>()
-  /** All accepted connections, also those without frames. */
+  /** The accepted connections that last, also those without frames. */
   readonly #accepted = new Map<string, Connection>()
   #count = 0
 
   constructor(options: Options) {
     this.#options = options
     for (const purpose of ["control", "bulk"]) {
-      options.connections.servers.set(purpose, { accept: (connection) => this.#accept(connection, purpose) })
+      options.connections.servers.set(purpose, {
+        accept: (connection, isNamed) => this.#accept(connection, purpose, isNamed)
+      })
     }
   }
 
@@ -181,11 +183,12 @@ export class ProtocolConnections {
     }
   }
 
-  #accept(connection: Connection, purpose: string) {
+  #accept(connection: Connection, purpose: string, isNamed: boolean) {
     const { onRequest } = this.#options
     const remote = connection.remote!
     const key = keyOf({ address: remote.address, name: remote.id, purpose })
-    this.#accepted.set(key, connection)
+    // the peer closes the connection to an unnamed node after one request
+    if (isNamed) this.#accepted.set(key, connection)
     return {
       isBusy: constFalse,
       onRecord: (record: LinkRecord) => {

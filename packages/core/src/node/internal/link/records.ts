@@ -26,7 +26,7 @@ export const RecordType = {
   Response: 5,
   /** Bytes of a connection from `LocalNode.connect`. */
   Data: 6,
-  /** One message from `ProtocolContext.stream`. Unlike a frame, it says nothing about the path of datagrams. */
+  /** A message from `ProtocolContext.stream`, and its attachment. It says nothing about the path of datagrams. */
   Message: 7
 } as const
 

@@ -103,10 +103,9 @@ export class Records {
   #append(output: Array<Uint8Array>, type: number, chunks: ReadonlyArray<Uint8Array>): void {
     const queue = this.#unsealed
     for (const chunk of chunks) {
-      // keep a large chunk within one record, so that the peer need not join its pieces
-      const needsOwnRecord = chunk.length > maxBodySize / 2 && queue.size + chunk.length > maxBodySize
-      if (needsOwnRecord && chunk.length <= maxBodySize) this.#drain(output, type)
       queue.push(chunk)
+      // a large chunk ends its record, so that the peer need not join the next large chunk from two records
+      if (chunk.length > maxBodySize / 2) this.#drain(output, type)
     }
     this.#drain(output, type)
   }

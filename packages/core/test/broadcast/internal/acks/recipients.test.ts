@@ -50,12 +50,15 @@ describe("acknowledgements", () => {
     assert.deepStrictEqual([silent.published.length, dead.published.length], [1000, 1000])
   })
 
-  it("a publisher waits three seconds for a member that answers, but acknowledges nothing", () => {
+  it.each([
+    [3, "acknowledges nothing", false],
+    [30, "has a busy subscriber", true]
+  ])("a publisher waits %i s for a member that answers, but %s", (seconds, _, busy) => {
     const node = lab()
     publish(node, 1000)
-    for (let millis = 0; millis < 3000; millis += 100) {
+    for (let millis = 0; millis < 1000 * seconds; millis += 100) {
       assert.lengthOf(node.published, 32)
-      node.receive({ _tag: "RumorAck" }, a)
+      node.receive({ _tag: "RumorAck", busy }, a)
       node.advance(100)
     }
     assert.lengthOf(node.published, 1000)

@@ -6,8 +6,11 @@ import { Cluster, Lab, type LabOptions, rumor } from "../harness.ts"
 const frame = (number: number, size: number) =>
   new Writer(size + 3).number(size).byte(0x20).uint32(number).raw(new Uint8Array(size - 5)).done()
 
-const publish = (lab: Lab, number: number, { size = 100, topic = "topic" } = {}) =>
-  lab.step(() => lab.machine.publishMessage(topic, frame(number, size), assert.isUndefined))
+const publish = (lab: Lab, number: number, { size = 100, topic = "topic" } = {}) => {
+  const submission = { topic, message: frame(number, size) }
+  lab.machine.outbox.add(submission)
+  lab.step(() => lab.machine.publishMessage(submission, () => {}))
+}
 
 const messagesOf = (lab: Lab): Array<number> =>
   lab.delivered.filter(({ topic }) => topic === "topic").flatMap(({ payload }) =>
