@@ -55,7 +55,10 @@ export interface Attached<M> {
   readonly machine: () => M
   /**
    * Runs an action on the state machine in a separate step, and waits until the action calls `complete`. If the state
-   * machine has a defect before that, the action runs again after the restart.
+   * machine has a defect before that, the action runs again after the restart. Actions run in the order of the calls.
+   *
+   * The caller resumes at the end of the step, so a series of actions can share one turn of the event loop. Yield if the
+   * node must send the messages of the step first.
    *
    * Fails with `Broken` if the action itself or the restart has a defect. Fails with `GaveUp` or `Stopped` if the
    * protocol has ended.

@@ -5,6 +5,7 @@ import * as MemoryTransport from "@effect-gossip/core/transport/MemoryTransport"
 import { Transport } from "@effect-gossip/core/transport/Transport"
 import * as TransportSuite from "@effect-gossip/testkit/TransportSuite"
 import { assert, describe, it } from "@effect/vitest"
+import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -501,6 +502,39 @@ describe("LocalNode", () => {
       yield* Fiber.join(callers[3]!)
       assert.deepStrictEqual(ran, [0, 1, 3])
     }))
+
+  it.effect("a defect in a command fails no other command of the same turn", () =>
+    Effect.gen(function*() {
+      const fixture = yield* setup()
+      const ran: Array<number> = []
+      const command = (number: number) => fixture.run<number>((_, complete) => complete(ran.push(number)))
+      const callers = yield* Effect.forEach(
+        [command(0), fixture.run(broken), command(1), command(2)],
+        (effect) => Effect.forkChild(Effect.isSuccess(effect), { startImmediately: true })
+      )
+      yield* TestClock.adjust("1 second")
+      assert.deepStrictEqual(yield* Effect.forEach(callers, Fiber.join), [true, false, true, true])
+      assert.deepStrictEqual(ran, [0, 1, 2])
+    }))
+
+  for (const [caller, millis, most] of [["never pauses", 0, 32], ["computes between them", 5, 1]] as const) {
+    it.effect(`runs timers between the commands of a caller that ${caller}`, () =>
+      Effect.gen(function*() {
+        let nanos = 0n
+        const clock = { ...yield* Clock.Clock, monotonicTimeNanosUnsafe: () => nanos }
+        const { run } = yield* Effect.provideService(setup(), Clock.Clock, clock)
+        let [commands, delay] = [0, 0]
+        while (commands < 100) {
+          const number = commands++
+          yield* run<void>(({ context }, complete) => {
+            context.setTimer(0, () => delay = Math.max(delay, commands - 1 - number))
+            complete()
+          })
+          nanos += BigInt(millis * 1e6)
+        }
+        assert.strictEqual(delay, most)
+      }))
+  }
 
   it.effect("a node that closes sends its last messages, fails all commands and removes its metrics", () =>
     Effect.gen(function*() {

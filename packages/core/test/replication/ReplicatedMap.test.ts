@@ -117,6 +117,22 @@ describe("ReplicatedMap", () => {
       }))
   })
 
+  it("the writes of one fiber share turns of the event loop, and other fibers run in between", () => {
+    Simulation.runUnsafe({ nodes: 2, layer: maps }, (sim) =>
+      Effect.gen(function*() {
+        yield* agree(sim)
+        const keys = Array.from({ length: 640 }, (_, key) => key)
+        let turns = 0
+        const countTurns = Effect.forever(Effect.sync(() => turns++))
+        yield* numbers(sim, "n0", (numbers) =>
+          Effect.raceFirst(Effect.forEach(keys, (key) => numbers.set(key, key)), countTurns))
+        assert.isAtLeast(turns, keys.length / 32)
+        assert.isBelow(turns, keys.length / 8)
+        yield* sim.advance("100 millis")
+        assert.strictEqual(yield* numbers(sim, "n1", (numbers) => numbers.size), keys.length)
+      }))
+  })
+
   it("deletes a key on all nodes, and allows deleting a key that does not exist", () => {
     Simulation.runUnsafe({ nodes: 3, layer: maps }, (sim) =>
       Effect.gen(function*() {

@@ -12,6 +12,8 @@ export class Mailbox {
   readonly #commands = new RingBuffer<Mail>()
   /** Commands that wait because the queue is full. Their callers can still withdraw them. */
   readonly #waiting = new Set<Mail>()
+  /** Continues at the oldest waiting command. A new iterator would first have to skip all deleted ones. */
+  #oldest: Iterator<Mail> | undefined
   readonly #capacity: number
   readonly #dispatcher: Scheduler.SchedulerDispatcher
   readonly #canSend: () => boolean
@@ -59,7 +61,10 @@ export class Mailbox {
   command(mail: Mail): Effect.Effect<void> | undefined {
     if (this.#commands.size >= this.#capacity) {
       this.#waiting.add(mail)
-      return Effect.sync(() => this.#waiting.delete(mail))
+      return Effect.sync(() => {
+        // a resting iterator keeps deleted commands in memory
+        if (this.#waiting.delete(mail)) this.#oldest = undefined
+      })
     }
     this.#commands.push(mail)
     this.wake()
@@ -81,10 +86,11 @@ export class Mailbox {
 
   #nextCommand(): Mail | undefined {
     const command = this.#commands.shift()
-    if (this.#waiting.size > 0) {
-      const [first] = this.#waiting
-      this.#waiting.delete(first!)
-      this.#commands.push(first!)
+    if (this.#waiting.size === 0) this.#oldest = undefined
+    else {
+      const first: Mail = (this.#oldest ??= this.#waiting.values()).next().value
+      this.#waiting.delete(first)
+      this.#commands.push(first)
     }
     return command
   }

@@ -86,6 +86,12 @@ const logCapacity = 256
  */
 const mailPerTurn = 32
 
+/**
+ * After this many milliseconds, a turn takes no further command. A caller resumes within the turn, and may compute for a
+ * long time before its next command.
+ */
+const commandTime = 4
+
 /** The pause of the node after a defect outside of all protocols, so that a lasting defect leaves time for other work. */
 const defectPause = "100 millis"
 
@@ -247,10 +253,12 @@ export const make = Effect.fnUntraced(function*(options: Options) {
       outgoing.nextTurn()
       actor.reduceBacklogs(outgoing.size === 0)
       for (const { problem, to } of unreachable.splice(0)) if (!link.isStranger(to)) link.paths.refused(to, problem)
-      for (let count = 0; count < mailPerTurn; count++) {
+      const startedAt = now()
+      for (let count = 0, time = startedAt; count < mailPerTurn && time - startedAt < commandTime; count++) {
         const command = mailbox.takeCommand()
         if (command === undefined) break
-        actor.handle(command, now())
+        actor.handle(command, time)
+        time = now()
       }
       for (let count = 0; count < mailPerTurn; count++) {
         const mail = mailbox.take()

@@ -56,7 +56,8 @@ export class ReplicaContext {
     this.clock = new ReplicaClock(node, this.members, options.maxClockSkew, kept?.clock ?? zero)
     this.selector = options.selector(node)
     this.isReserved = options.isReserved
-    this.maxPayloadSize = options.maxPayloadSize ?? Infinity
+    // a rumor must fit into a response, together with its envelope
+    this.maxPayloadSize = Math.min(options.maxPayloadSize ?? Infinity, node.maxRequestSize / 2)
     this.#onEvent = options.onEvent
   }
 

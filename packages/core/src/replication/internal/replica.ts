@@ -300,6 +300,8 @@ export const make: (settings: Settings) => Effect.Effect<
     const closed = Deferred.makeUnsafe<never, ReplicationError<CollectionClosed>>()
     /** Whether the hand-over has begun. It could miss a later write. */
     let isClosing = false
+    /** Whether a rumor may still wait for the end of the node's turn. */
+    let hasPublished = false
     let changes = 0
     const handle = new CollectionHandle(name)
     /** The reason for the most recent commit failure. */
@@ -363,7 +365,10 @@ export const make: (settings: Settings) => Effect.Effect<
             changes += applied.length
             options.onChanges(applied)
           },
-          publish: (batch) => broadcast.publishInStep(topic, batch),
+          publish: (batch) => {
+            hasPublished = true
+            broadcast.publishInStep(topic, batch)
+          },
           commit
         }))
       )
@@ -430,9 +435,12 @@ export const make: (settings: Settings) => Effect.Effect<
     ): Effect.fn.Return<Version | "Outdated" | undefined, E | WriteError> {
       if (isClosing) return yield* fail(new CollectionClosed({ collection: name }))
       const result = yield* run<WriteResult>((_, complete) => action(complete))
-      // Yield, because this fiber resumes within the node's main loop. An application that writes continuously would
-      // otherwise block the node.
-      yield* Effect.yieldNow
+      // This fiber resumes within the node's turn, so its next write can share the turn. The node limits their number.
+      // Yield if the node must first send a rumor, or if one step can resume many callers, as a commit does.
+      if (hasPublished || store.isDurable || result._tag !== "Written") {
+        hasPublished = false
+        yield* Effect.yieldNow
+      }
       switch (result._tag) {
         case "Written":
           return result.version

@@ -79,6 +79,7 @@ export interface ClusterOptions extends Partial<Omit<Settings, "antiEntropy">> {
   readonly isEncoded?: boolean
   readonly maxDatagramSize?: number
   readonly maxPayloadSize?: number
+  readonly maxRequestSize?: number
   /** Whether rumors are delivered. If false, all rumors are lost. */
   readonly hasRumors?: boolean
   /** Returns a random offset for a node's wall clock, in milliseconds. */
@@ -134,6 +135,7 @@ export class Node {
       now,
       wallClock: cluster.wallClockOf(index),
       maxDatagramSize: options.maxDatagramSize ?? 1394,
+      maxRequestSize: options.maxRequestSize ?? 4 * 1024 * 1024,
       random
     })
     context.node = this

@@ -30,18 +30,28 @@ let written = 0
 const poll = <A, E, R>(read: Effect.Effect<A, E, R>, until: (value: A) => boolean) =>
   Effect.asVoid(Effect.repeat(read, { until, schedule: Schedule.spaced("5 millis") }))
 
+/** Writes new keys, until the map has `count` keys. Each writer awaits each of its writes. */
+const write = (count: number, writers: number) =>
+  Entries.use((map) => {
+    const writer = Effect.gen(function*() {
+      while (written < count) yield* map.set(...entryAt(written++))
+    })
+    return Effect.replicateEffect(writer, writers, { concurrency: "unbounded", discard: true })
+  })
+
 const orders = {
   awaitMembers: (count: number) =>
     Membership.Membership.use(({ members }) => poll(members, ({ length }) => length === count)),
   awaitKeys: (count: number) => Entries.use(({ size }) => poll(size, (keys) => keys === count)),
-  /** Writes new keys with 64 writers, until the map has `count` keys. Each writer awaits each of its writes. */
-  write: (count: number) =>
-    Entries.use((map) => {
-      const writer = Effect.gen(function*() {
-        while (written < count) yield* map.set(...entryAt(written++))
-      })
-      return Effect.replicateEffect(writer, 64, { concurrency: "unbounded", discard: true })
-    }),
+  write: (count: number) => write(count, 64),
+  writeAlone: (count: number) => write(count, 1),
+  /** Like `write`, but with many keys in each call. */
+  fill: (count: number) =>
+    Entries.use(Effect.fnUntraced(function*(map) {
+      while (written < count) {
+        yield* map.setAll(Array.from({ length: Math.min(250, count - written) }, () => entryAt(written++)))
+      }
+    })),
   /** Returns the bytes of the heap after a garbage collection. */
   heap: () =>
     Effect.sync(() => {

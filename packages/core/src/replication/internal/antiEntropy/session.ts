@@ -35,10 +35,10 @@ const maxDeleted = 8192
 const maxOpen = 4
 
 /**
- * After a response that took longer than this many milliseconds, a session has only one open request. On a slow link,
- * more of them would gain nothing, and would delay the other requests to the peer.
+ * A link is fast if it brings a full response within this many milliseconds. On any other link, a session has only one
+ * open request. More of them would gain nothing, and would delay the other requests to the peer.
  */
-const slowResponse = 500
+const fastResponse = 500
 
 type Of<Tag extends Message["_tag"]> = Extract<Message, { readonly _tag: Tag }>
 
@@ -153,7 +153,7 @@ export class Session {
       this.#context.node.request(this.member.address, message, (response) => {
         // another request of this session has failed
         if (this.#hasEnded) return
-        this.#maxOpen = this.#context.now - sentAt > slowResponse ? 1 : maxOpen
+        this.#maxOpen = this.#showsFastLink(response, this.#context.now - sentAt) ? maxOpen : 1
         const next = onResponse(response) ? this.#receive(message, response) : broken
         if (Array.isArray(next)) return next.forEach(send)
         this.#hasEnded = true
@@ -161,6 +161,13 @@ export class Session {
       })
     }
     send(this.#open())
+  }
+
+  /** Considers the size of the response, because a small one is quick on a slow link too. */
+  #showsFastLink(message: Message | undefined, millis: number): boolean {
+    if (message === undefined || !("response" in message) || !("entries" in message.response)) return false
+    const fullSize = Math.min(chunkSize, maxBytesOf(this.#context))
+    return (message.response.entries?.length ?? 0) / fullSize > millis / fastResponse
   }
 
   #open(): Message {

@@ -1,14 +1,14 @@
 import { assert, describe, it } from "@effect/vitest"
 import { bytesOf, Cluster } from "../cluster.ts"
 
-const keys = 600
+const keys = 2500
 
-/** Starts the transfer of a map in about 50 responses. `open` counts the joiner's requests without a response. */
+/** Starts the transfer of a map in about 20 responses. `open` counts the joiner's requests without a response. */
 const transfer = (latency: number) => {
   const cluster = new Cluster(2, { hasRumors: false, maxChunk: 16_384, limits: { maxValueSize: 1000 } }).open()
   const [source, joiner] = [cluster.nodes[0]!, cluster.nodes[1]!]
   cluster.latency = () => latency
-  const value = new Uint8Array(1000)
+  const value = new Uint8Array(100)
   source.writeAll(Array.from({ length: keys }, (_, key) => ({ key: bytesOf(`${key}`), value })))
   const requests = { sent: 0, open: 0, most: 0, failing: -1 }
   const request = cluster.request.bind(cluster)
@@ -38,6 +38,19 @@ describe("a session that transfers many entries", () => {
       assert.deepStrictEqual(joiner.happened("Reconciled").map(({ received }) => received), [keys])
     })
   }
+
+  it("does not take a quick, small response as a sign of a fast link", () => {
+    const { cluster, coversSource, joiner, requests } = transfer(1)
+    // a node with entries compares them first
+    joiner.write("own", "value")
+    cluster.intercept = (_, message) => {
+      const isSlow = "response" in message && "entries" in message.response
+      cluster.latency = () => isSlow ? 1000 : 1
+      return message
+    }
+    assert.isTrue(cluster.until(() => joiner.handle.size().keys > keys && coversSource(), 200_000))
+    assert.strictEqual(requests.most, 1)
+  })
 
   it("does not adopt the version vector if one of its open requests fails", () => {
     const { cluster, coversSource, joiner, requests } = transfer(5)

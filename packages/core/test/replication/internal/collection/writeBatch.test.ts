@@ -24,7 +24,8 @@ describe("the rumors of a map", () => {
     assert.deepStrictEqual(rumorsOf(900).map((size) => Math.ceil(size / 1024)), [32, 32, 25])
   })
 
-  it("respect the option maxPayloadSize", () => {
-    assert.isAtMost(Math.max(...rumorsOf(900, { maxPayloadSize: 20_000 })), 20_000)
+  it.each(["maxPayloadSize", "maxRequestSize"])("respect the option %s", (option) => {
+    const sizes = rumorsOf(900, { [option]: 20_000, limits: { maxValueSize: 1000 } })
+    assert.isAtMost(Math.max(...sizes), 20_000)
   })
 })
