@@ -29,8 +29,23 @@ export const hash = (key: HashKey, bytes: Uint8Array, length = bytes.length): It
   let v1 = key[1] ^ 0xee
   let v2 = 0x6c796765 ^ key[0]
   let v3 = 0x74656462 ^ key[1]
-  const rounds = (count: number) => {
-    for (let i = 0; i < count; i++) {
+  const whole = length & ~3
+  let low = 0
+  // One loop absorbs the whole words and the last word, and then produces the two halves. Helper functions would have to
+  // share the state, which triples the time.
+  for (let at = 0; at <= whole + 8; at += 4) {
+    let word = 0
+    if (at < whole) word = bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)
+    else if (at === whole) {
+      word = length << 24
+      for (let i = whole; i < length; i++) word |= bytes[i]! << (8 * (i - whole))
+    } else if (at === whole + 4) v2 ^= 0xee
+    else {
+      low = (v1 ^ v3) >>> 0
+      v1 ^= 0xdd
+    }
+    v3 ^= word
+    for (let rounds = at <= whole ? 2 : 4; rounds > 0; rounds--) {
       v0 = (v0 + v1) | 0
       v1 = rotate(v1, 5) ^ v0
       v0 = rotate(v0, 16)
@@ -42,24 +57,8 @@ export const hash = (key: HashKey, bytes: Uint8Array, length = bytes.length): It
       v1 = rotate(v1, 13) ^ v2
       v2 = rotate(v2, 16)
     }
-  }
-  const absorb = (word: number) => {
-    v3 ^= word
-    rounds(2)
     v0 ^= word
   }
-  const whole = length & ~3
-  for (let i = 0; i < whole; i += 4) {
-    absorb(bytes[i]! | (bytes[i + 1]! << 8) | (bytes[i + 2]! << 16) | (bytes[i + 3]! << 24))
-  }
-  let last = length << 24
-  for (let i = whole; i < length; i++) last |= bytes[i]! << (8 * (i - whole))
-  absorb(last)
-  v2 ^= 0xee
-  rounds(4)
-  const low = (v1 ^ v3) >>> 0
-  v1 ^= 0xdd
-  rounds(4)
   return { high: (v1 ^ v3) >>> 0, low }
 }
 

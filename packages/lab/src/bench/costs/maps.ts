@@ -33,11 +33,11 @@ const secondsOf = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
   Effect.map(Effect.timed(effect), ([duration]) => Duration.toSeconds(duration))
 
 /** One of three processes writes. A write counts when all of them have it. */
-const writesPerSecond = Effect.fnUntraced(function*(build: Build, keys: number) {
+const writesPerSecond = Effect.fnUntraced(function*(build: Build, keys: number, order: "write" | "writeAlone") {
   const processes = yield* Effect.forEach([0, 1, 2], yield* makeCluster(build))
   const askAll = (name: Order["name"], count: number) =>
     Effect.forEach(processes, (ask) => ask(name, count), { concurrency: "unbounded" })
-  const writeUntil = (count: number) => Effect.andThen(processes[0]!("write", count), askAll("awaitKeys", count))
+  const writeUntil = (count: number) => Effect.andThen(processes[0]!(order, count), askAll("awaitKeys", count))
   const total = Math.min(keys, maxWrites)
   const warmUp = Math.floor(total / 5)
   yield* processes[0]!("awaitKeys", 0)
@@ -52,7 +52,7 @@ const join = Effect.fnUntraced(function*(build: Build, keys: number) {
   const writer = yield* start(0)
   yield* writer("awaitKeys", 0)
   const empty = yield* writer("heap")
-  for (let count = 0; count < keys; count += maxWrites) yield* writer("write", Math.min(keys, count + maxWrites))
+  for (let count = 0; count < keys; count += maxWrites) yield* writer("fill", Math.min(keys, count + maxWrites))
   const heapPerKey = (ask: typeof writer) => Effect.map(ask("heap"), (bytes) => (bytes - empty) / keys)
   const joiner = yield* start(1)
   const seconds = yield* secondsOf(joiner("awaitKeys", keys))
@@ -63,7 +63,13 @@ export const maps = [
   Experiment.make({
     rows: { mapWrites: { title: "map writes, 64 writers, 3 processes", unit: "/s", atLeast: 1.5 } },
     measure: ({ inBoth, keys }) =>
-      Effect.map(inBoth((build) => writesPerSecond(build, keys)), (mapWrites) => ({ mapWrites }))
+      Effect.map(inBoth((build) => writesPerSecond(build, keys, "write")), (mapWrites) => ({ mapWrites }))
+  }),
+  Experiment.make({
+    rows: { singleWriter: { title: "map writes, 1 writer, 3 processes", unit: "/s" } },
+    rounds: 2,
+    measure: ({ inBoth, keys }) =>
+      Effect.map(inBoth((build) => writesPerSecond(build, keys, "writeAlone")), (singleWriter) => ({ singleWriter }))
   }),
   Experiment.make({
     rows: {

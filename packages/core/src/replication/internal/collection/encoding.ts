@@ -44,17 +44,25 @@ export interface VersionedValue extends Dot {
 const timedFlag = 3
 const expiredFlag = 4
 
+/** Upper bound for the size of a record without its replica and its value, in bytes. */
+const recordOverhead = 25
+
+type RecordHead = Omit<VersionedValue, "value">
+
+/** Writes the part of a record before its value. */
+const writeHead = (writer: Writer, head: RecordHead, hasValue: boolean, base: number): Writer => {
+  const { lifetime, replica } = head
+  if (lifetime === undefined) return writer.byte(hasValue ? 1 : 0).time(head).raw(replica.bytes)
+  const remaining = Math.max(0, Math.round(lifetime.expiresAt - base))
+  return writer.byte(hasValue ? timedFlag : expiredFlag).time(head).raw(replica.bytes)
+    .number(lifetime.timeToLive).number(remaining)
+}
+
 /** @param base the time from which the remaining lifetime is counted */
 export const packRecord = (entry: VersionedValue, base = 0): Uint8Array => {
-  const { lifetime, replica, value } = entry
-  const writer = new Writer(25 + replica.bytes.length + (value?.length ?? 0))
-  if (lifetime === undefined) writer.byte(value === undefined ? 0 : 1).time(entry).raw(replica.bytes)
-  else {
-    const remaining = Math.max(0, Math.round(lifetime.expiresAt - base))
-    writer.byte(value === undefined ? expiredFlag : timedFlag).time(entry).raw(replica.bytes)
-      .number(lifetime.timeToLive).number(remaining)
-  }
-  return writer.raw(value ?? empty).done()
+  const { replica, value } = entry
+  const writer = new Writer(recordOverhead + replica.bytes.length + (value?.length ?? 0))
+  return writeHead(writer, entry, value !== undefined, base).raw(value ?? empty).done()
 }
 
 const readFlag = (reader: Reader): boolean => {
@@ -119,6 +127,16 @@ export const unpackRemembered = (bytes: Uint8Array, known: KnownReplicas): Versi
 
 export const packEntry = (key: Uint8Array, record: Uint8Array): Uint8Array =>
   new Writer(sizeOf(key) + record.length).bytes(key).raw(record).done()
+
+/**
+ * Packs an entry of a map, whose key and value are strings from `toText`. It allocates one array instead of four, because
+ * these arrays would take most of the time of a node that answers a joiner.
+ */
+export const packTextEntry = (key: string, value: string | undefined, head: RecordHead, base: number): Uint8Array => {
+  const size = numberSize(key.length) + key.length + recordOverhead + head.replica.bytes.length + (value?.length ?? 0)
+  const writer = new Writer(size).number(key.length).text(key)
+  return writeHead(writer, head, value !== undefined, base).text(value ?? "").done()
+}
 
 /** Reads an entry. The key and the record are views of the given bytes, not copies. */
 export const unpackEntry = (

@@ -10,7 +10,7 @@ import type { ReplicaClock } from "../clock/replicaClock.ts"
 import type { Time } from "../clock/timestamp.ts"
 import type { CollectionKind, CollectionLimits, CollectionSize, Entry, Version } from "../model.ts"
 import type { Dot, ReplicaId } from "../versions/versionVector.ts"
-import { packEntry, packRecord, type VersionedValue } from "./encoding.ts"
+import { packEntry, packRecord, packTextEntry, type VersionedValue } from "./encoding.ts"
 import { Expiry, type Lifetime } from "./expiry.ts"
 import { Writers } from "./writers.ts"
 
@@ -269,7 +269,8 @@ export class Entries {
 
   /** Encodes an entry for a peer. The encoding contains the remaining time to live. */
   packed(entry: StoredEntry, now: number): Uint8Array | undefined {
-    const record = entry.replica === undefined ? this.encode(entry) : packRecord(entry.versioned, now)
+    if (entry.replica !== undefined) return packTextEntry(entry.id, entry.text, entry.versioned, now)
+    const record = this.encode(entry)
     return record === undefined ? undefined : packEntry(entry.key, record)
   }
 
