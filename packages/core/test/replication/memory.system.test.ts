@@ -22,9 +22,10 @@ describe("the memory of a map", () => {
     const keys = 15_000
     Simulation.runUnsafe({ ...options, layer: Entries.layer }, (sim) =>
       Effect.gen(function*() {
+        // both figures include the fixed costs of a node
+        const empty = heap()
         yield* sim.start("a")
         yield* sim.advance("10 seconds")
-        const empty = heap()
         const entries = () => Array.from({ length: keys }, (_, i) => [`key${1e6 + i}`, "x".repeat(100)] as const)
         yield* sim.on("a", Entries.use((map) => map.setAll(entries())))
         yield* sim.advance("20 seconds")
@@ -32,7 +33,7 @@ describe("the memory of a map", () => {
         yield* sim.start("b")
         yield* sim.advance("20 seconds")
         assert.strictEqual(yield* sim.on("b", Entries.use((map) => map.size)), keys)
-        assert.isBelow((heap() - written) / (written - empty), 1.25)
+        assert.isBelow((heap() - written) / (written - empty), 1.1)
       }))
   }, 60_000)
 

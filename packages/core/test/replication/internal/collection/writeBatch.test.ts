@@ -6,6 +6,7 @@ const rumorsOf = (count: number, options?: ClusterOptions) => {
   const cluster = new Cluster(2, options).open()
   // without summaries, only the rumors can bring the entries
   cluster.loses = (_from, _to, message) => message !== undefined
+  cluster.rumorLatency = () => 1
   cluster.advance(100)
   const [writer, reader] = [cluster.nodes[0]!, cluster.nodes[1]!]
   writer.writeAll(Array.from({ length: count }, (_, key) => ({ key: bytesOf(`${key}`), value: new Uint8Array(87) })))
