@@ -124,8 +124,11 @@ describe("ReplicatedMap", () => {
         const keys = Array.from({ length: 640 }, (_, key) => key)
         let turns = 0
         const countTurns = Effect.forever(Effect.sync(() => turns++))
-        yield* numbers(sim, "n0", (numbers) =>
-          Effect.raceFirst(Effect.forEach(keys, (key) => numbers.set(key, key)), countTurns))
+        yield* numbers(
+          sim,
+          "n0",
+          (numbers) => Effect.raceFirst(Effect.forEach(keys, (key) => numbers.set(key, key)), countTurns)
+        )
         assert.isAtLeast(turns, keys.length / 32)
         assert.isBelow(turns, keys.length / 8)
         yield* sim.advance("100 millis")

@@ -8,7 +8,7 @@ import { type Time, zero } from "../clock/timestamp.ts"
 import { type BatchedWrite, batchHeadSize, packBatch, writeSize } from "./encoding.ts"
 
 /** Writes that fill more than this number of datagrams share one large batch. */
-const maxDatagrams = 8
+const maxDatagrams = 4
 
 /** Maximum size of a large batch in bytes. A node merges its writes in a few milliseconds. */
 const maxLargeSize = 32 * 1024

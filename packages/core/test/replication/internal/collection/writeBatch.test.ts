@@ -18,7 +18,7 @@ const rumorsOf = (count: number, options?: ClusterOptions) => {
 
 describe("the rumors of a map", () => {
   it("fit into datagrams if there are few writes", () => {
-    assert.isBelow(Math.max(...rumorsOf(80)), 1300)
+    assert.isBelow(Math.max(...rumorsOf(40)), 1300)
   })
 
   it("carry up to 32 KiB if there are many writes", () => {
