@@ -7,6 +7,7 @@ import * as Membership from "@effect-gossip/core/membership/Membership"
 import * as ReplicatedMap from "@effect-gossip/core/replication/ReplicatedMap"
 import * as NodeGossip from "@effect-gossip/node/NodeGossip"
 import * as Effect from "effect/Effect"
+import { constVoid } from "effect/Function"
 import * as Layer from "effect/Layer"
 import * as ManagedRuntime from "effect/ManagedRuntime"
 import * as References from "effect/References"
@@ -47,11 +48,10 @@ const orders = {
   writeAlone: (count: number) => write(count, 1),
   /** Like `write`, but with many keys in each call. */
   fill: (count: number) =>
-    Entries.use(Effect.fnUntraced(function*(map) {
-      while (written < count) {
-        yield* map.setAll(Array.from({ length: Math.min(250, count - written) }, () => entryAt(written++)))
-      }
-    })),
+    Entries.use(({ setAll }) => {
+      const next = () => Array.from({ length: Math.min(250, count - written) }, () => entryAt(written++))
+      return Effect.whileLoop({ while: () => written < count, body: () => setAll(next()), step: constVoid })
+    }),
   /** Returns the bytes of the heap after a garbage collection. */
   heap: () =>
     Effect.sync(() => {
