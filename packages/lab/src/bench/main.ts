@@ -295,7 +295,7 @@ const watching = Command.make(
 
 const crashing = Command.make(
   "crash",
-  { rounds: int("rounds", "Kills in each of the two builds", 1, 100, 5), json },
+  { rounds: int("rounds", "Kills in each of the two builds", 1, 100, 3), json },
   Effect.fn(function*({ json, rounds }) {
     const figures = yield* crash.measure(rounds)
     const { beforeMs, holds, nowMs, ratio, target } = figures
