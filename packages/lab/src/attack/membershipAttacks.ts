@@ -63,13 +63,12 @@ const forgedRecords = (
 const deaths = forgedRecords({
   name: "deaths",
   about: "reports deaths in the names of several nodes",
-  updates: (member, round) => {
-    const reports = [intruder, "n2", "n3"].map((from) => ({ _tag: "Dead", ...member, from } as const))
-    // the report of a refused port shortens the check
-    if (round % 2 === 1) return [{ _tag: "Suspect", ...member, from: intruder, refused: true }, ...reports]
+  updates: (member) => [
+    ...[intruder, "n2", "n3"].map((from) => ({ _tag: "Dead", ...member, from } as const)),
     // forge a leave first, because a node double-checks a death report only for a live member
-    return [...reports, { _tag: "Left", ...member }, { _tag: "Dead", ...subject(member, 1), from: intruder }]
-  },
+    { _tag: "Left", ...member },
+    { _tag: "Dead", ...subject(member, 1), from: intruder }
+  ],
   isCounted: ({ status }) => status === "Dead",
   effect: "are dead"
 })

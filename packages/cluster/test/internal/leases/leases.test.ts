@@ -67,6 +67,23 @@ it.simulation("a runner starts no queued handler after its lease has ended", opt
     assert.deepStrictEqual(starts, [host, other, other])
   }))
 
+it.simulation(
+  "the shards of a killed runner move only when its leases have expired",
+  options,
+  (sim) =>
+    Effect.gen(function*() {
+      const { host, other } = yield* started(sim)
+      yield* sim.advance("1 second")
+      yield* sim.kill(host)
+      const killedAt = sim.now()
+      yield* sim.advance("800 millis")
+      assert.include((yield* sim.members(other)).find(({ id }) => id === host), { status: "Dead" })
+      assert.strictEqual(yield* sim.on(other, Effect.timeout(work(0), "4 seconds")), other)
+      // a lease lasts 3 s, and its last renewal can be a second old
+      assert.isAtLeast(sim.now() - killedAt, 2000)
+    })
+)
+
 it.simulation("open calls to a frozen runner move with its shards", options, (sim) =>
   Effect.gen(function*() {
     const { host, other, starts } = yield* started(sim)

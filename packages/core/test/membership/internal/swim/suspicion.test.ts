@@ -283,6 +283,42 @@ describe("members that answer this node", () => {
   })
 })
 
+describe("a report that the port of a member refuses connections", () => {
+  const report = (node: SwimNode) => {
+    node.receive({ ...peer(1).suspect, refused: true })
+    node.receive(peer(1).dead)
+  }
+
+  it("shortens the check of its death to `probeTimeout`", () => {
+    const node = new SwimNode({ peers: 9 })
+    report(node)
+    node.advance(499)
+    assert.strictEqual(node.statusOf(1), "Suspect")
+    node.advance(1)
+    assert.strictEqual(node.statusOf(1), "Dead")
+  })
+
+  it("causes no death if the member answers, so that a forged report is harmless", () => {
+    const node = new SwimNode({ peers: 9 })
+    report(node)
+    const { message, to } = node.messages("Ping")[0]!
+    node.advance(450)
+    node.receive({ _tag: "Ack", nonce: message.nonce, table: 0 }, to)
+    node.advance(3000)
+    assert.strictEqual(node.statusOf(1), "Suspect")
+  })
+
+  it("does not shorten the check of a member whose last ack was late", () => {
+    const node = new SwimNode({ peers: 1 })
+    const { message, to } = node.untilPing()
+    node.advance(600)
+    node.receive({ _tag: "Ack", nonce: message.nonce, table: 0 }, to)
+    report(node)
+    node.advance(900)
+    assert.strictEqual(node.statusOf(1), "Suspect")
+  })
+})
+
 describe("a suspect that answers no probes", () => {
   it("stays alive during its transfer, even if another node reports its death", () => {
     const node = new SwimNode({ peers: 9 })
