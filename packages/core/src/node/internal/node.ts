@@ -28,7 +28,7 @@ import type { DirectoryProtocol } from "../Directory.ts"
 import { type Attached, type AttachOptions, LocalNode } from "../LocalNode.ts"
 import type { AnyMessage, Machine } from "../Protocol.ts"
 import * as Status from "../Status.ts"
-import { Actor, type LogLine, type Lookup } from "./actor.ts"
+import { Actor, type LogLine, type Lookup, type Mail } from "./actor.ts"
 import { Counters } from "./counters.ts"
 import { reachOf } from "./exposure.ts"
 import { clusterHash } from "./frame.ts"
@@ -87,10 +87,10 @@ const logCapacity = 256
 const mailPerTurn = 32
 
 /**
- * After this many milliseconds, a turn takes no further command. A caller resumes within the turn, and may compute for a
- * long time before its next command.
+ * After this many milliseconds of commands, or of other inputs, the remaining ones wait for the next turn. A caller
+ * resumes within the turn, and may compute for a long time. And a peer can work on a response only after the turn.
  */
-const commandTime = 4
+const timePerTurn = 4
 
 /** The pause of the node after a defect outside of all protocols, so that a lasting defect leaves time for other work. */
 const defectPause = "100 millis"
@@ -246,6 +246,20 @@ export const make = Effect.fnUntraced(function*(options: Options) {
 
   const hasEnded = () => ended !== undefined
 
+  const takeCommand = () => mailbox.takeCommand()
+  const takeMail = () => mailbox.take()
+
+  /** Handles inputs, within the limits of one turn. */
+  const handleSome = (take: () => Mail | undefined) => {
+    let startedAt: number | undefined
+    for (let count = 0; count < mailPerTurn; count++) {
+      const time = now()
+      const mail = time - (startedAt ??= time) < timePerTurn ? take() : undefined
+      if (mail === undefined) return
+      actor.handle(mail, time)
+    }
+  }
+
   const loop: Effect.Effect<void> = Effect.gen(function*() {
     while (!hasEnded()) {
       actor.observeClock(now(), clock.currentTimeMillisUnsafe())
@@ -253,18 +267,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
       outgoing.nextTurn()
       actor.reduceBacklogs(outgoing.size === 0)
       for (const { problem, to } of unreachable.splice(0)) if (!link.isStranger(to)) link.paths.refused(to, problem)
-      const startedAt = now()
-      for (let count = 0, time = startedAt; count < mailPerTurn && time - startedAt < commandTime; count++) {
-        const command = mailbox.takeCommand()
-        if (command === undefined) break
-        actor.handle(command, time)
-        time = now()
-      }
-      for (let count = 0; count < mailPerTurn; count++) {
-        const mail = mailbox.take()
-        if (mail === undefined) break
-        actor.handle(mail, now())
-      }
+      handleSome(takeCommand)
+      handleSome(takeMail)
       // a command can resume the application, which may block within this turn
       const firedAt = now()
       stalls.check(firedAt, actor.timers.next)
