@@ -100,8 +100,8 @@ const broadcasting = Command.make(
 const publishing = Command.make(
   "topics",
   {
-    seconds: int("seconds", "Seconds for which each set-up is measured in each case", 1, 60, 5),
-    warmUp: int("warm-up", "Seconds of the same load before each measurement", 1, 60, 3),
+    seconds: int("seconds", "Seconds for which each set-up is measured in each case", 1, 60, 4),
+    warmUp: int("warm-up", "Seconds of the same load before each measurement", 1, 60, 5),
     only: oneOrAll("only", "Measure only this case. Repeat the flag for more cases", topics.cases),
     json
   },
