@@ -133,7 +133,8 @@ const faults: ReadonlyArray<{
     what: "refuses valid payload sizes",
     options: { strategy: DirectMailWithRepair.layer(), broadcast: { maxPayloadSize: 500_000 } },
     test: "a payload of maximum size arrives, and a larger one is refused",
-    says: /above the limit of 500000 bytes/
+    // the header of a batch takes 24 bytes
+    says: /above the limit of 499976 bytes/
   },
   {
     what: "does not repair losses",

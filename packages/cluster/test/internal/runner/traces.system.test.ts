@@ -94,9 +94,8 @@ const check = Effect.fnUntraced(function*<E, R>(
   steps: ReadonlyArray<string>
 ) {
   const { sender, spans } = yield* Cluster
-  yield* Effect.forEach(texts, (text) => Effect.withSpan(send(text), `request ${text}`), { concurrency: 64 }).pipe(
-    Effect.provideContext(sender)
-  )
+  const request = (text: string) => Effect.withSpan(send(text), `request ${text}`)
+  yield* Effect.provideContext(Effect.forEach(texts, request, { concurrency: "unbounded" }), sender)
   const paths = Effect.sync(() => {
     const byId = new Map(spans.map((span) => [span.traceId + span.spanId, span]))
     const byName = new Map(spans.map((span) => [span.name, span]))
