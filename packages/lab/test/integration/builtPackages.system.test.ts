@@ -46,7 +46,9 @@ layer(Installed, { excludeTestServices: true, timeout: "1 minute" })("the built 
         console.log(JSON.stringify(loaded))`
       const loaded = yield* resultOf<ReadonlyArray<string>>([yield* write("lazy.mjs", program)])
       assert.isBelow(loaded.filter((url) => url.includes("/@effect-gossip/")).length, 40)
-      const lazy = /^node:(tls|http|sqlite)$|\/effect\/dist\/(http|rpc)\/|@noble\/(curves|ciphers)|sql-sqlite-node/
+      // `Schema` itself imports a few small modules of `http`
+      const lazy =
+        /^node:(tls|http|sqlite)$|\/effect\/dist\/(http\/Http|rpc\/)|@noble\/(curves|ciphers)|sql-sqlite-node/
       assert.deepStrictEqual(loaded.filter((url) => lazy.test(url)), [])
     }))
 

@@ -40,7 +40,6 @@ const make = Effect.gen(function*() {
 
   const extend = Effect.suspend(() => Effect.ignore(lease.refresh([...own.names(), ...shards.names()])))
   yield* Effect.forkScoped(Effect.repeat(extend, Schedule.fixed(expiration / 4)))
-  yield* Effect.forkScoped(Effect.repeat(shards.releaseUnwanted, Schedule.spaced(2 * interval)))
 
   const getRunners = Effect.gen(function*() {
     const isHealthy = yield* health.read

@@ -6,6 +6,7 @@ import * as Effect from "effect/Effect"
 import * as FiberHandle from "effect/FiberHandle"
 import * as Latch from "effect/Latch"
 import * as Random from "effect/Random"
+import * as Stream from "effect/Stream"
 import { noRunner, RunnerInfo, toInfo } from "../runner/runnerInfo.ts"
 import { Admission } from "./admission.ts"
 import * as CallChecks from "./callChecks.ts"
@@ -16,8 +17,11 @@ export const machinePrefix = "machine-id:"
 /** Machine ids have 10 bits. */
 const randomId = Random.nextIntBetween(0, 1023)
 
-/** Time between two attempts to get the lease, and between two checks of it, in milliseconds. */
+/** Time between two attempts to get the lease, and between two checks while a runner is missing, in milliseconds. */
 const interval = 200
+
+/** Time between two checks while this runner reaches all others, in milliseconds. */
+const idleInterval = 1000
 
 export const make = Effect.gen(function*() {
   const lease = yield* Lease
@@ -39,6 +43,13 @@ export const make = Effect.gen(function*() {
 
   const readHolders = Effect.tapError(lease.holders(machinePrefix), () => Effect.sync(() => admission.unanswered()))
 
+  const mayBeLost = Latch.makeUnsafe()
+  yield* Stream.runForEach(lease.changes, () => lease.holds(name()) ? Effect.void : mayBeLost.open).pipe(
+    Effect.ignore,
+    Effect.forkScoped
+  )
+
+  /** Returns whether this process reaches all runners. */
   const acquireOrResign = Effect.gen(function*() {
     const holders = yield* readHolders
     const alive = (yield* membership.members).filter(({ status }) => status === "Alive")
@@ -54,20 +65,23 @@ export const make = Effect.gen(function*() {
       if (!lease.holds(name())) machineId = yield* randomId
     }
     if (admission.isCutOff && !wasCutOff) yield* warn(runners.missing[0]!)
+    return runners.missing.length === 0
   })
 
   const withdraw = Effect.suspend(() => isHeld.closeUnsafe() ? Effect.ignore(info.set(noRunner)) : Effect.void)
 
   const keep = Effect.fnUntraced(function*(runner: Runner) {
+    yield* mayBeLost.close
     if (!lease.holds(name())) yield* withdraw
-    yield* Effect.ignore(acquireOrResign)
+    const reachesAll = yield* Effect.orElseSucceed(acquireOrResign, () => false)
     if (lease.holds(name()) && !isHeld.isOpen()) {
       yield* Effect.uninterruptible(Effect.andThen(info.set(toInfo(runner)), isHeld.open)).pipe(
         Effect.tapError(({ message }) => Effect.logError(`could not announce this runner: ${message}`)),
         Effect.catch(() => Effect.sleep("1 minute"))
       )
     }
-    yield* Effect.sleep(interval)
+    const isIdle = reachesAll && lease.holds(name())
+    yield* isIdle ? Effect.timeoutOption(mayBeLost.await, idleInterval) : Effect.sleep(interval)
   })
 
   return {

@@ -10,6 +10,7 @@ import type { ShardId } from "effect/cluster/ShardId"
 import * as DateTime from "effect/DateTime"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
+import * as Latch from "effect/Latch"
 import { lockError } from "../locks/locks.ts"
 
 /** The entities stop this many milliseconds before their leases end. */
@@ -29,6 +30,7 @@ export const make = Effect.fnUntraced(function*(interval: number) {
   const requested = new Set<string>()
   /** The shards that Effect Cluster has asked for since the last call of `releaseUnwanted`. */
   const wanted = new Set<string>()
+  const hasRequested = Latch.makeUnsafe()
   let request: Fiber.Fiber<void> | undefined
   let isFailing = false
 
@@ -83,12 +85,23 @@ export const make = Effect.fnUntraced(function*(interval: number) {
       wanted.add(name)
       if (!hosted.has(name)) requested.add(name)
     }
+    hasRequested.openUnsafe()
     // each call names all missing shards. With a slow store, `releaseUnwanted` rarely finds a time without a request.
     if (!isRequesting()) yield* Effect.forkIn(releaseOthers(new Set(names)), scope, { startImmediately: true })
     if (hasLateGrant) return
     if (!isRequesting()) request = yield* Effect.forkIn(Effect.ignore(lease.acquire(names)), scope)
     yield* Fiber.await(request!)
   })
+
+  /** Releases the late grants that Effect Cluster has not asked for since the last run of this effect. */
+  const releaseUnwanted = Effect.suspend(() => {
+    if (isRequesting()) return Effect.void
+    const released = releaseOthers(wanted)
+    wanted.clear()
+    if (requested.size === 0) hasRequested.closeUnsafe()
+    return released
+  })
+  yield* Effect.forkScoped(Effect.forever(hasRequested.whenOpen(Effect.delay(releaseUnwanted, 2 * interval))))
 
   return {
     /** Returns the leases that the runner must extend. */
@@ -117,14 +130,6 @@ export const make = Effect.fnUntraced(function*(interval: number) {
 
     release: (shard: ShardId) => Effect.suspend(() => release([String(shard)])),
 
-    releaseAll: Effect.suspend(() => release([...hosted, ...requested])),
-
-    /** Releases the late grants that Effect Cluster has not asked for since the last run of this effect. */
-    releaseUnwanted: Effect.suspend(() => {
-      if (isRequesting()) return Effect.void
-      const released = releaseOthers(wanted)
-      wanted.clear()
-      return released
-    })
+    releaseAll: Effect.suspend(() => release([...hosted, ...requested]))
   }
 })
