@@ -76,8 +76,8 @@ export class Numbering {
     const room = this.#environment.context.maxDatagramSize - utf8Size(request.topic)
     const limit = Math.min(maxOffered, idsThatFit(room))
     const ids: Array<number> = []
-    while (published !== undefined && ids.length < limit) {
-      const id = this.#heldId(published, request.number - ids.length)
+    while (ids.length < limit) {
+      const id = published && this.#heldId(published, request.number - ids.length)
       if (id === undefined) break
       ids.push(id)
     }

@@ -53,7 +53,7 @@ export class Batcher {
 
   #endTurn(): void {
     this.flush()
-    this.#environment.load.endTurn(this.#inTurn!)
+    this.#environment.load.endTurn(this.#inTurn!, this.outbox.isWaiting)
     this.#inTurn = undefined
   }
 

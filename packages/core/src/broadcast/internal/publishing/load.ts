@@ -4,7 +4,7 @@ import type { RumorClock } from "../environment.ts"
 const burst = 256
 const steadyRate = 500
 
-/** A turn of the node is crowded if it publishes at least this many messages. */
+/** A turn of the node is crowded if it publishes at least this many messages, or if it leaves some waiting. */
 const crowdedTurn = 16
 
 /** Returns how many messages a payload counts as: one for each KiB. */
@@ -34,8 +34,8 @@ export class Load {
   }
 
   /** Records the messages that this node has published in one turn. */
-  endTurn(count: number): void {
-    this.#crowded = count < crowdedTurn ? 0 : this.#crowded + count
+  endTurn(count: number, hasLeftSome: boolean): void {
+    this.#crowded = hasLeftSome || count >= crowdedTurn ? this.#crowded + count : 0
     // without batches, a slow machine may never reach the steady rate
     if (this.#crowded >= burst) this.add(maxLevel)
   }

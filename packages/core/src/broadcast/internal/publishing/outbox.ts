@@ -20,6 +20,11 @@ export class Outbox {
     return !this.hasWaiting(topic) && this.batches.get(topic)?.offer(message) === true
   }
 
+  /** Whether a message of any topic waits for a step. */
+  get isWaiting(): boolean {
+    return this.#waiting.size > 0
+  }
+
   hasWaiting(topic: string): boolean {
     return this.#waiting.has(topic)
   }

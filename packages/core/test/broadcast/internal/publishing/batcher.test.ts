@@ -52,6 +52,18 @@ describe("batches of messages", () => {
     assert.lengthOf(lab.delivered, 256 + 12)
   })
 
+  it("a node begins to batch if it manages only one of the waiting messages in each turn", () => {
+    const lab = new Lab()
+    const submissions = range(300).map((number) => ({ topic: "topic", message: frame(number, 100) }))
+    for (const submission of submissions) lab.machine.outbox.add(submission)
+    for (const submission of submissions) {
+      lab.step(() => lab.machine.publishMessage(submission, () => {}))
+      lab.advance(10)
+    }
+    assert.deepStrictEqual(messagesOf(lab), range(300))
+    assert.lengthOf(lab.delivered, 256 + 1)
+  })
+
   it("a node stops batching within a second after the load", () => {
     const lab = busyLab()
     lab.advance(1000)
