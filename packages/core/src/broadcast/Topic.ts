@@ -371,10 +371,11 @@ const make = Effect.fnUntraced(function*<A>(id: string, options: Options<Schema.
       {
         publish: (payload) =>
           TraceContext.produce("Topic.publish", attributes, (trace) => publish(prefix, payload, trace)),
-        subscribe: ((options?: Parameters<Channel<A>["subscribe"]>[0]) =>
-          options === undefined
-            ? withGaps
-            : channels.subscribe(name, (gap) => Effect.as(options.onGap(gap), []))) as Channel<A>["subscribe"],
+        subscribe:
+          (<E, R>(options?: { readonly onGap: (gap: Gap) => Effect.Effect<unknown, E, R> }) =>
+            options === undefined
+              ? withGaps
+              : channels.subscribe(name, (gap) => Effect.as(options.onGap(gap), []))) as Channel<A>["subscribe"],
         messages: Stream.unwrap(withGaps)
       }
     )

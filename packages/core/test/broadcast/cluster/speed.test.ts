@@ -188,7 +188,7 @@ describe("a busy topic", () => {
     run({ nodes: 2, gossip: smallStore }, (sim) =>
       Effect.gen(function*() {
         const { publish, subscribe } = yield* sim.on("n0", News)
-        const messages = yield* subscribe()
+        const messages = yield* subscribe({ onGap: Effect.fail })
         let calls = 0
         const publisher = (size: number) =>
           Effect.replicateEffect(Effect.suspend(() => publish({ at: calls++, body: new Uint8Array(size) })), 200).pipe(
