@@ -2,7 +2,9 @@ import { Fault, Latency, type Simulation } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert, describe } from "@effect/vitest"
 import { Array, Effect, Layer, Schema, Stream } from "effect"
+import { Broadcast } from "../../../src/broadcast/Broadcast.ts"
 import * as DirectMail from "../../../src/broadcast/DirectMail.ts"
+import { writeHeader } from "../../../src/broadcast/internal/order/batch.ts"
 import { Strategy } from "../../../src/broadcast/Strategy.ts"
 import * as Topic from "../../../src/broadcast/Topic.ts"
 import * as GossipMetrics from "../../../src/GossipMetrics.ts"
@@ -239,6 +241,22 @@ describe("a subscriber of a channel loses nothing", () => {
 })
 
 describe("gaps", () => {
+  it.simulation(
+    "a batch with an impossible number is a gap, and causes no restart",
+    options,
+    (sim) =>
+      Effect.gen(function*() {
+        yield* start(sim)
+        const log = yield* follow(sim, "n1")
+        yield* sim.advance(100)
+        const payload = writeHeader({ session: 1, number: 2 ** 50, sincePrevious: 0 })
+        yield* sim.on("n0", Broadcast.useSync(({ publishInStep }) => publishInStep("News", payload)))
+        yield* Effect.all([publish(sim, "n0", [1]), sim.advance("3 seconds")])
+        assert.strictEqual(sim.count("n1", GossipMetrics.restarts), 0)
+        assert.sameMembers(log, ["gap", 1])
+      })
+  )
+
   it.simulation(
     "after a long absence, each channel learns that it has missed the last message",
     shortRetention,

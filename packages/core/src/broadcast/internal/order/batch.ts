@@ -22,6 +22,9 @@ export interface Header {
   readonly sincePrevious: number
 }
 
+/** The highest number that fits into a `BatchRequest`. */
+const maxNumber = 0xffff_ffff_ffff
+
 /** Upper bound for the size of a header, in bytes. */
 export const maxHeaderSize = 24
 
@@ -31,7 +34,7 @@ export const writeHeader = ({ number, session, sincePrevious }: Header): Uint8Ar
 
 const header = (reader: Reader): Header => {
   const read = { session: reader.uint32(), number: reader.number(), sincePrevious: reader.number() }
-  if (read.number === 0) throw new Malformed("a number from 1")
+  if (read.number === 0 || read.number > maxNumber) throw new Malformed("a number from 1 to 2^48 - 1")
   return read
 }
 
