@@ -242,6 +242,23 @@ describe("a subscriber of a channel loses nothing", () => {
 
 describe("gaps", () => {
   it.simulation(
+    "a message that the publisher offers, but no connection carries, is a gap",
+    options,
+    (sim) =>
+      Effect.gen(function*() {
+        // with this name, a message does not fit into a datagram
+        const channel = news("x".repeat(2000))
+        yield* start(sim)
+        const log = yield* follow(sim, "n1", channel)
+        const firewall = yield* sim.inject(Fault.blockTcp(["n1"]))
+        yield* Effect.all([publish(sim, "n0", [1], channel), publish(sim, "n0", [2]), sim.advance("7 seconds")])
+        assert.deepStrictEqual(log, ["gap"])
+        yield* Effect.andThen(firewall.end, sim.advance("15 seconds"))
+        assert.deepStrictEqual(log, ["gap", 1])
+      })
+  )
+
+  it.simulation(
     "a batch with an impossible number is a gap, and causes no restart",
     options,
     (sim) =>

@@ -13,8 +13,10 @@ interface Wait {
   readonly upTo: Position
   /** The time of the next request. */
   askAt: number
-  /** The last time at which one of these batches arrived, or at which the publisher offered one. */
+  /** The last time at which one of these batches arrived, or seemed to be on its way. */
   progressAt: number
+  /** The number of the batch that the publisher has offered last. */
+  offered?: number
   /** The number of a batch that the publisher cannot supply. */
   refused: number | undefined
 }
@@ -68,10 +70,22 @@ export class Holes {
     const ids = unpackIds(offer.ids)!
     // if the store knows the id of a missing batch, this node has refused the rumor
     const isOffered = ids.length > 0 && !store.has(ids[0]!)
-    if (isOffered) wait.progressAt = clock.now
-    else wait.refused = offer.number
+    if (!isOffered) wait.refused = offer.number
+    else if (wait.offered !== offer.number || !sequence.follower.isOrdered || this.#isFetching(wait)) {
+      wait.offered = offer.number
+      wait.progressAt = clock.now
+    }
     // without an order, no message waits for the batch, so anti-entropy is fast enough
     if (sequence.follower.isOrdered) this.#requests.add(from, ids, [], true)
+  }
+
+  /** A repeated offer is progress only while connections carry bytes. Behind a firewall, a large batch never arrives. */
+  #isFetching({ progressAt }: Wait): boolean {
+    const { clock, context } = this.#environment
+    for (let at = 0; at < context.members.size; at++) {
+      if (context.isHeardSince(context.members.at(at), progressAt - clock.slept)) return true
+    }
+    return false
   }
 
   /** Returns the time before each request. Before the first one, a rumor may still be spreading. */
