@@ -108,7 +108,7 @@ class BroadcastMachine implements Public.BroadcastMachine {
     )
     this.#batcher = new Batcher(environment, {
       publish: (topic, messages) => this.#publish(topic, Bytes.concat([this.order.header(topic), ...messages])),
-      limit: (topic) => this.#payloadLimit(topic) - maxHeaderSize
+      limit: (topic) => this.#batchLimit(topic) - maxHeaderSize
     }, kept?.outbox)
     this.#strategies = new ActiveStrategies(environment, new LazyPush(environment))
     this.#requests = new PendingRequests(
@@ -329,6 +329,13 @@ class BroadcastMachine implements Public.BroadcastMachine {
     return Math.min(options.maxPayloadSize, maxPayloadSize(context, topic))
   }
 
+  /** A batch fits into a datagram until the connections are open, because a firewall may block them. */
+  #batchLimit(topic: string): number {
+    const { context, sender } = this.#environment
+    const room = sender.usesDatagrams(topic) ? context.maxDatagramSize - overheadOf(context.id, topic) : Infinity
+    return Math.min(room, this.#payloadLimit(topic))
+  }
+
   /** Publishes a payload as one rumor, and returns its id. */
   #publish(topic: string, payload: Uint8Array): number {
     const { clock, context } = this.#environment
@@ -541,21 +548,24 @@ const countFitting = (room: number, rumors: ReadonlyArray<HeldRumor>): number =>
   return rumors.length
 }
 
-/** Returns the maximum size of a payload that fits into one response, in bytes. */
-const maxPayloadSize = ({ id, maxRequestSize }: ProtocolContext<Message>, topic: string): number => {
+/** Returns the maximum size of a rumor without its payload, in bytes. */
+const overheadOf = (origin: string, topic: string): number => {
   const empty = {
     id: Number.MAX_SAFE_INTEGER,
     topic,
-    origin: id,
+    origin,
     publishedAt: 2 ** 48,
     hops: 0,
     strategy: 255,
     payload: nothing
   }
   // the payload's length prefix takes up to four more bytes
-  const overhead = maxRumorSize(empty) + 8
-  return Math.max(0, maxRequestSize - pullResponseSize - pulledRumorOverhead - overhead)
+  return maxRumorSize(empty) + 8
 }
+
+/** Returns the maximum size of a payload that fits into one response, in bytes. */
+const maxPayloadSize = ({ id, maxRequestSize }: ProtocolContext<Message>, topic: string): number =>
+  Math.max(0, maxRequestSize - pullResponseSize - pulledRumorOverhead - overheadOf(id, topic))
 
 export const makeProtocol = (options: Public.Options): Protocol<Message, Public.BroadcastMachine> => ({
   name: "broadcast",

@@ -34,6 +34,8 @@ export class RumorSender {
   /** The number of payload bytes that each peer got since `#burstsSince`. */
   #bursts = new Map<Address, number>()
   #burstsSince = -Infinity
+  /** The id of this node's latest rumor on each topic, if {@link mail} has used a datagram for some peer. */
+  readonly #inDatagrams = new Map<string, number>()
   /**
    * The most recently built message. It is reused when the next peer gets the same rumor, so that the rumor is encoded
    * only once.
@@ -86,7 +88,10 @@ export class RumorSender {
   /** Like {@link push}, but prefers a connection if the rumor is large or the load is high. */
   mail(to: Address, rumor: Rumor, counts: Counts, options?: PushOptions): void {
     const { isHigh } = this.#load
-    if ((isHigh || rumor.isLarge) && rumor.payload.length <= maxStreamedSize && !this.#isBehind(to)) {
+    const isOwn = rumor.hops === 0
+    if (isOwn && this.#inDatagrams.get(rumor.topic) !== rumor.id) this.#inDatagrams.delete(rumor.topic)
+    if (this.#isBehind(to)) return this.push(to, rumor, counts, options)
+    if ((isHigh || rumor.isLarge) && rumor.payload.length <= maxStreamedSize) {
       const built = this.#build(rumor, options)
       // as an attachment, the payload needs no copy on either side
       built.head ??= { ...built.message, payload: nothing }
@@ -94,7 +99,13 @@ export class RumorSender {
       const isSent = this.#context.stream(to, built.head, { open: isHigh, attachment: rumor.payload })
       if (isSent) return countPayload(counts, built.size)
     }
+    if (isOwn) this.#inDatagrams.set(rumor.topic, rumor.id)
     this.push(to, rumor, counts, options)
+  }
+
+  /** Returns whether some peer has got this node's latest rumor of a topic without a connection. It may never get one. */
+  usesDatagrams(topic: string): boolean {
+    return this.#inDatagrams.has(topic) && this.#context.members.size > 0
   }
 
   #build(rumor: Rumor, options: PushOptions | undefined) {

@@ -187,6 +187,17 @@ describe("a subscriber of a channel loses nothing", () => {
       }))
   }
 
+  for (const [whose, name] of [["its node", "n1"], ["the publisher", "n0"]] as const) {
+    it.simulation(`of a burst, if a firewall blocks TCP at ${whose}`, options, (sim) =>
+      Effect.gen(function*() {
+        yield* start(sim)
+        const log = yield* follow(sim, "n1")
+        yield* sim.inject(Fault.blockTcp([name]))
+        yield* Effect.andThen(publish(sim, "n0", Array.range(1, 2000)), sim.advance("1 second"))
+        assert.deepStrictEqual(log, Array.range(1, 2000))
+      }))
+  }
+
   it.simulation("if a partition of 40 s begins while a message is missing", options, (sim) =>
     Effect.gen(function*() {
       yield* start(sim)

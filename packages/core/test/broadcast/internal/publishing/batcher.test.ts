@@ -46,7 +46,7 @@ describe("batches of messages", () => {
   it("a node begins to batch if it is too slow for a high rate", () => {
     const lab = new Lab()
     for (const number of range(640)) {
-      publish(lab, number)
+      publish(lab, number, { size: 20 })
       if (number % 32 === 31) lab.advance(100)
     }
     assert.lengthOf(lab.delivered, 256 + 12)
@@ -54,7 +54,7 @@ describe("batches of messages", () => {
 
   it("a node begins to batch if it manages only one of the waiting messages in each turn", () => {
     const lab = new Lab()
-    const submissions = range(300).map((number) => ({ topic: "topic", message: frame(number, 100) }))
+    const submissions = range(300).map((number) => ({ topic: "topic", message: frame(number, 20) }))
     for (const submission of submissions) lab.machine.outbox.add(submission)
     for (const submission of submissions) {
       lab.step(() => lab.machine.publishMessage(submission, () => {}))
