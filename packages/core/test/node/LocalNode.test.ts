@@ -19,7 +19,7 @@ import * as Schema from "effect/Schema"
 import * as Scope from "effect/Scope"
 import * as TestClock from "effect/testing/TestClock"
 import * as Tracer from "effect/Tracer"
-import { RecordType } from "../../src/node/internal/link/records.ts"
+import { recordHeader, RecordType } from "../../src/node/internal/link/records.ts"
 import * as Node from "../../src/node/internal/node.ts"
 import { recordsOf } from "../support/records.ts"
 import * as Frame from "../support/wire.ts"
@@ -196,6 +196,18 @@ const setup = Effect.fnUntraced(function*(
 })
 
 describe("LocalNode", () => {
+  it.effect("closes a watch connection instead of buffering a large record", () =>
+    Effect.gen(function*() {
+      const { remote, settle } = yield* setup()
+      const socket = yield* remote.connect(here)
+      const { read, write } = yield* recordsOf(socket)
+      yield* Effect.andThen(write(RecordType.Handshake, Frame.encode(cluster, { ...hello, purpose: "watch" })), read)
+      yield* (yield* socket.writer).write(recordHeader(RecordType.Request, 1024 * 1024))
+      const reading = yield* Effect.forkScoped(Effect.isFailure(read))
+      yield* settle
+      assert.deepStrictEqual(reading.pollUnsafe(), Exit.succeed(true))
+    }))
+
   it.effect("passes a message to the protocol that handles its kind, and sends the response", () =>
     Effect.gen(function*() {
       const fixture = yield* setup()

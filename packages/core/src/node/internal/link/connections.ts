@@ -52,6 +52,9 @@ const capacities = { opened: { protocols: 64, calls: 1024 }, accepted: { protoco
 /** The accepted connections of the protocols may together hold this many requests of the largest size. */
 const maxBufferedRequests = 32
 
+/** Maximum size of a record on a `watch` connection, in bytes. Its opener needs no admission, so it gets no memory. */
+const maxWatchRecordSize = 1024
+
 /** The purposes of the group `protocols`. All others belong to the group `calls`. */
 const ownPurposes = ["control", "bulk", inquiryPurpose, watchPurpose]
 
@@ -224,7 +227,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
 
   const run = ({ connection, handlers, target }: Entry, opening: Effect.Effect<void, End, Scope.Scope>) => {
     const onDefect = logDefect(target.purpose)
-    const read = Effect.flatMap(Effect.suspend(() => connection.read(maxRequestSize)), handlers.onRecord)
+    const maxSize = target.purpose === watchPurpose ? maxWatchRecordSize : maxRequestSize
+    const read = Effect.flatMap(Effect.suspend(() => connection.read(maxSize)), handlers.onRecord)
     return Effect.andThen(opening, Effect.forever(read, { disableYield: true })).pipe(
       handlers.context === undefined ? identity : Effect.provideContext(handlers.context),
       Effect.raceFirst(connection.failure),
