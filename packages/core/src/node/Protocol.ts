@@ -200,7 +200,7 @@ export interface ProtocolContext<In = AnyMessage> {
   /**
    * Sends a message to a member on a lasting connection, for {@link Machine.receive}. Use it for large or very many
    * messages. The message leaves immediately, and is lost if the connection breaks. An `attachment` follows it without a
-   * copy, so do not change it afterwards. Together they have at most 65,535 bytes.
+   * copy, so do not change it afterwards. The node drops both if together they exceed 65,535 bytes or `maxRequestSize`.
    *
    * Returns false and sends nothing if no connection is open, or if 4 MiB wait on it. With `open`, the node then opens a
    * connection for later messages, at most once a second.

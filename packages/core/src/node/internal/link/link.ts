@@ -312,7 +312,8 @@ export class Link {
     )
     if (connection === undefined) return false
     const bytes = this.#encode(protocol, message)
-    const limit = maxFrameSize - (attachment?.length ?? 0)
+    // a larger record would make the peer reset the connection, which all protocols share
+    const limit = Math.min(maxFrameSize, this.#options.maxRequestSize) - (attachment?.length ?? 0)
     if (this.#countSent(protocol, message, bytes, limit)) connection.send(RecordType.Message, bytes, attachment)
     return true
   }

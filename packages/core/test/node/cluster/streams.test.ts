@@ -1,0 +1,41 @@
+import { it } from "@effect-gossip/testkit/Vitest"
+import { assert } from "@effect/vitest"
+import { Effect, Schema } from "effect"
+import { constVoid } from "effect/Function"
+import { LocalNode } from "../../../src/node/LocalNode.ts"
+import type { Machine } from "../../../src/node/Protocol.ts"
+
+const Piece = Schema.TaggedStruct("Piece", {})
+
+interface Pieces extends Machine<typeof Piece.Type> {
+  readonly send: (size: number) => void
+}
+
+it.simulation(
+  "a streamed message above maxRequestSize does not break the connection for later ones",
+  { nodes: 2, gossip: { maxRequestSize: 16 * 1024 } },
+  (sim) =>
+    Effect.gen(function*() {
+      const sizes: Array<number | undefined> = []
+      const attach = LocalNode.use((node) =>
+        node.attach<typeof Piece.Type, Pieces>({
+          name: "pieces",
+          messages: Schema.Union([Piece]),
+          make: ({ stream }) => ({
+            start: constVoid,
+            receive: (_sender, _message, _encoded, attachment) => sizes.push(attachment?.length),
+            send: (size) =>
+              stream(sim.nodes[1]!.address, { _tag: "Piece" }, { open: true, attachment: new Uint8Array(size) })
+          })
+        })
+      )
+      yield* sim.until(sim.isAgreed, { atMost: "5 seconds" })
+      const [sender] = [yield* sim.on("n0", attach), yield* sim.on("n1", attach)]
+      const send = (size: number) => sim.on("n0", sender.run<void>((machine, done) => done(machine.send(size))))
+      // the first message opens the connection
+      yield* Effect.andThen(send(1), sim.advance(100))
+      sizes.length = 0
+      yield* Effect.all([send(20_000), send(10_000), sim.advance(100)])
+      assert.deepStrictEqual(sizes, [10_000])
+    })
+)
