@@ -43,7 +43,7 @@ const program = Effect.gen(function*() {
   const write = (folder: string, name: string, text: string) =>
     Effect.andThen(fs.makeDirectory(folder, { recursive: true }), fs.writeFileString(Path.join(folder, name), text))
 
-  yield* Console.log("This takes about two minutes.")
+  yield* Console.log("This takes about five minutes.")
   const installing = yield* Effect.gen(function*() {
     const allowScripts = { bun: true, deno: true, node: true }
     yield* write(toolbox, "package.json", JSON.stringify({ private: true, dependencies: tools, allowScripts }))
@@ -102,7 +102,7 @@ const program = Effect.gen(function*() {
 
 program.pipe(
   Effect.scoped,
-  Effect.timeout("10 minutes"),
+  Effect.timeout("20 minutes"),
   Effect.provide(NodeServices.layer),
   NodeRuntime.runMain
 )
