@@ -89,6 +89,7 @@ const mailPerTurn = 32
 /**
  * After this many milliseconds of commands, or of other inputs, the remaining ones wait for the next turn. A caller
  * resumes within the turn, and may compute for a long time. And a peer can work on a response only after the turn.
+ * A datagram ends no turn. A process that lacks CPU time would otherwise read one in each turn, and answer probes too late.
  */
 const timePerTurn = 4
 
@@ -252,9 +253,11 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   /** Handles inputs, within the limits of one turn. */
   const handleSome = (take: () => Mail | undefined) => {
     let startedAt: number | undefined
+    let mail: Mail | undefined
     for (let count = 0; count < mailPerTurn; count++) {
       const time = now()
-      const mail = time - (startedAt ??= time) < timePerTurn ? take() : undefined
+      const isLate = time - (startedAt ??= time) >= timePerTurn
+      mail = isLate && mail?._tag !== "Datagram" ? undefined : take()
       if (mail === undefined) return
       actor.handle(mail, time)
     }
