@@ -548,28 +548,26 @@ describe("LocalNode", () => {
       }))
   }
 
-  for (const [step, millis, datagrams] of [["quick", 0, 1], ["slow", 5, 3]] as const) {
-    it.effect(`answers three ${step} inputs in ${datagrams} of its turns`, () =>
-      Effect.gen(function*() {
-        let [nanos, sends] = [0n, 0]
-        const clock = { ...yield* Clock.Clock, monotonicTimeNanosUnsafe: () => nanos }
-        const counting = (transport: Transport["Service"]): Transport["Service"] => ({
-          ...transport,
-          send: (to, datagram) => {
-            sends++
-            return transport.send(to, datagram)
-          }
-        })
-        const { machine, remote, settle } = yield* Effect.provideService(setup({}, [], counting), Clock.Clock, clock)
-        Object.assign(machine(), { onStepEnd: () => nanos += BigInt(millis * 1e6) })
-        for (const nonce of [1, 2, 3]) {
-          yield* remote.send(here, Frame.encode(cluster, { _tag: "Ping", nonce, target: "a", table: 0 }))
+  it.effect("answers three pings in one turn, even if each step is slow", () =>
+    Effect.gen(function*() {
+      let [nanos, sends] = [0n, 0]
+      const clock = { ...yield* Clock.Clock, monotonicTimeNanosUnsafe: () => nanos }
+      const counting = (transport: Transport["Service"]): Transport["Service"] => ({
+        ...transport,
+        send: (to, datagram) => {
+          sends++
+          return transport.send(to, datagram)
         }
-        yield* settle
-        // the messages of one turn share a datagram
-        assert.strictEqual(sends, datagrams)
-      }))
-  }
+      })
+      const { machine, remote, settle } = yield* Effect.provideService(setup({}, [], counting), Clock.Clock, clock)
+      Object.assign(machine(), { onStepEnd: () => nanos += 5_000_000n })
+      for (const nonce of [1, 2, 3]) {
+        yield* remote.send(here, Frame.encode(cluster, { _tag: "Ping", nonce, target: "a", table: 0 }))
+      }
+      yield* settle
+      // the messages of one turn share a datagram
+      assert.strictEqual(sends, 1)
+    }))
 
   it.effect("a node that closes sends its last messages, fails all commands and removes its metrics", () =>
     Effect.gen(function*() {
