@@ -27,9 +27,6 @@ const steady: Load = { publishers: 1, size: 100, perSecond: 10_000 }
 
 const pauseMillis = 5000
 
-/** Two runs of the same build differ by up to this factor in the time to reach 64 nodes. */
-const noise = 1.1
-
 const isIntact = ({ gaps, lost, misordered }: Result): boolean => gaps + lost + misordered === 0
 
 const isHealthy = (result: Result): boolean => isIntact(result) && result.suspicions === 0
@@ -97,7 +94,7 @@ const makeCases = Effect.fnUntraced(function*({ seconds, warmUp }: Options) {
     const text = `100 B reach 64 nodes of one process in ${now.t100Ms} ms (before ${before.t100Ms}), ` +
       `with ${now.payloadPerNode} copies for each node (at most 1.1)`
     const isComplete = now.complete === now.publishes
-    return { text, before, now, ratio, holds: ratio <= noise && now.payloadPerNode <= 1.1 && isComplete }
+    return { text, before, now, ratio, holds: ratio <= 1 && now.payloadPerNode <= 1.1 && isComplete }
   })
 
   return {
