@@ -67,7 +67,7 @@ export const Options = Schema.Struct({
   streamProbe: boolean(true),
   /**
    * The members form a ring, and a node keeps a connection to this many neighbors on each side, 0 to 8. It then notices
-   * within `probeTimeout` that their process has ended. This works for up to twice as many processes that end together.
+   * within `probeTimeout` that their process has ended. Up to `2 * watchedNeighbors` processes can end together.
    * With 0, a killed process gets the normal suspicion timeout. Default: 1.
    */
   watchedNeighbors: integer(1, { minimum: 0, maximum: 8 }),

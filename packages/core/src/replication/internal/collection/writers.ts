@@ -1,6 +1,6 @@
 /**
- * The replicas that have written the entries of a map. All entries of a replica share one id, because an id needs about
- * as much memory as an entry.
+ * The replicas that have written the entries of a map. All entries of a replica share one id, because an id for each
+ * entry would double the memory.
  *
  * The version vector cannot provide the ids. It lacks a writer during a first sync, while a store is loaded, and after
  * the floor has replaced its row.
