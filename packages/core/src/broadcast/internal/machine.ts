@@ -247,9 +247,10 @@ class BroadcastMachine implements Public.BroadcastMachine {
         return
       }
       case "AckRequest":
-        return this.#acknowledger.receive(message, from)
       case "RumorAck":
-        return this.#recipients.receive(message, from)
+        if (message.to !== undefined) return this.#relay(from, message)
+        if (message._tag === "RumorAck") return this.#recipients.receive(message, from)
+        return this.#acknowledger.receive(message, from)
       case "RumorDigest":
         return this.#antiEntropy?.receive(message, from)
       case "LatestBatch":
@@ -281,6 +282,13 @@ class BroadcastMachine implements Public.BroadcastMachine {
 
   #drop(reason: string): void {
     this.#environment.context.drop(reason)
+  }
+
+  /** Passes a message on between two members that cannot reach each other. */
+  #relay(from: Address, { to, ...message }: Wire.AckMessage): void {
+    const { context: { members }, counts, options, sender } = this.#environment
+    if (!members.hasAddress(to!)) return this.#drop("Unexpected")
+    sender.send(to!, { ...message, from }, counts.of(options.strategy.name))
   }
 
   /** Sends rumors that a peer has requested with `IWant`. */

@@ -47,6 +47,10 @@ const rumorFields = (rumor: Wire.Rumor): number =>
 const batchFields = ({ number, session, topic }: Wire.OrderMessage): number =>
   bytes(utf8Size(topic)) + integer(session) + integer(number)
 
+const text = (value: string | undefined): number => value === undefined ? 0 : bytes(utf8Size(value))
+
+const routeFields = ({ from, to }: Wire.AckMessage): number => text(to) + text(from)
+
 /** Maximum size of a field that holds a 32-bit number. */
 const maxIntegerSize = 6
 
@@ -77,9 +81,9 @@ export const sizeOf = (message: Message): number => {
     case "IHave":
       return framed(bytes(message.ids?.length) + bytes(message.large?.length) + flag(message.repair))
     case "AckRequest":
-      return framed(bytes(message.ids.length) + flag(message.fetch) + flag(message.streamed))
+      return framed(bytes(message.ids.length) + flag(message.fetch) + flag(message.streamed) + routeFields(message))
     case "RumorAck":
-      return framed(integer(message.last) + flag(message.busy))
+      return framed(integer(message.last) + flag(message.busy) + routeFields(message))
     case "Entrusted":
       return framed(bytes(message.lacking.length) + flag(message.leaving))
     case "Entrust":

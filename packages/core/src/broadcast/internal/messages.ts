@@ -7,6 +7,7 @@
  */
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
+import { Address } from "../../Address.ts"
 import { ClusterName, Incarnation, NodeId, Uint32 } from "../../internal/fields.ts"
 
 // -----------------------------------------------------------------------------
@@ -241,6 +242,14 @@ export const BatchOffer = Schema.TaggedStruct("BatchOffer", {
 /** Maximum number of rumors in one {@link AckRequest}. A receiver ignores further ones. */
 export const maxAckedRumors = 512
 
+/** The fields with which a third member relays a message, if the link between two members is missing. */
+const route = {
+  /** The member to which the receiver must relay the message. */
+  to: Schema.optionalKey(Address).pipe(fieldId(4)),
+  /** The member for which the sender has relayed the message. */
+  from: Schema.optionalKey(Address).pipe(fieldId(5))
+}
+
 /** Asks a member to acknowledge rumors that the sender has published. */
 export const AckRequest = Schema.TaggedStruct("AckRequest", {
   /** The rumors, in the order of their publication. */
@@ -248,7 +257,8 @@ export const AckRequest = Schema.TaggedStruct("AckRequest", {
   /** Whether the member should request the rumors that it lacks from the sender. */
   fetch: Schema.optionalKey(Schema.Boolean).pipe(fieldId(2)),
   /** Whether the request travels on a connection. The answers then do the same. */
-  streamed: Schema.optionalKey(Schema.Boolean).pipe(fieldId(3))
+  streamed: Schema.optionalKey(Schema.Boolean).pipe(fieldId(3)),
+  ...route
 })
 
 /** Answers {@link AckRequest}: immediately, and again when the last missing rumor has arrived. */
@@ -256,7 +266,8 @@ export const RumorAck = Schema.TaggedStruct("RumorAck", {
   /** The member has all rumors of the request up to this one. Omitted if it acknowledges none. */
   last: Schema.optionalKey(RumorId).pipe(fieldId(1)),
   /** Whether the member withholds its acknowledgement, because one of its subscribers is behind. */
-  busy: Schema.optionalKey(Schema.Boolean).pipe(fieldId(2))
+  busy: Schema.optionalKey(Schema.Boolean).pipe(fieldId(2)),
+  ...route
 })
 
 /** The messages of the broadcast protocol. */
@@ -283,5 +294,7 @@ export const Message = Schema.Union([
 export type Message = typeof Message.Type
 
 export type OrderMessage = Extract<Message, { readonly session: number }>
+
+export type AckMessage = typeof AckRequest.Type | typeof RumorAck.Type
 
 export type StrategyMessage = typeof Feedback.Type | typeof Offer.Type | typeof Pull.Type

@@ -144,6 +144,24 @@ describe("a busy topic", () => {
       }))
   })
 
+  it.each([
+    ["has no link to the publisher", {}, Fault.missingLink("n0", "n2")],
+    ["cannot send to the publisher", {}, Fault.oneWayPartition(["n2"], ["n0"])],
+    ["gets nothing from the publisher", {}, Fault.oneWayPartition(["n0"], ["n2"])],
+    ["shares its missing links with others", { nodes: 6 }, Fault.link(["n0"], { loss: 1 }, { to: ["n2", "n3", "n4"] })],
+    ["has no link, with rumor mongering", { protocol: RumorMongering.layer() }, Fault.missingLink("n0", "n2")]
+  ])("loses nothing of a flood at a member that %s", (_, options, fault) => {
+    run({ gossip: smallStore, ...options }, (sim) =>
+      Effect.gen(function*() {
+        const heard = yield* listen(sim, "n2")
+        yield* publish(sim, "n0", { count: 100 })
+        yield* sim.inject(fault)
+        yield* publish(sim, "n0")
+        yield* sim.advance("3 seconds")
+        assert.deepStrictEqual(outcome(heard), { messages: 700, gaps: 0 })
+      }))
+  })
+
   it("slows down to subscribers that need the CPU, but not to one that waits", () => {
     run({ nodes: 2, link: { latency: 0 }, gossip: smallStore }, (sim) =>
       Effect.gen(function*() {

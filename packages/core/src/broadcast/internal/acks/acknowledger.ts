@@ -7,6 +7,8 @@ import type { Counts } from "../strategies/spreadCounts.ts"
 
 /** The last request of a publisher, until this node has acknowledged all its rumors. */
 interface Request {
+  readonly publisher: Address
+  /** The member that has sent the request: the publisher, or its relay. */
   readonly from: Address
   readonly ids: ReadonlyArray<number>
   readonly isStreamed: boolean
@@ -32,14 +34,18 @@ export class Acknowledger {
     this.#requests = requests
   }
 
-  receive({ fetch, ids: packed, streamed }: typeof AckRequest.Type, from: Address): void {
+  receive(message: typeof AckRequest.Type, from: Address): void {
+    const { fetch, from: publisher = from, ids: packed, streamed } = message
+    if (!this.#environment.context.members.hasAddress(publisher)) return
     const ids = unpackIds(packed)!.slice(0, maxAckedRumors)
-    const request = { from, ids, isStreamed: streamed === true, count: 0 }
-    this.close(from)
-    this.#open.set(from, request)
+    const request = { publisher, from, ids, isStreamed: streamed === true, count: 0 }
+    this.close(publisher)
+    this.#open.set(publisher, request)
     if (this.#advance(request)) return
     this.#answer(request)
-    if (fetch === true) this.#requests.add(from, request.isStreamed ? [] : ids, request.isStreamed ? ids : [], true)
+    if (fetch !== true) return
+    this.#requests.add(from, request.isStreamed ? [] : ids, request.isStreamed ? ids : [], true)
+    this.#requests.hurry()
   }
 
   /** Call this function when the store has learned an id. */
@@ -54,10 +60,10 @@ export class Acknowledger {
   }
 
   /** Drops the request of a publisher. */
-  close(from: Address): void {
-    const request = this.#open.get(from)
+  close(publisher: Address): void {
+    const request = this.#open.get(publisher)
     if (request === undefined) return
-    this.#open.delete(from)
+    this.#open.delete(publisher)
     this.#stopWaiting(request)
   }
 
@@ -76,17 +82,18 @@ export class Acknowledger {
       this.#awaited.set(ids[request.count]!, request)
       return false
     }
-    this.#open.delete(request.from)
+    this.#open.delete(request.publisher)
     this.#answer(request)
     return true
   }
 
-  #answer({ count, from, ids, isStreamed }: Request): void {
+  #answer({ count, from, ids, isStreamed, publisher }: Request): void {
     const { options, sender } = this.#environment
     const ack = {
       _tag: "RumorAck",
       ...(count === 0 ? undefined : { last: ids[count - 1]! }),
-      ...(options.isBehind?.() === true ? { busy: true } : undefined)
+      ...(options.isBehind?.() === true ? { busy: true } : undefined),
+      ...(from === publisher ? undefined : { to: publisher })
     } as const
     if (!isStreamed || !sender.stream(from, ack, this.#counts)) sender.send(from, ack, this.#counts)
   }

@@ -4,6 +4,9 @@ import type { OwnRumors } from "./ownRumors.ts"
 /** Time after which a node repeats an open request, in milliseconds. Counting ticks makes a pause of this process harmless. */
 export const tickInterval = 200
 
+/** After this many ticks without an answer, the node also asks through a relay. */
+const relayAfter = 2
+
 /** A member is silent after this many ticks without an answer. A member with a slow link gets up to `maxPatience`. */
 const minPatience = 5
 const maxPatience = 15
@@ -39,6 +42,8 @@ export class Recipient {
   position: number
   /** Whether the member catches up after an absence. It then fetches large rumors itself, at its own pace. */
   isCatchingUp = false
+  /** The member that relays the requests, until this one answers directly again. */
+  relay: Address | undefined
   /** The position after the last rumor of the open request. */
   #askedUntil: number | undefined
   /** The time of the last request, and of the first one that has no answer. */
@@ -61,6 +66,11 @@ export class Recipient {
     this.address = address
     this.#rumors = rumors
     this.position = rumors.end
+  }
+
+  /** Whether the node should try another relay. */
+  get isOverdue(): boolean {
+    return this.#silentTicks >= relayAfter
   }
 
   get isSilent(): boolean {

@@ -22,6 +22,9 @@ const absentInterval = 1000
  * rumors it can evict. They do not depend on the way that a rumor takes, so they work with every strategy.
  *
  * The node asks a member only when enough rumors have accumulated. So a quiet cluster sends no acknowledgements.
+ *
+ * If a member does not answer, only the link to it may be missing. The node then also asks through another member, as an
+ * indirect probe does. The member fetches the rumors from this relay.
  */
 export class Recipients {
   readonly #environment: Environment
@@ -90,10 +93,11 @@ export class Recipients {
     this.#progress()
   }
 
-  receive({ busy, last }: typeof RumorAck.Type, from: Address): void {
+  receive({ busy, from, last }: typeof RumorAck.Type, sender: Address): void {
     const { clock, store } = this.#environment
-    const recipient = this.#byAddress.get(from)
+    const recipient = this.#byAddress.get(from ?? sender)
     if (recipient === undefined) return
+    if (from === undefined) recipient.relay = undefined
     const position = last === undefined ? undefined : store.get(last)?.position
     recipient.answered(position === undefined ? 0 : position + 1, busy === true, clock.now)
     if (this.#isDue(recipient)) this.#ask(recipient)
@@ -130,29 +134,31 @@ export class Recipients {
    */
   #ask(recipient: Recipient): void {
     const { clock: { now }, context, sender } = this.#environment
-    const { address, isAsked, isCatchingUp, isSilent, position } = recipient
-    const send = (count: number, isStreamed: boolean): boolean => {
-      const rumors = this.#rumors.from(position, count)
-      if (rumors.length === 0) {
-        recipient.position = this.#rumors.end
-        recipient.restart()
-        return true
-      }
-      const request = {
+    const { address, isAsked, isCatchingUp, isSilent, position, relay } = recipient
+    const rumors = this.#rumors.from(position, maxAckedRumors)
+    if (rumors.length === 0) {
+      recipient.position = this.#rumors.end
+      return recipient.restart()
+    }
+    const isOld = isCatchingUp || now - rumors[0]!.rumor.bornAt >= fetchAge
+    const request = () =>
+      ({
         _tag: "AckRequest",
         ids: packIds(rumors.map(({ rumor }) => rumor.id)),
-        ...(isCatchingUp || now - rumors[0]!.rumor.bornAt >= fetchAge ? { fetch: true } : undefined),
-        ...(isStreamed ? { streamed: true } : undefined)
-      } as const
-      if (!isStreamed) sender.send(address, request, this.#counts)
-      else if (!sender.stream(address, request, this.#counts)) return false
-      recipient.asked(rumors.at(-1)!.position! + 1, now)
-      this.#requestTick()
-      return true
+        ...(isOld ? { fetch: true } : undefined)
+      }) as const
+    const isFirst = !isAsked && !isSilent && relay === undefined
+    if (!isFirst || !sender.stream(address, { ...request(), streamed: true }, this.#counts)) {
+      rumors.splice(idsThatFit(context.maxDatagramSize - Math.max(address.length, context.address.length)))
+      sender.send(address, request(), this.#counts)
     }
-    if (isAsked || isSilent || !send(maxAckedRumors, true)) {
-      send(Math.min(maxAckedRumors, idsThatFit(context.maxDatagramSize)), false)
+    if (relay !== undefined) {
+      const relayed = { ...request(), fetch: true, to: address }
+      // on the connection, the request cannot overtake the rumors that the relay must supply
+      if (!sender.stream(relay, relayed, this.#counts)) sender.send(relay, relayed, this.#counts)
     }
+    recipient.asked(rumors.at(-1)!.position! + 1, now)
+    this.#requestTick()
   }
 
   #requestTick(): void {
@@ -162,13 +168,20 @@ export class Recipients {
   }
 
   #tick(): void {
-    const { now } = this.#environment.clock
+    const { clock: { now }, context: { random } } = this.#environment
     this.#isTicking = false
+    let relays: ReadonlyArray<Recipient> | undefined
     let left = maxRequests
     for (const recipient of this.#byAddress.values()) {
       if (!recipient.isAsked) continue
       this.#requestTick()
       recipient.tick()
+      if (recipient.isOverdue) {
+        relays ??= [...this.#byAddress.values()].filter(({ isAbsent, isOverdue, relay }) =>
+          !isAbsent && !isOverdue && relay === undefined
+        )
+        recipient.relay = relays[Math.floor(random.nextDoubleUnsafe() * relays.length)]?.address
+      }
       const interval = recipient.isAbsent ? absentInterval : tickInterval / 2
       if (now - recipient.askedAt >= interval && left-- > 0) this.#ask(recipient)
     }

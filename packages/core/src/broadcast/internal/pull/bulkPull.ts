@@ -20,6 +20,9 @@ const maxLater = 128
  */
 const retryDelay = 1000
 
+/** A request has stalled after this many milliseconds without a byte of its response. */
+const stallTime = 1000
+
 /** How long the node downloads a payload from one peer before it asks another peer for the rest, in milliseconds. */
 const turnTime = 10_000
 
@@ -28,7 +31,8 @@ export const minPieceSize = 1024
 
 /** The state of a transfer of a large rumor, which does not fit into a datagram. */
 export interface Transfer {
-  isOpen: boolean
+  /** The peer whose response the node awaits. */
+  asked: Address | undefined
   pieces: Array<Uint8Array>
   /** Total size of the received pieces in bytes. */
   received: number
@@ -59,8 +63,8 @@ export class BulkPull {
   readonly #counts: Counts
   readonly #callbacks: Callbacks
   readonly #rumors = new Set<PendingRumor>()
-  /** Peers to which a request is in flight. */
-  readonly #busy = new Set<Address>()
+  /** Peers to which a request is in flight. The value is the time of the request. */
+  readonly #busy = new Map<Address, number>()
   /** Peers that have not answered a request. The value is the time at which the node asks them again. */
   readonly #retryAt = new Map<Address, number>()
   /**
@@ -87,7 +91,7 @@ export class BulkPull {
 
   add(rumor: PendingRumor): void {
     rumor.transfer = {
-      isOpen: false,
+      asked: undefined,
       pieces: [],
       received: 0,
       size: undefined,
@@ -113,7 +117,7 @@ export class BulkPull {
    */
   start(last?: Address): void {
     const chosen = new Map<Address, Array<PendingRumor>>()
-    for (const rumor of this.#rumors) if (!rumor.transfer!.isOpen) this.#choose(rumor, chosen, last)
+    for (const rumor of this.#rumors) if (rumor.transfer!.asked === undefined) this.#choose(rumor, chosen, last)
     for (const [peer, rumors] of chosen) this.#request(peer, rumors)
     if (last !== undefined) this.start()
   }
@@ -146,8 +150,8 @@ export class BulkPull {
   }
 
   #request(peer: Address, rumors: ReadonlyArray<PendingRumor>): void {
-    this.#busy.add(peer)
-    for (const { transfer } of rumors) transfer!.isOpen = true
+    this.#busy.set(peer, this.#now)
+    for (const { transfer } of rumors) transfer!.asked = peer
     const first = rumors[0]!.transfer!
     const later = this.#laterFrom(peer)
     this.#environment.sender.request(
@@ -161,7 +165,7 @@ export class BulkPull {
       this.#counts,
       (response) => {
         this.#busy.delete(peer)
-        for (const { transfer } of rumors) transfer!.isOpen = false
+        for (const { transfer } of rumors) if (transfer!.asked === peer) transfer!.asked = undefined
         if (response?._tag !== "PullResponse") this.#onFailure(peer, rumors)
         else if (response.size === undefined) this.#onRumors(peer, rumors, response)
         else this.#onPiece(peer, rumors, response)
@@ -170,12 +174,30 @@ export class BulkPull {
     )
   }
 
+  /**
+   * Asks other peers for the rumors of late responses. A request to a paused or unreachable peer fails only after many
+   * seconds. But if one of these responses is arriving, the link of this node is slow, and requests would only add copies.
+   */
+  bypassStalled(): void {
+    const { context } = this.#environment
+    const isLate = (peer: Address) => this.#now - (this.#busy.get(peer) ?? Infinity) >= stallTime
+    if (![...this.#busy.keys()].some(isLate)) return
+    for (let at = 0; at < context.members.size; at++) {
+      const member = context.members.at(at)
+      if (isLate(member.address) && context.isHeardSince(member, context.now - stallTime)) return
+    }
+    for (const { transfer } of this.#rumors) {
+      if (transfer!.asked !== undefined && isLate(transfer!.asked)) transfer!.asked = undefined
+    }
+    this.start()
+  }
+
   /** Returns the other rumors that this node will request from the peer. */
   #laterFrom(peer: Address): Array<number> {
     const ids: Array<number> = []
     for (const { id, sources, transfer } of this.#rumors) {
       if (ids.length === maxLater) break
-      if (!transfer!.isOpen && sources.includes(peer)) ids.push(id)
+      if (transfer!.asked === undefined && sources.includes(peer)) ids.push(id)
     }
     return ids
   }
@@ -206,8 +228,8 @@ export class BulkPull {
   #retry(): void {
     this.#isRetrying = false
     for (const rumor of this.#rumors) {
-      const { expiresAt, isOpen, received } = rumor.transfer!
-      if (!isOpen && received > 0 && expiresAt <= this.#now) this.#callbacks.onFailure(rumor)
+      const { asked, expiresAt, received } = rumor.transfer!
+      if (asked === undefined && received > 0 && expiresAt <= this.#now) this.#callbacks.onFailure(rumor)
     }
     this.start()
   }

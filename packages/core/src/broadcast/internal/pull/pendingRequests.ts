@@ -94,6 +94,11 @@ export class PendingRequests {
     if (large.length > 0) this.#bulkPull.start()
   }
 
+  /** Call this function when a publisher waits for this node. */
+  hurry(): void {
+    this.#bulkPull.bypassStalled()
+  }
+
   /** Closes the request for a rumor that has arrived. Returns the request, if there was one. */
   close(id: number, from: Address): PendingRumor | undefined {
     this.#responseTimes.received(from, id, this.#environment.clock.now)

@@ -128,6 +128,32 @@ describe("acknowledgements", () => {
     assert.deepStrictEqual(acks(), [1, 3])
   })
 
+  it("a publisher asks a silent member through a relay, until the member answers directly", () => {
+    const node = lab({ nodes: 3 })
+    const b = addressOf(2)
+    const relaysAfter = (millis: number) => {
+      node.clear()
+      node.advance(millis)
+      return node.messages("AckRequest").filter(({ message }) => message.to === a).map(({ to }) => to)
+    }
+    publish(node, 8)
+    node.receive({ _tag: "RumorAck", last: node.delivered.at(-1)!.id }, b)
+    assert.deepStrictEqual([relaysAfter(200), relaysAfter(200)], [[], [b]])
+    node.receive({ _tag: "RumorAck", from: a }, b)
+    assert.deepStrictEqual(relaysAfter(200), [b])
+    node.receive({ _tag: "RumorAck" }, a)
+    assert.deepStrictEqual(relaysAfter(200), [])
+  })
+
+  it("a node relays only between members, and only for one hop", () => {
+    const node = lab({ nodes: 3 })
+    const [b, stranger] = [addressOf(2), addressOf(3)]
+    node.members.strangers.add(stranger)
+    for (const to of [b, stranger]) node.receive({ _tag: "RumorAck", to, from: stranger }, a)
+    node.receive({ _tag: "AckRequest", ids: packIds([1]), from: stranger }, a)
+    assert.deepStrictEqual(node.sent, [{ to: b, message: { _tag: "RumorAck", from: a } }])
+  })
+
   it("every rumor of a burst reaches all nodes, even if 10% of the messages are lost", () => {
     const cluster = new Cluster(4, { maxRumors: 320 })
     cluster.loses = () => cluster.random.nextDoubleUnsafe() < 0.1

@@ -132,6 +132,21 @@ describe("a node that gets announcements of large rumors", () => {
     assert.strictEqual(lab.dropped("NoAnswer"), 1)
   })
 
+  it.each([
+    ["asks another peer", "has stalled for a second", -Infinity, [[a, 1], [b, 1]]],
+    ["keeps waiting", "arrives slowly", Infinity, [[a, 1]]]
+  ])("%s if a publisher waits, and a response %s", (_, __, heardAt, expected) => {
+    const lab = new Lab()
+    lab.heardAt.set("n1", heardAt)
+    lab.receive(large(1), a)
+    const requestsAfter = (millis: number) => {
+      lab.advance(millis)
+      lab.receive({ _tag: "AckRequest", ids: packIds([1]), fetch: true }, b)
+      return open(lab)
+    }
+    assert.deepStrictEqual([requestsAfter(900), requestsAfter(100)], [[[a, 1]], expected])
+  })
+
   it("requests different rumors from different peers, and asks a peer again after a partial response", () => {
     const lab = new Lab()
     lab.receive(large(1, 2, 3), a)
