@@ -548,6 +548,24 @@ describe("LocalNode", () => {
       }))
   }
 
+  it.effect("runs timers between slow requests", () =>
+    Effect.gen(function*() {
+      let nanos = 0n
+      const clock = { ...yield* Clock.Clock, monotonicTimeNanosUnsafe: () => nanos }
+      const { connect, machine } = yield* Effect.provideService(setup(), Clock.Clock, clock)
+      const steps: Array<string> = []
+      Object.assign(machine(), {
+        respond: () => {
+          steps.push("request")
+          machine().context.setTimer(0, () => steps.push("timer"))
+          nanos += 5_000_000n
+        }
+      })
+      const peers = [yield* connect(), yield* connect()]
+      yield* Effect.forEach(peers, ({ ask }) => ask(syncRequest), { concurrency: 2 })
+      assert.deepStrictEqual(steps, ["request", "timer", "request", "timer"])
+    }))
+
   it.effect("answers three pings in one turn, even if each step is slow", () =>
     Effect.gen(function*() {
       let [nanos, sends] = [0n, 0]
