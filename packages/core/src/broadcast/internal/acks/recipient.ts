@@ -1,5 +1,6 @@
 import type { Address } from "../../../Address.ts"
 import type { OwnRumors } from "./ownRumors.ts"
+import { Window } from "./window.ts"
 
 /** Time after which a node repeats an open request, in milliseconds. Counting ticks makes a pause of this process harmless. */
 export const tickInterval = 200
@@ -18,19 +19,6 @@ const maxPatience = 15
 const maxIdleTicks = 15
 const maxBusyTicks = 150
 
-/** Bounds of the window, in bytes. */
-const minWindow = 128 * 1024
-const maxWindow = 4 * 1024 * 1024
-
-/**
- * The window grows while a request waits less than this many milliseconds behind pushed bytes. With a longer queue,
- * announcements would overtake the pushes, and the member would fetch a second copy.
- */
-const maxQueueDelay = 100
-
-/** Upper bound for the round trip of an idle link, in milliseconds. */
-const maxRoundTrip = 300
-
 /** A request is due when the member lags behind by this fraction of a limit. */
 const askAt = 1 / 4
 
@@ -38,6 +26,7 @@ const askAt = 1 / 4
 export class Recipient {
   readonly address: Address
   readonly #rumors: OwnRumors
+  readonly #window = new Window()
   /** The member has all rumors before this position. */
   position: number
   /** Whether the member catches up after an absence. It then fetches large rumors itself, at its own pace. */
@@ -49,13 +38,10 @@ export class Recipient {
   /** The time of the last request, and of the first one that has no answer. */
   askedAt = -Infinity
   #unansweredSince: number | undefined
-  /** The time that the member needed to answer the open request, and its lowest value so far. */
+  /** The time that the member needed to answer the open request. */
   #delay: number | undefined
-  #roundTrip = maxRoundTrip
   /** Whether a subscriber of the member has been behind during the open request. */
   #wasBusy = false
-  /** Maximum number of pushed bytes that the member has not acknowledged. */
-  #window = minWindow
   /** The weight that the member may lag behind in addition, because it catches up. */
   #allowance = 0
   #patience = minPatience
@@ -103,7 +89,7 @@ export class Recipient {
 
   #lagsBy(factor: number): boolean {
     const { bytes, weight } = this.#lag
-    return weight >= factor || bytes >= factor * this.#window
+    return weight >= factor || bytes >= factor * this.#window.size
   }
 
   /** Records a request for the rumors before a position. */
@@ -153,15 +139,13 @@ export class Recipient {
   #catchUp(maxAllowance: number): void {
     const { bytes, weight } = this.#lag
     this.#allowance = Math.max(0, Math.min(maxAllowance, weight - 1 / 2))
-    this.isCatchingUp = this.#allowance > 0 || bytes >= this.#window
+    this.isCatchingUp = this.#allowance > 0 || bytes >= this.#window.size
   }
 
   #complete(): void {
     const delay = this.#delay ?? 0
-    const isSlow = this.#wasBusy || delay >= this.#roundTrip + maxQueueDelay
-    this.#close()
-    this.#roundTrip = Math.min(this.#roundTrip, delay)
+    this.#window.adjust(delay, this.#wasBusy)
     this.#patience = Math.min(maxPatience, minPatience + Math.floor(2 * delay / tickInterval))
-    this.#window = Math.max(minWindow, Math.min(maxWindow, (isSlow ? 1 / 2 : 2) * this.#window))
+    this.#close()
   }
 }
