@@ -1,14 +1,15 @@
 /** Starts a process of `pnpm bench soak`, and gives it orders. */
 import { Effect, Semaphore } from "effect"
 import * as Path from "node:path"
+import type { Build } from "../builds.ts"
 import { startWorker } from "../worker.ts"
 import type { Load, Order, Orders } from "./orders.ts"
 
 export type Child = Effect.Success<ReturnType<typeof start>>
 
 /** Waits until the node of the process is ready. The process is killed when the scope closes. */
-export const start = Effect.fnUntraced(function*(name: string, env: Record<string, string>) {
-  const file = Path.join(import.meta.dirname, "process.ts")
+export const start = Effect.fnUntraced(function*(build: Build, name: string, env: Record<string, string>) {
+  const file = yield* build.program(Path.join(import.meta.dirname, "process.ts"))
   const labels = { SETUP: "soak", ROLE: `process ${name}` }
   const send = yield* startWorker<Order, [unknown]>(file, {
     ...env,

@@ -1,9 +1,10 @@
 /**
- * `pnpm bench soak`: runs the chat on three processes under load. One process lasts, and the two others are replaced in
+ * `pnpm bench soak`: runs the built chat on three processes under load. One process lasts, and the two others are replaced in
  * each of six periods, with new names and empty directories.
  */
 import { Array as Arr, Console, Effect, FileSystem, Number as Num, Schedule } from "effect"
 import * as Path from "node:path"
+import * as Builds from "../builds.ts"
 import { type Child, start } from "./child.ts"
 import type { Load, Sample, Work } from "./orders.ts"
 
@@ -38,13 +39,14 @@ const countLost = Effect.fnUntraced(function*(children: ReadonlyArray<Child>, { 
 
 const startCluster = Effect.gen(function*() {
   const directory = yield* (yield* FileSystem.FileSystem).makeTempDirectoryScoped()
+  const build = yield* Builds.ofWorkingTree
   const children: Array<Child> = []
   const done: Array<Work> = []
   const stalls: Array<number> = []
   let lostWrites = 0
 
   const add = (slot: number, generation: number) =>
-    start(`p${slot}.${generation}`, {
+    start(build, `p${slot}.${generation}`, {
       GOSSIP_LOCAL_DIRECTORY: directory,
       GOSSIP_DIRECTORY: Path.join(directory, "data")
     })
