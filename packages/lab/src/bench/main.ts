@@ -214,7 +214,7 @@ const costing = Command.make(
 
   If only some rounds are within the bound, the row says "within noise" and "roundsAgree"
   is false. Repeat such a row with more rounds.`),
-  Command.withShortDescription("CPU time and memory, compared with another commit: about 10 minutes")
+  Command.withShortDescription("CPU time and memory, compared with another commit: about 20 minutes")
 )
 
 const sealed = Command.make(

@@ -19,8 +19,8 @@ export interface Usage {
 
 const processes = 3
 
-/** The nodes exchange their data in the first seconds, and V8 then frees the memory of the start. */
-const settling = "20 seconds"
+/** The nodes exchange their data in the first seconds. V8 frees the memory of the start up to 40 s later. */
+const settling = "50 seconds"
 const measuring = "20 seconds"
 
 /** Returns the means of the processes: CPU time in ms per second, and memory in MB. */
