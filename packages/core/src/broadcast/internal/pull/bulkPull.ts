@@ -175,8 +175,8 @@ export class BulkPull {
   }
 
   /**
-   * Asks other peers for the rumors of late responses. A request to a paused or unreachable peer fails only after many
-   * seconds. But if one of these responses is arriving, the link of this node is slow, and requests would only add copies.
+   * Asks other peers if a response is late. A request to a paused or unreachable peer fails only after many
+   * seconds. But if one late response is arriving, the link of this node is slow, and requests would only add copies.
    */
   bypassStalled(): void {
     const { context } = this.#environment

@@ -1,6 +1,6 @@
 import { assert, describe, it } from "@effect/vitest"
 import { packIds } from "../../../../src/broadcast/internal/messages.ts"
-import { addressOf, Cluster, idsOf, Lab, type LabOptions, peer, rumor } from "../harness.ts"
+import { addressOf, Cluster, idsOf, Lab, type LabOptions, Members, peer, rumor } from "../harness.ts"
 
 const a = addressOf(1)
 
@@ -146,9 +146,10 @@ describe("acknowledgements", () => {
   })
 
   it("a node relays only between members, and only for one hop", () => {
-    const node = lab({ nodes: 3 })
     const [b, stranger] = [addressOf(2), addressOf(3)]
-    node.members.strangers.add(stranger)
+    const members = new Members([1, 2])
+    members.strangers.add(stranger)
+    const node = lab({ members })
     for (const to of [b, stranger]) node.receive({ _tag: "RumorAck", to, from: stranger }, a)
     node.receive({ _tag: "AckRequest", ids: packIds([1]), from: stranger }, a)
     assert.deepStrictEqual(node.sent, [{ to: b, message: { _tag: "RumorAck", from: a } }])
