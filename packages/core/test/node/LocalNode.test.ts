@@ -167,6 +167,7 @@ const setup = Effect.fnUntraced(function*(
       yield* write(RecordType.Handshake, first)
       return {
         answer: yield* read,
+        write,
         ask: (request: Uint8Array) =>
           write(RecordType.Request, request).pipe(Effect.andThen(settle), Effect.andThen(read))
       }
@@ -565,6 +566,39 @@ describe("LocalNode", () => {
       yield* Effect.forEach(peers, ({ ask }) => ask(syncRequest), { concurrency: 2 })
       assert.deepStrictEqual(steps, ["request", "timer", "request", "timer"])
     }))
+
+  const ack = { _tag: "Ack", nonce: 1 } as const
+  const padded = Frame.assemble(cluster, [Frame.encodeMessage(ack), new Uint8Array(40_000)])
+  for (
+    const [records, type, body, perTurn] of [
+      ["frames", RecordType.Frame, Frame.encode(cluster, ack), [3]],
+      ["streamed messages", RecordType.Message, Frame.encodeMessage(ack), [3]],
+      ["large frames", RecordType.Frame, padded, [2, 1]]
+    ] as const
+  ) {
+    it.effect(`handles three slow ${records} in ${perTurn.length} of its turns`, () =>
+      Effect.gen(function*() {
+        let nanos = 0n
+        const clock = { ...yield* Clock.Clock, monotonicTimeNanosUnsafe: () => nanos }
+        const { connect, machine, settle } = yield* Effect.provideService(setup(), Clock.Clock, clock)
+        const turns: Array<number> = []
+        let count = 0
+        const endTurn = () => {
+          turns.push(count)
+          count = 0
+        }
+        Object.assign(machine(), {
+          receive: () => {
+            if (count++ === 0) machine().context.setTimer(0, endTurn)
+            nanos += 5_000_000n
+          }
+        })
+        const { write } = yield* connect()
+        yield* Effect.replicateEffect(write(type, body), 3)
+        yield* settle
+        assert.deepStrictEqual<ReadonlyArray<number>>(turns, perTurn)
+      }))
+  }
 
   it.effect("answers three pings in one turn, even if each step is slow", () =>
     Effect.gen(function*() {

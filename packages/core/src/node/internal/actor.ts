@@ -15,6 +15,8 @@ import { type Command, Slot } from "./slot.ts"
 export type Mail =
   | Command
   | { readonly _tag: "Datagram"; readonly from: Address; readonly payload: Uint8Array }
+  /** A frame or a streamed message that has arrived on a connection. The size is in bytes. */
+  | { readonly _tag: "Record"; readonly size: number; readonly callback: () => void }
   /** The start of a protocol, a request from a peer, the result of a lookup, or an event of a connection. */
   | { readonly _tag: "Callback"; readonly callback: () => void }
 

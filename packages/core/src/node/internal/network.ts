@@ -17,7 +17,7 @@ const lookupTimeout = "10 seconds"
 
 /**
  * While this many inputs wait in the mailbox, a connection reads only one streamed message at a time. So a flood slows
- * down its senders, and neither displaces nor delays probes.
+ * down its senders, and a probe waits behind only a few messages.
  */
 const maxReadAhead = 32
 
@@ -71,14 +71,15 @@ export const make = Effect.fnUntraced(function*(
     onUnreachable: (to) => inStep(() => link.paths.connectionFailed(to)),
     onFrame: (remote, frame, isOpener) => {
       const origin = { from: remote.address, remote, isReachable: isOpener }
-      offer({ _tag: "Callback", callback: () => link.receiveFrame(origin, frame) })
+      offer({ _tag: "Record", size: frame.length, callback: () => link.receiveFrame(origin, frame) })
     },
     onMessage: (remote, bytes) => {
       const handled = mailbox.size < maxReadAhead ? undefined : Deferred.makeUnsafe<void>()
-      inStep(() => {
+      const callback = () => {
         if (handled !== undefined) Deferred.doneUnsafe(handled, Effect.void)
         link.receiveStreamed(remote, bytes)
-      })
+      }
+      mailbox.add({ _tag: "Record", size: bytes.length, callback })
       return handled === undefined ? Effect.void : Deferred.await(handled)
     },
     onRequest: (remote, bytes) =>

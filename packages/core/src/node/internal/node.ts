@@ -89,9 +89,14 @@ const mailPerTurn = 32
 /**
  * After this many milliseconds of commands, or of other inputs, the remaining ones wait for the next turn. A caller
  * resumes within the turn, and may compute for a long time. And a peer can work on a response only after the turn.
- * A datagram ends no turn. A process that lacks CPU time would otherwise read one in each turn, and answer probes too late.
  */
 const timePerTurn = 4
+
+/**
+ * Datagrams and records end a turn only after this many bytes. A process that lacks CPU time would otherwise read one in
+ * each turn, answer probes too late, and never catch up.
+ */
+const bytesPerTurn = 64 * 1024
 
 /** The pause of the node after a defect outside of all protocols, so that a lasting defect leaves time for other work. */
 const defectPause = "100 millis"
@@ -253,12 +258,16 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   /** Handles inputs, within the limits of one turn. */
   const handleSome = (take: () => Mail | undefined) => {
     let startedAt: number | undefined
-    let mail: Mail | undefined
+    let bytes = 0
+    let mayEnd = false
     for (let count = 0; count < mailPerTurn; count++) {
       const time = now()
       const isLate = time - (startedAt ??= time) >= timePerTurn
-      mail = isLate && mail?._tag !== "Datagram" ? undefined : take()
+      const mail = isLate && mayEnd ? undefined : take()
       if (mail === undefined) return
+      const size = mail._tag === "Datagram" ? mail.payload.length : mail._tag === "Record" ? mail.size : undefined
+      bytes += size ?? 0
+      mayEnd = size === undefined || bytes >= bytesPerTurn
       actor.handle(mail, time)
     }
   }
