@@ -263,7 +263,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     for (let count = 0; count < mailPerTurn; count++) {
       const time = now()
       const isLate = time - (startedAt ??= time) >= timePerTurn
-      const mail = isLate && mayEnd ? undefined : take()
+      if (isLate && mayEnd) return
+      const mail = take()
       if (mail === undefined) return
       const size = mail._tag === "Datagram" ? mail.payload.length : mail._tag === "Record" ? mail.size : undefined
       bytes += size ?? 0
