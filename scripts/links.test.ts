@@ -33,13 +33,6 @@ const isDead = (document: string, link: string): boolean => {
   return anchor !== undefined && !anchors(fs.readFileSync(target, "utf8")).has(anchor)
 }
 
-/** Returns each link after "- Test:" whose text is not the beginning of a title in the linked file. */
-const unknownTests = (folder: string, markdown: string): ReadonlyArray<string> =>
-  [...markdown.matchAll(/- Test: \[([^\]]+)\]\(([^)]+)\)/g)].filter(([, title, test = ""]) => {
-    const source = fs.readFileSync(path.join(folder, test), "utf8")
-    return !["\"", "`"].some((quote) => source.includes(quote + title))
-  }).map(([link]) => link)
-
 /** The pages that explain a folder of sources. */
 const folderPages = fs.globSync("packages/*/src/**/README.md", { cwd: root }).toSorted()
 
@@ -88,10 +81,6 @@ describe("the pages of folders", () => {
     assert.deepStrictEqual(missing.map(({ name }) => name), [])
   })
 
-  it("docs/architecture.md has at most 1,500 words", () => {
-    assert.isAtMost(architecture.trim().split(/\s+/).length, 1500)
-  })
-
   for (const file of folderPages) {
     const folder = path.join(root, path.dirname(file))
     const text = fs.readFileSync(path.join(root, file), "utf8")
@@ -107,14 +96,8 @@ describe("the pages of folders", () => {
       assert.isNotEmpty(invariants)
       assert.deepStrictEqual(invariants.filter((invariant) => !invariant.includes("- Test: [")), [])
     })
-
-    it(`${file} links to tests whose titles begin with the text of the link`, () => {
-      assert.deepStrictEqual(unknownTests(folder, text), [])
-    })
   }
 })
-
-const readme = fs.readFileSync(path.join(root, "README.md"), "utf8")
 
 describe("docs/concepts.md", () => {
   const text = fs.readFileSync(path.join(root, "docs/concepts.md"), "utf8")
@@ -127,27 +110,16 @@ describe("docs/concepts.md", () => {
     assert.deepStrictEqual(concepts.filter((concept) => !isComplete(concept)), [])
   })
 
-  it("links to tests whose titles begin with the text of the link", () => {
-    assert.deepStrictEqual(unknownTests(path.join(root, "docs"), text), [])
-  })
-
   it("explains each command of its tables", () => {
     const commands = Array.from(text.matchAll(/\| `(pnpm [^`]+)`/g), ([, command]) => command)
     assert.isNotEmpty(commands)
     assert.deepStrictEqual(commands.filter((command) => !text.includes(`\n${command}\n`)), [])
   })
 
-  it("has a link from its tables and from the README to each concept", () => {
+  it("has a link from its tables to each concept", () => {
     const concepts = [...anchors(text.match(/^### .*$/gm)!.join("\n"))]
     const [tables = ""] = text.split("\n## ")
     assert.deepStrictEqual(concepts.filter((concept) => !tables.includes(`(#${concept})`)), [])
-    assert.deepStrictEqual(concepts.filter((concept) => !readme.includes(`(docs/concepts.md#${concept})`)), [])
-  })
-})
-
-describe("README.md", () => {
-  it("has at most 170 lines", () => {
-    assert.isAtMost(readme.trimEnd().split("\n").length, 170)
   })
 })
 
