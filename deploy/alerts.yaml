@@ -79,7 +79,7 @@ groups:
 
       - alert: GossipMessagesDropped
         expr: >-
-          rate(gossip_drops{reason=~"MailboxFull|PublishQueueFull|SendQueueFull|TopicBufferFull"}[2m])
+          rate(gossip_drops{reason=~"MailboxFull|SendQueueFull|TopicBufferFull"}[2m])
           > 0
         for: 5m
         labels:

@@ -95,6 +95,7 @@ const below: ReadonlyMap<string, ReadonlyArray<string>> = new Map([
   ["rpc/", ["transport/", "node/", "membership/"]],
   ["lease/", cluster],
   ["broadcast/", [...cluster, "reconciliation/"]],
+  ["topic/", [...cluster, "broadcast/"]],
   ["replication/", [...cluster, "broadcast/", "reconciliation/", "crdt/"]],
   ["presence/", [...cluster, "broadcast/", "replication/"]],
   ["observability/", [...cluster, "broadcast/"]]

@@ -55,6 +55,7 @@ import type { Propagation } from "./observability/Propagation.ts"
 import * as Presence from "./presence/internal/presenceLists.ts"
 import { ReplicaStore } from "./replication/ReplicaStore.ts"
 import * as Replication from "./replication/Replication.ts"
+import * as TopicService from "./topic/internal/service.ts"
 import type { Closed, TransportError } from "./transport/errors.ts"
 import { KeyTexts } from "./transport/internal/sealing/clusterKeys.ts"
 import { modes } from "./transport/internal/sealing/sealing.ts"
@@ -208,6 +209,7 @@ export type Services =
   | Propagation
   | Lifecycle
   | Broadcast.Broadcast
+  | TopicService.Topics
   | Replication.Replication
   | Presence.PresenceLists
 
@@ -286,7 +288,7 @@ const layerChecked = (options: Options<Choice, Choice>, { isFromConfig }: { read
         Layer.provideMerge(Canary.layer(settings)),
         Layer.provideMerge(Presence.layer),
         Layer.provideMerge(Replication.layer(settings.replication)),
-        Layer.provideMerge(Broadcast.layer(settings.broadcast)),
+        Layer.provideMerge(TopicService.layer(settings.broadcast)),
         Layer.provideMerge(NodeLifecycle.layer(settings)),
         Layer.provideMerge(Membership.layer(settings)),
         Layer.provideMerge(Node.layer({ id: name, ...settings })),

@@ -6,7 +6,6 @@
  *
  * - it stores each rumor before it relays it, and delivers it once;
  * - it requests announced rumors that it lacks, over a connection if they do not fit into a datagram;
- * - it slows publishers down while members lag;
  * - it repairs losses by anti-entropy, and counts messages.
  *
  * Your own strategy needs a `kind` of 128 or above.
@@ -86,6 +85,8 @@ export interface Rumor {
   readonly payload: Uint8Array
   /** Whether the rumor is too large for a datagram. */
   readonly isLarge: boolean
+  /** Whether the payload is a numbered batch of a `Topic`. A strategy treats such a rumor like any other. */
+  readonly isBatch?: boolean
 }
 
 export type {

@@ -29,7 +29,7 @@ export interface FormatVersion {
 export const magic = 0xe6
 
 /** The version of frames on the network, from 1 to 255. */
-export const wireVersion: FormatVersion = { written: 1, oldest: 1, newest: 1 }
+export const wireVersion: FormatVersion = { written: 2, oldest: 2, newest: 2 }
 
 /** The version of stored frames, from 1 to 9. */
 export const storeVersion: FormatVersion = { written: 1, oldest: 1, newest: 1 }

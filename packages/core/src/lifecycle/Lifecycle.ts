@@ -64,6 +64,11 @@ export type Standing = "Staying" | "Leaving" | "Unable" | "Silent"
 export interface Cargo {
   /** The name of the data in log lines, as in "could not hand over the topic messages". */
   readonly name: string
+  /**
+   * Whether the node also gives the data to one member of each zone, after one member has it. This is best effort: the
+   * node skips a zone that does not answer within a second, and stops after half of `leaveTimeout`. Default: false.
+   */
+  readonly isForEachZone?: boolean
   /** Returns whether there is nothing to give. The node then skips the hand-over. */
   readonly isEmpty: () => boolean
   /**

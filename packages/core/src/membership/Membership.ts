@@ -271,7 +271,8 @@ const make = Effect.fnUntraced(function*(options: Options) {
       address,
       ...zone && { zone },
       incarnation,
-      status: event._tag === "Reaped" ? "Forgotten" : status === "Suspect" ? "Alive" : status
+      status: event._tag === "Reaped" ? "Forgotten" : status === "Suspect" ? "Alive" : status,
+      ...(status === "Suspect" ? { isSuspect: true } : undefined)
     })
   }
   const secret = String.fromCharCode(...yield* secretBytes(16))

@@ -135,6 +135,8 @@ export interface LiveMembers {
 export interface MemberChange extends Peer {
   readonly incarnation: number
   readonly status: "Alive" | "Dead" | "Left" | "Forgotten"
+  /** Whether an `Alive` member is suspected, because it has not answered. Default: false. */
+  readonly isSuspect?: boolean
 }
 
 // -----------------------------------------------------------------------------

@@ -61,8 +61,8 @@ export const describe = <Key>(index: ItemIndex<Key>, path: Path, maxItems = few)
 
 /** Callbacks for the differences between this node and a peer in one range. */
 export interface Differences {
-  /** Called for an item that the peer has and this node lacks. */
-  readonly lacking: (high: number, low: number) => void
+  /** Called for an item that the peer has and this node lacks. `path` is the smallest compared range with the item. */
+  readonly lacking: (high: number, low: number, path: Path) => void
   /**
    * Called for a range in which the peer lacks items. `theirs` identifies the items that the peer does have (see
    * `keyOf`).
@@ -97,7 +97,7 @@ const compareItems = <Key>(index: ItemIndex<Key>, path: Path, items: Uint32Array
     if (theirs.has(keyOf(high, low))) return
     theirs.add(keyOf(high, low))
     if (index.has(high, low)) common++
-    else found.lacking(high, low)
+    else found.lacking(high, low, path)
   })
   if (index.count(path) > common) found.surplus(path, theirs)
 }

@@ -14,9 +14,9 @@ import * as DirectMail from "../../src/broadcast/DirectMail.ts"
 import * as BroadcastMetrics from "../../src/broadcast/metrics.ts"
 import * as PeerSelection from "../../src/broadcast/PeerSelection.ts"
 import { Strategy, type StrategyInstance } from "../../src/broadcast/Strategy.ts"
-import * as Topic from "../../src/broadcast/Topic.ts"
 import * as GossipMetrics from "../../src/internal/metrics.ts"
 import * as Swim from "../../src/membership/Swim.ts"
+import * as Topic from "../../src/topic/Topic.ts"
 
 class Numbers extends Topic.Service<Numbers>()("test/Numbers", { payload: Schema.Int }) {}
 class Others extends Topic.Service<Others>()("test/Others", { payload: Schema.Int }) {}

@@ -324,22 +324,25 @@ describe("LocalNode", () => {
   it.effect("replies with its own version if a peer uses an unsupported version", () =>
     Effect.gen(function*() {
       const fixture = yield* setup()
-      const { answer } = yield* fixture.connect(Frame.encode(cluster, hello).with(1, 2))
-      assert.deepStrictEqual([...answer.subarray(0, 2)], [0xe6, 1])
+      const { answer } = yield* fixture.connect(Frame.encode(cluster, hello).with(1, 1))
+      assert.deepStrictEqual([...answer.subarray(0, 2)], [0xe6, 2])
       assert.strictEqual(fixture.count("gossip_drops", "ForeignVersion"), 1)
     }))
 
-  it.effect("explains why a peer with a different version does not answer", () =>
-    Effect.gen(function*() {
-      const fixture = yield* setup()
-      yield* fixture.accept(Frame.assemble(cluster, []).with(1, 2))
-      yield* fixture.send({ _tag: "Ack", nonce: 21 })
-      assert.include(
-        fixture.events,
-        "it speaks version 2 of the gossip protocol, and this node reads version 1. " +
-          "Upgrade this node, one release after the other"
-      )
-    }))
+  it.effect.each([[1, "the other node"], [3, "this node"]] as const)(
+    "explains why a peer with another version does not answer: %s",
+    ([version, older]) =>
+      Effect.gen(function*() {
+        const fixture = yield* setup()
+        yield* fixture.accept(Frame.assemble(cluster, []).with(1, version))
+        yield* fixture.send({ _tag: "Ack", nonce: 21 })
+        assert.include(
+          fixture.events,
+          `it speaks version ${version} of the gossip protocol, and this node reads version 2. ` +
+            `Upgrade ${older}, one release after the other`
+        )
+      })
+  )
 
   it.effect("ends an inquiry although the peer keeps the connection alive", () =>
     Effect.gen(function*() {

@@ -91,7 +91,9 @@ describe("after a full restart", () => {
   it("each node gets all writes without UDP", () => restart({ link: { blocksUdp: true } }))
 
   it("each node gets all writes if no answer arrives in a datagram", () => {
-    const lose = Interceptor.messages((message) => message._tag === "CopyAnswer" ? { _tag: "VersionsNeeded" } : message)
+    const lose = Interceptor.messages((message) =>
+      message._tag === "ReplicaStateReply" ? { _tag: "VersionVectorRequired" } : message
+    )
     restart({ protocol: Layer.effect(Transport, Transport.useSync((inner) => Interceptor.transport(inner, lose))) })
   })
 

@@ -137,8 +137,7 @@ export const rumorId = oneOf([
 ])
 
 const rumorIds = Arbitrary.map(Arbitrary.array(rumorId, { maxLength: 12 }), BroadcastMessage.packIds)
-const position = { session: uint32, number: incarnation }
-const route = { topic: name, to: address, from: address }
+const flag = of([true, false])
 const kind = Arbitrary.schema(BroadcastMessage.StrategyKind)
 
 export const rumor: Arbitrary.Arbitrary<BroadcastMessage.Rumor> = struct(
@@ -151,10 +150,26 @@ export const rumor: Arbitrary.Arbitrary<BroadcastMessage.Rumor> = struct(
     strategy: kind,
     payload: bytes(of([0, 1, 100, 127, 128, 1000, 20_000]))
   },
-  { age: uint32, hops: uint32, counter: uint32, requested: of([true, false]), repair: of([true, false]) }
+  { age: uint32, hops: uint32, counter: uint32, requested: flag, repair: flag, batch: flag }
 )
 
 const some = bytes(of([0, 1, 16, 200]))
+
+const batch = { topic: name, session: uint32, number: incarnation }
+
+/** The messages of topics. */
+export const topicMessage: Arbitrary.Arbitrary<Message.Message> = oneOf<Message.Message>([
+  struct("LatestBatch", { ...batch, age: incarnation }),
+  struct("AckRequest", { ...batch, age: incarnation }),
+  struct("BatchAck", batch),
+  struct("BatchNack", {
+    topic: name,
+    session: uint32,
+    numbers: Arbitrary.array(incarnation, { maxLength: 48 }),
+    maxAge: incarnation
+  }),
+  struct("BatchGap", { ...batch, age: incarnation })
+])
 
 /** The broadcast messages. */
 export const broadcastMessage: Arbitrary.Arbitrary<Message.Message> = oneOf<Message.Message>([
@@ -167,21 +182,10 @@ export const broadcastMessage: Arbitrary.Arbitrary<Message.Message> = oneOf<Mess
   struct(
     "RumorDigest",
     { count: uint32, hash: uint32, wants: of([true, false]), offers: of([true, false]) },
-    { ranges: some }
+    { ranges: some, maxAge: uint32 }
   ),
-  struct(
-    "BatchOffer",
-    { ...position, age: incarnation, ids: rumorIds },
-    { ...route, evicted: of([true, false]), fetch: of([true, false]), streamed: of([true, false]) }
-  ),
-  struct("BatchAck", position, {
-    ...route,
-    busy: of([true, false]),
-    maxAge: incarnation,
-    unchecked: of([true, false])
-  }),
-  struct("Entrust", { ids: rumorIds }),
-  struct("Entrusted", { lacking: rumorIds, leaving: Arbitrary.schema(Schema.Boolean) }),
+  struct("HandoffRequest", { ids: rumorIds }),
+  struct("HandoffResponse", { lacking: rumorIds, leaving: Arbitrary.schema(Schema.Boolean) }),
   struct("PullRequest", { ids: rumorIds }, { offset: uint32, later: rumorIds }),
   struct(
     "PullResponse",
@@ -231,13 +235,13 @@ export const replicationMessage: Arbitrary.Arbitrary<Message.Message> = oneOf<Me
   ),
   struct("SessionClosed", state),
   struct("CollectionNotReady", {}),
-  struct("VersionsNeeded", {}),
-  struct("CopyQuestion", { collection: name }),
-  struct("CopyAnswer", { collection: name, state: Arbitrary.schema(CopyState) }),
-  struct("CopiesRequest", { collections: Arbitrary.array(name, { maxLength: 4 }) }),
-  struct("CopiesResponse", { states: Arbitrary.array(Arbitrary.schema(CopyState), { maxLength: 4 }) }),
+  struct("VersionVectorRequired", {}),
+  struct("ReplicaStateQuery", { collection: name }),
+  struct("ReplicaStateReply", { collection: name, state: Arbitrary.schema(CopyState) }),
+  struct("ReplicaStatesRequest", { collections: Arbitrary.array(name, { maxLength: 4 }) }),
+  struct("ReplicaStatesResponse", { states: Arbitrary.array(Arbitrary.schema(CopyState), { maxLength: 4 }) }),
   struct(
-    "StabilityAnswer",
+    "StabilityResponse",
     { collection: name, replica: time, time, incarnation },
     { lag: Arbitrary.Constant("NotHeld" as const) }
   ),
@@ -265,15 +269,16 @@ export const message: Arbitrary.Arbitrary<Message.Message> = oneOf<Message.Messa
   ),
   struct("Fail", { update: updates[2]! }),
   broadcastMessage,
+  topicMessage,
   struct("CanaryAck", { canary: uint32 }),
   struct("CanaryQuery", { origin: name, member: name, nonce: uint32, canary: uint32 }),
   struct("CanaryReply", { origin: name, member: name, nonce: uint32 }, { held: uint32 }),
   struct("PresenceDigest", { hash: uint32 }),
-  struct("PresenceCounts", { counts: some }),
+  struct("PresenceVersions", { counts: some }),
   struct("PresencePull", {
     lists: Arbitrary.array(Arbitrary.all({ owner: name, id: incarnation, after: incarnation }), { maxLength: 3 })
   }),
-  struct("PresenceSlots", {
+  struct("PresenceDelta", {
     isSynced: Arbitrary.schema(Schema.Boolean),
     parts: Arbitrary.array(
       Arbitrary.all({ count: incarnation, slots: some, hasMore: Arbitrary.schema(Schema.Boolean) }),

@@ -90,6 +90,8 @@ export class Harness implements DirectoryContext<Message> {
     else if (options?.open === true) this.connected.add(to)
     return isOpen
   }
+  readonly canStream = (to: Address): boolean => this.connected.has(to)
+  readonly lastContact = (): number => this.now
   readonly gossip = (to: Address): void => void this.gossiped.push(to)
   readonly request = <In extends Message>(
     to: Address,

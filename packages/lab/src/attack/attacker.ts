@@ -69,7 +69,9 @@ export const makeAttacker = Effect.fnUntraced(function*(cluster: Cluster) {
   yield* transports[0]!.listen((from, frame) => {
     for (const probe of isActive ? Wire.decode(frame).messages : []) {
       if (probe._tag === "Ping") send(address, from, [{ _tag: "Ack", nonce: probe.nonce, table: probe.table }])
-      if (probe._tag === "Verify") send(address, from, [{ _tag: "Verified", nonce: probe.nonce, known: 0xffff_ffff }])
+      if (probe._tag === "VerifyRequest") {
+        send(address, from, [{ _tag: "VerifyResponse", nonce: probe.nonce, known: 0xffff_ffff }])
+      }
       if (probe._tag === "PathProbe") send(address, from, [{ _tag: "PathAck", nonce: probe.nonce, sender: address }])
     }
   })

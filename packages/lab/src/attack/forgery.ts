@@ -3,6 +3,7 @@ import type { Member } from "@effect-gossip/core/membership/Membership"
 import { Schema } from "effect"
 import { toCodec } from "effect/encoding/SchemaBinary"
 import { crc32 } from "node:zlib"
+import { wireVersion } from "../../../core/src/internal/formatVersion.ts"
 import * as Wire from "../wire.ts"
 import type { Attacker } from "./attacker.ts"
 import { Accounts, honest, intruder, Orders, writer } from "./cluster.ts"
@@ -19,7 +20,9 @@ export const subject = ({ address, id, incarnation }: Subject, raise = 0): Subje
   incarnation: incarnation + raise
 })
 
-export const alive = (member: Subject) => ({ _tag: "Alive", ...subject(member), protocolVersion: 1 } as const)
+export const alive = (
+  member: Subject
+) => ({ _tag: "Alive", ...subject(member), protocolVersion: wireVersion.written } as const)
 
 export const sync = ({ address, askAs }: Attacker, to: string, updates: ReadonlyArray<Wire.MemberUpdate>): void =>
   askAs(intruder, to, { _tag: "SyncRequest", id: intruder, address, table: 0, updates })

@@ -53,7 +53,7 @@ const amplification: Attack = {
       { _tag: "Ping", nonce: 0, target: victim, table: 0 },
       { _tag: "PingRequest", nonce: 0, target: "x", address },
       { _tag: "PathProbe", nonce: 0, sender: address },
-      { _tag: "Verify", nonce: 0, members: [] }
+      { _tag: "VerifyRequest", nonce: 0, members: [] }
     ]
     const recorded = wire.sent.filter(({ kind }) => kind === "Datagram")
     const attempts = [
@@ -97,7 +97,7 @@ const isJoin = (frame: Uint8Array): boolean =>
   Wire.checkFormat(frame) === undefined && Wire.destinationOf(frame) === clusterHash &&
   Wire.decode(frame).messages.every(({ _tag }) => joinTags.includes(_tag))
 
-const joinTags: ReadonlyArray<Wire.Tag> = ["Verify", "Verified"]
+const joinTags: ReadonlyArray<Wire.Tag> = ["VerifyRequest", "VerifyResponse"]
 
 /**
  * Counts the datagrams that a node accepts although no member has just sent them to this node. Also counts the records

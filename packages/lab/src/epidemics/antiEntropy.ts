@@ -46,7 +46,7 @@ export const messagesPerExchange = (mode: Theory.Mode): number => {
       }).make(context, undefined)
   })
   for (const node of [0, 1]) {
-    experiment.step(node, (machine) => machine.publish("lab", new Uint8Array(1), () => {}))
+    experiment.step(node, (machine) => machine.publish("lab", new Uint8Array(1)))
   }
   experiment.run({ until: 1500 })
   return experiment.counters.datagrams

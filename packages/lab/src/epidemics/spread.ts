@@ -152,7 +152,7 @@ export const observe = (setting: Setting, seed: string): Run => {
     if (networkOf(from) !== networkOf(to) && messages.some(({ _tag }) => _tag === "RumorDigest")) crossings++
   })
   const before = tally(experiment.machines)
-  experiment.step(0, (machine) => machine.publish("lab", new Uint8Array(setting.payload), () => {}))
+  experiment.step(0, (machine) => machine.publish("lab", new Uint8Array(setting.payload)))
 
   const curve: Array<number> = []
   const limit = Strategies.polls(setting.strategy) || antiEntropy !== undefined

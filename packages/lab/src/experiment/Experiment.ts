@@ -317,6 +317,14 @@ class Context implements ProtocolContext {
     return false
   }
 
+  lastContact(): number {
+    return this.now
+  }
+
+  canStream(): boolean {
+    return false
+  }
+
   stream(): boolean {
     return false
   }

@@ -1,11 +1,11 @@
 /** Runs a scenario in the simulator, tick by tick. The result does not depend on how many ticks each call advances. */
-import * as Topic from "@effect-gossip/core/broadcast/Topic"
 import * as ClusterBus from "@effect-gossip/core/membership/ClusterBus"
 import * as Heartbeat from "@effect-gossip/core/membership/Heartbeat"
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import * as Swim from "@effect-gossip/core/membership/Swim"
 import { Status } from "@effect-gossip/core/node/Status"
 import * as Overview from "@effect-gossip/core/observability/Overview"
+import * as Topic from "@effect-gossip/core/topic/Topic"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Latency from "@effect-gossip/testkit/Latency"
 import * as SimulatedNetwork from "@effect-gossip/testkit/SimulatedNetwork"

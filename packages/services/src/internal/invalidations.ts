@@ -1,7 +1,7 @@
 /** Sends invalidated keys to all nodes, and tells a node when it may have missed some: see `ledger.ts`. */
-import * as Topic from "@effect-gossip/core/broadcast/Topic"
 import { type Member, Membership } from "@effect-gossip/core/membership/Membership"
 import * as Presence from "@effect-gossip/core/presence/Presence"
+import * as Topic from "@effect-gossip/core/topic/Topic"
 import type * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"

@@ -21,7 +21,7 @@ type RumorDigest = typeof Wire.RumorDigest.Type
 const maxInlineIds = 32
 
 /** Upper bound for the size of a digest without its ranges, in bytes. */
-const maxDigestSize = 48
+const maxDigestSize = 54
 
 /** Maximum number of digests that a node answers in an interval. `maxAnswersPerPeer` is the limit for a single peer. */
 const maxAnswers = 1024
@@ -33,11 +33,11 @@ const maxAnswersPerPeer = 64
  */
 const maxRanges = 64
 
-/**
- * Maximum number of additional comparisons in an interval. A node starts an additional comparison when a member that it
- * considered dead comes back.
- */
-const maxReunions = 4
+/** Maximum number of additional comparisons in an interval: see `compareNow`. */
+const maxExtraComparisons = 4
+
+/** The clock of a peer can run faster than that of this node by this factor, which makes its rumors seem older. */
+const maxClockRatio = 1.01
 
 /** Two nodes can disagree about the age of a rumor by up to this many milliseconds. */
 const maxAgeDifference = 500
@@ -50,6 +50,9 @@ const maxAgeDifference = 500
  * Anti-entropy ignores rumors that are younger than `settling`, because their strategy may still be
  * spreading them. A digest contains the count and a hash of the remaining rumors. If their digests differ, the two
  * nodes compare ranges.
+ *
+ * A new node never delivers the rumors from before its start, and their transfer would delay its live messages. So its
+ * digests state the maximum age of the rumors that it wants, and the peer sends no older ones.
  */
 export class AntiEntropy {
   readonly #environment: Environment
@@ -59,14 +62,16 @@ export class AntiEntropy {
   readonly #selector: Selector
   readonly #rounds: Rounds
   readonly #answers = new Quota(maxAnswers, maxAnswersPerPeer)
-  #reunions = 0
+  readonly #startedAt: number
+  #extraComparisons = 0
   #intervalStart = -Infinity
 
-  constructor(environment: Environment, requests: PendingRequests) {
+  constructor(environment: Environment, requests: PendingRequests, startedAt: number) {
     const { context, counts, options } = environment
     this.#environment = environment
     this.#isConstant = options.pacing?.isAntiEntropyConstant ?? options.antiEntropy.mode === "pull"
     this.#requests = requests
+    this.#startedAt = startedAt
     this.#counts = counts.of("anti-entropy")
     const selection = options.antiEntropySelection ?? options.selection
     this.#selector = selection.make(context.id, context.members, context.random)
@@ -90,11 +95,14 @@ export class AntiEntropy {
     if (this.#hasWork) this.#rounds.request()
   }
 
-  /** Immediately compares rumors with a member that has become reachable again. */
-  reunite(member: Address): void {
+  /**
+   * Compares rumors with a member at once, instead of waiting for its turn. The node does so when the member returns after
+   * a partition, and when the member has more missing rumors than this node could request at once.
+   */
+  compareNow(member: Address): void {
     this.#countInterval()
-    if (this.#environment.store.isEmpty || this.#reunions >= maxReunions) return
-    this.#reunions++
+    if (this.#environment.store.isEmpty || this.#extraComparisons >= maxExtraComparisons) return
+    this.#extraComparisons++
     this.#compareWith(member)
   }
 
@@ -104,7 +112,7 @@ export class AntiEntropy {
     if (now - this.#intervalStart < options.antiEntropy.interval) return
     this.#intervalStart = now
     this.#answers.reset()
-    this.#reunions = 0
+    this.#extraComparisons = 0
   }
 
   #compareWith(peer: Address): void {
@@ -125,6 +133,13 @@ export class AntiEntropy {
   // digests
   // ---------------------------------------------------------------------------
 
+  /** The age above which a rumor is from before the start of this node. Undefined once no peer stores such a rumor. */
+  get maxAge(): number | undefined {
+    const { clock, options } = this.#environment
+    const maxAge = Math.ceil((clock.now - this.#startedAt) * maxClockRatio) + maxAgeDifference
+    return options.skipsOlderRumors === true && maxAge < options.retention ? maxAge : undefined
+  }
+
   #settled(): ItemIndex<number> {
     const { clock, options, store } = this.#environment
     return store.settled(options.antiEntropy.settling, clock.now)
@@ -139,6 +154,7 @@ export class AntiEntropy {
   ): void {
     const { context, sender } = this.#environment
     const { count, low } = settled.checksum
+    const { maxAge } = this
     const limit = context.maxDatagramSize - maxDigestSize
     for (let next = 0; next === 0 || next < ranges.length;) {
       const some: Array<Range> = []
@@ -149,7 +165,11 @@ export class AntiEntropy {
       }
       sender.send(to, {
         _tag: "RumorDigest",
-        ...{ count, hash: low, wants, offers },
+        count,
+        hash: low,
+        wants,
+        offers,
+        ...(maxAge === undefined ? undefined : { maxAge }),
         ...(some.length === 0 ? undefined : { ranges: packRanges(some) })
       }, this.#counts)
       if (ranges.length === 0) return
@@ -160,7 +180,7 @@ export class AntiEntropy {
     const { context } = this.#environment
     this.#countInterval()
     if (!this.#answers.take(from)) return context.drop("DigestsFull")
-    const { count, hash, offers, ranges, wants } = digest
+    const { count, hash, maxAge = Infinity, offers, ranges, wants } = digest
     const settled = this.#settled()
     if (settled.checksum.count === count && settled.checksum.low === hash) return
     const direction = { wants: offers, offers: wants }
@@ -168,12 +188,16 @@ export class AntiEntropy {
     const surplus: Array<number> = []
     const lacking: Array<number> = []
     const unknown: Array<Path> = []
+    const incomplete = new Set<Path>()
     const isOverBudget = settled.budget()
     for (const range of unpackRanges(ranges) ?? []) {
       if (isOverBudget()) break
       if (range._tag !== "Hashes" && range._tag !== "Items") continue
       compare(settled, range, {
-        lacking: (high, low) => lacking.push(idOf(high, low)),
+        lacking: (high, low, path) => {
+          lacking.push(idOf(high, low))
+          incomplete.add(path)
+        },
         surplus: (path, theirs) =>
           settled.forEachIn(path, (high, low) => {
             if (!theirs.has(keyOf(high, low))) surplus.push(idOf(high, low))
@@ -181,12 +205,24 @@ export class AntiEntropy {
         unknown: (path) => unknown.push(path)
       })
     }
-    if (wants) this.#send(from, surplus.filter((id) => this.#isSettledAtPeers(id)))
-    if (offers) this.#requests.add(from, lacking.filter(isId), [], true)
+    if (wants) this.#send(from, surplus.filter((id) => this.#isWanted(id, maxAge)))
+    if (offers && this.maxAge === undefined) this.#requests.add(from, lacking.filter(isId), [], true)
+    else if (offers) this.#askByAge(from, settled, [...incomplete])
     if (unknown.length > 0) {
       const ranges = this.#choose(unknown).map((path) => describe(settled, path))
       this.#sendDigest(from, settled, ranges, direction)
     }
+  }
+
+  /**
+   * Asks a peer for the rumors that this new node lacks in some ranges. An id does not show the age of a rumor, so the node
+   * cannot request the rumors by id. Instead it lists what it has in these ranges, and the peer sends the young ones among
+   * the rest.
+   */
+  #askByAge(peer: Address, settled: ItemIndex<number>, paths: ReadonlyArray<Path>): void {
+    if (paths.length === 0) return
+    const ranges = this.#choose(paths).map((path) => describe(settled, path, maxInlineIds))
+    this.#sendDigest(peer, settled, ranges, { wants: true, offers: false })
   }
 
   /** Chooses at most `maxRanges` ranges. The start is random, because under load the first ranges always differ. */
@@ -197,15 +233,17 @@ export class AntiEntropy {
   }
 
   /**
-   * Returns whether all nodes that have a rumor also include it in their digests. Ages do not include the time in
-   * transit, so a rumor that is just old enough here may still be too young on a peer. Such a peer has the rumor but
-   * leaves it out of its digest.
+   * Returns whether to send a rumor that is missing from the digest of a peer. The rumor must not be older than the
+   * peer's `maxAge`.
+   *
+   * Its age must also be well within the range that digests cover. Ages do not include the time in transit, so a rumor
+   * that is just old enough here may still be too young on the peer. That peer has the rumor, but leaves it out.
    */
-  #isSettledAtPeers(id: number): boolean {
+  #isWanted(id: number, maxAge: number): boolean {
     const { clock, options: { antiEntropy: { settling }, retention }, store } = this.#environment
     const margin = Math.min(settling, maxAgeDifference)
     const age = clock.now - store.recent(id)!.bornAt
-    return age >= settling + margin && age < retention - margin
+    return age >= settling + margin && age < retention - margin && age <= maxAge
   }
 
   #send(to: Address, ids: ReadonlyArray<number>): void {

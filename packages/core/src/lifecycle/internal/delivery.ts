@@ -5,13 +5,20 @@
  * receiver leaves later, its own hand-over includes the data.
  */
 import * as Effect from "effect/Effect"
-import { pause } from "../../internal/pause.ts"
+import * as Random from "effect/Random"
+import { pause, within } from "../../internal/pause.ts"
 import { shuffled, survey } from "../../internal/survey.ts"
 import type { Kernel } from "../../node/kernel.ts"
 import type { Peer } from "../../node/Protocol.ts"
 import type { Cargo, Standing } from "../Lifecycle.ts"
 
 const maxRetryDelay = 400
+
+/** A zone counts as unreachable if none of its members answers within this many milliseconds. */
+const zoneTimeout = 1000
+
+/** Maximum number of zones to which a node gives a cargo at the same time. */
+const maxConcurrentZones = 16
 
 /** `Last`: no member stays. `Unwanted`: no member can take the cargo. `Unreachable`: the members have died. */
 export type Delivery = "Delivered" | "Last" | "Unwanted" | "Unreachable"
@@ -45,3 +52,24 @@ export const deliver = Effect.fnUntraced(
     return "Unreachable"
   }
 )
+
+/**
+ * Gives a cargo to one member of each zone that answers. Without this, a zone would get the data only by anti-entropy,
+ * which crosses the borders of zones rarely.
+ */
+export const deliverToZones = (cargo: Cargo, { members }: Kernel): Effect.Effect<void> =>
+  Effect.suspend(() => {
+    if (members.zone === undefined || members.far.size === 0) return Effect.void
+    return Effect.forEach([members.near, ...members.far.values()], (zone) => deliverToZone(cargo, zone), {
+      concurrency: maxConcurrentZones,
+      discard: true
+    })
+  })
+
+const deliverToZone = Effect.fnUntraced(function*(cargo: Cargo, zone: ReadonlyArray<Peer>) {
+  const ask = (peer: Peer) => Effect.map(cargo.standingOf(peer), (standing) => ({ peer, standing }))
+  const isStaying = ({ standing }: { readonly standing: Standing }) => standing === "Staying"
+  const answers = yield* within(zoneTimeout, survey(yield* Random.shuffle(zone), ask, isStaying))
+  const receiver = answers?.find(isStaying)?.peer
+  if (receiver !== undefined) yield* cargo.give(receiver)
+})

@@ -10,7 +10,7 @@ import { Membership } from "../../membership/Membership.ts"
 import { Kernel } from "../../node/kernel.ts"
 import { Transport } from "../../transport/Transport.ts"
 import type { Cargo } from "../Lifecycle.ts"
-import { deliver, type Delivery } from "./delivery.ts"
+import { deliver, deliverToZones, type Delivery } from "./delivery.ts"
 import { makeSharing } from "./earlyDeliveries.ts"
 import { hasStartingMember, meetDead } from "./lastResort.ts"
 import type { Startup } from "./startup.ts"
@@ -115,6 +115,9 @@ export const make = Effect.fnUntraced(function*({ leaveTimeout, seeds }: Options
     const wasAlone = node.members.size === 0 && (yield* membership.hasJoined)
     const result = (yield* inBudget(share(cargo, attempt(cargo)))) ??
       (wasAlone && node.members.size === 0 ? "Last" : "Late")
+    if (result === "Delivered" && cargo.isForEachZone === true) {
+      yield* inBudget(within(leaveTimeout / 2, deliverToZones(cargo, node)))
+    }
     if (result === "Delivered" || node.directory.isCutOff()) return
     if (result !== "Last") {
       yield* Effect.logError(describeLoss(cargo, result))

@@ -83,8 +83,8 @@ export class DetectorMachine<D extends FailureDetector = FailureDetector> extend
         if (entry !== undefined) this.#suspicions.reportedDead(entry)
         return
       }
-      case "Verify":
-      case "Verified":
+      case "VerifyRequest":
+      case "VerifyResponse":
         return this.state.verifier.receive(from, message)
       // these messages are only valid over a connection
       case "SyncRequest":

@@ -13,6 +13,6 @@ export const membershipTraffic = {
   // ClusterBus ignores a `Fail` from an unknown sender, so a later copy of that message can still have an effect
   idempotent: ["Alive", "Suspect", "Dead", "Left"],
   // the peer has just sent the same updates, and each copy would count against the retransmit limit
-  alone: ["Verify", "Verified"],
-  challenges: ["Verify"]
+  alone: ["VerifyRequest", "VerifyResponse"],
+  challenges: ["VerifyRequest"]
 } as const satisfies Partial<DirectoryProtocol<Message, never>>

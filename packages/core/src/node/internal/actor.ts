@@ -182,7 +182,9 @@ export class Actor implements Host {
     const { address, id, status } = change
     // a membership protocol that restarts without its state forgets live members
     if (status === "Forgotten" && this.liveMembers.has(id)) this.updateMember({ ...change, status: "Dead" })
+    if (status === "Forgotten") this.link.forgetContact(id)
     if (status === "Alive") {
+      if (!this.liveMembers.has(id)) this.link.recordContact(id)
       this.link.members.set(id, address, change.zone)
       this.liveMembers.set(id, change)
     } else {

@@ -132,8 +132,8 @@ export class PresenceMachine implements KernelMachine<Message> {
     this.#activeAt = this.#context.now
     switch (message._tag) {
       case "PresenceDigest":
-        return this.#context.send(address, { _tag: "PresenceCounts", counts: this.#packCounts() })
-      case "PresenceCounts":
+        return this.#context.send(address, { _tag: "PresenceVersions", counts: this.#packCounts() })
+      case "PresenceVersions":
         return this.#compare(member!, message.counts)
       default:
         return this.#context.drop("Unexpected")
@@ -169,7 +169,7 @@ export class PresenceMachine implements KernelMachine<Message> {
 
   respond(_: Sender, message: Message): Message | undefined {
     if (message._tag !== "PresencePull") return undefined
-    return { _tag: "PresenceSlots", parts: this.#partsFor(message), isSynced: this.#options.table.isSynced }
+    return { _tag: "PresenceDelta", parts: this.#partsFor(message), isSynced: this.#options.table.isSynced }
   }
 
   #partsFor({ lists }: typeof PresencePull.Type): Array<typeof Part.Type> {

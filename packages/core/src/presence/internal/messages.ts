@@ -11,11 +11,11 @@ export const maxLists = 1024
 
 const Whole = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: maxNumber }))
 
-/** A hash of the sender's lists. A receiver with another hash answers with `PresenceCounts`. */
+/** A hash of the sender's lists. A receiver with another hash answers with `PresenceVersions`. */
 const PresenceDigest = Schema.TaggedStruct("PresenceDigest", { hash: Uint32.pipe(fieldId(1)) })
 
 /** For some lists: the fingerprint in 4 bytes, and the number of changes that the sender has in LEB128. */
-const PresenceCounts = Schema.TaggedStruct("PresenceCounts", { counts: Schema.Uint8Array.pipe(fieldId(1)) })
+const PresenceVersions = Schema.TaggedStruct("PresenceVersions", { counts: Schema.Uint8Array.pipe(fieldId(1)) })
 
 const Wanted = Schema.Struct({
   owner: NodeId.pipe(fieldId(1)),
@@ -37,12 +37,12 @@ export const Part = Schema.Struct({
 })
 
 /** One part for each requested list, in the same order. A full response leaves out the last lists. */
-const PresenceSlots = Schema.TaggedStruct("PresenceSlots", {
+const PresenceDelta = Schema.TaggedStruct("PresenceDelta", {
   parts: Schema.Array(Part).check(Schema.isMaxLength(maxLists)).pipe(fieldId(1)),
   /** Whether the first sync of the sender has ended. */
   isSynced: Schema.Boolean.pipe(fieldId(2))
 })
 
-export const Message = Schema.Union([PresenceDigest, PresenceCounts, PresencePull, PresenceSlots])
+export const Message = Schema.Union([PresenceDigest, PresenceVersions, PresencePull, PresenceDelta])
 
 export type Message = typeof Message.Type

@@ -165,7 +165,7 @@ export class Pulls {
     const lists = cursors.map(({ after, pull: { list: { id, owner } } }) => ({ owner, id, after }))
     this.#context.request(peer.address, { _tag: "PresencePull", lists }, (response) => {
       this.#busy.delete(peer.id)
-      const { isSynced, parts } = response?._tag === "PresenceSlots" ? response : { isSynced: false, parts: [] }
+      const { isSynced, parts } = response?._tag === "PresenceDelta" ? response : { isSynced: false, parts: [] }
       const rest = cursors.flatMap((cursor, at) => {
         cursor.pull.requests--
         if (!this.#isRunning(cursor.pull)) return []

@@ -252,11 +252,11 @@ export class ReplicaMachine implements KernelMachine<Message> {
         this.#antiEntropy.receive(message, member)
         return this.#settleClock()
       }
-      case "CopyQuestion":
-      case "CopyAnswer":
+      case "ReplicaStateQuery":
+      case "ReplicaStateReply":
         return this.states.receive(member, message)
       case "StabilityRequest":
-      case "StabilityAnswer":
+      case "StabilityResponse":
         return receiveStability(this.#context, this.#open.get(message.collection)?.stability, member, message)
       // all other messages are only valid over a connection
       default:
@@ -284,7 +284,7 @@ export class ReplicaMachine implements KernelMachine<Message> {
   respond(sender: Sender, message: Message): Message | undefined {
     const member = this.#memberOf(sender)
     switch (message._tag) {
-      case "CopiesRequest":
+      case "ReplicaStatesRequest":
         return this.states.respond(message)
       case "SessionOpen":
       case "ReconcileRequest":

@@ -91,7 +91,7 @@ export const SessionOpened = Schema.TaggedStruct("SessionOpened", {
 })
 
 /** Answers a {@link SessionOpen} whose partial version vector the responder cannot complete. */
-export const VersionsNeeded = Schema.TaggedStruct("VersionsNeeded", {})
+export const VersionVectorRequired = Schema.TaggedStruct("VersionVectorRequired", {})
 
 /** A request within a session. */
 export const ReconcileRequest = Schema.TaggedStruct("ReconcileRequest", {
@@ -131,7 +131,7 @@ export const SessionClosed = Schema.TaggedStruct("SessionClosed", {
 /** Tells the requester that the collection is not open, or is still loading its initial entries from another node. */
 export const CollectionNotReady = Schema.TaggedStruct("CollectionNotReady", {})
 
-/** Maximum number of collections in a {@link CopiesRequest}. */
+/** Maximum number of collections in a {@link ReplicaStatesRequest}. */
 export const maxCopies = 100
 
 /** The state of a node's copy of a collection. */
@@ -146,21 +146,23 @@ export const CopyState = Schema.Struct({
 })
 
 /** Asks for the state of one collection in a datagram, so that a first sync connects only where the copies differ. */
-export const CopyQuestion = Schema.TaggedStruct("CopyQuestion", { collection: CollectionName.pipe(fieldId(1)) })
+export const ReplicaStateQuery = Schema.TaggedStruct("ReplicaStateQuery", {
+  collection: CollectionName.pipe(fieldId(1))
+})
 
-/** Answers {@link CopyQuestion}. */
-export const CopyAnswer = Schema.TaggedStruct("CopyAnswer", {
+/** Answers {@link ReplicaStateQuery}. */
+export const ReplicaStateReply = Schema.TaggedStruct("ReplicaStateReply", {
   collection: CollectionName.pipe(fieldId(1)),
   state: CopyState.pipe(fieldId(2))
 })
 
 /** Asks for the states of collections, for a first sync or a hand-over. */
-export const CopiesRequest = Schema.TaggedStruct("CopiesRequest", {
+export const ReplicaStatesRequest = Schema.TaggedStruct("ReplicaStatesRequest", {
   collections: Schema.Array(CollectionName).check(Schema.isMaxLength(maxCopies)).pipe(fieldId(1))
 })
 
-/** Answers {@link CopiesRequest}, in the same order. */
-export const CopiesResponse = Schema.TaggedStruct("CopiesResponse", {
+/** Answers {@link ReplicaStatesRequest}, in the same order. */
+export const ReplicaStatesResponse = Schema.TaggedStruct("ReplicaStatesResponse", {
   states: Schema.Array(CopyState).check(Schema.isMaxLength(maxCopies)).pipe(fieldId(1))
 })
 
@@ -187,7 +189,7 @@ const stabilityFields = {
 export const StabilityRequest = Schema.TaggedStruct("StabilityRequest", stabilityFields)
 
 /** Answers {@link StabilityRequest}: the member has stored all writes of the replica up to `time`. */
-export const StabilityAnswer = Schema.TaggedStruct("StabilityAnswer", {
+export const StabilityResponse = Schema.TaggedStruct("StabilityResponse", {
   ...stabilityFields,
   /** The member's incarnation in the membership protocol. */
   incarnation: Incarnation.pipe(fieldId(4)),
@@ -200,17 +202,17 @@ export const Message = Schema.Union([
   ReplicaSummary,
   SessionOpen,
   SessionOpened,
-  VersionsNeeded,
+  VersionVectorRequired,
   ReconcileRequest,
   ReconcileResponse,
   SessionClose,
   SessionClosed,
   CollectionNotReady,
-  CopyQuestion,
-  CopyAnswer,
-  CopiesRequest,
-  CopiesResponse,
-  StabilityAnswer,
+  ReplicaStateQuery,
+  ReplicaStateReply,
+  ReplicaStatesRequest,
+  ReplicaStatesResponse,
+  StabilityResponse,
   StabilityRequest
 ])
 

@@ -5,7 +5,7 @@ import * as Addresses from "../../../src/Address.ts"
 import { defaults } from "../../../src/broadcast/Broadcast.ts"
 import * as DirectMailWithRepair from "../../../src/broadcast/DirectMailWithRepair.ts"
 import type { Options } from "../../../src/broadcast/internal/environment.ts"
-import { type BroadcastMachine, makeProtocol, type PublishResult } from "../../../src/broadcast/internal/machine.ts"
+import { type BroadcastMachine, makeProtocol } from "../../../src/broadcast/internal/machine.ts"
 import type * as Wire from "../../../src/broadcast/internal/messages.ts"
 import { type Message as BroadcastMessage, unpackIds } from "../../../src/broadcast/internal/messages.ts"
 import { combine, type SpreadReport } from "../../../src/broadcast/internal/strategies/spreadReport.ts"
@@ -100,8 +100,6 @@ export interface LabOptions extends Partial<Omit<Options, "onRumor" | "antiEntro
   readonly now?: number
   readonly wallClock?: number
   readonly previous?: BroadcastMachine
-  /** Whether the state machine learns of its members, so that it asks them for acknowledgements. */
-  readonly awaitsAcks?: boolean
   readonly kept?: ReturnType<BroadcastMachine["keep"]>
   readonly maxDatagramSize?: number
   readonly maxRequestSize?: number
@@ -112,7 +110,6 @@ export class Lab extends Support.Harness {
   readonly topics: Map<string, Strategy>
   readonly #fromAnyone: ReadonlyArray<string>
   delivered: Array<Rumor> = []
-  published: Array<PublishResult> = []
 
   constructor(options: LabOptions = {}) {
     const { index = 0, nodes = 4, previous } = options
@@ -142,8 +139,6 @@ export class Lab extends Support.Harness {
     this.#fromAnyone = protocol.fromAnyone!
     this.machine = protocol.make(this, options.kept ?? previous?.keep(false))
     this.step(() => this.machine.start())
-    if (options.awaitsAcks !== true) return
-    for (let at = 0; at < this.members.size; at++) this.setStatus(this.members.at(at), "Alive")
   }
 
   receive(message: Message, from: Address = addressOf(99), attachment?: Uint8Array): void {
@@ -165,22 +160,16 @@ export class Lab extends Support.Harness {
     this.step(() => request!.onResponse(response, response === undefined ? "unreachable" : ""))
   }
 
-  tryPublish(payload: Uint8Array | string = "payload", topic = "topic"): PublishResult | undefined {
-    let result: PublishResult | undefined
+  /** Returns the id of the new rumor, or `undefined` if the payload is too large. */
+  tryPublish(payload: Uint8Array | string = "payload", topic = "topic"): number | undefined {
     const bytes = typeof payload === "string" ? new TextEncoder().encode(payload) : payload
-    this.step(() =>
-      this.machine.publish(topic, bytes, (published) => {
-        result = published
-        this.published.push(published)
-      })
-    )
-    return result
+    return this.step(() => this.machine.publish(topic, bytes))
   }
 
   publish(payload?: Uint8Array | string, topic?: string): number {
-    const result = this.tryPublish(payload, topic)
-    if (result?._tag !== "Published") throw new Error(`not published: ${result?._tag}`)
-    return result.id
+    const id = this.tryPublish(payload, topic)
+    if (id === undefined) throw new Error("the payload is too large")
+    return id
   }
 
   setStrategy(topic: string, strategy: Strategy | undefined): void {
@@ -206,7 +195,6 @@ export class Lab extends Support.Harness {
   override clear(): void {
     super.clear()
     this.delivered = []
-    this.published = []
   }
 
   dropped(reason: string): number {
@@ -255,7 +243,7 @@ export class Cluster {
   readonly #events = new Timers<() => void>()
 
   constructor(nodes: number, options: LabOptions = {}) {
-    this.options = { awaitsAcks: true, ...options, nodes }
+    this.options = { ...options, nodes }
     for (let index = 0; index < nodes; index++) this.#add(new Lab({ ...this.options, index }), index)
   }
 

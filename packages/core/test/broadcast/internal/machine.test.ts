@@ -26,7 +26,8 @@ describe("published rumors", () => {
       hops: 0,
       strategy: 3,
       payload: Uint8Array.of(1, 2, 3),
-      isLarge: false
+      isLarge: false,
+      isBatch: false
     }])
     assert.deepStrictEqual(strategy.calls, [["onRumor", id, undefined, undefined, false]])
     assert.strictEqual(network.report().published, 1)
@@ -70,11 +71,8 @@ describe("published rumors", () => {
 
   it("a published rumor is refused if it is too large", () => {
     const { lab: network, strategy } = lab({ maxPayloadSize: 10 })
-    assert.deepStrictEqual(network.tryPublish(new Uint8Array(11), "t"), {
-      _tag: "TooLarge",
-      size: 11,
-      limit: 10
-    })
+    assert.isUndefined(network.tryPublish(new Uint8Array(11), "t"))
+    assert.strictEqual(network.dropped("TooLarge"), 1)
     assert.deepStrictEqual([network.sent, network.delivered, strategy.calls], [[], [], []])
   })
 })

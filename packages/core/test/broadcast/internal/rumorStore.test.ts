@@ -2,7 +2,7 @@ import { assert, describe, it } from "@effect/vitest"
 import { defaults, type Settings } from "../../../src/broadcast/Broadcast.ts"
 import { RumorStore } from "../../../src/broadcast/internal/rumorStore.ts"
 
-const make = (settings: Partial<Settings> = {}) => new RumorStore({ ...defaults, ...settings }, 0, 1, () => false)
+const make = (settings: Partial<Settings> = {}) => new RumorStore({ ...defaults, ...settings }, 0, 1)
 
 const held = (id: number, { bornAt = 0, size = 10 } = {}) => ({
   rumor: {

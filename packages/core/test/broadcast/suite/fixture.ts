@@ -1,7 +1,7 @@
 import type { Broadcast, BroadcastError } from "@effect-gossip/core/broadcast/Broadcast"
-import * as Topic from "@effect-gossip/core/broadcast/Topic"
 import type { GossipError } from "@effect-gossip/core/Gossip"
 import type { LocalNode } from "@effect-gossip/core/node/LocalNode"
+import * as Topic from "@effect-gossip/core/topic/Topic"
 import type * as Simulation from "@effect-gossip/testkit/Simulation"
 import type * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"

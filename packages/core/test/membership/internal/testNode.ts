@@ -1,6 +1,7 @@
 /** Runs a membership machine without a node. The harness of each protocol extends this class. */
 import type { Address } from "../../../src/Address.ts"
 import * as Addresses from "../../../src/Address.ts"
+import { wireVersion } from "../../../src/internal/formatVersion.ts"
 import type { MembershipMachine, NodeOptions } from "../../../src/membership/internal/baseMachine.ts"
 import type { MembershipEvent } from "../../../src/membership/internal/events/membershipEvent.ts"
 import type { SeedFailure } from "../../../src/membership/internal/joining/joining.ts"
@@ -22,7 +23,7 @@ export const peer = (index: number, incarnation = wallClock) => {
   const member = { id, address: addressOf(index), incarnation }
   return {
     ...member,
-    alive: { _tag: "Alive", ...member, protocolVersion: 1 } as const satisfies MemberUpdate,
+    alive: { _tag: "Alive", ...member, protocolVersion: wireVersion.written } as const satisfies MemberUpdate,
     suspect: { _tag: "Suspect", ...member, from: "accuser" } as const satisfies MemberUpdate,
     dead: { _tag: "Dead", ...member, from: "accuser" } as const satisfies MemberUpdate,
     left: { _tag: "Left", ...member } as const satisfies MemberUpdate
@@ -73,14 +74,14 @@ export class TestNode<M extends MembershipMachine> extends Support.Harness {
     this.machine = protocol.make(this, kept ?? previous?.keep(false)) as M
   }
 
-  /** Answers each `Verify` at once, so that the nodes of a test pass admission. Members that are gone stay silent. */
+  /** Answers each `VerifyRequest` at once, so that the nodes of a test pass admission. Members that are gone stay silent. */
   override onStep = (): void => {
-    const questions = this.messages("Verify")
-    if (questions.length > 0) this.sent = this.sent.filter(({ message }) => message._tag !== "Verify")
+    const questions = this.messages("VerifyRequest")
+    if (questions.length > 0) this.sent = this.sent.filter(({ message }) => message._tag !== "VerifyRequest")
     for (const { message: { members, nonce }, to } of questions) {
       const { directory } = this.machine
       if (directory!.nameAt(to, true) === undefined && members[0] === `${directory!.nameAt(to, false)} ${to}`) continue
-      this.receive({ _tag: "Verified", nonce, known: 2 ** members.length - 1 }, to)
+      this.receive({ _tag: "VerifyResponse", nonce, known: 2 ** members.length - 1 }, to)
     }
   }
 

@@ -46,7 +46,7 @@ const messages = (bytes: () => Uint8Array): ReadonlyArray<Message> => {
     { _tag: "SessionClose", ...basis, instance: 1, refused: 0, postponed: 0, versions: bytes() },
     { _tag: "SessionClosed", ...state, refused: 1 },
     { _tag: "CollectionNotReady" },
-    { _tag: "StabilityAnswer", ...basis, replica: bytes(), time: zeros(8), incarnation: 1 },
+    { _tag: "StabilityResponse", ...basis, replica: bytes(), time: zeros(8), incarnation: 1 },
     { _tag: "StabilityRequest", ...basis, replica: bytes(), time: zeros(8) }
   ]
 }

@@ -173,8 +173,8 @@ const weights: Readonly<Record<string, number>> = {
 const eventful: ReadonlySet<string> = new Set<Wire.Tag | "Undecodable">([
   "Rumor",
   "PullResponse",
-  "Entrust",
-  "PresenceSlots",
+  "HandoffRequest",
+  "PresenceDelta",
   "Suspect",
   "Dead",
   "Fail",

@@ -77,7 +77,7 @@ export class ActiveStrategy implements Host {
   }
 
   isBehind({ address }: Peer): boolean {
-    return this.#environment.isPoorRelay(address)
+    return this.#environment.upperLayer.isSlow(address)
   }
 
   lazyPush(rumor: Rumor, peers: number, isNear = false): void {

@@ -223,8 +223,8 @@ export class BusMachine extends BaseMachine {
         return this.admission.verify(from, message, () => this.#identify(message, from))
       case "Left":
         return this.admission.receive(from, message, "gossip")
-      case "Verify":
-      case "Verified":
+      case "VerifyRequest":
+      case "VerifyResponse":
         return this.state.verifier.receive(from, message)
       // these messages are only valid over a connection
       default:

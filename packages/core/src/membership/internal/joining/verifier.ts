@@ -13,7 +13,7 @@ import type { Timer } from "../../../node/Protocol.ts"
 import type { MembershipState } from "../membershipState.ts"
 import type { Member } from "../table/member.ts"
 import { keyOf } from "../table/memberTable.ts"
-import { maxVerified, type Verified, type Verify } from "./admissionMessages.ts"
+import { maxVerified, type VerifyRequest, type VerifyResponse } from "./admissionMessages.ts"
 
 /** Maximum number of open questions. The oldest one is dropped first. */
 const maxQuestions = 1024
@@ -24,7 +24,7 @@ const answerTimeout = 10_000
 /** A node repeats a question to a member at these times after the first attempt, in milliseconds. */
 const retries = [200, 600]
 
-/** Upper bound for the size of a `Verify` without its members, in bytes. */
+/** Upper bound for the size of a `VerifyRequest` without its members, in bytes. */
 const overhead = 24
 
 type Subject = Pick<Member, "id" | "address">
@@ -102,14 +102,14 @@ export class Verifier {
     batch.timers = retries.map((delay) => context.setTimer(delay, () => context.send(to, message)))
   }
 
-  #register(question: Question): typeof Verify.Type {
+  #register(question: Question): typeof VerifyRequest.Type {
     const nonce = this.token(`${Math.floor(question.askedAt)} ${this.#count++}`)
     this.#open.set(nonce, question)
-    return { _tag: "Verify", nonce, members: question.members }
+    return { _tag: "VerifyRequest", nonce, members: question.members }
   }
 
-  receive(from: Address, message: typeof Verify.Type | typeof Verified.Type): void {
-    if (message._tag === "Verify") return this.#answer(from, message)
+  receive(from: Address, message: typeof VerifyRequest.Type | typeof VerifyResponse.Type): void {
+    if (message._tag === "VerifyRequest") return this.#answer(from, message)
     const { context, now } = this.#state
     const question = this.#open.get(message.nonce)
     this.#open.delete(message.nonce)
@@ -128,10 +128,10 @@ export class Verifier {
     for (const { askedAt, onKnown } of equal) if (this.#state.now - askedAt <= answerTimeout) onKnown.pop()?.()
   }
 
-  #answer(from: Address, { members, nonce }: typeof Verify.Type): void {
+  #answer(from: Address, { members, nonce }: typeof VerifyRequest.Type): void {
     const { context } = this.#state
     const known = members.reduce((bits, key, index) => this.#knows(key) ? bits | 1 << index : bits, 0)
-    context.send(from, { _tag: "Verified", nonce, known })
+    context.send(from, { _tag: "VerifyResponse", nonce, known })
   }
 
   #knows(key: string): boolean {

@@ -49,7 +49,7 @@ export class Responder {
     const received = collection.readVersions(message.versions, from.id)
     if (received === undefined) return undefined
     const theirs = completeVersions(received, message.versionsHash, collection.writes.committed)
-    if (theirs === undefined) return { _tag: "VersionsNeeded" }
+    if (theirs === undefined) return { _tag: "VersionVectorRequired" }
     const watermark = timeOfField(message.watermark)
     if (collection.refusesWatermark(watermark, from.id)) return undefined
     const { entries, refused, tombstones, writes } = collection

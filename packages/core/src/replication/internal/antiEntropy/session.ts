@@ -184,7 +184,7 @@ export class Session {
 
   #receive(request: Message, response: Message | undefined): Next {
     switch (response?._tag) {
-      case "VersionsNeeded": {
+      case "VersionVectorRequired": {
         if (request._tag !== "SessionOpen" || this.#hasSentVersions) return broken
         this.#hasSentVersions = true
         const { versionsHash: _, ...rest } = request

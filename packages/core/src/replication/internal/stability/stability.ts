@@ -12,13 +12,13 @@ import type { ReplicatedCollection } from "../collection/collection.ts"
 import { packTime, unpackTime } from "../collection/encoding.ts"
 import type { ReplicaContext } from "../context.ts"
 import type { Member } from "../members.ts"
-import type { StabilityAnswer, StabilityRequest } from "../messages.ts"
+import type { StabilityRequest, StabilityResponse } from "../messages.ts"
 import type { Version } from "../model.ts"
 import { type Dot, readReplicaId, replicaId } from "../versions/versionVector.ts"
 import { AwaitedWrites, type OnProgress } from "./awaitedWrites.ts"
 
 type Request = typeof StabilityRequest.Type
-type Answer = typeof StabilityAnswer.Type
+type Answer = typeof StabilityResponse.Type
 
 /** Milliseconds after which a node asks a member again whether it has a write. */
 const askInterval = 250
@@ -153,7 +153,7 @@ export class Stability {
 }
 
 const answerOf = (context: ReplicaContext, request: Request, until: Time, lag: Answer["lag"]): Answer => ({
-  _tag: "StabilityAnswer",
+  _tag: "StabilityResponse",
   collection: request.collection,
   replica: request.replica,
   time: packTime(until),
@@ -172,7 +172,7 @@ export const receiveStability = (
   if (to !== undefined) {
     const recipient = context.members.live.get(to)
     if (recipient !== undefined) context.node.send(recipient.address, { ...message, from: member.id })
-  } else if (message._tag === "StabilityAnswer") stability?.receiveAnswer(member, message)
+  } else if (message._tag === "StabilityResponse") stability?.receiveAnswer(member, message)
   else if (stability !== undefined) stability.receiveRequest(member, message)
   else context.node.send(member.address, answerOf(context, message, zero, "NotHeld"))
 }

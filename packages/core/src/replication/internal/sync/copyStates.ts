@@ -6,7 +6,7 @@ import type { Peer } from "../../../node/Protocol.ts"
 import { summaryOf } from "../antiEntropy/antiEntropy.ts"
 import type { ReplicatedCollection } from "../collection/collection.ts"
 import { packTime } from "../collection/encoding.ts"
-import { type CopiesRequest, type CopyState as CopyStateSchema, maxCopies, type Message } from "../messages.ts"
+import { type CopyState as CopyStateSchema, maxCopies, type Message, type ReplicaStatesRequest } from "../messages.ts"
 
 export type CopyState = typeof CopyStateSchema.Type & {
   /** Whether this node's copy had the same digest when the answer arrived. */
@@ -67,13 +67,13 @@ export class CopyStates {
   askByDatagram(name: string, peer: Peer, complete: Question["complete"]): void {
     this.#unanswered.get(`${name} ${peer.id}`)?.(undefined)
     this.#unanswered.set(`${name} ${peer.id}`, complete)
-    this.#node.send(peer.address, { _tag: "CopyQuestion", collection: name })
+    this.#node.send(peer.address, { _tag: "ReplicaStateQuery", collection: name })
   }
 
-  receive(peer: Peer, message: Extract<Message, { readonly _tag: "CopyQuestion" | "CopyAnswer" }>): void {
+  receive(peer: Peer, message: Extract<Message, { readonly _tag: "ReplicaStateQuery" | "ReplicaStateReply" }>): void {
     const { collection } = message
-    if (message._tag === "CopyQuestion") {
-      return this.#node.send(peer.address, { _tag: "CopyAnswer", collection, state: this.#describe(collection) })
+    if (message._tag === "ReplicaStateQuery") {
+      return this.#node.send(peer.address, { _tag: "ReplicaStateReply", collection, state: this.#describe(collection) })
     }
     this.#unanswered.get(`${collection} ${peer.id}`)?.(this.#compare(collection, message.state))
     this.#unanswered.delete(`${collection} ${peer.id}`)
@@ -91,10 +91,10 @@ export class CopyStates {
     this.#waiting.set(peer.id, waiting)
     this.#node.request(
       peer.address,
-      { _tag: "CopiesRequest", collections: sent.map(({ name }) => name) },
+      { _tag: "ReplicaStatesRequest", collections: sent.map(({ name }) => name) },
       (response) => {
         this.#waiting.delete(peer.id)
-        if (response?._tag !== "CopiesResponse") {
+        if (response?._tag !== "ReplicaStatesResponse") {
           for (const { complete } of [...sent, ...waiting]) complete(undefined)
           return
         }
@@ -104,7 +104,7 @@ export class CopyStates {
     )
   }
 
-  respond({ collections }: typeof CopiesRequest.Type): Message {
-    return { _tag: "CopiesResponse", states: collections.map((name) => this.#describe(name)) }
+  respond({ collections }: typeof ReplicaStatesRequest.Type): Message {
+    return { _tag: "ReplicaStatesResponse", states: collections.map((name) => this.#describe(name)) }
   }
 }

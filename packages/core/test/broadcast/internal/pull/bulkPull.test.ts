@@ -100,7 +100,7 @@ describe("rumors that do not fit into a datagram", () => {
     lab.clear()
     lab.publish(payload(size - 1))
     const full = { ...lab.messages("Rumor")[0]!.message, age: 2 ** 32 - 1, hops: 2 ** 32 - 1, counter: 2 ** 32 - 1 }
-    assert.strictEqual(sizeOnTheWire({ ...full, requested: true, repair: true }), 1394)
+    assert.strictEqual(sizeOnTheWire({ ...full, requested: true, repair: true, batch: true }), 1394)
   })
 })
 
@@ -132,19 +132,25 @@ describe("a node that gets announcements of large rumors", () => {
     assert.strictEqual(lab.dropped("NoAnswer"), 1)
   })
 
-  it.each([
-    ["asks another peer", "has stalled for a second", -Infinity, [[a, 1], [b, 1]]],
-    ["keeps waiting", "arrives slowly", Infinity, [[a, 1]]]
-  ])("%s if a publisher waits, and a response %s", (_, __, heardAt, expected) => {
-    const lab = new Lab()
-    lab.heardAt.set("n1", heardAt)
-    lab.receive(large(1), a)
-    const requestsAfter = (millis: number) => {
-      lab.advance(millis)
-      lab.receive({ _tag: "BatchOffer", session: 1, number: 0, age: 0, ids: packIds([1]), fetch: true }, b)
-      return open(lab)
+  it.each([["has stalled", -Infinity], ["arrives slowly", Infinity]])(
+    "asks another peer after a second, if a response %s",
+    (_, heardAt) => {
+      const lab = new Lab()
+      lab.heardAt.set("n1", heardAt)
+      for (const from of [a, b]) lab.receive(large(1), from)
+      lab.advance(900)
+      assert.deepStrictEqual(open(lab), [[a, 1]])
+      lab.advance(100)
+      assert.deepStrictEqual(open(lab), [[a, 1], [b, 1]])
     }
-    assert.deepStrictEqual([requestsAfter(900), requestsAfter(100)], [[[a, 1]], expected])
+  )
+
+  it("asks no third peer if two responses arrive slowly, because its own link is then the slow one", () => {
+    const lab = new Lab()
+    for (const name of ["n1", "n2"]) lab.heardAt.set(name, Infinity)
+    for (const from of [a, b, c]) lab.receive(large(1), from)
+    lab.advance(10_000)
+    assert.deepStrictEqual(open(lab), [[a, 1], [b, 1]])
   })
 
   it("requests different rumors from different peers, and asks a peer again after a partial response", () => {
@@ -242,15 +248,13 @@ describe("pull responses", () => {
 
   it("a pull response has enough space for the largest payload that can be published", () => {
     const lab = new Lab({ maxRequestSize: 50_000, maxPayloadSize: 1_000_000 })
-    const result = lab.tryPublish(payload(60_000), "topic")
-    assert.strictEqual(result?._tag, "TooLarge")
-    if (result?._tag !== "TooLarge") return
-    assert.strictEqual(result.size, 60_000)
-    const id = lab.publish(payload(result.limit))
+    const limit = lab.machine.maxPayloadSize("topic")
+    assert.isUndefined(lab.tryPublish(payload(limit + 1)))
+    const id = lab.publish(payload(limit))
     const answer = lab.respond({ _tag: "PullRequest", ids: packIds([id]) })
     assert.strictEqual(answer?._tag === "PullResponse" ? answer.rumors.length : 0, 1)
     assert.isAtMost(sizeOnTheWire(answer!), 50_000)
-    assert.isAbove(result.limit, 49_700)
+    assert.isAbove(limit, 49_700)
   })
 
   it("a pull request gets a pull response, and other requests are refused", () => {

@@ -1,7 +1,6 @@
 import { assert, describe, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import * as DirectMailWithRepair from "../../../../src/broadcast/DirectMailWithRepair.ts"
-import { packIds } from "../../../../src/broadcast/Strategy.ts"
 import { addressOf, Cluster, Lab, rumor } from "../harness.ts"
 
 /** Makes a cluster without anti-entropy, with one node for each letter. A space means no zone. */
@@ -78,25 +77,6 @@ describe("direct mail with zones", () => {
     cluster.advance(10_000)
     assert.strictEqual(cluster.reached(id), 4)
     assert.lengthOf(entered, 4)
-  })
-
-  it("only the entry fetches offered rumors at once, and the others after 2 s without progress", () => {
-    const zone = [1, 2, 3].map((index) => new Lab({ index, zoneOf: (other) => other === 0 ? "a" : "b" }))
-    const fetching = (id: number, age: number) =>
-      zone.filter((node) => {
-        node.clear()
-        const offer = { _tag: "BatchOffer", session: 1, number: id, age, ids: packIds([id]), fetch: true } as const
-        node.step(() =>
-          node.machine.receive({ address: addressOf(0), member: node.members.get("n0") }, offer, new Uint8Array(0))
-        )
-        const isFetching = node.messages("IWant").length > 0
-        if (isFetching) node.receive(rumor(id), addressOf(0))
-        node.advance(1000)
-        return isFetching
-      }).length
-    assert.deepStrictEqual([fetching(1, 0), fetching(1, 1000), fetching(1, 2000)], [1, 0, 2])
-    // they catch up without further waits
-    assert.deepStrictEqual([fetching(2, 3000), fetching(3, 0)], [3, 1])
   })
 
   it("ignores zones if there are too many for the origin", () => {

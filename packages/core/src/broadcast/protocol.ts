@@ -1,0 +1,7 @@
+/** The parts of the broadcast protocol from which the folder `topic` builds the protocol of a node: see `upperLayer.ts`. */
+export type { Options } from "./internal/environment.ts"
+export { BroadcastMachine, type Kept, routing } from "./internal/machine.ts"
+export { Message, TopicName } from "./internal/messages.ts"
+export { maxStreamedSize } from "./internal/messageSizes.ts"
+export { isOneShot } from "./internal/oneShot.ts"
+export type { Limits } from "./internal/rumorStore.ts"

@@ -1,0 +1,126 @@
+/** Connects the state machine of the broadcast protocol to a node, and makes the service `Broadcast`. */
+import * as Clock from "effect/Clock"
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import { monotonicMillis } from "../internal/monotonicTime.ts"
+import { Lifecycle } from "../lifecycle/Lifecycle.ts"
+import { Kernel, type KernelAttached, type KernelProtocol } from "../node/kernel.ts"
+import type { AnyMessage } from "../node/Protocol.ts"
+import { Cipher } from "../transport/Cipher.ts"
+import { Broadcast, type Settings, type Subscription } from "./Broadcast.ts"
+import { fail, PayloadTooLarge, TopicTaken } from "./errors.ts"
+import type { Options } from "./internal/environment.ts"
+import { handoffCargo } from "./internal/handoffCargo.ts"
+import type { BroadcastMachine, OuterMachine } from "./internal/machine.ts"
+import { Pacing } from "./internal/pacing.ts"
+import { builtIn } from "./internal/strategies/strategies.ts"
+import { strategyMetrics } from "./internal/strategies/strategyMetrics.ts"
+import * as BroadcastMetrics from "./metrics.ts"
+import { PeerSelection, spatial, uniform } from "./PeerSelection.ts"
+import { type Rumor, Strategy } from "./Strategy.ts"
+
+/**
+ * Runs the broadcast protocol until the scope closes.
+ *
+ * @param makeProtocol returns the protocol that contains both the broadcast machine and its upper layer. Its argument
+ *   `now` reads the clock of `Rumor.bornAt`, and also works outside of a step
+ */
+export const make = Effect.fnUntraced(
+  function*<In extends AnyMessage, M extends OuterMachine<In>>(
+    settings: Settings,
+    makeProtocol: (options: Options, now: () => number) => KernelProtocol<In, M>
+  ) {
+    const node = yield* Kernel
+    const lifecycle = yield* Lifecycle
+    const clock = yield* Clock.Clock
+    const fork = Effect.runForkWith(yield* Effect.context<never>())
+    const selection = Option.getOrUndefined(yield* Effect.serviceOption(PeerSelection))
+    const strategies = yield* builtIn
+    const subscriptions = new Map<string, Subscription>()
+    const topicStrategies = new Map<string, Strategy>()
+
+    const machine = (): BroadcastMachine => attached.machine().broadcast
+    const now = (): number => monotonicMillis(clock) + machine().slept
+
+    const deliver = (rumor: Rumor): void => {
+      // Catch the defect of a subscriber, because it would otherwise restart the protocol for all topics.
+      try {
+        subscriptions.get(rumor.topic)?.onRumor(rumor)
+      } catch (defect) {
+        node.drop("SubscriberDefect")
+        fork(Effect.logError(`the subscriber of topic ${rumor.topic} failed with a defect`, defect))
+      }
+    }
+
+    const options: Options = {
+      ...settings,
+      selection: selection ?? uniform,
+      antiEntropySelection: selection ?? spatial,
+      strategy: Option.getOrElse(yield* Effect.serviceOption(Strategy), () => strategies[0]),
+      strategies,
+      topics: topicStrategies,
+      cipher: Option.getOrUndefined(yield* Effect.serviceOption(Cipher)),
+      pacing: yield* Pacing,
+      skipsOlderRumors: true,
+      hasJoined: lifecycle.hasJoined,
+      isLeaving: lifecycle.isLeaving,
+      onRumor: deliver,
+      onStrategy: strategyMetrics(node, () => machine().reports())
+    }
+    const attached: KernelAttached<M> = yield* node.attach(makeProtocol(options, now))
+
+    const run = <A>(action: (machine: BroadcastMachine, complete: (result: A) => void) => void) =>
+      attached.run<A>(({ broadcast }, complete) => action(broadcast, complete))
+
+    yield* lifecycle.addCargo(handoffCargo({ machine, run }))
+    node.gauge(BroadcastMetrics.rumorsHeld, {}, () => machine().held.rumors)
+    node.gauge(BroadcastMetrics.rumorBytesHeld, {}, () => machine().held.bytes)
+    node.gauge(BroadcastMetrics.rumorsWanted, {}, () => machine().pendingRequests)
+
+    const publish: Broadcast["Service"]["publish"] = (topic, payload) =>
+      Effect.suspend((): ReturnType<typeof publish> => {
+        const limit = machine().maxPayloadSize(topic)
+        if (payload.length > limit) return fail(new PayloadTooLarge({ size: payload.length, limit }))
+        return run<void>((machine, complete) => {
+          machine.publish(topic, payload)
+          complete()
+        })
+      })
+
+    const updateStrategies = Effect.ignore(run<void>((machine, complete) => {
+      machine.updateTopics()
+      complete()
+    }))
+
+    const subscribe = Effect.fnUntraced(function*(topic: string, subscription: Subscription) {
+      yield* Effect.acquireRelease(
+        Effect.suspend(() =>
+          subscriptions.has(topic)
+            ? fail(new TopicTaken({ topic }))
+            : Effect.succeed(subscriptions.set(topic, subscription))
+        ),
+        () => Effect.sync(() => subscriptions.delete(topic))
+      )
+      const { strategy } = subscription
+      if (strategy === undefined) return
+      yield* Effect.acquireRelease(
+        Effect.andThen(Effect.sync(() => topicStrategies.set(topic, strategy)), updateStrategies),
+        () =>
+          Effect.andThen(
+            Effect.sync(() => topicStrategies.delete(topic)),
+            Effect.timeoutOption(updateStrategies, "1 second")
+          )
+      )
+    })
+
+    const service = Broadcast.of({
+      publish,
+      publishInStep: (topic, payload) => attached.tell(({ broadcast }) => broadcast.publish(topic, payload)),
+      subscribe,
+      now,
+      settings,
+      reports: Effect.sync(() => machine().reports())
+    })
+    return { service, attached }
+  }
+)

@@ -1,0 +1,61 @@
+/**
+ * The border between the broadcast protocol and a reliable protocol on top of it.
+ *
+ * The broadcast protocol spreads rumors with best effort: it promises no order, and it does not notice a loss. The folder
+ * `topic` adds both. It numbers its rumors, and calls them _batches_. The two state machines run as one protocol of the
+ * node and call each other directly, so a defect in one of them restarts both.
+ */
+import type { Address } from "../Address.ts"
+import type { Rumor } from "./Strategy.ts"
+
+/** What the upper layer needs of the broadcast protocol. */
+export interface LowerLayer {
+  /** The time of the current step in milliseconds, on the clock of `Rumor.bornAt`. */
+  readonly now: number
+  /** Whether the cluster has so many messages that it pays to batch all of them. */
+  readonly isLoadHigh: boolean
+  /** Returns the maximum size of a payload on this topic, in bytes. */
+  readonly maxPayloadSize: (topic: string) => number
+  /** Returns the size of the largest payload on this topic that fits into a datagram, in bytes. */
+  readonly maxDatagramPayloadSize: (topic: string) => number
+  /** Returns whether some member gets this node's rumors on a topic in datagrams, because no connection is open. */
+  readonly usesDatagrams: (topic: string) => boolean
+  /** Makes the rumor for a batch. The node neither stores nor sends the rumor until the call of `spread`. */
+  readonly createBatch: (topic: string, payload: Uint8Array) => Rumor
+  /** Stores a rumor of this node, and gives it to its strategy. `messageCount` is needed to measure the load. */
+  readonly spread: (rumor: Rumor, messageCount: number) => void
+  /** Sends rumors to one member again. If they are large or many, the node announces them, and the member fetches them. */
+  readonly resend: (to: Address, rumors: ReadonlyArray<Rumor>) => void
+  readonly isStored: (rumor: Rumor) => boolean
+  /** Returns whether this node waits for requested rumors, and has received bytes on a connection in the last `millis`. */
+  readonly isFetching: (millis: number) => boolean
+}
+
+/** What the broadcast protocol needs of the upper layer. */
+export interface UpperLayer {
+  /** Called once with each new batch, from this node or from a peer. */
+  readonly onBatch: (rumor: Rumor) => void
+  /** Called when a member is alive again that this node had declared dead. */
+  readonly onReturn: (member: Address) => void
+  /** Returns whether a member does not keep up with this node's batches on a topic. Without a topic, any topic counts. */
+  readonly isSlow: (member: Address, topic?: string) => boolean
+  /** The batches of this node that the upper layer retains, by id. Peers can fetch them after the store has evicted them. */
+  readonly ownBatches: {
+    readonly get: (id: number) => Rumor | undefined
+    readonly values: () => Iterable<Rumor>
+  }
+  /** Whether `flush` would publish anything. */
+  readonly hasOpenBatches: boolean
+  /** Publishes the batches that still collect messages. A node calls this before its handoff. */
+  readonly flush: () => void
+}
+
+/** Stands in for the upper layer where the broadcast protocol runs alone, as in the experiments of `pnpm lab`. */
+export const noUpperLayer: UpperLayer = {
+  onBatch: () => {},
+  onReturn: () => {},
+  isSlow: () => false,
+  ownBatches: { get: () => undefined, values: () => [] },
+  hasOpenBatches: false,
+  flush: () => {}
+}

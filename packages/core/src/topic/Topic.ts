@@ -1,0 +1,383 @@
+/**
+ * Broadcasts typed messages to all nodes of the cluster.
+ *
+ * **When to use**
+ *
+ * Use a topic for events that are only useful for a short time, such as cache invalidations or the lines of a chat. For
+ * state that must become the same on all nodes, use a replicated map.
+ *
+ * **Example** (Invalidating a cache on all nodes)
+ *
+ * ```ts import.meta.vitest check
+ * import { Topic } from "@effect-gossip/core"
+ * import { NodeGossip } from "@effect-gossip/node"
+ * import { Effect, Layer, Schema, Stream } from "effect"
+ *
+ * class Evict extends Topic.Service<Evict>()("app/Evict", {
+ *   payload: Schema.Struct({ key: Schema.String })
+ * }) {}
+ *
+ * const program = Effect.gen(function*() {
+ *   const cache = new Map<string, string>()
+ *   const evict = yield* Evict
+ *   const messages = yield* evict.subscribe({ onGap: () => Effect.sync(() => cache.clear()) })
+ *   yield* Effect.forkScoped(Stream.runForEach(messages, ({ payload }) => Effect.sync(() => cache.delete(payload.key))))
+ *   yield* evict.publish({ key: "user:1" })
+ * })
+ *
+ * const Main = Evict.layer.pipe(Layer.provideMerge(NodeGossip.layer({ cluster: "shop" })))
+ * ```
+ *
+ * **Details**
+ *
+ * A subscriber gets each message **once**, and the messages of one publishing process **in order**. If it misses
+ * messages, its stream reports a **gap**. This happens if the node is unreachable for longer than the `retention` of
+ * `Broadcast.Options`, or if the subscriber is too slow. The `Strategy` of the node or of the topic decides how messages
+ * spread.
+ *
+ * @since 0.1.0
+ */
+import * as Context from "effect/Context"
+import type * as Duration from "effect/Duration"
+import * as Effect from "effect/Effect"
+import * as FiberSet from "effect/FiberSet"
+import * as Layer from "effect/Layer"
+import * as Option from "effect/Option"
+import * as Schema from "effect/Schema"
+import type * as Scope from "effect/Scope"
+import * as Stream from "effect/Stream"
+import { oneShotPrefix } from "../broadcast/Broadcast.ts"
+import {
+  type BroadcastError,
+  fail,
+  InvalidPayload,
+  type PayloadTooLarge,
+  type TopicTaken
+} from "../broadcast/errors.ts"
+import { isOneShot, TopicName } from "../broadcast/protocol.ts"
+import { type Rumor, Strategy } from "../broadcast/Strategy.ts"
+import { ActionObserver, first, observed } from "../internal/actions.ts"
+import type { Broken, Ended, GaveUp, GossipError, InvalidOption } from "../internal/errors.ts"
+import { boolean, decode, duration, integer } from "../internal/optionSchema.ts"
+import * as TraceContext from "../internal/traceContext.ts"
+import { Kernel } from "../node/kernel.ts"
+import type { LocalNode } from "../node/LocalNode.ts"
+import { channelFrame, concat, traceFrame } from "./internal/batch.ts"
+import type { Subscription } from "./internal/environment.ts"
+import { Topics } from "./internal/service.ts"
+import { Channels } from "./internal/streams/channels.ts"
+import type { Gap, Message } from "./internal/streams/element.ts"
+import { makePayloads } from "./internal/streams/payloads.ts"
+
+// -----------------------------------------------------------------------------
+// models
+// -----------------------------------------------------------------------------
+
+export { type Gap, isMessage, type Message } from "./internal/streams/element.ts"
+
+export { Topics } from "./internal/service.ts"
+
+/**
+ * The messages of a topic that share a name, such as those of one room.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export interface Channel<A> {
+  /**
+   * Publishes a message to all nodes, including this one. Completes when this node has begun to send the message.
+   * In a burst, it completes when the message is in a batch, which the node sends in this turn of the event loop.
+   *
+   * Under load, this effect waits so that it does not outrun the fastest member. It also waits for a slow member that is
+   * about to lose messages of this topic, but for at most 4 s. After that, the slow member gets a gap.
+   *
+   * Fails with `InvalidPayload` if the schema rejects the value, with `PayloadTooLarge`, or if the
+   * node has ended. With a tracer and within a sampled trace, the effect has the span `Topic.publish`, and the message
+   * carries it in 26 more bytes.
+   */
+  readonly publish: (
+    payload: A
+  ) => Effect.Effect<void, BroadcastError<InvalidPayload | PayloadTooLarge> | GossipError<Ended | Broken>>
+
+  /**
+   * Subscribes until the scope closes. The stream has each message that is published after this effect has returned.
+   *
+   * If the subscriber has missed messages, the stream runs `onGap` in their place, and then continues. Later messages
+   * wait meanwhile, so `onGap` can read the state again without a race. If `onGap` fails, the stream fails, and
+   * `Stream.retry` repeats `onGap`. Without `onGap`, the stream emits its gaps, like {@link messages}.
+   *
+   * Each consumer needs its own subscription. The stream continues after a restart of the node. It ends when the node
+   * stops, and fails when the node gives up.
+   */
+  readonly subscribe: {
+    (): Effect.Effect<Stream.Stream<Message<A> | Gap, GossipError<GaveUp>>, never, Scope.Scope>
+    <E = never, R = never>(
+      options: { readonly onGap: (gap: Gap) => Effect.Effect<unknown, E, R> }
+    ): Effect.Effect<Stream.Stream<Message<A>, E | GossipError<GaveUp>, R>, never, Scope.Scope>
+  }
+
+  /**
+   * The messages that are published while the stream runs. In the place of missed messages, the stream emits a
+   * {@link Gap}, and continues. A forked stream starts later: to miss no early message, use {@link subscribe}.
+   */
+  readonly messages: Stream.Stream<Message<A> | Gap, GossipError<GaveUp>>
+}
+
+/**
+ * The service of a topic. The topic itself is the channel with the empty name.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export interface Topic<A> extends Channel<A> {
+  /**
+   * Returns a channel. Its messages reach only its own subscribers, and other nodes relay them without decoding them. A
+   * channel without subscribers uses no memory. Each message carries the name, which counts towards `maxPayloadSize`.
+   */
+  readonly channel: (name: string) => Channel<A>
+}
+
+/**
+ * The definition of a topic.
+ *
+ * @category options
+ * @since 0.1.0
+ */
+export interface Options<S extends Schema.Codec<unknown, unknown>> {
+  /** Schema of the payloads. You can add optional fields while nodes with the old schema still run. */
+  readonly payload: S
+  /**
+   * Maximum number of messages that wait for a slow subscriber, 1 to 1,000,000. Default: 65,536. A batch counts as one
+   * message. A full buffer replaces its oldest messages with a gap, and counts them as `TopicBufferFull`. It is also full
+   * at 16 MiB more than `maxBytes` of `Broadcast.Options`.
+   */
+  readonly capacity?: number | undefined
+  /**
+   * Whether a message waits for the earlier messages of its publisher. Default: true. With `false`, subscribers get
+   * messages as they arrive, and still learn of gaps.
+   */
+  readonly ordered?: boolean | undefined
+  /**
+   * Time without progress after which the node reports a missing message as a gap, 100 ms to 1 h. Default: 5 s. While the
+   * publisher is unreachable, its later messages still wait, until the `retention` has passed.
+   */
+  readonly gapTimeout?: Duration.Input | undefined
+}
+
+// the broadcast protocol does not repair one-shot rumors
+const Name = TopicName.check(
+  Schema.makeFilter((name: string) => !isOneShot(name), {
+    expected: `a name that does not begin with "${oneShotPrefix}"`
+  })
+)
+
+const Settings = Schema.Struct({
+  topic: Name,
+  capacity: integer(65_536, { minimum: 1, maximum: 1_000_000 }),
+  ordered: boolean(true),
+  gapTimeout: duration("5 seconds", { minimum: "100 millis", maximum: "1 hour" })
+})
+
+/** After a partition, all stored batches can reach a subscriber at once. Its buffer has room for this many more bytes. */
+const spareBytes = 16 * 1024 * 1024
+
+/**
+ * The service class of a topic.
+ *
+ * @category models
+ * @since 0.1.0
+ */
+export interface Definition<Self, Id extends string, S extends Schema.Codec<unknown, unknown>>
+  extends Context.ServiceClass<Self, Id, Topic<S["Type"]>>
+{
+  readonly payloadSchema: S
+
+  /**
+   * Subscribes the node to the topic. If you provide a `Strategy` to this layer, this node uses that strategy when it
+   * publishes to the topic.
+   *
+   * Fails with `TopicTaken` if the node already has a topic with this name, and with `InvalidOption`.
+   */
+  readonly layer: Layer.Layer<Self, BroadcastError<TopicTaken> | GossipError<InvalidOption>, LocalNode | Topics>
+}
+
+// -----------------------------------------------------------------------------
+// constructors
+// -----------------------------------------------------------------------------
+
+/**
+ * Defines a topic.
+ *
+ * **Details**
+ *
+ * The name of the service is also the name of the topic: at most 128 bytes without white space. All nodes must use the
+ * same name. Payloads are encoded with `SchemaBinary` in its evolvable mode, so you can add optional fields while nodes
+ * with the old schema still run.
+ *
+ * @category constructors
+ * @since 0.1.0
+ */
+export const Service =
+  <Self = never>() =>
+  <const Id extends string, S extends Schema.Codec<unknown, unknown>>(
+    id: Id,
+    options: Options<S>
+  ): [Self] extends [never] ? "Missing `Self` generic - use `class Self extends Topic.Service<Self>()(...)`"
+    : Definition<Self, Id, S> =>
+  {
+    const Tag = Context.Service<Self, Topic<S["Type"]>>()(id)
+    return Object.assign(Tag, {
+      payloadSchema: options.payload,
+      layer: Layer.effect(Tag, make<S["Type"]>(id, options))
+    }) satisfies Definition<Self, Id, S> as never
+  }
+
+// -----------------------------------------------------------------------------
+// tracing
+// -----------------------------------------------------------------------------
+
+/**
+ * Makes a handler continue the trace of the publisher, in a span named `Topic.receive`. The handler of a message without
+ * a trace gets no span.
+ *
+ * **Example** (A handler within the trace of each message)
+ *
+ * ```ts import.meta.vitest check
+ * import { Topic } from "@effect-gossip/core"
+ * import { Effect, Schema, Stream } from "effect"
+ *
+ * class Evict extends Topic.Service<Evict>()("app/Evict", { payload: Schema.String }) {}
+ *
+ * const subscriber = Effect.gen(function*() {
+ *   const messages = yield* (yield* Evict).subscribe({ onGap: () => Effect.log("evicting all keys") })
+ *   yield* Stream.runForEach(messages, Topic.traced(({ payload }) => Effect.log(`evicting ${payload}`)))
+ * })
+ * ```
+ *
+ * @category tracing
+ * @since 0.1.0
+ */
+export const traced =
+  <M extends Message<unknown>, A, E, R>(
+    handler: (message: M) => Effect.Effect<A, E, R>
+  ): (message: M) => Effect.Effect<A, E, R> =>
+  (message) =>
+    message.span === undefined
+      ? handler(message)
+      : Effect.withSpan(Effect.suspend(() => handler(message)), "Topic.receive", {
+        parent: message.span,
+        kind: "consumer",
+        captureStackTrace: false
+      })
+
+// -----------------------------------------------------------------------------
+// internals
+// -----------------------------------------------------------------------------
+
+const make = Effect.fnUntraced(function*<A>(id: string, options: Options<Schema.Codec<A, unknown>>) {
+  const { capacity, gapTimeout, ordered, topic } = yield* decode(Settings, { ...options, topic: id })
+  // compile the schema here, so that an unsupported schema fails when the layer is built, and not when the module is
+  // imported
+  const payloads = makePayloads(options.payload)
+  const topics = yield* Topics
+  const node = yield* Kernel
+  const observer = yield* ActionObserver
+  const maxBytes = topics.settings.maxBytes + spareBytes
+  const fork = yield* FiberSet.makeRuntime()
+  /** Number of subscribers that need the CPU to catch up. While there are any, the publishers of this topic wait. */
+  let busySubscribers = 0
+  const withBackPressure = (effect: Effect.Effect<void>) =>
+    Effect.acquireUseRelease(
+      Effect.sync(() => busySubscribers++),
+      () => effect,
+      () =>
+        Effect.sync(() => {
+          busySubscribers--
+          if (busySubscribers === 0) fork(topics.resume)
+        })
+    )
+  const channels = new Channels({
+    topic,
+    node,
+    capacity,
+    maxBytes,
+    decode: payloads.decode,
+    now: topics.now,
+    holdBack: (effect) => fork(withBackPressure(effect))
+  })
+  const attributes = { topic }
+  let published = 0
+
+  yield* Effect.addFinalizer(() => Effect.sync(() => channels.end()))
+  yield* Effect.forkScoped(Effect.catch(node.failure, ({ reason }) => Effect.sync(() => channels.end(reason))))
+
+  const deliver = (rumor: Rumor): void => {
+    // The sequence has already passed this batch, so a defect here would lose it silently. Report a gap instead.
+    try {
+      channels.deliver(rumor)
+    } catch (defect) {
+      node.drop("SubscriberDefect")
+      fork(Effect.logError(`the subscriber of topic ${topic} failed with a defect`, defect))
+      channels.reportGap(rumor.bornAt, "Defect")
+    }
+  }
+  const subscription: Subscription = {
+    isOrdered: ordered,
+    gapTimeout,
+    since: () => channels.since,
+    hasBackPressure: () => busySubscribers > 0,
+    onBatch: deliver,
+    onGap: (bornAt, cause) => channels.reportGap(bornAt, cause)
+  }
+  yield* topics.subscribe(topic, subscription, Option.getOrUndefined(yield* Effect.serviceOption(Strategy)))
+  yield* node.status.add(Effect.sync(() => ({
+    topics: [{ name: topic, published, delivered: channels.delivered, backlog: channels.backlog }]
+  })))
+
+  const send = (prefix: Uint8Array, frame: Uint8Array, trace: Uint8Array | undefined) => {
+    published++
+    if (trace === undefined) return topics.publish(topic, concat(prefix, frame))
+    // a message must not fail because of the size of its trace
+    return Effect.catchIf(
+      topics.publish(topic, concat(concat(prefix, traceFrame(trace)), frame)),
+      ({ reason }) => reason._tag === "PayloadTooLarge",
+      () => topics.publish(topic, concat(prefix, frame))
+    )
+  }
+
+  const publish = (
+    prefix: Uint8Array,
+    payload: A,
+    trace: Uint8Array | undefined
+  ): ReturnType<Channel<A>["publish"]> => {
+    const frame = payloads.tryEncode(payload)
+    if (frame !== undefined) return send(prefix, frame, trace)
+    return Effect.matchEffect(payloads.encode(payload), {
+      onFailure: ({ message }) => fail(new InvalidPayload({ topic, problem: message })),
+      onSuccess: (frame) => send(prefix, frame, trace)
+    })
+  }
+
+  const channel = (name: string): Channel<A> => {
+    const prefix = channelFrame(name)
+    const withGaps = Effect.suspend(() => channels.subscribe(name, (gap) => Effect.succeed([gap])))
+    const subject = name === "" ? id : `${id}[${name}]`
+    return observed<Channel<A>>(
+      observer,
+      { kind: "Publish", subject },
+      { publish: first(1) },
+      {
+        publish: (payload) =>
+          TraceContext.produce("Topic.publish", attributes, (trace) => publish(prefix, payload, trace)),
+        subscribe:
+          (<E, R>(options?: { readonly onGap: (gap: Gap) => Effect.Effect<unknown, E, R> }) =>
+            options === undefined
+              ? withGaps
+              : channels.subscribe(name, (gap) => Effect.as(options.onGap(gap), []))) as Channel<A>["subscribe"],
+        messages: Stream.unwrap(withGaps)
+      }
+    )
+  }
+
+  return { ...channel(""), channel } satisfies Topic<A>
+})

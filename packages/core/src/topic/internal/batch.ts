@@ -1,0 +1,131 @@
+/**
+ * The payload of a topic's rumor: a header, and then its messages. A batch without messages only tells its number.
+ *
+ * A message is a `SchemaBinary` frame, which begins with its length. Before it, a frame can name its channel, and
+ * another one can carry its trace. The id of a large rumor also covers the header and the boundaries of the messages.
+ */
+import { attempt, Malformed, numberSize, type Reader, toText, toUtf8, Writer } from "../../internal/bytes.ts"
+
+/** Maximum number of messages in a batch. It limits the work that one rumor causes for a subscriber. */
+export const maxBatchMessages = 4096
+
+// -----------------------------------------------------------------------------
+// the header
+// -----------------------------------------------------------------------------
+
+export interface Header {
+  /** A random number of 32 bits, which differs between the processes that have had the publisher's name. */
+  readonly session: number
+  /** The position of the batch among those of its session and topic, from 1. */
+  readonly number: number
+  /** Time since the previous batch, in whole milliseconds. */
+  readonly sincePrevious: number
+}
+
+/** The highest number that fits into a `BatchAck`. */
+export const maxNumber = 0xffff_ffff_ffff
+
+/** Upper bound for the size of a header, in bytes. */
+export const maxHeaderSize = 24
+
+export const writeHeader = ({ number, session, sincePrevious }: Header): Uint8Array =>
+  new Writer(4 + numberSize(number) + numberSize(sincePrevious)).uint32(session).number(number).number(sincePrevious)
+    .done()
+
+const header = (reader: Reader): Header => {
+  const read = { session: reader.uint32(), number: reader.number(), sincePrevious: reader.number() }
+  if (read.number === 0 || read.number > maxNumber) throw new Malformed("a number from 1 to 2^48 - 1")
+  return read
+}
+
+/** Returns `undefined` if the header is malformed. */
+export const readHeader = (batch: Uint8Array): Header | undefined => attempt(batch, header)
+
+// -----------------------------------------------------------------------------
+// writing messages
+// -----------------------------------------------------------------------------
+
+/** The first byte in the frame of a trace or a channel. In a `SchemaBinary` frame, this byte is at least 0x20. */
+const traceMark = 1
+const channelMark = 2
+
+const frame = (mark: number, content: Uint8Array): Uint8Array =>
+  new Writer(numberSize(1 + content.length) + 1 + content.length).number(1 + content.length).byte(mark).raw(content)
+    .done()
+
+export const traceFrame = (context: Uint8Array): Uint8Array => frame(traceMark, context)
+
+/** The default channel has an empty name, and needs no frame. */
+export const channelFrame = (name: string): Uint8Array =>
+  name === "" ? new Uint8Array(0) : frame(channelMark, toUtf8(name))
+
+/** Returns the key under which {@link splitBatch} lists a channel. */
+export const channelKey = (name: string): string => toText(toUtf8(name))
+
+export const concat = (first: Uint8Array, second: Uint8Array): Uint8Array =>
+  first.length === 0 ? second : new Writer(first.length + second.length).raw(first).raw(second).done()
+
+// -----------------------------------------------------------------------------
+// reading messages
+// -----------------------------------------------------------------------------
+
+/** Adjacent messages of one channel, which one call can decode. A message with a trace is alone in its run. */
+export interface Run {
+  readonly start: number
+  end: number
+  count: number
+  readonly trace: Uint8Array | undefined
+}
+
+/**
+ * Finds the messages of each wanted channel, without decoding or copying them. Returns `undefined` if the batch is
+ * malformed.
+ */
+export const splitBatch = (
+  batch: Uint8Array,
+  wanted: { readonly has: (key: string) => boolean }
+): ReadonlyMap<string, ReadonlyArray<Run>> | undefined =>
+  attempt(batch, (reader) => {
+    header(reader)
+    const channels = new Map<string, Array<Run>>()
+    if (reader.isAtEnd) return channels
+    let key = ""
+    let trace: Uint8Array | undefined
+    // the last run of plain messages: without a channel and a trace
+    let plain: Run | undefined
+    for (let count = 0; count < maxBatchMessages;) {
+      const start = reader.position
+      const size = reader.number()
+      const mark = size === 0 ? undefined : batch[reader.position]
+      if (mark === channelMark && key === "" && size > 1) key = toText(reader.raw(size).subarray(1))
+      else if (mark === traceMark && trace === undefined) trace = reader.raw(size).subarray(1)
+      else {
+        reader.skip(size)
+        if (plain?.end === start) {
+          plain.end = reader.position
+          plain.count++
+        } else if (wanted.has(key)) {
+          const run = { start, end: reader.position, count: 1, trace }
+          if (channels.get(key)?.push(run) === undefined) channels.set(key, [run])
+          if (key === "" && trace === undefined) plain = run
+        }
+        if (reader.isAtEnd) return channels
+        key = ""
+        trace = undefined
+        count++
+      }
+    }
+    return undefined
+  })
+
+/** Returns the frames of a run, one by one. */
+export const framesOf = (batch: Uint8Array, { end, start }: Run): ReadonlyArray<Uint8Array> =>
+  attempt(batch.subarray(start, end), (reader) => {
+    const frames: Array<Uint8Array> = []
+    while (!reader.isAtEnd) {
+      const at = start + reader.position
+      reader.skip(reader.number())
+      frames.push(batch.subarray(at, start + reader.position))
+    }
+    return frames
+  })!

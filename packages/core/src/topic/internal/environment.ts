@@ -1,0 +1,57 @@
+/** What the parts of the topic machine share: the node, the options, the layer below, and the subscribers above. */
+import type { Limits } from "../../broadcast/protocol.ts"
+import type { Rumor } from "../../broadcast/Strategy.ts"
+import type { LowerLayer } from "../../broadcast/upperLayer.ts"
+import type { KernelContext } from "../../node/kernel.ts"
+import type { Message } from "./messages.ts"
+
+export interface Environment {
+  readonly context: KernelContext<Message>
+  readonly options: Options
+  readonly broadcast: LowerLayer
+}
+
+export interface Options extends Limits {
+  /** A random number of 32 bits that identifies this process. */
+  readonly session: number
+  /** The subscription of each topic that the application uses. The service changes this map outside of steps. */
+  readonly subscriptions: ReadonlyMap<string, Subscription>
+  /**
+   * Reads the clock of `Rumor.bornAt` and `Subscription.since`, in milliseconds. The time of the current step is not
+   * enough, because a subscriber can be younger than the step.
+   */
+  readonly now: () => number
+  /** How long a node waits for gossip to bring a missing batch before it asks the publisher, in milliseconds. */
+  readonly nackDelay: number
+  /** Whether anti-entropy runs. Without it, a missing batch will not arrive later, so the node skips it at its gap. */
+  readonly hasAntiEntropy: boolean
+  /** Whether the node asks a publisher for missing batches. */
+  readonly sendsNacks: boolean
+}
+
+/** Receives the batches of one topic on behalf of all its subscribers. The functions run in a step, and must not throw. */
+export interface Subscription {
+  /** Whether a batch waits for the earlier batches of its publisher. */
+  readonly isOrdered: boolean
+  /** Time without progress after which the node reports a missing batch, in milliseconds. */
+  readonly gapTimeout: number
+  /** Returns the time at which the oldest subscriber has started, or `Infinity` if there is none. */
+  readonly since: () => number
+  /** Returns whether a subscriber needs the CPU to catch up. The node then slows down the publishers of this topic. */
+  readonly hasBackPressure: () => boolean
+  /** Called with each batch. With `isOrdered`, the `bornAt` of one publisher's batches never decreases. */
+  readonly onBatch: (rumor: Rumor) => void
+  /**
+   * Called if batches are missing, or may be missing. They can still arrive later.
+   *
+   * @param bornAt the time at or before which these batches were published
+   */
+  readonly onGap: (bornAt: number, cause: GapCause) => void
+}
+
+/**
+ * - `Missing`: the numbers of a publisher show that batches are missing.
+ * - `Outage`: the node was out of reach for longer than the retention. See `outages.ts`.
+ * - `Defect`: the node has had a defect, which may have destroyed a batch.
+ */
+export type GapCause = "Missing" | "Outage" | "Defect"

@@ -1,0 +1,336 @@
+/**
+ * Ordered and reliable delivery on top of best-effort gossip, as a state machine without I/O.
+ *
+ * A publisher packs the messages of a topic into numbered _batches_, and spreads each batch as a rumor. The numbers show
+ * a member what it has missed:
+ *
+ * ```text
+ * publisher                      member
+ *   batch 7       ->  (lost)
+ *   batch 8       ->                        the member sees that 7 is missing, and keeps 8 back
+ *                 <-   BatchNack 7          after half a second, unless gossip has brought the batch
+ *   batch 7       ->                        the member delivers 7 and 8
+ *     or BatchGap ->                        the publisher no longer has 7: after `gapTimeout`, a gap takes its place
+ * ```
+ *
+ * Acknowledgements keep a publisher from outrunning its members, and confirm its last batch:
+ *
+ * ```text
+ * publisher                      member
+ *   batches 9 to 20  ->
+ *                    <-   BatchAck 20       unasked, after each quarter of a window
+ *   AckRequest 30    ->                     if an ack is overdue
+ *                    <-   BatchAck 30
+ *   LatestBatch 31   ->                     piggybacked, when the topic has become quiet
+ *                    <-   BatchAck 31       piggybacked too
+ * ```
+ *
+ * This machine contains the machine of the broadcast protocol, and passes the messages of that protocol on to it.
+ */
+import * as Schema from "effect/Schema"
+import type { Address } from "../../Address.ts"
+import * as Broadcast from "../../broadcast/protocol.ts"
+import type { Rumor } from "../../broadcast/Strategy.ts"
+import type { UpperLayer } from "../../broadcast/upperLayer.ts"
+import type { KernelContext, KernelMachine, KernelProtocol } from "../../node/kernel.ts"
+import type { MemberChange, Sender } from "../../node/Protocol.ts"
+import type { Environment, GapCause, Options } from "./environment.ts"
+import { Logs } from "./log.ts"
+import * as Topic from "./messages.ts"
+import { checkInterval, Outages } from "./outages.ts"
+import { OpenBatch, Outbox, type Submission } from "./outbox.ts"
+import { Publisher, type PublisherState } from "./publisher.ts"
+import { makeReceiverState, Receiver, type ReceiverState } from "./receiver.ts"
+
+const Message = Schema.Union([...Broadcast.Message.members, ...Topic.Message.members])
+
+type Message = typeof Message.Type
+
+/** After an outage, a node needs up to this many milliseconds to fetch what it lacks. Messages expire in the meantime. */
+const maxCatchUpTime = 5000
+
+const none: ReadonlyArray<never> = []
+
+/** The state that survives a restart after a defect. */
+interface Kept {
+  readonly broadcast: Broadcast.Kept
+  readonly publisher: PublisherState
+  readonly receiver: ReceiverState
+  readonly outbox: Outbox
+  readonly outages: Outages
+  /** Whether the defect has followed soon after another one. */
+  readonly isRepeated: boolean
+}
+
+export class TopicMachine implements KernelMachine<Message>, UpperLayer {
+  readonly broadcast: Broadcast.BroadcastMachine
+  readonly outbox: Outbox
+  readonly #environment: Environment
+  readonly #publisher: Publisher
+  readonly #receiver: Receiver
+  readonly #outages: Outages
+  /** The state from before a restart, until `start` has used it. */
+  #kept: Kept | undefined
+  #isFlushScheduled = false
+  #isWatchingOutages = false
+
+  constructor(context: KernelContext<Message>, broadcastOptions: Broadcast.Options, options: Options, kept?: Kept) {
+    // the casts are safe, because the broadcast machine sends only its own messages, and checks the tag of each response
+    const broadcastContext = context as KernelContext<Broadcast.Message>
+    this.broadcast = new Broadcast.BroadcastMachine(broadcastContext, broadcastOptions, this, kept?.broadcast)
+    this.#environment = { context: context as KernelContext<Topic.Message>, options, broadcast: this.broadcast }
+    this.outbox = kept?.outbox ?? new Outbox()
+    this.#publisher = new Publisher(
+      this.#environment,
+      { hasWaiting: (topic) => this.outbox.hasWaiting(topic), acceptWaiting: (topic) => this.#acceptWaiting(topic) },
+      kept?.publisher ?? { logs: new Logs(options), topics: new Map() }
+    )
+    this.#receiver = new Receiver(this.#environment, kept?.receiver ?? makeReceiverState(this.broadcast.now))
+    this.#outages = kept?.outages ?? new Outages(options.retention)
+    this.#kept = kept
+  }
+
+  // ---------------------------------------------------------------------------
+  // start and stop
+  // ---------------------------------------------------------------------------
+
+  keep(isRepeated: boolean): Kept {
+    return {
+      broadcast: this.broadcast.keep(isRepeated),
+      publisher: this.#publisher.state,
+      receiver: this.#receiver.state,
+      outbox: this.outbox,
+      outages: this.#outages,
+      isRepeated
+    }
+  }
+
+  start(): void {
+    this.broadcast.start()
+    this.#recoverFromDefect()
+    this.#publisher.start()
+    this.#receiver.resume()
+    this.flush()
+    this.watchOutages()
+  }
+
+  /**
+   * A defect can strike after the store has learned the id of a batch, but before the subscribers have got it. No peer
+   * would send that batch again, so this function delivers it. After a repeated defect, the batch may be the cause, so the
+   * subscribers get a gap instead.
+   */
+  #recoverFromDefect(): void {
+    const kept = this.#kept
+    this.#kept = undefined
+    if (kept === undefined) return
+    if (kept.isRepeated) return this.#reportGap(this.broadcast.now, "Defect")
+    // the last batch of this node can have entered its log, but not the store
+    const ownBatches = Array.from(kept.publisher.topics.values(), ({ log }) => log.last.rumor)
+    for (const rumor of [kept.broadcast.interruptedBatch, ...ownBatches]) {
+      if (rumor !== undefined) this.#receiver.onBatch(rumor, true)
+    }
+  }
+
+  onStop(): void {
+    this.flush()
+    this.broadcast.onStop()
+  }
+
+  // ---------------------------------------------------------------------------
+  // events of the node
+  // ---------------------------------------------------------------------------
+
+  receive(sender: Sender, message: Message, encoded: Uint8Array, attachment?: Uint8Array): void {
+    switch (message._tag) {
+      case "BatchAck":
+      case "BatchNack":
+        return this.#publisher.receive(sender.address, message)
+      case "LatestBatch":
+      case "AckRequest":
+      case "BatchGap":
+        // the node accepts these messages only from members
+        return this.#receiver.receive(sender.member!, message)
+      default:
+        return this.broadcast.receive(sender, message, encoded, attachment)
+    }
+  }
+
+  respond(sender: Sender, request: Message): Message | undefined {
+    // the cast is safe, because the broadcast machine refuses a request with a tag that it does not know
+    return this.broadcast.respond(sender, request as Broadcast.Message)
+  }
+
+  piggyback(room: number, to: Address): ReadonlyArray<Uint8Array> {
+    const messages: Array<Uint8Array> = []
+    let roomLeft = room
+    for (const candidates of [this.#receiver.piggyback(to), this.#publisher.piggyback(to)]) {
+      for (const message of candidates) {
+        if (message.length > roomLeft) break
+        messages.push(message)
+        roomLeft -= message.length
+      }
+    }
+    messages.push(...this.broadcast.piggyback(roomLeft, to))
+    return messages.length === 0 ? none : messages
+  }
+
+  onMember(change: MemberChange): void {
+    this.#outages.onMember(change, this.broadcast.now, this.#lastContact(change.id))
+    if (change.status !== "Alive") this.#receiver.forget(change.address)
+    // the broadcast machine comes first, so that the rumors from before the join leave before any new ones
+    this.broadcast.onMember(change)
+    this.#publisher.onMember(change)
+  }
+
+  onClockSet(): void {
+    this.broadcast.onClockSet()
+  }
+
+  // ---------------------------------------------------------------------------
+  // calls from the broadcast machine, which `UpperLayer` explains
+  // ---------------------------------------------------------------------------
+
+  onBatch(rumor: Rumor): void {
+    this.#receiver.onBatch(rumor)
+  }
+
+  onReturn(member: Address): void {
+    this.#publisher.onReturn(member)
+  }
+
+  isSlow(member: Address, topic?: string): boolean {
+    return this.#publisher.isSlow(member, topic)
+  }
+
+  get ownBatches(): UpperLayer["ownBatches"] {
+    return this.#publisher.state.logs.batches
+  }
+
+  get hasOpenBatches(): boolean {
+    return this.outbox.openBatches.size > 0
+  }
+
+  flush(): void {
+    for (const topic of this.outbox.openBatches.keys()) this.#closeBatch(topic)
+  }
+
+  // ---------------------------------------------------------------------------
+  // publishing
+  // ---------------------------------------------------------------------------
+
+  /** Handles a call of `publish`, whose message is in the outbox. Calls `onAccepted` when the message is in a batch. */
+  publish(submission: Submission, onAccepted: () => void): void {
+    const { topic } = submission
+    // An earlier call empties the whole queue, so this message may already be in a batch.
+    if (this.outbox.isWaiting(submission)) submission.onAccepted = onAccepted
+    else onAccepted()
+    this.#acceptWaiting(topic)
+    // The caller continues within this turn, and often publishes again. With an open batch, it needs no step for that.
+    if (!this.outbox.openBatches.has(topic) && !this.#mustWait(topic)) this.#openBatch(topic)
+  }
+
+  /** Call this function when the back-pressure of a subscriber has ended. */
+  onBackPressureEnd(): void {
+    this.#receiver.resume()
+    this.#acceptWaiting()
+  }
+
+  /** Moves waiting messages into batches, until their topic must wait. Without a topic, it does so for all topics. */
+  #acceptWaiting(topic?: string): void {
+    if (topic === undefined) {
+      for (const topic of this.outbox.waitingTopics()) this.#acceptWaiting(topic)
+      return
+    }
+    for (const submission of this.outbox.waiting(topic)) {
+      const isAccepted = this.#tryAccept(submission)
+      if (!isAccepted) return
+    }
+  }
+
+  #tryAccept(submission: Submission): boolean {
+    const { message, topic } = submission
+    let batch = this.outbox.openBatches.get(topic)
+    const isFirstOfTurn = batch === undefined
+    if (batch === undefined || !batch.hasRoomFor(message)) {
+      this.#closeBatch(topic)
+      if (this.#mustWait(topic)) return false
+      batch = this.#openBatch(topic)
+    }
+    batch.add(message)
+    this.outbox.dequeue(submission)
+    // A quiet node sends the first message of a turn at once. The further messages of the turn share the next batch.
+    if (isFirstOfTurn && !this.broadcast.isLoadHigh) {
+      this.#closeBatch(topic)
+      this.#openBatch(topic)
+    }
+    submission.onAccepted?.()
+    return true
+  }
+
+  #mustWait(topic: string): boolean {
+    const subscription = this.#environment.options.subscriptions.get(topic)
+    return subscription?.hasBackPressure() === true || this.#publisher.mustWait(topic)
+  }
+
+  #openBatch(topic: string): OpenBatch {
+    const batch = new OpenBatch(this.#publisher.maxBatchSize(topic))
+    this.outbox.openBatches.set(topic, batch)
+    if (!this.#isFlushScheduled) {
+      this.#isFlushScheduled = true
+      // a timer without a delay expires at the end of the turn
+      this.#environment.context.setTimer(0, () => {
+        this.#isFlushScheduled = false
+        this.flush()
+      })
+    }
+    return batch
+  }
+
+  /** Publishes the open batch of a topic, if it has any messages. */
+  #closeBatch(topic: string): void {
+    const messages = this.outbox.openBatches.get(topic)?.messages ?? none
+    // The messages leave the outbox only after they have entered the log. So a defect cannot lose them.
+    const rumor = messages.length === 0 ? undefined : this.#publisher.append(topic, messages)
+    this.outbox.openBatches.delete(topic)
+    if (rumor !== undefined) this.#publisher.spread(rumor, messages.length)
+  }
+
+  // ---------------------------------------------------------------------------
+  // outages
+  // ---------------------------------------------------------------------------
+
+  /** Begins to check for outages. Call this function after adding a subscription: a node without topics needs no timer. */
+  watchOutages(): void {
+    const { context, options } = this.#environment
+    if (this.#isWatchingOutages || options.subscriptions.size === 0) return
+    this.#isWatchingOutages = true
+    const check = () => {
+      const { now } = this.broadcast
+      // Only subscribers that started before the given time get the gap. Younger ones can still fetch their messages.
+      if (this.#outages.check(now, this.#lastContact(), context.members.size > 0)) {
+        this.#reportGap(now - options.retention + maxCatchUpTime, "Outage")
+      }
+      context.setTimer(checkInterval, check)
+    }
+    check()
+  }
+
+  /** Returns the time of the last message from a member, or from any member, on the clock of `Rumor.bornAt`. */
+  #lastContact(id?: string): number {
+    return this.#environment.context.lastContact(id) + this.broadcast.slept
+  }
+
+  #reportGap(bornAt: number, cause: GapCause): void {
+    for (const subscription of this.#environment.options.subscriptions.values()) subscription.onGap(bornAt, cause)
+  }
+}
+
+export const makeProtocol = (
+  broadcastOptions: Broadcast.Options,
+  options: Options
+): KernelProtocol<Message, TopicMachine> => ({
+  ...Broadcast.routing,
+  name: "broadcast",
+  messages: Message,
+  make: (context, kept) => new TopicMachine(context, broadcastOptions, options, kept)
+})

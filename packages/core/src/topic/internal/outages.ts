@@ -1,0 +1,184 @@
+/**
+ * Notices that this node has been out of reach for longer than the retention.
+ *
+ * The numbers of a publisher reveal a loss only if the node hears from that publisher again. But the publisher may have
+ * ended during the outage, and all nodes have dropped its messages since. So after a long outage, the node assumes that it
+ * has missed messages, and its subscribers get a gap.
+ *
+ * There are two kinds of outages:
+ *
+ * - **Silence**: no message of any member has arrived. The node was cut off, or its process was paused or suspended.
+ * - **A split**: two or more members have become unreachable at the same time. They may still be running on the
+ *   other side of a partition. The loss of a single member is no split, because the crash of one node must not cause a gap at all others.
+ *
+ * The gap comes when the outage ends, because only then can a subscriber read the current state again. The
+ * subscribers also get one gap as soon as the retention has passed, because the outage may never end.
+ *
+ * A node cannot tell a partition from a crash of the members behind it. So such a crash can cause a needless gap.
+ */
+import type { MemberChange } from "../../node/Protocol.ts"
+
+/** Time between two calls of `check`, in milliseconds. */
+export const checkInterval = 1000
+
+/** An idle node can go for some seconds without a message. So a shorter silence is no outage, even with a short retention. */
+const minOutage = 5000
+
+/**
+ * In a large cluster, two healthy members rarely talk to each other. So an outage is assumed to have begun at most this
+ * many milliseconds before a member was suspected.
+ */
+const maxDetectionTime = 30_000
+
+/** Maximum number of splits that the node remembers. */
+const maxSplits = 8
+
+/** Members that have become unreachable at the same time. With two or more members, it is a split. */
+interface LostGroup {
+  /** The time at which the first of them was suspected or declared dead. */
+  readonly noticedAt: number
+  readonly members: Set<string>
+  /** The last contact with any of them, or the last gap that their loss has caused. */
+  since: number
+  /** Whether the subscribers have got a gap because the split has become long. */
+  isReported: boolean
+  /** Whether they have got a gap because one of the members has returned, or was replaced. */
+  hasBegunToEnd: boolean
+}
+
+/** All times are in milliseconds, on the clock of `Rumor.bornAt`. That clock also counts the time of a suspension. */
+export class Outages {
+  readonly #maxOutage: number
+  /** Whether each member is reachable, which means that it is neither suspected nor dead. */
+  readonly #isReachable = new Map<string, boolean>()
+  /** Whether the last member that has departed was declared dead. A node whose members have all left misses nobody. */
+  #wasLastDepartureDeath = false
+  /** Whether the node had any reason to expect a message at the last check. */
+  #expectedContact = false
+  /** The last two contacts that `check` has seen. A silence counts from the earlier one: see `#checkSilence`. */
+  #lastContact = -Infinity
+  #previousContact = -Infinity
+  #hasReportedSilence = false
+  /** The splits that have not ended, and the latest group, which can still become a split. */
+  #groups: Array<LostGroup> = []
+  /** Whether a member has appeared after a long split, since the last check. */
+  #hasLongSplitEnded = false
+
+  constructor(retention: number) {
+    this.#maxOutage = Math.max(minOutage, retention)
+  }
+
+  /** @param lastContact the time of the last message from this member */
+  onMember({ id, isSuspect, status }: MemberChange, now: number, lastContact: number): void {
+    const wasReachable = this.#isReachable.get(id)
+    const isReachable = status === "Alive" && isSuspect !== true
+    if (status === "Left" || status === "Forgotten") this.#isReachable.delete(id)
+    else this.#isReachable.set(id, isReachable)
+    // ignore a departed member that this node has never seen alive
+    if (wasReachable !== undefined && (status === "Dead" || status === "Left")) {
+      this.#wasLastDepartureDeath = status === "Dead"
+    }
+
+    if (status === "Forgotten") return
+    if (status === "Left" || isReachable) this.#onReturn(id, now)
+    else if (wasReachable === true) this.#onLoss(id, now, Math.max(lastContact, now - maxDetectionTime))
+    if (isReachable && wasReachable === undefined) this.#onNewMember(now)
+  }
+
+  #onLoss(id: string, now: number, lastContact: number): void {
+    const latest = this.#groups.at(-1)
+    // a member that was still heard after the latest loss is not behind the same partition
+    if (latest !== undefined && lastContact < latest.noticedAt) {
+      latest.members.add(id)
+      latest.since = Math.max(latest.since, lastContact)
+      return
+    }
+    const splits = this.#groups.filter(({ members }) => members.size >= 2).slice(-maxSplits)
+    this.#groups = [...splits, {
+      noticedAt: now,
+      members: new Set([id]),
+      since: lastContact,
+      isReported: false,
+      hasBegunToEnd: false
+    }]
+  }
+
+  /** Handles a member that answers again, or whose leave this node has learned of. */
+  #onReturn(id: string, now: number): void {
+    for (const group of this.#groups) if (group.members.has(id)) this.#endFor(group, id, now)
+  }
+
+  /**
+   * A new member may replace a lost one, after a deploy on the other side of the partition. So it counts as the return of
+   * that member. But it may also have started on this side, so it cannot end a split that is still short.
+   */
+  #onNewMember(now: number): void {
+    for (const group of this.#groups) {
+      const [id] = group.members
+      const mayEnd = group.members.size === 1 || group.hasBegunToEnd || this.#isLongSplit(group, now)
+      if (id !== undefined && mayEnd) this.#endFor(group, id, now)
+    }
+  }
+
+  #isLongSplit({ members, since }: LostGroup, now: number): boolean {
+    return members.size >= 2 && now - since > this.#maxOutage
+  }
+
+  /** Removes a member from its group. If the group was a long split, the subscribers get a gap at the next check. */
+  #endFor(group: LostGroup, id: string, now: number): void {
+    if (this.#isLongSplit(group, now)) {
+      this.#hasLongSplitEnded = true
+      group.hasBegunToEnd = true
+      group.since = now
+    }
+    group.members.delete(id)
+  }
+
+  /**
+   * Returns whether the subscribers must get a gap now. Call this function regularly.
+   *
+   * @param lastContact the time of the last message from any member
+   * @param hasMembers whether the node has any member that is not dead
+   */
+  check(now: number, lastContact: number, hasMembers: boolean): boolean {
+    if (!this.#expectedContact) this.#endSilence(now)
+    this.#expectedContact = hasMembers || this.#wasLastDepartureDeath
+    const hasLongSilence = this.#checkSilence(now, lastContact)
+    let hasLongSplit = this.#hasLongSplitEnded
+    this.#hasLongSplitEnded = false
+    for (const group of this.#groups) {
+      if (group.isReported || !this.#isLongSplit(group, now)) continue
+      group.isReported = true
+      // a node that has lost all its members has already reported the same outage as a silence
+      hasLongSplit ||= !this.#hasReportedSilence
+    }
+    return hasLongSilence || hasLongSplit
+  }
+
+  /**
+   * One contact does not prove that the node has caught up. For example, a paused process first reads the old datagrams in
+   * its socket, even if the network has failed since. So a silence counts from the contact before the last one.
+   * A long silence ends at the first contact, because its gap covers all that the node has missed.
+   */
+  #checkSilence(now: number, lastContact: number): boolean {
+    const isLong = now - this.#previousContact > this.#maxOutage
+    const hasNewContact = lastContact > this.#lastContact
+    if (isLong && hasNewContact) {
+      this.#endSilence(now)
+      return true
+    }
+    if (hasNewContact) {
+      this.#previousContact = this.#lastContact
+      this.#lastContact = lastContact
+    }
+    if (!isLong || this.#hasReportedSilence) return false
+    this.#hasReportedSilence = true
+    return true
+  }
+
+  #endSilence(now: number): void {
+    this.#previousContact = now
+    this.#lastContact = now
+    this.#hasReportedSilence = false
+  }
+}

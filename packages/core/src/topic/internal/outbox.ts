@@ -1,0 +1,92 @@
+/**
+ * The messages that `publish` has got, but that are not in a numbered batch yet.
+ *
+ * A message first _waits_ in the queue of its topic, until the node has a step for it and the members have room. It then
+ * enters the topic's _open batch_. The node publishes an open batch when it is full, and at the end of the node's turn. So
+ * no message waits for a timer, and batches grow by themselves when the node is busy.
+ *
+ * The outbox sends nothing and sets no timer, so `publish` can add a message to an open batch without a step of the node.
+ * That makes a burst cheap. A restart after a defect keeps the outbox.
+ */
+import { maxStreamedSize } from "../../broadcast/protocol.ts"
+import { maxHeaderSize } from "./batch.ts"
+
+/** Maximum number of messages that this node puts into a batch. */
+const maxMessages = 1024
+
+/** One call of `publish`. */
+export interface Submission {
+  readonly topic: string
+  readonly message: Uint8Array
+  /** Completes the call. Undefined until the node has had a step for the call. */
+  onAccepted?: () => void
+}
+
+/** A batch that still collects messages. */
+export class OpenBatch {
+  readonly messages: Array<Uint8Array> = []
+  readonly #maxBytes: number
+  #bytes = 0
+
+  /** @param maxBytes maximum total size of the messages. The batch also stays small enough for a push */
+  constructor(maxBytes: number) {
+    this.#maxBytes = Math.min(maxBytes, maxStreamedSize - maxHeaderSize)
+  }
+
+  hasRoomFor(message: Uint8Array): boolean {
+    return this.messages.length < maxMessages && this.#bytes + message.length <= this.#maxBytes
+  }
+
+  /** Adds a message, even without room. So a large message gets a batch of its own. */
+  add(message: Uint8Array): void {
+    this.messages.push(message)
+    this.#bytes += message.length
+  }
+}
+
+export class Outbox {
+  /** The open batch of each topic that has got a message in this turn. */
+  readonly openBatches = new Map<string, OpenBatch>()
+  /** The waiting messages of each topic, in the order in which `publish` was called. No set is empty. */
+  readonly #queues = new Map<string, Set<Submission>>()
+
+  /** Adds a message to the open batch. Returns false if there is none, if it is full, or if earlier messages wait. */
+  tryAddToBatch(topic: string, message: Uint8Array): boolean {
+    const batch = this.openBatches.get(topic)
+    if (batch === undefined || this.hasWaiting(topic) || !batch.hasRoomFor(message)) return false
+    batch.add(message)
+    return true
+  }
+
+  hasWaiting(topic: string): boolean {
+    return this.#queues.has(topic)
+  }
+
+  isWaiting(submission: Submission): boolean {
+    return this.#queues.get(submission.topic)?.has(submission) === true
+  }
+
+  /** The topics that have waiting messages. */
+  waitingTopics(): Iterable<string> {
+    return this.#queues.keys()
+  }
+
+  /** The waiting messages of a topic, the oldest first. The caller may remove them while it iterates. */
+  waiting(topic: string): Iterable<Submission> {
+    return this.#queues.get(topic) ?? []
+  }
+
+  enqueue(submission: Submission): void {
+    const queue = this.#queues.get(submission.topic)
+    if (queue === undefined) this.#queues.set(submission.topic, new Set([submission]))
+    else queue.add(submission)
+  }
+
+  /** Removes a message from its queue, if it is still there. */
+  dequeue(submission: Submission): void {
+    const queue = this.#queues.get(submission.topic)
+    if (queue === undefined) return
+    queue.delete(submission)
+    if (queue.size === 0) this.#queues.delete(submission.topic)
+  }
+}

@@ -1,0 +1,211 @@
+/**
+ * What a publisher knows about one member on one topic. The name comes from the progress tracker of Raft.
+ *
+ * | state        | the member                             | gets pushes | `publish` waits before it loses batches |
+ * | ------------ | -------------------------------------- | ----------- | --------------------------------------- |
+ * | `Following`  | keeps up                               | yes         | not needed                              |
+ * | `Lagging`    | is far behind, and fetches the batches | no          | yes                                     |
+ * | `Overloaded` | has been too slow for too long         | no          | no                                      |
+ * | `Stalled`    | does not answer, or makes no progress  | no          | no                                      |
+ *
+ * The transitions:
+ *
+ * - `Following` to `Lagging`: the member is far behind. See `isFarBehind`.
+ * - `Lagging` to `Overloaded`: its oldest missing batch is 4 s old, or it has held up `publish` for 4 s.
+ * - `Following` to `Overloaded`: it falls behind again within 10 s after it was too slow.
+ * - `Lagging` or `Overloaded` to `Following`: it is no longer far behind.
+ * - any state to `Stalled`: it has not answered for 1 s, or its acks have not advanced for 10 s.
+ * - `Stalled` to the state that fits its lag: an ack arrives, and it is not stuck any more.
+ *
+ * The timeouts count the ticks of a timer. So a member does not seem stalled after a pause of the publisher's own process.
+ */
+import type { Peer } from "../../node/Protocol.ts"
+import { type Log, type Logs, windowsPerAck } from "./log.ts"
+
+export type State = "Following" | "Lagging" | "Overloaded" | "Stalled"
+
+/** Time between two checks of a member that owes an ack, in milliseconds. */
+export const tickInterval = 200
+
+/** A member is stalled after this many milliseconds without an ack. The publisher then asks it only once in this time. */
+const silenceTimeout = 1000
+
+/**
+ * A member is also stalled if its acks have not advanced for this many milliseconds. On a slow link, several seconds can pass
+ * in which only the batches behind a hole arrive.
+ */
+const stuckTimeout = 10_000
+
+/** The longest time for which one slow member can delay the others, in milliseconds. */
+const maxDelay = 4000
+
+/**
+ * After a member was too slow, `publish` does not wait for it again for this many milliseconds. A slow member that skips a
+ * gap seems to have caught up for a moment. Without this pause, it would hold up the others again and again.
+ */
+const probationTime = 10_000
+
+/** The node reports a member as a problem when it has been far behind for this many milliseconds, although it answers. */
+const problemAfter = 5000
+
+/**
+ * A member is far behind if it lacks 4 windows, and its oldest missing batch is at least 1 s old. In a flood, a healthy
+ * member often lacks that much for a moment. So if the batch is younger, the member must lack 16 windows.
+ */
+const lagWindows = 4
+const burstWindows = 16
+const lateAfter = 1000
+
+/** A member is also far behind if it lacks this fraction of what the log can hold. */
+const lagFraction = 1 / 4
+
+/** A member is about to lose batches if it lacks this fraction of what the log can hold. */
+const dangerFraction = 3 / 4
+
+/** What the publisher knows at a tick. */
+export interface Tick {
+  readonly now: number
+  /** Whether calls of `publish` wait on this topic. */
+  readonly isPublisherWaiting: boolean
+  /** Whether any member is in the state `Following` on this topic. */
+  readonly hasFollower: boolean
+  /**
+   * Whether the member has sent an ack since the last tick, and whether that ack had a higher number. Acks on all topics
+   * count, because the topics share a link. On a slow link, the window of one topic can delay another one for seconds.
+   */
+  readonly isAnswering: boolean
+  readonly isAdvancing: boolean
+}
+
+export class Progress {
+  readonly member: Peer
+  readonly log: Log
+  readonly #logs: Logs
+  state: State = "Following"
+  /** The highest number that the member has acknowledged. */
+  acknowledged = 0
+  /** The latest batch when the member appeared. The batches up to it do not count as its lag. */
+  readonly #firstNumber: number
+  #hasAnsweredSinceTick = false
+  /** Milliseconds since the last ack, and since the last ack with a higher number. */
+  #silentFor = 0
+  #stuckFor = 0
+  /** In milliseconds. It rises at each tick in which `publish` waits for this member, and falls at the other ticks. */
+  #heldUpFor = 0
+  /** The last time at which the member was too slow. */
+  #tooSlowAt = -Infinity
+  /** The last time at which the member was too slow although another member kept up. */
+  #outpacedAt = -Infinity
+  /** Milliseconds for which the member has been far behind, without the time in which it was silent. */
+  #behindFor = 0
+
+  constructor(member: Peer, log: Log, logs: Logs) {
+    this.member = member
+    this.log = log
+    this.#logs = logs
+    this.#firstNumber = log.last.number
+  }
+
+  /** The lag of the member consists of the batches after this number. */
+  get #position(): number {
+    return Math.max(this.acknowledged, this.#firstNumber, this.log.lastEvicted.number)
+  }
+
+  /**
+   * Returns whether `publish` may wait for the window of this member, if no member is faster. A member that has been slower
+   * than others must not slow the topic down while these are away, for example in a deploy.
+   */
+  canSetPace(now: number): boolean {
+    return this.state !== "Stalled" && now - this.#outpacedAt >= probationTime
+  }
+
+  /** A member acknowledges only after each quarter of a window. So up to 1.25 windows may be unacknowledged. */
+  get hasRoomInWindow(): boolean {
+    return this.log.windowsAfter(this.#position) < 1 + windowsPerAck
+  }
+
+  /** Whether `publish` must wait, because the log would soon evict a batch that this member lacks. */
+  get holdsUpPublisher(): boolean {
+    return this.state === "Lagging" && this.log.shareAfter(this.#position) >= dangerFraction * this.#logs.capacity
+  }
+
+  /** Whether the member should have sent an ack by now. A member without pushes must acknowledge every batch. */
+  get owesAck(): boolean {
+    if (this.state !== "Following") return this.#position < this.log.last.number
+    return this.log.windowsAfter(this.#position) >= windowsPerAck
+  }
+
+  get isProblem(): boolean {
+    return this.#behindFor >= problemAfter
+  }
+
+  /** Call this function when the log has got a new batch. */
+  onPublished(now: number): void {
+    if (this.state === "Following") this.#updateState(now)
+  }
+
+  onAck(number: number, now: number): void {
+    const acknowledged = Math.min(number, this.log.last.number)
+    const hasAdvanced = acknowledged > this.acknowledged
+    if (hasAdvanced) this.acknowledged = acknowledged
+    if (hasAdvanced || !this.owesAck) this.#stuckFor = 0
+    this.#silentFor = 0
+    this.#hasAnsweredSinceTick = true
+    this.#updateState(now)
+  }
+
+  /** Call this function at each tick. Returns whether the publisher should ask the member for an ack. */
+  onTick({ hasFollower, isAdvancing, isAnswering, isPublisherWaiting, now }: Tick): boolean {
+    const hasAnswered = this.#hasAnsweredSinceTick
+    this.#hasAnsweredSinceTick = false
+    if (!this.owesAck) {
+      this.#behindFor = 0
+      return false
+    }
+    this.#stuckFor = isAdvancing ? 0 : this.#stuckFor + tickInterval
+    this.#silentFor = hasAnswered || isAnswering ? 0 : this.#silentFor + tickInterval
+    if (this.#silentFor < silenceTimeout) this.#behindFor = this.#isFarBehind(now) ? this.#behindFor + tickInterval : 0
+    if (this.state === "Lagging") {
+      const change = isPublisherWaiting && this.holdsUpPublisher ? tickInterval : -tickInterval
+      this.#heldUpFor = Math.max(0, this.#heldUpFor + change)
+    }
+    this.#updateState(now)
+    const isTooSlow = this.#tooSlowAt === now
+    const wasOutpaced = now - this.#outpacedAt < probationTime
+    if (isTooSlow && (hasFollower || wasOutpaced)) this.#outpacedAt = now
+    return this.state === "Stalled" ? this.#stuckFor % silenceTimeout === 0 : !hasAnswered
+  }
+
+  #updateState(now: number): void {
+    const isStuck = this.#stuckFor >= stuckTimeout
+    if (this.#silentFor >= silenceTimeout) {
+      this.state = "Stalled"
+    } else if (isStuck) {
+      this.state = "Stalled"
+      this.#tooSlowAt = now
+    } else if (!this.#isFarBehind(now)) {
+      this.state = "Following"
+      this.#heldUpFor = 0
+      this.#behindFor = 0
+    } else if (this.#heldUpFor >= maxDelay || this.#lagTime(now) >= maxDelay || now - this.#tooSlowAt < probationTime) {
+      this.state = "Overloaded"
+      this.#tooSlowAt = now
+    } else {
+      this.state = "Lagging"
+    }
+  }
+
+  /** Returns the age of the oldest batch that the member lacks, in milliseconds. */
+  #lagTime(now: number): number {
+    const position = this.#position
+    return position === this.log.last.number ? 0 : now - this.log.get(position + 1).publishedAt
+  }
+
+  #isFarBehind(now: number): boolean {
+    const windows = this.log.windowsAfter(this.#position)
+    // with many busy topics, one window can be a large fraction of a log
+    if (windows < 1) return false
+    const maxWindows = this.#lagTime(now) >= lateAfter ? lagWindows : burstWindows
+    return windows >= maxWindows || this.log.shareAfter(this.#position) >= lagFraction * this.#logs.capacity
+  }
+}

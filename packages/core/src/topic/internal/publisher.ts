@@ -1,0 +1,333 @@
+/**
+ * The publisher's side of a topic. It numbers the batches of this process, learns from acks how far each member has got,
+ * and sends the batches that a member asks for. `receiver.ts` is the other side.
+ */
+import * as Bytes from "effect/Bytes"
+import type { Address } from "../../Address.ts"
+import type { Rumor } from "../../broadcast/Strategy.ts"
+import { encode, type MemberChange } from "../../node/Protocol.ts"
+import { maxHeaderSize, writeHeader } from "./batch.ts"
+import type { Environment } from "./environment.ts"
+import type { Entry, Log, Logs } from "./log.ts"
+import { Message, type Of } from "./messages.ts"
+import { Progress, tickInterval } from "./progress.ts"
+
+/** Gossip has had the time to spread a batch after this many milliseconds. Only then is its number piggybacked. */
+const spreadTime = 1000
+
+/** Minimum time between two datagrams with `LatestBatch` to one member, in milliseconds. */
+const piggybackInterval = 200
+
+/** Maximum number of requests for acks in one tick, so that they fit into the node's send queue. */
+const maxRequestsPerTick = 512
+
+/** The log of a topic, and the progress of each live member in it. */
+interface PublishedTopic {
+  readonly log: Log
+  readonly members: Map<Address, Progress>
+}
+
+/** The state of a publisher that survives a restart after a defect. */
+export interface PublisherState {
+  readonly logs: Logs
+  readonly topics: Map<string, PublishedTopic>
+}
+
+/** The calls of `publish` that wait for members. */
+export interface WaitingCalls {
+  readonly hasWaiting: (topic: string) => boolean
+  /** Called when `mustWait` may have become false. Without a topic, that applies to all topics. */
+  readonly acceptWaiting: (topic?: string) => void
+}
+
+export class Publisher {
+  readonly state: PublisherState
+  readonly #environment: Environment
+  readonly #calls: WaitingCalls
+  /** The last time at which each member has got a `LatestBatch`. */
+  readonly #piggybackedAt = new Map<Address, number>()
+  /** The members that have sent an ack on any topic since the last tick, and those among them that have advanced. */
+  readonly #answering = new Set<Address>()
+  readonly #advancing = new Set<Address>()
+  #isTickScheduled = false
+  #isExpiryScheduled = false
+
+  constructor(environment: Environment, calls: WaitingCalls, state: PublisherState) {
+    this.#environment = environment
+    this.#calls = calls
+    this.state = state
+  }
+
+  start(): void {
+    if (this.state.topics.size === 0) return
+    this.#scheduleTick()
+    this.#scheduleExpiry()
+  }
+
+  // ---------------------------------------------------------------------------
+  // publishing
+  // ---------------------------------------------------------------------------
+
+  /**
+   * Returns whether `publish` must wait on a topic. There are two reasons:
+   *
+   * - The windows of all members are full. So a publisher is never faster than its fastest member. Members that are
+   *   stalled, or known to be slower than others, do not count.
+   * - A lagging member is about to lose batches. `Progress` limits this wait to a few seconds.
+   */
+  mustWait(topic: string): boolean {
+    let hasPaceSetter = false
+    let hasRoom = false
+    for (const progress of this.state.topics.get(topic)?.members.values() ?? []) {
+      if (progress.holdsUpPublisher) return true
+      if (!progress.canSetPace(this.#environment.context.now)) continue
+      hasPaceSetter = true
+      hasRoom ||= progress.hasRoomInWindow
+    }
+    return hasPaceSetter && !hasRoom
+  }
+
+  /**
+   * Returns how many bytes of messages the next batch of a topic may have. While a member gets the topic without a
+   * connection, a batch must fit into a datagram, because a firewall may never let the connection open.
+   */
+  maxBatchSize(topic: string): number {
+    const { broadcast } = this.#environment
+    const needsDatagrams = broadcast.usesDatagrams(topic) || this.#hasMemberWithoutConnection(topic)
+    const datagramLimit = needsDatagrams ? broadcast.maxDatagramPayloadSize(topic) : Infinity
+    return Math.min(broadcast.maxPayloadSize(topic), datagramLimit) - maxHeaderSize
+  }
+
+  /**
+   * Finds the members that the broadcast protocol overlooks, because it does not push to them: those behind a relay, and
+   * those that are far behind. Under load, only the latter count. The members behind a relay then have no connection to
+   * this node for a good reason, and small batches would slow the whole topic down.
+   */
+  #hasMemberWithoutConnection(topic: string): boolean {
+    const { broadcast, context } = this.#environment
+    const { isLoadHigh } = broadcast
+    for (const { member, state } of this.state.topics.get(topic)?.members.values() ?? []) {
+      const counts = state === "Following" ? !isLoadHigh : state !== "Stalled"
+      if (counts && !context.canStream(member.address)) return true
+    }
+    return false
+  }
+
+  /**
+   * Makes the next batch of a topic, and adds it to the log. From now on, members will notice if they miss it. The caller
+   * must pass the result to {@link spread}.
+   */
+  append(topic: string, messages: ReadonlyArray<Uint8Array>): Rumor {
+    const { broadcast, context: { now }, options: { session } } = this.#environment
+    const { log } = this.state.topics.get(topic) ?? this.#addTopic(topic)
+    const sincePrevious = Math.max(0, Math.floor(now - log.last.publishedAt))
+    const header = writeHeader({ session, number: log.last.number + 1, sincePrevious })
+    const rumor = broadcast.createBatch(topic, Bytes.concat([header, ...messages]))
+    this.state.logs.append(log, rumor, now)
+    return rumor
+  }
+
+  spread(rumor: Rumor, messageCount: number): void {
+    const { broadcast, context } = this.#environment
+    broadcast.spread(rumor, messageCount)
+    for (const progress of this.state.topics.get(rumor.topic)!.members.values()) {
+      progress.onPublished(context.now)
+      if (progress.owesAck) this.#scheduleTick()
+    }
+    this.#scheduleExpiry()
+  }
+
+  #addTopic(topic: string): PublishedTopic {
+    const { members, now } = this.#environment.context
+    const { logs, topics } = this.state
+    const published: PublishedTopic = { log: logs.add(topic, now), members: new Map() }
+    for (let index = 0; index < members.size; index++) {
+      const member = members.at(index)
+      published.members.set(member.address, new Progress(member, published.log, logs))
+    }
+    topics.set(topic, published)
+    return published
+  }
+
+  // ---------------------------------------------------------------------------
+  // members
+  // ---------------------------------------------------------------------------
+
+  onMember({ address, id, status }: MemberChange): void {
+    const { context } = this.#environment
+    const { logs, topics } = this.state
+    for (const { log, members } of topics.values()) {
+      const isKnown = members.get(address)?.member.id === id
+      if (status !== "Alive" && isKnown) members.delete(address)
+      if (status !== "Alive" || isKnown) continue
+      members.set(address, new Progress({ id, address }, log, logs))
+      // a member that has moved to this address gets no further messages at its former one
+      for (const former of members.keys()) {
+        if (former !== address && !context.members.hasAddress(former)) members.delete(former)
+      }
+    }
+    if (status !== "Alive") this.#piggybackedAt.delete(address)
+    this.#calls.acceptWaiting()
+  }
+
+  /**
+   * Tells a member that returns after a partition what it has missed.
+   *
+   * `LatestBatch` travels only on the direct link to the member, and this link may still be down. Anti-entropy takes
+   * any path, but only within the retention. So if the last batch of a topic is old, this function publishes an empty batch.
+   * Its number reveals the earlier batches to every node that gossip can reach.
+   */
+  onReturn(member: Address): void {
+    const { context, options } = this.#environment
+    for (const { log } of this.state.topics.values()) {
+      const isOld = context.now - log.last.publishedAt >= options.retention / 2
+      if (isOld) this.spread(this.append(log.topic, []), 1)
+    }
+    // send a datagram now, so that the member need not wait for one to get `LatestBatch`
+    if (this.state.topics.size > 0) context.gossip(member)
+  }
+
+  /** See `UpperLayer.isSlow`. */
+  isSlow(member: Address, topic: string | undefined): boolean {
+    const isSlowIn = (published: PublishedTopic | undefined) =>
+      (published?.members.get(member)?.state ?? "Following") !== "Following"
+    if (topic !== undefined) return isSlowIn(this.state.topics.get(topic))
+    for (const published of this.state.topics.values()) if (isSlowIn(published)) return true
+    return false
+  }
+
+  // ---------------------------------------------------------------------------
+  // acks and nacks
+  // ---------------------------------------------------------------------------
+
+  receive(from: Address, message: Of<"BatchAck" | "BatchNack">): void {
+    const { context, options } = this.#environment
+    const progress = this.state.topics.get(message.topic)?.members.get(from)
+    // a message with another session is meant for a former process with the name of this node
+    if (progress === undefined || message.session !== options.session) return
+    if (message._tag === "BatchNack") return this.#resend(progress, message)
+    const acknowledgedBefore = progress.acknowledged
+    progress.onAck(message.number, context.now)
+    if (this.#isTickScheduled) {
+      this.#answering.add(from)
+      if (progress.acknowledged > acknowledgedBefore) this.#advancing.add(from)
+    }
+    if (progress.owesAck) this.#scheduleTick()
+    this.#calls.acceptWaiting(message.topic)
+  }
+
+  /** Answers a nack with the batches that the log still has, and with a `BatchGap` for the earlier ones. */
+  #resend({ log, member }: Progress, { maxAge, numbers }: Of<"BatchNack">): void {
+    const { broadcast, context } = this.#environment
+    const [firstMissing] = numbers
+    if (firstMissing === undefined) return
+    const isRefused = (entry: Entry) => context.now - entry.publishedAt > maxAge || this.#isExpired(entry)
+    let firstSent = Math.max(firstMissing, log.lastEvicted.number + 1)
+    while (firstSent <= log.last.number && isRefused(log.get(firstSent))) firstSent++
+    if (firstSent > firstMissing) {
+      context.send(member.address, { _tag: "BatchGap", ...this.#describe(log, log.get(firstSent - 1)) })
+    }
+    const available = numbers.filter((number) => number >= firstSent && number <= log.last.number)
+    broadcast.resend(member.address, available.map((number) => log.get(number).rumor!))
+  }
+
+  /** Returns the fields with which a message names a batch. */
+  #describe({ topic }: Log, { number, publishedAt }: Entry) {
+    const { context, options } = this.#environment
+    return { topic, session: options.session, number, age: Math.max(0, Math.floor(context.now - publishedAt)) }
+  }
+
+  /**
+   * Yields a `LatestBatch` for each topic that a member has not acknowledged, for a datagram that leaves anyway. The member needs
+   * them because no later batch reveals the loss of the last one.
+   */
+  *piggyback(to: Address): Iterable<Uint8Array> {
+    const { now } = this.#environment.context
+    // without this pause, the numbers of many topics would fill each datagram on a busy link
+    if (now - (this.#piggybackedAt.get(to) ?? -Infinity) < piggybackInterval) return
+    for (const { log, members } of this.state.topics.values()) {
+      const isAcknowledged = (members.get(to)?.acknowledged ?? Infinity) >= log.last.number
+      if (isAcknowledged || now - log.last.publishedAt < spreadTime) continue
+      yield encode(Message, { _tag: "LatestBatch", ...this.#describe(log, log.last) })
+      // the caller continues only if the message has fitted into the datagram
+      this.#piggybackedAt.set(to, now)
+    }
+  }
+
+  // ---------------------------------------------------------------------------
+  // timers
+  // ---------------------------------------------------------------------------
+
+  #scheduleTick(): void {
+    if (this.#isTickScheduled) return
+    this.#isTickScheduled = true
+    this.#environment.context.setTimer(tickInterval, () => this.#tick())
+  }
+
+  /** Updates the state of each member, and asks for the acks that are overdue. Ticks stop when no member owes an ack. */
+  #tick(): void {
+    const { context } = this.#environment
+    this.#isTickScheduled = false
+    let requests = 0
+    for (const { log, members } of this.state.topics.values()) {
+      const isPublisherWaiting = this.#calls.hasWaiting(log.topic)
+      const hasFollower = [...members.values()].some(({ state }) => state === "Following")
+      for (const progress of members.values()) {
+        if (progress.owesAck) this.#scheduleTick()
+        // a member that cannot be asked in this tick must not count as silent
+        if (requests === maxRequestsPerTick) continue
+        const { address } = progress.member
+        const shouldAsk = progress.onTick({
+          now: context.now,
+          isPublisherWaiting,
+          hasFollower,
+          isAnswering: this.#answering.has(address),
+          isAdvancing: this.#advancing.has(address)
+        })
+        if (progress.isProblem) this.#reportLag(progress)
+        if (!shouldAsk) continue
+        // the request travels in a datagram, because the connection may be full or broken
+        context.send(address, { _tag: "AckRequest", ...this.#describe(log, log.last) })
+        requests++
+      }
+    }
+    this.#answering.clear()
+    this.#advancing.clear()
+    this.#calls.acceptWaiting()
+  }
+
+  #reportLag(progress: Progress): void {
+    const { log: { topic }, member: { address, id } } = progress
+    const isMember = () => this.state.topics.get(topic)!.members.get(address) === progress
+    this.#environment.context.warn(
+      `lag of ${id}`,
+      `The member ${id} lags far behind the messages of this node. It gets a gap for those that it cannot fetch ` +
+        "within the retention. Check its network link and its CPU, or publish less.",
+      { kind: "MemberLags", nodes: [id], lasts: () => isMember() && progress.isProblem }
+    )
+  }
+
+  #scheduleExpiry(): void {
+    if (this.#isExpiryScheduled) return
+    this.#isExpiryScheduled = true
+    const { context, options } = this.#environment
+    context.setTimer(Math.max(1000, options.retention / 8), () => this.#expire())
+  }
+
+  #expire(): void {
+    const { logs, topics } = this.state
+    this.#isExpiryScheduled = false
+    for (const { log } of topics.values()) logs.evictWhile(log, (entry) => this.#isExpired(entry))
+    if (logs.batches.size > 0) this.#scheduleExpiry()
+    this.#calls.acceptWaiting()
+  }
+
+  /**
+   * Returns whether the retention of a batch has passed. A batch stays as long as the store has it, because the store keeps
+   * a batch longer while a member fetches it over a slow link.
+   */
+  #isExpired({ publishedAt, rumor }: Entry): boolean {
+    const { broadcast, context, options } = this.#environment
+    return context.now - publishedAt >= options.retention && !broadcast.isStored(rumor!)
+  }
+}

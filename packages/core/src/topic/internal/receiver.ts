@@ -1,0 +1,406 @@
+/**
+ * The receiving side of topics. It delivers the batches of each publisher in order, acknowledges them, and asks for
+ * missing ones. `publisher.ts` is the other side.
+ *
+ * A node does this for every topic, even without a subscriber. The node relays the batches of all topics, so their
+ * publishers must notice if it is slow.
+ *
+ * A hole goes through three stages:
+ *
+ * 1. For half a second, the node waits, because gossip usually brings the batch. It then sends nacks to the publisher.
+ * 2. After `gapTimeout` without progress, the subscribers get a gap. But later batches still wait, because a partition can
+ *    end, and the missing batch can then arrive.
+ * 3. From then on, the node skips the hole if the publisher has sent `BatchGap`, if the retention has passed, or if
+ *    anti-entropy is off. It skips a hole at any stage if the batches behind it take too much memory.
+ */
+import type { Address } from "../../Address.ts"
+import type { Rumor } from "../../broadcast/Strategy.ts"
+import { RecentMap } from "../../internal/recentMap.ts"
+import { encode, type Peer } from "../../node/Protocol.ts"
+import { readHeader } from "./batch.ts"
+import type { Environment, Options } from "./environment.ts"
+import { windowsOf, windowsPerAck } from "./log.ts"
+import { maxNackedBatches, Message, type Of } from "./messages.ts"
+import { type Position, Sequence } from "./sequence.ts"
+
+/** Maximum number of sources that a node remembers. It forgets the one that has been silent for the longest time. */
+const maxSources = 65_536
+
+/** Minimum time between two searches for the sources of ended processes, in milliseconds. */
+const sweepInterval = 1000
+
+/**
+ * The batches that wait behind holes may take this many times the limits of the store, for all sources together. One store
+ * is not enough, because each of several publishers can be most of a store ahead of this node.
+ */
+const maxBufferedStores = 2
+
+/** Maximum number of delayed acks for one member. There is at most one for each topic. */
+const maxDelayedAcks = 64
+
+/** Time between two checks of a source with a hole, in milliseconds. */
+const tickInterval = 100
+
+/** The `gapTimeout` of a topic that the application does not use, in milliseconds. */
+const defaultGapTimeout = 5000
+
+/**
+ * Other clocks have measured the age of a batch, and they can run faster than this one. This factor shortens the age, so
+ * that a batch does not seem older than a subscriber that came first.
+ */
+const driftFactor = 0.99
+
+/** Names one publishing process on one topic. */
+interface SourceName {
+  readonly topic: string
+  /** The name of the publishing node. */
+  readonly origin: string
+  readonly session: number
+}
+
+/** What this node knows about one publishing process on one topic. */
+class Source {
+  readonly name: SourceName
+  readonly sequence: Sequence
+  /** The number in the last ack. */
+  acknowledged = 0
+  /** The batches that the sequence has passed since the last ack, as a fraction of the publisher's window. */
+  unacknowledgedWindows = 0
+  /** The last time at which this node has heard of the source. */
+  heardAt = -Infinity
+
+  /** @param startedAt the start of the node. Without a subscriber, the node follows the batches since then */
+  constructor(name: SourceName, options: Options, startedAt: number) {
+    const subscription = () => options.subscriptions.get(name.topic)
+    const subscribedSince = () => subscription()?.since() ?? Infinity
+    this.name = name
+    this.sequence = new Sequence({
+      isOrdered: () => subscription()?.isOrdered ?? true,
+      since: () => subscribedSince() === Infinity ? startedAt : subscribedSince(),
+      onBatch: (rumor) => subscription()?.onBatch(rumor),
+      onGap: (bornAt) => subscription()?.onGap(bornAt, "Missing")
+    }, (size) => {
+      this.unacknowledgedWindows += windowsOf(size, options)
+    })
+  }
+}
+
+/**
+ * One attempt to get the batches that this node lacked from a source at one moment. The durations are in milliseconds. They count ticks, so
+ * that a pause of this process does not look like a loss.
+ */
+interface Repair {
+  /** The newest batch that was known at that moment. When the sequence has passed it, a new repair begins. */
+  readonly upTo: Position
+  /** Time since one of these batches has arrived. */
+  withoutProgress: number
+  /** Time since the last nack, or since the next batch has arrived directly from the publisher. */
+  sinceNack: number
+  /** The highest number in the last nack. Undefined before the first nack. */
+  requestedUpTo?: number
+  /** The publisher has said that it will not send the batches up to this one. */
+  lostUpTo?: Position
+}
+
+/** The state of a receiver that survives a restart after a defect. */
+export interface ReceiverState {
+  readonly startedAt: number
+  readonly sources: RecentMap<string, Source>
+}
+
+export const makeReceiverState = (startedAt: number): ReceiverState => ({
+  startedAt,
+  sources: new RecentMap<string, Source>(maxSources, ({ sequence }) => sequence.skipTo(sequence.latest))
+})
+
+export class Receiver {
+  readonly state: ReceiverState
+  readonly #environment: Environment
+  /** The sources that have a hole. */
+  readonly #repairs = new Map<Source, Repair>()
+  /** The sources that have a timer for their next tick. */
+  readonly #ticking = new Set<Source>()
+  /** Encoded acks that wait for the next datagram to a member, by member and topic. */
+  readonly #delayedAcks = new Map<Address, Map<string, Uint8Array>>()
+  #sweptAt = -Infinity
+
+  constructor(environment: Environment, state: ReceiverState) {
+    this.#environment = environment
+    this.state = state
+  }
+
+  /** Continues all sources. Call this function after a restart, and when the back-pressure of a subscriber has ended. */
+  resume(): void {
+    for (const source of this.state.sources.values()) {
+      source.sequence.release()
+      this.#afterChange(source)
+    }
+  }
+
+  // ---------------------------------------------------------------------------
+  // batches, and the messages of publishers
+  // ---------------------------------------------------------------------------
+
+  /**
+   * Handles a batch from this node or from a peer.
+   *
+   * @param isRetry whether a defect has interrupted an earlier call with this batch
+   */
+  onBatch(rumor: Rumor, isRetry = false): void {
+    const { broadcast, options } = this.#environment
+    const { origin, topic } = rumor
+    const header = readHeader(rumor.payload)
+    // pass a malformed batch on, because the subscription reports it as a gap
+    if (header === undefined) return options.subscriptions.get(topic)?.onBatch(rumor)
+
+    const { number, session, sincePrevious } = header
+    const source = this.#source({ topic, origin, session })
+    if (isRetry && source.sequence.has(number)) return
+    this.#recordProgress(source, number, rumor)
+    const position = this.#positionOf(number, broadcast.now - rumor.bornAt)
+    source.sequence.add(rumor, position, position.bornAt - driftFactor * sincePrevious)
+    this.#afterChange(source)
+  }
+
+  receive(publisher: Peer, message: Of<"LatestBatch" | "AckRequest" | "BatchGap">): void {
+    const { age, number, session, topic } = message
+    const source = this.#source({ topic, origin: publisher.id, session })
+    const position = this.#positionOf(number, age)
+    source.sequence.learn(position)
+    switch (message._tag) {
+      case "LatestBatch":
+        this.#delayAck(source, publisher)
+        break
+      case "AckRequest":
+        // answer in a datagram, because the connection may be full or broken
+        this.#environment.context.send(publisher.address, this.#nextAck(source))
+        break
+      case "BatchGap": {
+        const repair = this.#repairs.get(source)
+        if (repair !== undefined) repair.lostUpTo = position
+      }
+    }
+    this.#afterChange(source)
+  }
+
+  #positionOf(number: number, age: number): Position {
+    return { number, bornAt: this.#environment.options.now() - driftFactor * age }
+  }
+
+  /** Call this function after each change of a sequence. It sends the ack that is due, and starts or ends the repair. */
+  #afterChange(source: Source): void {
+    const { sequence } = source
+    if (source.unacknowledgedWindows >= windowsPerAck && !this.#hasBackPressure(source)) this.#sendAck(source)
+    if (sequence.isComplete) {
+      this.#repairs.delete(source)
+      return
+    }
+    let repair = this.#repairs.get(source)
+    // If the publisher has answered the last nack completely, ask for the next batches at once.
+    let isNackDue = sequence.next > (repair?.requestedUpTo ?? Infinity)
+    if (repair === undefined || sequence.next > repair.upTo.number) {
+      repair = { upTo: sequence.latest, withoutProgress: 0, sinceNack: 0 }
+      this.#repairs.set(source, repair)
+      // a new repair still gives gossip the time to bring recent batches
+      const { now, nackDelay } = this.#environment.options
+      isNackDue &&= now() - sequence.latest.bornAt >= nackDelay
+    }
+    if (isNackDue) this.#sendNack(source, repair)
+    this.#scheduleTick(source)
+    this.#limitMemory()
+  }
+
+  // ---------------------------------------------------------------------------
+  // sources
+  // ---------------------------------------------------------------------------
+
+  #source(name: SourceName): Source {
+    const { broadcast, options } = this.#environment
+    const { sources, startedAt } = this.state
+    // spaces are unambiguous separators, because the names of topics and nodes contain no white space
+    const key = `${name.session} ${name.origin} ${name.topic}`
+    let source = sources.get(key)
+    if (source === undefined) {
+      this.#forgetEndedSources()
+      source = new Source(name, options, startedAt)
+    }
+    source.heardAt = broadcast.now
+    sources.set(key, source)
+    return source
+  }
+
+  /** Forgets the sources of ended processes, once their rumors are so old that the node would refuse them. */
+  #forgetEndedSources(): void {
+    const { broadcast: { now }, context, options } = this.#environment
+    const { sources } = this.state
+    if (now - this.#sweptAt < sweepInterval) return
+    this.#sweptAt = now
+    // of all processes that have had one name, only the one with the newest batch can still run
+    const newestByOrigin = new Map<string, Source>()
+    for (const source of sources.values()) {
+      const newest = newestByOrigin.get(source.name.origin)
+      const isNewer = newest === undefined || source.sequence.latest.bornAt > newest.sequence.latest.bornAt
+      if (isNewer) newestByOrigin.set(source.name.origin, source)
+    }
+    for (const [key, { heardAt, name: { origin, session }, sequence }] of sources) {
+      const isMember = origin === context.id || context.members.get(origin) !== undefined
+      const isRunning = isMember && session === newestByOrigin.get(origin)!.name.session
+      if (!isRunning && sequence.isComplete && now - heardAt > options.dedupWindow) sources.delete(key)
+    }
+  }
+
+  /** Skips the holes of the largest source, if it buffers more than a store, or all sources exceed `maxBufferedStores`. */
+  #limitMemory(): void {
+    const { maxBytes, maxRumors } = this.#environment.options
+    const shareOf = ({ sequence }: Source) =>
+      Math.max(sequence.bufferedBytes / maxBytes, sequence.bufferedBatches / maxRumors)
+    let total = 0
+    let largest: Source | undefined
+    for (const source of this.#repairs.keys()) {
+      total += shareOf(source)
+      if (largest === undefined || shareOf(source) > shareOf(largest)) largest = source
+    }
+    if (largest === undefined || (shareOf(largest) <= 1 && total <= maxBufferedStores)) return
+    largest.sequence.skipTo(largest.sequence.latest)
+    this.#afterChange(largest)
+  }
+
+  // ---------------------------------------------------------------------------
+  // acks
+  // ---------------------------------------------------------------------------
+
+  #hasBackPressure({ name }: Source): boolean {
+    return this.#environment.options.subscriptions.get(name.topic)?.hasBackPressure() === true
+  }
+
+  /** Returns an ack for a source. Under back-pressure it repeats the last number, which slows the publisher down. */
+  #nextAck(source: Source): Of<"BatchAck"> {
+    if (!this.#hasBackPressure(source)) {
+      source.acknowledged = source.sequence.next - 1
+      source.unacknowledgedWindows = 0
+    }
+    return { _tag: "BatchAck", topic: source.name.topic, session: source.name.session, number: source.acknowledged }
+  }
+
+  /** Sends an ack without being asked. It uses a connection if one is open, so that it cannot get lost. */
+  #sendAck(source: Source): void {
+    const { context } = this.#environment
+    const ack = this.#nextAck(source)
+    const publisher = context.members.get(source.name.origin)
+    if (publisher === undefined) return
+    if (!context.stream(publisher.address, ack)) context.send(publisher.address, ack)
+  }
+
+  /** Keeps an ack for the next datagram to the publisher, so that an idle cluster sends no additional datagrams. */
+  #delayAck(source: Source, { address }: Peer): void {
+    const acks = this.#delayedAcks.get(address) ?? new RecentMap<string, Uint8Array>(maxDelayedAcks)
+    acks.set(source.name.topic, encode(Message, this.#nextAck(source)))
+    this.#delayedAcks.set(address, acks)
+  }
+
+  /** Yields the delayed acks for a member. An ack stays if the caller stops at it, because its datagram is full. */
+  *piggyback(to: Address): Iterable<Uint8Array> {
+    const acks = this.#delayedAcks.get(to)
+    if (acks === undefined) return
+    for (const [topic, ack] of acks) {
+      yield ack
+      acks.delete(topic)
+    }
+    this.#delayedAcks.delete(to)
+  }
+
+  /** Drops the delayed acks for a member that has died or left. */
+  forget(member: Address): void {
+    this.#delayedAcks.delete(member)
+  }
+
+  // ---------------------------------------------------------------------------
+  // holes
+  // ---------------------------------------------------------------------------
+
+  /** Resets the timeouts of a repair if one of its batches has arrived. */
+  #recordProgress(source: Source, number: number, { hops }: Rumor): void {
+    const repair = this.#repairs.get(source)
+    if (repair === undefined || number > repair.upTo.number || source.sequence.has(number)) return
+    // a later batch is no progress if the first missing one is lost
+    if (this.#lostPosition(source, repair) === undefined) repair.withoutProgress = 0
+    // If the batches come in order and directly from the publisher, a nack would only cause copies. But if they come through a relay,
+    // that relay may be slow, and the publisher is a better source.
+    if (hops === 1 && number === source.sequence.next) repair.sinceNack = 0
+  }
+
+  /** Returns the last batch that the publisher has refused, unless the sequence has already passed it. */
+  #lostPosition({ sequence }: Source, { lostUpTo }: Repair): Position | undefined {
+    return lostUpTo !== undefined && lostUpTo.number >= sequence.next ? lostUpTo : undefined
+  }
+
+  #scheduleTick(source: Source): void {
+    if (this.#ticking.has(source)) return
+    this.#ticking.add(source)
+    this.#environment.context.setTimer(tickInterval, () => {
+      this.#ticking.delete(source)
+      this.#tick(source)
+      this.#afterChange(source)
+    })
+  }
+
+  #tick(source: Source): void {
+    const { sequence } = source
+    const repair = this.#repairs.get(source)
+    if (repair === undefined) return
+    // skip the hole if the subscribers that needed it have ended
+    sequence.learn(sequence.endOfFirstHole())
+    if (sequence.next > repair.upTo.number) return
+
+    const gapTimeout = this.#environment.options.subscriptions.get(source.name.topic)?.gapTimeout ?? defaultGapTimeout
+    repair.withoutProgress += tickInterval
+    repair.sinceNack += tickInterval
+    if (this.#isNackDue(source, repair, gapTimeout)) this.#sendNack(source, repair)
+    if (repair.withoutProgress >= gapTimeout) this.#onTimeout(source, repair, gapTimeout)
+  }
+
+  #isNackDue({ name }: Source, { requestedUpTo, sinceNack }: Repair, gapTimeout: number): boolean {
+    const { context, options } = this.#environment
+    const delay = Math.min(options.nackDelay, gapTimeout / 4)
+    if (sinceNack < delay) return false
+    // While bytes from the publisher arrive on a connection, the answer to the last nack may be among them. The node then
+    // repeats its nack less often, because copies would slow a slow link down further.
+    const publisher = context.members.get(name.origin)
+    const isReceiving = publisher !== undefined && context.isHeardSince(publisher, context.now - delay)
+    return requestedUpTo === undefined || !isReceiving || sinceNack >= gapTimeout / 2
+  }
+
+  /** Asks the publisher for the oldest missing batches that it may still have. */
+  #sendNack({ name: { origin, session, topic }, sequence }: Source, repair: Repair): void {
+    const { context, options } = this.#environment
+    const numbers = sequence.missing((repair.lostUpTo?.number ?? 0) + 1, repair.upTo.number, maxNackedBatches)
+    repair.sinceNack = 0
+    repair.requestedUpTo = numbers.at(-1) ?? repair.upTo.number
+    const publisher = context.members.get(origin)
+    if (publisher === undefined || numbers.length === 0 || !options.sendsNacks) return
+    // The nack needs an unknown time to reach the publisher, and the batches grow older meanwhile. So `maxAge` has a
+    // margin, which grows while no batch arrives.
+    const margin = options.nackDelay + repair.withoutProgress
+    const maxAge = Math.max(0, Math.ceil((options.now() - sequence.consumer.since()) / driftFactor + margin))
+    context.send(publisher.address, { _tag: "BatchNack", topic, session, numbers, maxAge })
+  }
+
+  /** Reports the first hole as a gap, and skips the batches that can no longer arrive. */
+  #onTimeout(source: Source, repair: Repair, gapTimeout: number): void {
+    const { broadcast, context, options } = this.#environment
+    const { name: { origin }, sequence } = source
+    const lostPosition = this.#lostPosition(source, repair)
+    // A large batch can take long on a slow link, so postpone the gap while bytes arrive. This needs a reachable publisher,
+    // which sends `BatchGap` if the batch is gone. Otherwise the transfers of other batches could postpone it for ever.
+    const isPublisherReachable = context.now - context.lastContact(origin) < gapTimeout
+    if (lostPosition === undefined && isPublisherReachable && broadcast.isFetching(gapTimeout)) return
+
+    sequence.reportGap(sequence.endOfFirstHole())
+    const canBeRepaired = options.hasAntiEntropy && origin !== context.id
+    const expiredPosition = sequence.lastPositionBefore(options.now() - options.retention)
+    const end = lostPosition ?? (canBeRepaired ? expiredPosition : repair.upTo)
+    if (end === undefined) return
+    sequence.skipTo(end)
+    repair.withoutProgress = 0
+  }
+}

@@ -1,0 +1,170 @@
+/**
+ * The reorder buffer for the batches of one publishing process on one topic.
+ *
+ * A batch that overtakes an earlier one waits here. A range of missing numbers is called a _hole_. For example, after the
+ * batches 1, 2 and 5, the next number is 3, the batch 5 waits, and the hole consists of 3 and 4.
+ *
+ * A subscriber wants only the batches that were published after it had subscribed. But the time of a batch is only an estimate, because
+ * its age does not include the time in transit. So the sequence gives each batch and each gap a time that is never earlier
+ * than the one before. A subscriber then sees all batches from some number on, even if the estimates are imprecise.
+ */
+import type { Rumor } from "../../broadcast/Strategy.ts"
+
+/** The number of a batch, and the time at or before which it was published. */
+export interface Position {
+  readonly number: number
+  readonly bornAt: number
+}
+
+/** Gets the output of a sequence. */
+export interface Consumer {
+  /** Returns whether a batch waits for the earlier ones. */
+  readonly isOrdered: () => boolean
+  /** Returns the time from which batches are needed. The sequence does not wait for earlier ones. */
+  readonly since: () => number
+  readonly onBatch: (rumor: Rumor) => void
+  readonly onGap: (bornAt: number) => void
+}
+
+/** A batch that has overtaken a missing one. */
+interface BufferedBatch {
+  /** Undefined if the batch was already delivered, because the topic has no order. */
+  readonly rumor: Rumor | undefined
+  readonly size: number
+  readonly bornAt: number
+  /** The batch before this one. If that batch is missing, it is the end of a hole. */
+  readonly previous: Position
+}
+
+export class Sequence {
+  readonly consumer: Consumer
+  /** All batches before this number were delivered or skipped. */
+  next = 1
+  /** The newest batch that is known to exist. */
+  latest: Position = { number: 0, bornAt: -Infinity }
+  /** Total size of the payloads that wait, in bytes. */
+  bufferedBytes = 0
+  readonly #buffer = new Map<number, BufferedBatch>()
+  readonly #onAdvance: (size: number) => void
+  /** The time of the last batch or gap that has left the sequence in order. */
+  #time = -Infinity
+  /** The missing batches up to this number were reported as a gap, and nothing was delivered since. */
+  #reportedUpTo = 0
+
+  /** @param onAdvance called with the size of each batch that `next` passes */
+  constructor(consumer: Consumer, onAdvance: (size: number) => void) {
+    this.consumer = consumer
+    this.#onAdvance = onAdvance
+  }
+
+  /** Number of batches that have overtaken a missing one. */
+  get bufferedBatches(): number {
+    return this.#buffer.size
+  }
+
+  /** Whether no known batch is missing. */
+  get isComplete(): boolean {
+    return this.next > this.latest.number
+  }
+
+  /** Returns whether a batch has arrived, or was skipped. */
+  has(number: number): boolean {
+    return number < this.next || this.#buffer.has(number)
+  }
+
+  /** Returns the numbers of the first `count` missing batches in a range. */
+  missing(first: number, last: number, count: number): Array<number> {
+    const numbers: Array<number> = []
+    for (let number = Math.max(first, this.next); number <= last && numbers.length < count; number++) {
+      if (!this.#buffer.has(number)) numbers.push(number)
+    }
+    return numbers
+  }
+
+  /** Returns the last batch of the first hole. */
+  endOfFirstHole(): Position {
+    let end = this.latest
+    for (const { previous } of this.#buffer.values()) if (previous.number < end.number) end = previous
+    return end
+  }
+
+  /** Returns the newest known position that is not younger than a time, unless the sequence has already passed it. */
+  lastPositionBefore(time: number): Position | undefined {
+    if (this.latest.bornAt <= time) return this.latest
+    let last: Position | undefined
+    for (const { previous } of this.#buffer.values()) {
+      if (previous.bornAt <= time && previous.number > (last?.number ?? 0)) last = previous
+    }
+    return last
+  }
+
+  /** Delivers a batch, or buffers it until the earlier ones have arrived. */
+  add(rumor: Rumor, position: Position, previousBornAt: number): void {
+    const { bornAt, number } = position
+    const isOrdered = this.consumer.isOrdered()
+    if (!isOrdered) {
+      // a topic without order also gets a batch that was skipped before
+      this.consumer.onBatch({ ...rumor, bornAt: number < this.next ? bornAt : Math.max(this.#time, bornAt) })
+    }
+    if (this.has(number)) return
+    const previous = { number: number - 1, bornAt: previousBornAt }
+    this.learn(previous)
+    if (number > this.latest.number) this.latest = position
+    const size = rumor.payload.length
+    this.#buffer.set(number, { rumor: isOrdered ? rumor : undefined, size, bornAt, previous })
+    if (isOrdered) this.bufferedBytes += size
+    this.release()
+  }
+
+  /** Records that a batch exists. If it is older than all subscribers, the sequence continues after it without a gap. */
+  learn(position: Position): void {
+    if (position.number > this.latest.number) this.latest = position
+    const isNeeded = Math.max(this.#time, position.bornAt) >= this.consumer.since()
+    if (position.number < this.next || isNeeded) return
+    for (const number of this.#buffer.keys()) if (number <= position.number) this.#take(number)
+    this.next = position.number + 1
+    this.release()
+  }
+
+  /** Reports a gap for the hole that ends at a position, but keeps waiting for its batches. */
+  reportGap({ bornAt, number }: Position): void {
+    if (number <= this.#reportedUpTo) return
+    this.consumer.onGap(Math.max(this.#time, bornAt))
+    this.#reportedUpTo = number
+  }
+
+  /** Stops waiting for the missing batches up to a position. Reports a gap for each hole, and delivers what lies between. */
+  skipTo(end: Position): void {
+    const earlierEnds = Array.from(this.#buffer.values(), ({ previous }) => previous)
+      .filter(({ number }) => number < end.number)
+      .toSorted((a, b) => a.number - b.number)
+    for (const { bornAt, number } of [...earlierEnds, end]) {
+      if (number < this.next) continue
+      this.#time = Math.max(this.#time, bornAt)
+      this.reportGap({ number, bornAt })
+      this.next = number + 1
+      this.release()
+    }
+  }
+
+  /** Delivers the buffered batches that no longer have a hole before them. */
+  release(): void {
+    while (this.#buffer.has(this.next)) {
+      const { bornAt, rumor, size } = this.#take(this.next)
+      this.next++
+      this.#time = Math.max(this.#time, bornAt)
+      if (rumor !== undefined) {
+        this.#reportedUpTo = 0
+        this.consumer.onBatch({ ...rumor, bornAt: this.#time })
+      }
+      this.#onAdvance(size)
+    }
+  }
+
+  #take(number: number): BufferedBatch {
+    const batch = this.#buffer.get(number)!
+    this.#buffer.delete(number)
+    if (batch.rumor !== undefined) this.bufferedBytes -= batch.size
+    return batch
+  }
+}

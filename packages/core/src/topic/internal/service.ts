@@ -1,0 +1,121 @@
+/** Runs the protocol for rumors and topics on a node, and provides the services `Broadcast` and `Topics`. */
+import * as Context from "effect/Context"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import type * as Scope from "effect/Scope"
+import { Broadcast, type Settings } from "../../broadcast/Broadcast.ts"
+import { type BroadcastError, fail, PayloadTooLarge, type TopicTaken } from "../../broadcast/errors.ts"
+import * as BroadcastService from "../../broadcast/service.ts"
+import type { Strategy } from "../../broadcast/Strategy.ts"
+import { Reader } from "../../internal/bytes.ts"
+import type { Broken, Ended, GossipError } from "../../internal/errors.ts"
+import { secretBytes } from "../../internal/secretBytes.ts"
+import type { Lifecycle } from "../../lifecycle/Lifecycle.ts"
+import type { LocalNode } from "../../node/LocalNode.ts"
+import { maxHeaderSize } from "./batch.ts"
+import type { Subscription } from "./environment.ts"
+import { makeProtocol } from "./machine.ts"
+
+/**
+ * The part of a node that delivers the messages of all topics in order. `Gossip.layer` provides it, and the layer of each
+ * topic needs it. An application does not call it.
+ *
+ * @category services
+ * @since 0.1.0
+ */
+export class Topics extends Context.Service<Topics, {
+  /** Publishes an encoded message. Completes when the node has sent the message, or has added it to a batch. */
+  readonly publish: (
+    topic: string,
+    message: Uint8Array
+  ) => Effect.Effect<void, BroadcastError<PayloadTooLarge> | GossipError<Ended | Broken>>
+
+  /** Delivers the batches of a topic until the scope closes. The node publishes on this topic with `strategy`. */
+  readonly subscribe: (
+    topic: string,
+    subscription: Subscription,
+    strategy: Strategy | undefined
+  ) => Effect.Effect<void, BroadcastError<TopicTaken>, Scope.Scope>
+
+  /** Lets the publishers continue. Run this effect when the back-pressure of a subscription has ended. */
+  readonly resume: Effect.Effect<void>
+
+  /** Returns the present time on the clock of `Rumor.bornAt`, in milliseconds. */
+  readonly now: () => number
+
+  readonly settings: Settings
+}>()(
+  // the key appears in the compiler's messages, so it has the public name
+  // @effect-diagnostics-next-line deterministicKeys:off
+  "@effect-gossip/core/topic/Topic/Topics"
+) {}
+
+/** A node waits at least this many milliseconds before it sends a nack, because batches often overtake each other. */
+const minNackDelay = 100
+
+const make = Effect.fnUntraced(function*(settings: Settings) {
+  const session = new Reader(yield* secretBytes(4)).uint32()
+  const subscriptions = new Map<string, Subscription>()
+  // an application that turns anti-entropy off wants no repairs at all, so the node then sends no nacks either
+  const hasAntiEntropy = settings.antiEntropy.mode !== "off"
+
+  const { attached, service: broadcast } = yield* BroadcastService.make(
+    settings,
+    (broadcastOptions, now) =>
+      makeProtocol(broadcastOptions, {
+        ...settings,
+        session,
+        subscriptions,
+        now,
+        hasAntiEntropy,
+        nackDelay: Math.max(minNackDelay, settings.antiEntropy.settling / 2),
+        sendsNacks: hasAntiEntropy && broadcastOptions.pacing?.asksPublishers !== false
+      })
+  )
+
+  /** Queues a message, and waits for the step of the node that puts it into a batch. */
+  const submit: Topics["Service"]["publish"] = (topic, message) => {
+    const { broadcast, outbox } = attached.machine()
+    const limit = Math.max(0, broadcast.maxPayloadSize(topic) - maxHeaderSize)
+    if (message.length > limit) return fail(new PayloadTooLarge({ size: message.length, limit }))
+    const isBatchFull = outbox.openBatches.has(topic) && !outbox.hasWaiting(topic)
+    const submission = { topic, message }
+    outbox.enqueue(submission)
+    const accepted = attached.run<void>((machine, complete) => machine.publish(submission, complete))
+    return Effect.ensuring(
+      // If the batch is full, wait for the next turn, so that the node can send the batch and other fibers can run.
+      isBatchFull ? Effect.andThen(Effect.yieldNow, accepted) : accepted,
+      // an interrupted call must not leave its message in the queue
+      Effect.sync(() => outbox.dequeue(submission))
+    )
+  }
+
+  const subscribe = Effect.fnUntraced(
+    function*(topic: string, subscription: Subscription, strategy: Strategy | undefined) {
+      // This reserves the name, and sets the strategy. The batches come from the topic machine, which orders them first.
+      yield* broadcast.subscribe(topic, { strategy, onRumor: () => {} })
+      yield* Effect.acquireRelease(
+        Effect.sync(() => subscriptions.set(topic, subscription)),
+        () => Effect.sync(() => subscriptions.delete(topic))
+      )
+      const watchOutages = attached.run<void>((machine, complete) => complete(machine.watchOutages()))
+      yield* Effect.forkScoped(Effect.ignore(watchOutages), { startImmediately: true })
+    }
+  )
+
+  const topics = Topics.of({
+    publish: (topic, message) =>
+      Effect.suspend(() =>
+        attached.machine().outbox.tryAddToBatch(topic, message) ? Effect.void : submit(topic, message)
+      ),
+    subscribe,
+    resume: Effect.ignore(attached.run<void>((machine, complete) => complete(machine.onBackPressureEnd()))),
+    now: broadcast.now,
+    settings
+  })
+  return Context.add(Context.make(Broadcast, broadcast), Topics, topics)
+})
+
+/** Runs the protocol until the scope of the layer closes. */
+export const layer = (settings: Settings): Layer.Layer<Broadcast | Topics, never, LocalNode | Lifecycle> =>
+  Layer.effectContext(make(settings))

@@ -1,0 +1,171 @@
+/** Hands the batches and gaps of a topic to the subscribers of each channel. */
+import * as Effect from "effect/Effect"
+import type * as Scope from "effect/Scope"
+import type * as Stream from "effect/Stream"
+import type { Rumor } from "../../../broadcast/Strategy.ts"
+import { shorten } from "../../../internal/binary.ts"
+import type { Ended, GaveUp, GossipError } from "../../../internal/errors.ts"
+import { Subscriptions } from "../../../internal/subscription.ts"
+import { unreadableData } from "../../../internal/unreadableData.ts"
+import type { Kernel } from "../../../node/kernel.ts"
+import { channelKey, splitBatch } from "../batch.ts"
+import type { GapCause } from "../environment.ts"
+import type * as Element from "./element.ts"
+import { countOf, type Delivery, type Event, type Gap, Inbox, type Limits, type Part } from "./inbox.ts"
+import type { Payloads } from "./payloads.ts"
+
+export interface Options<A> extends Omit<Limits, "onDrop"> {
+  readonly topic: string
+  readonly node: Pick<Kernel, "drop" | "warn">
+  readonly decode: Payloads<A>["decode"]
+  /** The clock of `Rumor.bornAt`. */
+  readonly now: () => number
+}
+
+/** Returns the elements that a stream emits in the place of a gap. */
+type OnGap<B, E, R> = (gap: Element.Gap) => Effect.Effect<ReadonlyArray<B>, E, R>
+
+/** The warning for each cause of a gap. */
+const gapWarnings: Record<GapCause, (topic: string) => string> = {
+  Missing: (topic) => `messages of topic ${topic} have not reached this node. Its streams report a gap`,
+  Outage: (topic) =>
+    `this node has been out of reach of other members for longer than the retention, and may have missed messages of ` +
+    `topic ${topic}. Its streams report a gap`,
+  Defect: (topic) =>
+    `this node has had a defect, and may have lost messages of topic ${topic}. Its streams report a gap`
+}
+
+export class Channels<A> {
+  /** Number of messages that subscribers have read. A message counts once. */
+  delivered = 0
+  readonly #options: Options<A>
+  readonly #limits: Limits
+  /** The channels that have subscribers, by their keys. */
+  readonly #channels = new Map<string, Subscriptions<Event<A>>>()
+  /** The inboxes of all channels. The first one is the oldest. */
+  readonly #inboxes = new Set<Inbox<A>>()
+  #end: { readonly reason: Ended | undefined } | undefined
+
+  constructor(options: Options<A>) {
+    this.#options = options
+    this.#limits = { ...options, onDrop: (delivery) => this.#reportOverflow(delivery) }
+  }
+
+  /** The time of the oldest subscription. */
+  get since(): number {
+    return this.#inboxes.values().next().value?.since ?? Infinity
+  }
+
+  /** Number of batches that wait for the slowest subscriber. */
+  get backlog(): number {
+    return [...this.#inboxes].reduce((most, { size }) => Math.max(most, size), 0)
+  }
+
+  deliver(rumor: Rumor): void {
+    if (this.#channels.size === 0) return
+    const { bornAt } = rumor
+    const found = splitBatch(rumor.payload, this.#channels)
+    if (found === undefined) {
+      this.#reportUnreadable(rumor, ["the batch is malformed"])
+      return this.#tellAll({ _tag: "Gap", bornAt, kind: "Unreadable" })
+    }
+    for (const [key, runs] of found) {
+      this.#channels.get(key)!.publish({ _tag: "Delivery", bornAt, rumor, runs, decoded: undefined })
+    }
+  }
+
+  /** Reports batches that have not arrived. They can have had messages of any channel. */
+  reportGap(bornAt: number, cause: GapCause): void {
+    if (bornAt < this.since) return
+    const { node, topic } = this.#options
+    node.drop("MessagesMissed")
+    node.warn(`MessagesMissed ${topic}`, gapWarnings[cause](topic))
+    this.#tellAll({ _tag: "Gap", bornAt, kind: "Lost" })
+  }
+
+  /** Ends all streams, including later ones. See `Subscriptions.end`. */
+  end(reason?: Ended): void {
+    this.#end ??= { reason }
+    for (const subscriptions of this.#channels.values()) subscriptions.end(reason)
+  }
+
+  subscribe<B, E, R>(
+    channel: string,
+    onGap: OnGap<B, E, R>
+  ): Effect.Effect<Stream.Stream<Element.Message<A> | B, E | GossipError<GaveUp>, R>, never, Scope.Scope> {
+    const key = channelKey(channel)
+    const join = Effect.withFiber((fiber) => {
+      const inbox = new Inbox<A>(this.#options.now(), this.#limits)
+      const subscriptions = this.#channels.get(key) ?? new Subscriptions<Event<A>>()
+      if (this.#end !== undefined) subscriptions.end(this.#end.reason)
+      this.#channels.set(key, subscriptions)
+      this.#inboxes.add(inbox)
+      const read = (events: ReadonlyArray<Event<A>>) => this.#read(inbox, events, onGap)
+      const { close, stream } = subscriptions.open(inbox, fiber.currentDispatcher, read)
+      const leave = Effect.sync(() => {
+        close()
+        this.#inboxes.delete(inbox)
+        if (subscriptions.size === 0) this.#channels.delete(key)
+      })
+      return Effect.succeed({ stream, leave })
+    })
+    return Effect.map(Effect.acquireRelease(join, ({ leave }) => leave), ({ stream }) => stream)
+  }
+
+  #tellAll(gap: Gap): void {
+    for (const subscriptions of this.#channels.values()) subscriptions.publish(gap)
+  }
+
+  #read<B, E, R>(
+    { ready }: Inbox<A>,
+    events: ReadonlyArray<Event<A>>,
+    onGap: OnGap<B, E, R>
+  ): Effect.Effect<ReadonlyArray<Element.Message<A> | B>, E, R> {
+    const unpack = (event: Event<A>) =>
+      event._tag === "Gap"
+        ? Effect.sync(() => ready.push(event.kind))
+        : Effect.map(this.#decode(event), (parts) => ready.push(...parts))
+    const countWhile = (matches: (part: Part<A>) => boolean) => {
+      const end = ready.findIndex((part) => !matches(part))
+      return end === -1 ? ready.length : end
+    }
+    return Effect.flatMap(
+      Effect.forEach(events, unpack, { discard: true }),
+      (): Effect.Effect<ReadonlyArray<Element.Message<A> | B>, E, R> => {
+        const [kind] = ready
+        if (typeof kind === "string") {
+          // the gap stays until its handler has succeeded
+          const remove = Effect.sync(() => ready.splice(0, countWhile((part) => part === kind)))
+          return Effect.tap(onGap({ _tag: "Gap", kind }), remove)
+        }
+        const parts = ready.splice(0, countWhile(Array.isArray)) as Array<ReadonlyArray<Element.Message<A>>>
+        return Effect.succeed(parts.length === 1 ? parts[0]! : ([] as Array<Element.Message<A>>).concat(...parts))
+      }
+    )
+  }
+
+  #decode(delivery: Delivery<A>): Effect.Effect<NonNullable<Delivery<A>["decoded"]>> {
+    if (delivery.decoded !== undefined) return Effect.succeed(delivery.decoded)
+    return Effect.map(this.#options.decode(delivery), ({ parts, problems }) => {
+      // another subscriber may have decoded it meanwhile
+      if (delivery.decoded !== undefined) return delivery.decoded
+      this.delivered += countOf(delivery) - problems.length
+      if (problems.length > 0) this.#reportUnreadable(delivery.rumor, problems)
+      return delivery.decoded = parts
+    })
+  }
+
+  #reportUnreadable({ origin }: Rumor, problems: ReadonlyArray<unknown>): void {
+    const { node, topic } = this.#options
+    for (const _ of problems) node.drop("InvalidPayload")
+    const text = `skipped a message of ${origin}, because it does not fit the schema of topic ${topic}`
+    node.warn(`InvalidPayload ${topic}`, `${text}: ${shorten(String(problems[0]))}`, unreadableData(topic, text))
+  }
+
+  #reportOverflow(delivery: Delivery<unknown>): void {
+    const { node, topic } = this.#options
+    for (let count = countOf(delivery); count > 0; count--) node.drop("TopicBufferFull")
+    const text = `a subscriber of topic ${topic} is too slow, and misses messages. Speed it up, or raise \`capacity\``
+    node.warn(`TopicBufferFull ${topic}`, text, { kind: "SlowSubscriber", about: topic })
+  }
+}

@@ -1,0 +1,125 @@
+/** The buffer of one subscriber of a topic. */
+import type * as Effect from "effect/Effect"
+import type { Rumor } from "../../../broadcast/Strategy.ts"
+import { RingBuffer } from "../../../internal/ringBuffer.ts"
+import { batchSize, type Buffer } from "../../../internal/subscription.ts"
+import type { Run } from "../batch.ts"
+import type * as Element from "./element.ts"
+import { Watcher } from "./watcher.ts"
+
+/** The messages of one channel in one batch. All subscribers of the channel share it. */
+export interface Delivery<A> {
+  readonly _tag: "Delivery"
+  readonly bornAt: number
+  readonly rumor: Rumor
+  readonly runs: ReadonlyArray<Run>
+  /** Set by the first subscriber that reads the delivery. */
+  decoded: ReadonlyArray<Part<A>> | undefined
+}
+
+export interface Gap {
+  readonly _tag: "Gap"
+  /** The time at or before which the last missed message was published. */
+  readonly bornAt: number
+  readonly kind: Element.Gap["kind"]
+}
+
+export type Event<A> = Delivery<A> | Gap
+
+/** Adjacent messages, or the gap between them. */
+export type Part<A> = ReadonlyArray<Element.Message<A>> | Element.Gap["kind"]
+
+export const countOf = ({ runs }: Delivery<unknown>): number => runs.reduce((sum, { count }) => sum + count, 0)
+
+/** A subscriber takes no further batch at once if it already has this number of messages. */
+const maxTaken = 1024
+
+/** A subscriber is behind if its buffer is filled to this fraction. The rest is for the batches that are on their way. */
+const behindShare = 1 / 8
+
+const overflow: Gap = { _tag: "Gap", bornAt: Infinity, kind: "BufferFull" }
+
+export interface Limits {
+  /** Maximum number of batches. */
+  readonly capacity: number
+  /** Maximum total size of the batches, in bytes. The buffer always keeps the newest one, even if it is larger. */
+  readonly maxBytes: number
+  readonly onDrop: (delivery: Delivery<unknown>) => void
+  /** See `Watcher`. */
+  readonly holdBack: (effect: Effect.Effect<void>) => void
+}
+
+/** If the buffer is full, a gap replaces its oldest batches. */
+export class Inbox<A> implements Buffer<Event<A>> {
+  /** The time of the subscription. The inbox ignores earlier batches and gaps. */
+  readonly since: number
+  /** The parts that the subscriber has taken and decoded, but not yet handled. */
+  readonly ready: Array<Part<A>> = []
+  /** How often the subscriber has taken events. */
+  takes = 0
+  readonly #limits: Limits
+  readonly #watcher: Watcher
+  readonly #events = new RingBuffer<Event<A>>()
+  #batches = 0
+  #bytes = 0
+  #hasOverflown = false
+  /** The kind of the last event, if that is a gap. */
+  #lastGap: Gap["kind"] | undefined
+
+  constructor(since: number, limits: Limits) {
+    this.since = since
+    this.#limits = limits
+    this.#watcher = new Watcher(limits.holdBack)
+  }
+
+  get isBehind(): boolean {
+    const { capacity, maxBytes } = this.#limits
+    return this.#batches > Math.ceil(capacity * behindShare) || this.#bytes > maxBytes * behindShare
+  }
+
+  get size(): number {
+    return this.#events.size + this.ready.length
+  }
+
+  add(event: Event<A>): void {
+    if (event.bornAt < this.since) return
+    if (event._tag === "Gap") {
+      if (this.#lastGap === "Lost" || this.#lastGap === event.kind) return
+      this.#lastGap = event.kind
+      return this.#events.push(event)
+    }
+    this.#lastGap = undefined
+    this.#events.push(event)
+    this.#batches++
+    this.#bytes += event.rumor.payload.length
+    const { capacity, maxBytes, onDrop } = this.#limits
+    while (this.#batches > capacity || this.#bytes > maxBytes && this.#batches > 1) {
+      const dropped = this.#shift()
+      this.#hasOverflown = true
+      if (dropped._tag === "Delivery") onDrop(dropped)
+    }
+    this.#watcher.check(this)
+  }
+
+  take(): ReadonlyArray<Event<A>> {
+    this.takes++
+    if (this.ready.length > 0) return []
+    const taken: Array<Event<A>> = this.#hasOverflown ? [overflow] : []
+    this.#hasOverflown = false
+    for (let messages = 0; this.#events.size > 0 && taken.length < batchSize && messages < maxTaken;) {
+      const event = this.#shift()
+      taken.push(event)
+      if (event._tag === "Delivery") messages += countOf(event)
+    }
+    if (this.#events.size === 0) this.#lastGap = undefined
+    return taken
+  }
+
+  #shift(): Event<A> {
+    const event = this.#events.shift()!
+    if (event._tag === "Gap") return event
+    this.#batches--
+    this.#bytes -= event.rumor.payload.length
+    return event
+  }
+}

@@ -1,0 +1,44 @@
+/** Bugs that are planted in the order of topics, to test that the search finds them. */
+import { Publisher } from "../../../src/topic/internal/publisher.ts"
+import { Receiver } from "../../../src/topic/internal/receiver.ts"
+import { type Consumer, Sequence } from "../../../src/topic/internal/sequence.ts"
+import * as Plant from "../../planted/plant.ts"
+import { search } from "./orderSearch.ts"
+
+/** Makes a method of a sequence run with a changed consumer. */
+const withConsumer = (name: "add" | "reportGap", change: Partial<Consumer>) =>
+  Plant.method(Sequence.prototype, name, (sound) =>
+    function(this: Sequence, ...input: Array<unknown>) {
+      Object.assign(this.consumer, change)
+      Reflect.apply(sound, this, input)
+    })
+
+/** The first four bytes of a batch are its session. */
+const ignoredSession = Plant.method(Receiver.prototype, "onBatch", (sound) =>
+  function(this: Receiver, rumor) {
+    sound.call(this, { ...rumor, payload: rumor.payload.slice().fill(0, 0, 4) })
+  })
+
+export const bugs = {
+  "no batch is held back": withConsumer("add", { isOrdered: () => false }),
+  "a gap is not reported": withConsumer("reportGap", { onGap: () => {} }),
+  "the latest number is not told": Plant.all(
+    Plant.method(Publisher.prototype, "piggyback", () => () => []),
+    Plant.method(Publisher.prototype, "onReturn", () => () => {})
+  ),
+  "a partition ends the wait": Plant.method(Sequence.prototype, "reportGap", (sound) =>
+    function(this: Sequence, hole) {
+      sound.call(this, hole)
+      this.next = Math.max(this.next, hole.number + 1)
+    }),
+  "a restart keeps the session": ignoredSession
+}
+
+/** Returns the first failure that the search finds with a bug, within 50 seeds. */
+export const find = (bug: Plant.Plant): string => {
+  for (let seed = 0; seed < 50; seed++) {
+    const found = Plant.during(bug, () => search(seed))
+    if (found !== undefined) return found
+  }
+  return "nothing"
+}

@@ -1,0 +1,150 @@
+import { ClusterBus, Heartbeat, Swim } from "@effect-gossip/core"
+import { Fault, type Simulation } from "@effect-gossip/testkit"
+import { it } from "@effect-gossip/testkit/Vitest"
+import { assert, describe } from "@effect/vitest"
+import { Effect } from "effect"
+import { agree, Feed, listen, publish, type Sim } from "./helpers.ts"
+
+type Step = Effect.Effect<unknown, Simulation.SimulationError>
+
+const options = { nodes: 4, layer: Feed.layer }
+
+/** New nodes can join on either side of a partition. */
+const withSeeds = { ...options, gossip: { seeds: ["n3", "n0", "n1"] } }
+
+/** Subscribes at n3, and lets n0 publish one message during a fault. */
+const publishDuring = Effect.fnUntraced(function*(sim: Sim, fault: Fault.Fault) {
+  yield* agree(sim)
+  const heard = yield* listen(sim, "n3")
+  yield* Effect.all([sim.advance("2 seconds"), sim.inject(fault), sim.advance(100), publish(sim, "n0")])
+  return heard
+})
+
+/** Replaces a node with one that has a new name, as a rolling deploy does. */
+const replace = (sim: Sim, name: string, end = sim.stop) =>
+  Effect.all([sim.join(`${name}-new`), sim.advance("3 seconds"), end(name), sim.advance("3 seconds")])
+
+describe("after an outage that is longer than the retention, a subscriber gets a gap", () => {
+  /** Ends all faults, and checks that a gap follows. An earlier gap would let the subscriber read a stale state. */
+  const healAndExpectGap = Effect.fnUntraced(function*(sim: Sim, heard: { gaps: number }, next: Step = Effect.void) {
+    const before = heard.gaps
+    yield* Effect.all([sim.heal, next, sim.advance("1 minute")])
+    assert.isAbove(heard.gaps, before)
+  })
+
+  for (const [name, protocol] of Object.entries({ Swim, Heartbeat, ClusterBus })) {
+    for (const cutOff of [["n3"], ["n2", "n3"]]) {
+      it.simulation(
+        `if the publisher has ended, with ${name} and ${cutOff.join(" and ")} cut off`,
+        { ...options, nodes: 5, protocol: protocol.layer() },
+        (sim) =>
+          Effect.gen(function*() {
+            const heard = yield* publishDuring(sim, Fault.partition(cutOff))
+            yield* Effect.all([sim.advance("30 seconds"), sim.stop("n0"), sim.advance("32 seconds")])
+            yield* healAndExpectGap(sim, heard)
+          })
+      )
+    }
+  }
+
+  for (const cutOff of ["n3", "n0"]) {
+    it.simulation(
+      `if ${cutOff} was cut off, and the link to the publisher stays down`,
+      options,
+      (sim) =>
+        Effect.gen(function*() {
+          const heard = yield* publishDuring(sim, Fault.partition([cutOff]))
+          yield* sim.advance("90 seconds")
+          yield* healAndExpectGap(sim, heard, Effect.asVoid(sim.partition(["n0"], ["n3"])))
+        })
+    )
+  }
+
+  it.simulation(
+    "if all other nodes have new names",
+    withSeeds,
+    (sim) =>
+      Effect.gen(function*() {
+        const heard = yield* publishDuring(sim, Fault.partition(["n3"]))
+        for (const name of ["n0", "n1", "n2"]) yield* replace(sim, name)
+        yield* sim.advance("70 seconds")
+        yield* healAndExpectGap(sim, heard)
+      })
+  )
+
+  it.simulation(
+    "if a new node has joined on its own side of the partition",
+    withSeeds,
+    (sim) =>
+      Effect.gen(function*() {
+        const heard = yield* publishDuring(sim, Fault.partition(["n0", "n1"]))
+        yield* Effect.all([sim.advance("20 seconds"), sim.join("new"), sim.stop("n0"), sim.advance("70 seconds")])
+        assert.include((yield* sim.members("n3")).map(({ id }) => id), "new")
+        yield* healAndExpectGap(sim, heard)
+      })
+  )
+
+  it.simulation("if its process was paused", options, (sim) =>
+    Effect.gen(function*() {
+      const heard = yield* publishDuring(sim, Fault.pause("n3", { for: "100 seconds" }))
+      yield* Effect.all([sim.advance("20 seconds"), publish(sim, "n1"), sim.stop("n1"), sim.advance("2 minutes")])
+      assert.isAbove(heard.gaps, 0)
+    }))
+
+  it.simulation(
+    "if its machine was suspended, so that only the wall clock has advanced",
+    options,
+    (sim) =>
+      Effect.gen(function*() {
+        const heard = yield* publishDuring(sim, Fault.clockJump("n3", "10 minutes"))
+        yield* sim.advance("3 seconds")
+        assert.strictEqual(heard.gaps, 1)
+      })
+  )
+
+  for (const cutOff of [["n3"], ["n2", "n3"]]) {
+    it.simulation(
+      `once, if a partition of ${cutOff.join(" and ")} never heals`,
+      options,
+      (sim) =>
+        Effect.gen(function*() {
+          const heard = yield* publishDuring(sim, Fault.partition(cutOff))
+          yield* sim.advance("10 minutes")
+          assert.strictEqual(heard.gaps, 1)
+        })
+    )
+  }
+})
+
+describe("a subscriber gets no gap", () => {
+  const expectNoGap = (title: string, nodes: number, scenario: (sim: Sim) => Step) =>
+    it.simulation(title, { nodes, layer: Feed.layer }, (sim) =>
+      Effect.gen(function*() {
+        yield* agree(sim)
+        const heard = yield* listen(sim, "n0")
+        yield* Effect.forEach(sim.running(), (name) => publish(sim, name))
+        yield* Effect.all([sim.advance("1 second"), scenario(sim), sim.advance("90 seconds")])
+        yield* Effect.andThen(sim.join("later"), sim.advance("10 seconds"))
+        assert.deepInclude(heard, { messages: nodes, gaps: 0 })
+      }))
+
+  const others = ["n1", "n2", "n3"]
+
+  expectNoGap("if it has always been alone", 1, (sim) => sim.inject(Fault.pause("n0", { for: "80 seconds" })))
+  expectNoGap("if the only other node has left", 2, (sim) => sim.stop("n1"))
+  expectNoGap("in a rolling deploy", 4, (sim) => Effect.forEach(others, (name) => replace(sim, name)))
+  expectNoGap("in a deploy that kills", 4, (sim) => Effect.forEach(others, (name) => replace(sim, name, sim.kill)))
+  expectNoGap("if one of three nodes crashes", 3, (sim) => sim.crash("n1"))
+  expectNoGap(
+    "if a crashed node returns after minutes",
+    3,
+    (sim) => Effect.all([sim.crash("n1"), sim.advance("2 minutes"), sim.start("n1")])
+  )
+  expectNoGap(
+    "if two nodes crash at different times",
+    4,
+    (sim) => Effect.all([sim.crash("n1"), sim.advance("30 seconds"), sim.crash("n2")])
+  )
+  expectNoGap("after a partition of 30 s", 4, (sim) => sim.inject(Fault.partition(["n0"], { for: "30 seconds" })))
+  expectNoGap("after a pause of 50 s", 4, (sim) => sim.inject(Fault.pause("n0", { for: "50 seconds" })))
+})
