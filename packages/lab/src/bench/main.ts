@@ -25,6 +25,7 @@ import * as sim from "./sim.ts"
 import * as sizing from "./sizing.ts"
 import * as soak from "./soak/measure.ts"
 import * as spread from "./spread.ts"
+import * as topicsAgainst from "./topics/against.ts"
 import * as topics from "./topics/measure.ts"
 import * as watch from "./watch/measure.ts"
 import * as zones from "./zones.ts"
@@ -104,10 +105,17 @@ const publishing = Command.make(
     seconds: int("seconds", "Seconds for which each set-up is measured in each case", 1, 60, 4),
     warmUp: int("warm-up", "Seconds of the same load before each measurement", 1, 60, 5),
     only: oneOrAll("only", "Measure only this case. Repeat the flag for more cases", topics.cases),
+    against: Flag.String("against").pipe(
+      Flag.withDescription("Compare floods and bursts with this commit, instead of running the cases"),
+      Flag.optional
+    ),
+    rounds: int("rounds", "With --against: how often each build runs in each comparison", 1, 100, 3),
     json
   },
-  Effect.fn(function*({ json, ...options }) {
-    const figures = yield* topics.measure(options)
+  Effect.fn(function*({ against, json, rounds, ...options }) {
+    const figures = Option.isSome(against)
+      ? yield* topicsAgainst.measure({ ...options, against: against.value, rounds })
+      : yield* topics.measure(options)
     if (json) yield* Console.log(JSON.stringify(figures))
   })
 ).pipe(Command.withDescription("A topic in three processes, against Redis pub/sub: about 3 minutes, with redis-server"))

@@ -28,6 +28,7 @@ export const start = Effect.fnUntraced(function*(setup: Setup, build: Build, red
     latencies.push(...reports.map((report) => report.latencies))
     return {
       published: sum("published"),
+      rumors: sum("rumors"),
       lost: sum("published") * processes - sum("delivered"),
       misordered: sum("misordered"),
       gaps: sum("gaps"),
@@ -49,12 +50,11 @@ export const start = Effect.fnUntraced(function*(setup: Setup, build: Build, red
       perSecond: Math.round(change("published") / seconds),
       /** The sum for the three processes, without the Redis server. */
       cpuMicrosPerMessage: Number.round(change("cpuMicros") / change("published"), 1),
-      ...{
-        lost: change("lost"),
-        misordered: change("misordered"),
-        gaps: change("gaps"),
-        suspicions: change("suspicions")
-      },
+      rumors: change("rumors"),
+      lost: change("lost"),
+      misordered: change("misordered"),
+      gaps: change("gaps"),
+      suspicions: change("suspicions"),
       medianMs: sorted[Math.floor(sorted.length / 2)] ?? 0,
       p99Ms: sorted[Math.floor(0.99 * sorted.length)] ?? 0
     }

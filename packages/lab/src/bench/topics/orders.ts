@@ -15,6 +15,8 @@ export interface Run {
   readonly millis: number
   /** Replaces the publishers with this steady rate. The messages then carry the time of their publication. */
   readonly perSecond?: number
+  /** Replaces the publishers with one fiber that publishes this many messages, one after the other. */
+  readonly burst?: number
 }
 
 /** Asks a process to publish for some time, or only to report. */
@@ -27,6 +29,8 @@ export interface Report {
   readonly pid: number
   readonly published: number
   readonly delivered: number
+  /** The rumors that this process has published. Each one is a batch of messages. */
+  readonly rumors: number
   /** Messages that have arrived twice, or after a later one of their publisher. */
   readonly misordered: number
   readonly gaps: number

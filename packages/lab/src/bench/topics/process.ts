@@ -1,5 +1,5 @@
 /** One process of `pnpm bench topics`. It subscribes to all messages, and publishes when it gets an order. */
-import { Membership, Topic } from "@effect-gossip/core"
+import { Broadcast, Membership, Topic } from "@effect-gossip/core"
 import { NodeGossip } from "@effect-gossip/node"
 import * as NodeRedis from "@effect/platform-node/NodeRedis"
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
@@ -58,6 +58,7 @@ interface Client<E> {
   /** Publishes one message after the other, until a time. */
   readonly publishUntil: (run: Run, publisher: number, end: number) => Effect.Effect<void, E>
   readonly publishMany: (run: Run, count: number) => Effect.Effect<void, E>
+  readonly countRumors: Effect.Effect<number>
 }
 
 const publishSteadily = Effect.fnUntraced(function*<E>(client: Client<E>, run: Run, perSecond: number) {
@@ -71,6 +72,7 @@ const publishSteadily = Effect.fnUntraced(function*<E>(client: Client<E>, run: R
 })
 
 const perform = <E>(client: Client<E>, run: Run) => {
+  if (run.burst !== undefined) return client.publishMany(run, run.burst)
   if (run.perSecond !== undefined) return publishSteadily(client, run, run.perSecond)
   const end = performance.now() + run.millis
   const publishers = Array.from({ length: run.publishers }, (_, publisher) => client.publishUntil(run, publisher, end))
@@ -84,7 +86,7 @@ const obey = <E>(client: Client<E>) =>
     Effect.fnUntraced(function*([{ run }]) {
       if (run !== undefined) yield* perform(client, run)
       const { system, user } = process.cpuUsage()
-      const report = { ...totals, pid: process.pid, cpuMicros: user + system }
+      const report = { ...totals, pid: process.pid, cpuMicros: user + system, rumors: yield* client.countRumors }
       process.send!({ ...report, latencies: run === undefined ? latencies.splice(0) : [] } satisfies Report)
     })
   )
@@ -105,6 +107,7 @@ const redis = Effect.gen(function*() {
   yield* use(() => subscriber.subscribe("bench/Messages", receive))
   const publish = (run: Run, publisher?: number) => client.publish("bench/Messages", nextMessage(run, publisher))
   yield* obey({
+    countRumors: Effect.succeed(0),
     publishUntil: (run, publisher, end) =>
       use(async () => {
         while (performance.now() < end) await publish(run, publisher)
@@ -152,7 +155,9 @@ const gossip = Effect.gen(function*() {
     Effect.forkScoped
   )
   yield* awaitMembers(processes)
+  const { reports } = yield* Broadcast.Broadcast
   yield* obey({
+    countRumors: Effect.map(reports, (all) => [...all.values()].reduce((sum, { published }) => sum + published, 0)),
     publishUntil: Effect.fnUntraced(function*(run, publisher, end) {
       while (performance.now() < end) yield* topic.publish(nextMessage(run, publisher))
     }),
