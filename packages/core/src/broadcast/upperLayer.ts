@@ -8,7 +8,7 @@
 import type { Address } from "../Address.ts"
 import type { Rumor } from "./Strategy.ts"
 
-/** What the upper layer needs of the broadcast protocol. */
+/** The operations of the broadcast protocol that the upper layer calls. */
 export interface LowerLayer {
   /** The time of the current step in milliseconds, on the clock of `Rumor.bornAt`. */
   readonly now: number
@@ -31,7 +31,7 @@ export interface LowerLayer {
   readonly isFetching: (millis: number) => boolean
 }
 
-/** What the broadcast protocol needs of the upper layer. */
+/** The operations of the upper layer that the broadcast protocol calls. */
 export interface UpperLayer {
   /** Called once with each new batch, from this node or from a peer. */
   readonly onBatch: (rumor: Rumor) => void

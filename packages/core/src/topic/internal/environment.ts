@@ -1,4 +1,4 @@
-/** What the parts of the topic machine share: the node, the options, the layer below, and the subscribers above. */
+/** The objects that the parts of the topic machine share: the node, the options, the layer below, and the subscribers above. */
 import type { Limits } from "../../broadcast/protocol.ts"
 import type { Rumor } from "../../broadcast/Strategy.ts"
 import type { LowerLayer } from "../../broadcast/upperLayer.ts"

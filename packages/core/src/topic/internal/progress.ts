@@ -1,5 +1,5 @@
 /**
- * What a publisher knows about one member on one topic. The name comes from the progress tracker of Raft.
+ * Tracks how far one member has got on one topic of this publisher. The name comes from the progress tracker of Raft.
  *
  * | state        | the member                             | gets pushes | `publish` waits before it loses batches |
  * | ------------ | -------------------------------------- | ----------- | --------------------------------------- |
@@ -62,7 +62,7 @@ const lagFraction = 1 / 4
 /** A member is about to lose batches if it lacks this fraction of what the log can hold. */
 const dangerFraction = 3 / 4
 
-/** What the publisher knows at a tick. */
+/** The facts that the publisher passes to each `Progress` at a tick. */
 export interface Tick {
   readonly now: number
   /** Whether calls of `publish` wait on this topic. */

@@ -58,7 +58,7 @@ interface SourceName {
   readonly session: number
 }
 
-/** What this node knows about one publishing process on one topic. */
+/** The state that this node keeps for one publishing process on one topic. */
 class Source {
   readonly name: SourceName
   readonly sequence: Sequence
