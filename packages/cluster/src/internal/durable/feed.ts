@@ -3,6 +3,10 @@
  *
  * A follower holds only its cursor, so a slow one delays nobody. If the cache lacks its next event, it reads the history.
  * So the stream may skip events or start again at any time. A follower of the state asks for it after each page.
+ *
+ * The cache and the history keep the events before a deletion, so that connected followers can finish reading them. A new
+ * follower must not see these events, so it always asks the entity where it may start. The feed cannot decide that itself,
+ * because its stream may not have delivered the deletion yet.
  */
 import * as Arr from "effect/Array"
 import * as Cause from "effect/Cause"
@@ -23,7 +27,7 @@ import { readPart, Versioned } from "./format.ts"
 import type { FollowOptions, Update } from "./models.ts"
 import { keyOf } from "./names.ts"
 import { CurrentOrigin, noOrigin } from "./origin.ts"
-import { type Internal, type Page, Read, Snapshot, Watch } from "./protocol.ts"
+import { CheckCursor, type Internal, type Page, Read, Snapshot, Watch } from "./protocol.ts"
 
 type FollowError = PersistenceError | EntityNotAssignedToRunner
 
@@ -35,6 +39,8 @@ const maxCachedLength = 2_000_000
 const maxStarting = 16
 
 const retryInterval = "500 millis"
+
+const gap = { _tag: "Gap", cursor: "" } as const
 
 const decodeStored = Schema.decodeSync(Schema.fromJsonString(Schema.NullOr(Versioned)))
 
@@ -156,17 +162,30 @@ const makeFeed = <S, T, E>(
         const page = yield* reading.withPermit(
           Effect.suspend(() => cache.has(cursor) || cursor === head ? Effect.undefined : read(cursor))
         )
-        if (page === null) return Arr.of({ _tag: "Gap", cursor: "" } as const)
+        if (page === null) return Arr.of(gap)
         if (page === undefined || page.events.length > 0) continue
       }
       yield* nextPage
     }
   })
 
+  /** Waits for the first updates of a new follower. Its cursor may be old or guessed, so the entity checks it. */
+  const first = Effect.fnUntraced(function*(cursor: string, from: FollowOptions["from"]) {
+    if (cursor !== "") {
+      const canStart = yield* askForStart(persist(client[CheckCursor._tag]({ cursor })))
+      if (!canStart) return Arr.of(gap)
+      // in the cache, the cursor 0 may still lead to the events of a row that the store has removed
+      if (cursor === "0") forget(cursor)
+    }
+    return yield* next(cursor, from)
+  })
+
   const updates = ({ after = "", from }: FollowOptions) =>
     Stream.fromPull(Effect.sync(() => {
-      let cursor = after
-      return Effect.map(Effect.suspend((): Effect.Effect<Updates, FollowError> => next(cursor, from)), (updates) => {
+      let cursor: string | undefined
+      const pull = (): Effect.Effect<Updates, FollowError> =>
+        cursor === undefined ? first(after, from) : next(cursor, from)
+      return Effect.map(Effect.suspend(pull), (updates) => {
         cursor = Arr.lastNonEmpty(updates).cursor
         return updates
       })

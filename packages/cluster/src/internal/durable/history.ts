@@ -38,6 +38,17 @@ export const snapshot = <S, T, E>(activation: Activation<S, T, E>) => {
   return { cursor: cursorOf(history, history.last), state: JSON.stringify(state.stored) }
 }
 
+/**
+ * Whether a new follower may start after a cursor. It may get the last deletion, but no event before that deletion.
+ *
+ * For example, if an entity has two events and then its deletion, the positions 2 and 3 pass, but 0 and 1 do not.
+ */
+export const canStartAfter = <S, T, E>(activation: Activation<S, T, E>, cursor: string): boolean => {
+  const { history } = activation.stored()
+  const position = positionOf(history, cursor)
+  return position !== undefined && position + 1 >= history.deleted
+}
+
 export const read = Effect.fnUntraced(function*<S, T, E>(activation: Activation<S, T, E>, cursor: string | null) {
   const { host: { definition, store }, key } = activation
   const { history } = activation.stored()

@@ -183,6 +183,8 @@ const register = Effect.fnUntraced(function*<S, T, E>(
         [...codecs].map(([{ _tag }, each]) => [_tag, each ? serveCall(_tag, each) : serveStream(_tag)])
       ),
       [Protocol.Snapshot._tag]: () => Effect.map(get, ({ activation }) => History.snapshot(activation)),
+      [Protocol.CheckCursor._tag]: ({ payload }: Entity.Request<typeof Protocol.CheckCursor>) =>
+        Effect.map(get, ({ activation }) => History.canStartAfter(activation, payload.cursor)),
       [Protocol.Read._tag]: ({ payload }: Entity.Request<typeof Protocol.Read>) =>
         Effect.flatMap(get, ({ activation }) => History.read(activation, payload.after)),
       [Protocol.Watch._tag]: () => Stream.unwrap(Effect.map(get, ({ activation }) => History.watch(activation)))

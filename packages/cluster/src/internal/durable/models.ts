@@ -176,8 +176,11 @@ export interface State<S, T = never, E = never> {
   /** Removes the timer with this name, if there is one. If it is already running, its changes are dropped. */
   readonly cancelTimer: (name: string) => Effect.Effect<void>
   /**
-   * Deletes the state, the timers and the history. Followers get the events of this handler, and then `Deleted`. A later
-   * call finds the initial state. The store removes the row and its events about three times `callRetention` later.
+   * Deletes the state, the timers and the history. A later call finds the initial state.
+   *
+   * A follower that is connected and keeps up gets the events of this handler, and then `Deleted`. A follower that
+   * connects later cannot read any deleted event: it gets a `Gap`, or `Deleted` if it has missed no event. The store
+   * removes the row and its events about three times `callRetention` later.
    *
    * The timers without a time that this handler sets still run, whether it sets them before or after the deletion. They
    * find the initial state. The entity counts as deleted until a handler changes it, and a second deletion keeps them.
@@ -259,7 +262,10 @@ export type Update<S, E> =
   | { readonly _tag: "Event"; readonly cursor: string; readonly event: E }
   /** The entity has deleted itself, so it has the initial state again. The stream goes on. */
   | { readonly _tag: "Deleted"; readonly cursor: string }
-  /** The cursor is before or beyond the history, so events may be missing. The stream starts again as without one. */
+  /**
+   * Events may be missing, because the cursor is before or beyond the history, or because the entity was deleted before
+   * the follower connected. The stream starts again as without a cursor.
+   */
   | { readonly _tag: "Gap"; readonly cursor: "" }
 
 /**

@@ -24,7 +24,18 @@ export const Snapshot = Rpc.make("effect-gossip/Snapshot", {
   success: Schema.Struct({ cursor: Schema.String, state: Schema.String })
 })
 
-/** Returns the events after a cursor, or the oldest ones. The reply is `null` if the cursor is outside of the history. */
+/** Returns whether a new follower may start after this cursor. If it may not, the follower gets a gap. */
+export const CheckCursor = Rpc.make("effect-gossip/CheckCursor", {
+  payload: { cursor: Schema.String },
+  success: Schema.Boolean
+})
+
+/**
+ * Returns the events after a cursor, or the oldest ones. The reply is `null` if the cursor is outside of the history.
+ *
+ * A cursor also finds the events before a deletion, because connected followers still need them. So a cursor from the
+ * application must pass `CheckCursor` first.
+ */
 export const Read = Rpc.make("effect-gossip/Read", {
   payload: { after: Schema.NullOr(Schema.String) },
   success: Schema.NullOr(Page)
@@ -33,7 +44,7 @@ export const Read = Rpc.make("effect-gossip/Read", {
 /** Sends an empty page at once, and then one for each commit of events or of a state. A slow receiver skips pages. */
 export const Watch = Rpc.make("effect-gossip/Watch", { success: Page, stream: true })
 
-export const rpcs = [Snapshot, Read, Watch] as const
+export const rpcs = [Snapshot, CheckCursor, Read, Watch] as const
 
 /** The type of the entities that receive the wake-ups of a durable type. */
 export const receiverOf = (type: string): string => `${Wake._tag}/${type}`

@@ -2,7 +2,7 @@ import { Lease, Status } from "@effect-gossip/core"
 import { Fault } from "@effect-gossip/testkit"
 import { it } from "@effect-gossip/testkit/Vitest"
 import { assert, describe } from "@effect/vitest"
-import { Effect, Exit, Layer, Schema, Stream } from "effect"
+import { Effect, Exit, Fiber, Layer, Schema, Stream } from "effect"
 import { Sharding } from "effect/cluster"
 import * as ClusterTest from "../../../src/ClusterTest.ts"
 import * as DurableEntity from "../../../src/DurableEntity.ts"
@@ -401,8 +401,10 @@ describe("followers", () => {
     inCluster(
       boxes({}, { callRetention: "5 seconds" }),
       Effect.fnUntraced(function*({ other, run, sim }) {
-        yield* Effect.andThen(run("add", "old"), run("delete"))
-        const before = yield* sim.on(other, take(2, { after: "0" }))
+        yield* run("add", "old")
+        const follower = yield* Effect.forkChild(sim.on(other, take(2, { after: "0" })))
+        yield* Effect.andThen(sim.advance("100 millis"), run("delete"))
+        const before = yield* Fiber.join(follower)
         assert.deepStrictEqual(before.map(show), ["old", "Deleted"])
         yield* sim.advance("65 seconds")
         yield* Effect.andThen(run("add", "new"), run("add", "newer"))
@@ -411,6 +413,22 @@ describe("followers", () => {
         assert.strictEqual(new Set([...before, ...after].map(({ cursor }) => cursor)).size, 5)
       }),
       { nodes: 1 }
+    ))
+
+  it("that connect after a deletion get a gap on each process, also before its stream has the deletion", () =>
+    inCluster(
+      boxes(),
+      Effect.fnUntraced(function*({ other, owner, run, sim, start }) {
+        // these followers fill the caches of their processes
+        for (const node of [owner, other]) yield* start(node, Stream.runDrain(declare().follow("a")))
+        yield* sim.advance("100 millis")
+        yield* Effect.andThen(run("add", "secret"), sim.advance("100 millis"))
+        yield* sim.on(owner, call("a", "delete"))
+        for (const node of [other, ...sim.running()]) {
+          const updates = yield* sim.on(node, take(2, { after: "0" }))
+          assert.deepStrictEqual(updates.map(show), ["Gap", "[]"], node)
+        }
+      })
     ))
 
   it("migrate old events, and fail at an event that does not decode", () =>

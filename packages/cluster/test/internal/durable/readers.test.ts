@@ -33,7 +33,10 @@ const test = (
       after: (state, script) => Effect.andThen(state.delete, state.setTimer(script)),
       timed: (state, script) => Effect.andThen(state.setTimer(script, { after: "1 second" }), state.delete),
       mail: (state) => Effect.delay(Effect.map(state.get, (list) => mails.push(`mail ${list.join()}`)), "5 seconds"),
-      revive: (state) => Effect.delay(add(state, "revived"), "5 seconds")
+      revive: (state) => Effect.delay(add(state, "revived"), "5 seconds"),
+      replace: (state, text) => Effect.andThen(state.delete, add(state, text)),
+      close: (state, count) =>
+        Effect.andThen(Effect.replicateEffect(state.emit("closing"), Number(count)), state.delete)
     }
     return Effect.provide(Effect.gen(() => body(mails)), EntityTest.layer(boxes(scripts)))
   })
@@ -157,6 +160,52 @@ describe("delete", () => {
   test("ends when its timer changes the entity", function*() {
     yield* Effect.all([call("a", "add", "x"), call("a", "before", "revive"), advance(5)])
     assert.deepStrictEqual((yield* Boxes.list()).entities, [{ id: "a", state: ["revived"] }])
+  })
+})
+
+describe("the events of a deleted entity", () => {
+  const show = (update: DurableEntity.Update<unknown, string>) => update._tag === "Event" ? update.event : update._tag
+
+  const follow = (options: DurableEntity.FollowOptions) =>
+    Effect.map(collect(Boxes.follow("a", options)), (updates) => updates.map(show))
+
+  const addSecrets = Effect.all([call("a", "add", "first secret"), call("a", "add", "second secret")])
+
+  test("are hidden from the cursor 0, also after a restart", function*() {
+    yield* Effect.all([addSecrets, call("a", "delete"), EntityTest.restart])
+    assert.deepStrictEqual(yield* follow({ after: "0" }), ["Gap", "State"])
+    assert.deepStrictEqual(yield* follow({ after: "0", from: "history" }), ["Gap"])
+  })
+
+  test("are hidden from an old cursor while another follower keeps them in the cache", function*() {
+    const connected = yield* collect(Boxes.follow("a"))
+    yield* Effect.all([addSecrets, call("a", "delete"), advance(0)])
+    assert.deepStrictEqual(yield* follow({ after: connected[1]!.cursor }), ["Gap", "State"])
+  })
+
+  test("stay hidden if the deleting call creates the entity again", function*() {
+    yield* Effect.all([addSecrets, call("a", "replace", "new")])
+    assert.deepStrictEqual(yield* follow({ after: "0", from: "history" }), ["Gap", "new"])
+  })
+
+  test("stay hidden in the cache if a later call creates the entity again", function*() {
+    yield* collect(Boxes.follow("a"))
+    yield* Effect.all([addSecrets, call("a", "delete"), call("a", "add", "new"), advance(0)])
+    assert.deepStrictEqual(yield* follow({ after: "0", from: "history" }), ["Gap", "new"])
+  })
+
+  test("stay hidden in the cache after the store has removed the row", function*() {
+    const store = yield* EntityStore
+    yield* collect(Boxes.follow("a"))
+    yield* Effect.all([addSecrets, call("a", "delete"), advance(3600), store.collect(10)])
+    assert.isUndefined(yield* store.inspect("Box/a"))
+    assert.isEmpty(yield* follow({ after: "0" }))
+  })
+
+  test("reach a connected follower, even if the deleting call emits several pages", function*() {
+    const connected = yield* collect(Boxes.follow("a", { after: "0" }))
+    yield* Effect.all([call("a", "close", "600"), advance(1)])
+    assert.deepStrictEqual(connected.map(show), [...new Array<string>(600).fill("closing"), "Deleted"])
   })
 })
 
