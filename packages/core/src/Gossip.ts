@@ -394,6 +394,9 @@ export const layerFromEnv = <DiscoveryChoice extends Choice = undefined, StoreCh
  *
  * The node waits only for `application` and `node`. It does not wait for a layer that you add further out, or build later.
  *
+ * Several applications can share one node, which then waits for all of them. It stops waiting for an application whose
+ * build fails or is interrupted. So the node still becomes ready if you catch the failure of an optional feature.
+ *
  * **Example** (A node that is ready when its map has the data)
  *
  * ```ts import.meta.vitest check

@@ -34,7 +34,7 @@ interface Conditions {
   ) => Effect.Effect<{ readonly setUnsafe: (reason: undefined) => void }, never, Scope.Scope>
 }
 
-/** One build of an application's layer. A build that fails never ends. */
+/** One build of an application's layer. It ends when it succeeds, or when it has released its layers after a failure. */
 export class Build {
   hasEnded = false
   readonly #actions: Array<() => void> = []
@@ -78,8 +78,12 @@ export const currentBuilds: Effect.Effect<ReadonlyArray<Build>> = Effect.map(
 export const asApplication = <A, E, R>(
   make: (build: Build) => Layer.Layer<A, E, R>
 ): Layer.Layer<A, E, Exclude<R, UseGossipProvideNode>> =>
-  Layer.unwrap(Effect.map(currentBuilds, (outer) => {
+  Layer.unwrap(Effect.gen(function*() {
+    const outer = yield* currentBuilds
     const build = new Build()
+    // A build that fails or is interrupted must end too, because another application may share its node. This finalizer
+    // runs after those of the layers. So a node that nobody shares has stopped by then.
+    yield* Effect.addFinalizer(() => Effect.sync(() => build.end()))
     const context = Context.add(Context.make(UseGossipProvideNode, {}), Enclosing, [...outer, build])
     return make(build).pipe(
       Layer.provide(Layer.succeedContext(context)),

@@ -148,6 +148,42 @@ describe("Readiness", () => {
         }).pipe(Effect.scoped, VirtualTime.runUnsafe))
     }
 
+    const Failing = Layer.effectDiscard(Effect.delay(Effect.fail(new Error("no collector")), "1 second"))
+    const optionalFeatures: Record<string, (node: Parameters<Program>[0]) => Layer.Layer<never, Error>> = {
+      "has failed": (node) => Layer.catch(Gossip.provideNode(Layer.merge(layer, Failing), node), () => Layer.empty),
+      "was interrupted": (node) => {
+        const Endless = Gossip.provideNode(Layer.effectDiscard(Effect.never), node)
+        return Layer.fromBuild((memoMap, scope) => {
+          const build = Layer.buildWithMemoMap(Endless, memoMap, scope)
+          return Effect.as(Effect.timeoutOption(build, "1 second"), Context.empty())
+        })
+      }
+    }
+    for (const [ending, optionalFeature] of Object.entries(optionalFeatures)) {
+      it(`a shared node waits only for the other feature after one build ${ending}`, () =>
+        Effect.gen(function*() {
+          const node = yield* start((node) => {
+            // the optional feature builds the node, and the other feature then shares it
+            const Required = Layer.provide(Gossip.provideNode(App, node), Layer.effectDiscard(Effect.sleep(500)))
+            return Layer.launch(Layer.merge(optionalFeature(node), Required))
+          })
+          const conditions = Effect.provide(missing, node)
+          yield* Effect.sleep("12 seconds")
+          assert.deepStrictEqual(yield* conditions, ["started"])
+          yield* Effect.sleep("2 seconds")
+          assert.isEmpty(yield* conditions)
+        }).pipe(Effect.scoped, VirtualTime.runUnsafe))
+    }
+
+    it("a node is not ready while its failed application releases its layers", () =>
+      Effect.gen(function*() {
+        const SlowToStop = Layer.effectDiscard(Effect.addFinalizer(() => Effect.sleep("5 seconds")))
+        const Failed = Layer.provide(Failing, SlowToStop)
+        const node = yield* start((node) => Effect.ignore(Layer.launch(Gossip.provideNode(Failed, node))))
+        yield* Effect.sleep("2 seconds")
+        assert.deepStrictEqual(yield* Effect.provide(missing, node), ["started"])
+      }).pipe(Effect.scoped, VirtualTime.runUnsafe))
+
     it("the node of a `ManagedRuntime` is ready after the build", async () => {
       const During = Layer.effectDiscard(Effect.map(missing, (names) => assert.deepStrictEqual(names, ["started"])))
       const runtime = ManagedRuntime.make(Gossip.provideNode(During, Node))
