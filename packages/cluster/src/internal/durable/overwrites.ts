@@ -62,6 +62,32 @@ const overwritesByPlace = ([read, intended, found, written]: Versions<List>): bo
   return pairs.some(([a, b]) => a?.[0] !== undefined && b[0] !== undefined && overwrites([...a, ...b]))
 }
 
+const countElements = (list: List): ReadonlyMap<string, number> => {
+  const counts = new Map<string, number>()
+  for (const element of list) {
+    const text = formatJson(element)
+    counts.set(text, (counts.get(text) ?? 0) + 1)
+  }
+  return counts
+}
+
+/**
+ * Whether the operation brings back an element that another handler has removed. For example, the timer has read
+ * `["ann", "bob"]`, finds `["ann", "dee"]`, and merges both lists.
+ *
+ * An element does not count if the operation also adds it to the list that the timer has read, because then the timer
+ * means to add it. A list that does not grow does not count either: a counter may reach an old value by chance.
+ */
+const restoresElement = (lists: Versions<List>): boolean => {
+  const [, , foundList, writtenList] = lists
+  if (writtenList.length <= foundList.length) return false
+  const [read, intended, found, written] = each(lists, countElements)
+  return [...read].some(([element, count]) => {
+    const isRestored = !found.has(element) && written.has(element)
+    return isRestored && intended.get(element) === count
+  })
+}
+
 /** Whether another handler has changed a part of the state, and the operation leaves no trace of that change. */
 export const overwrites = (versions: Versions): boolean => {
   const [read, intended, found, written] = versions
@@ -69,7 +95,8 @@ export const overwrites = (versions: Versions): boolean => {
   if (Equal.equals(intended, written)) return true
   if (all(versions, isList)) {
     const maps = each(versions, byKey)
-    return all(maps, Predicate.isMap) ? overwritesByKey(maps) : overwritesByPlace(versions)
+    if (all(maps, Predicate.isMap)) return overwritesByKey(maps)
+    return restoresElement(versions) || overwritesByPlace(versions)
   }
   if (!all(versions, Predicate.isObject)) return false
   return Object.keys({ ...versions[0], ...versions[2] }).some((field) =>

@@ -71,6 +71,12 @@ describe("a timer runs again instead of overwriting", () => {
     timer: (now, old) => [...now.filter(({ id }) => id !== "a"), ...old.filter(({ id }) => id === "a")],
     call: (now) => fish(now.slice(1))
   })
+  test("the removal of a string, if the call also adds one", {
+    state: Schema.Array(Schema.String),
+    initial: ["ann", "bob"],
+    timer: (now, old) => [...new Set([...now, ...old, "cy"])],
+    call: () => ["ann", "dee"]
+  })
   test("a new element", {
     ...seats,
     timer: (now, old) => now.filter(({ id }) => old.some((each) => each.id === id)),
@@ -130,6 +136,12 @@ describe("a timer commits at its first attempt if it keeps the other changes, an
     initial: [1, 2, 3],
     timer: (now) => now.with(0, now[0]! + 1),
     call: (now) => now.map((count) => count + 1)
+  })
+  test("raises a counter to the former value of another counter", {
+    state: numbers,
+    initial: [0, 5],
+    timer: (now) => now.with(0, now[0]! + 1),
+    call: () => [4, 6]
   })
   test("appends a duplicate", { state: numbers, initial: [1, 2], timer: (now) => [...now, 1], call: () => [2, 3, 4] })
   test("extends a text that only looks like a key", {
