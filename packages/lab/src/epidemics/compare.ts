@@ -66,7 +66,7 @@ export const command = Command.make(
         }`,
       rows: cells,
       columns: [
-        { name: "strategy", words: (cell) => cell.strategy },
+        { name: "strategy", words: ({ strategy }) => get(strategy).row ?? strategy },
         ...sizes.length > 1 ? [Columns.nodes] : [],
         ...losses.length > 1 ? [Columns.loss] : [],
         Columns.traffic,

@@ -4,6 +4,8 @@ import type { StrategySetting } from "./strategies.ts"
 export interface Contender {
   /** Title in plots. */
   readonly title: string
+  /** Name of the row in the table. Default: the name for `--strategies`. */
+  readonly row?: string
   readonly about: string
   readonly setting: (eager: boolean) => StrategySetting
 }
@@ -36,8 +38,9 @@ export const contenders = {
     setting: () => ({ name: "median-counter", options: {} })
   },
   memberlist: {
-    title: "Piggyback, as memberlist",
-    about: "the gossip of Consul: 3 peers per round, 16 copies per node among 1000",
+    title: "Our model of memberlist",
+    row: "memberlist (our model)",
+    about: "our model of its gossip, not the library: 3 peers per round",
     setting: () => ({ name: "piggyback", options: { eager: false } })
   },
   "push-then-pull": {

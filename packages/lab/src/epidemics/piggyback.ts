@@ -1,5 +1,6 @@
 /**
- * Spreads rumors in the same way as memberlist spreads user messages, for comparison.
+ * Our model of how hashicorp/memberlist spreads user messages, for comparison. It runs none of memberlist's code, so its
+ * figures are not measurements of that library.
  *
  * A node adds rumors to datagrams that it sends anyway. In addition, it sends a datagram with rumors to `gossipNodes`
  * peers in each round. The rumors that the node has sent least often come first. After

@@ -190,7 +190,7 @@ describe("push-then-pull", () => {
     assert.closeTo(all.delayLast, Theory.rounds("pushPull", 500), 2)
   })
 
-  it("sends about a twelfth of the payloads that memberlist's gossip sends", () => {
+  it("sends about a twelfth of the payloads that our model of memberlist sends", () => {
     const all = figures(runs({ nodes: 100, strategy: { name: "piggyback", options: { eager: false } } }, 10), 100)
     assert.strictEqual(all.traffic, 12)
     assert.isBelow(all.residue, 0.001)
@@ -365,6 +365,12 @@ describe("pnpm lab", () => {
         assert.deepStrictEqual([figures.runs, figures.seed], [3, "a"])
       }))
   }
+
+  it.live("compare says that its row memberlist is our model", () =>
+    Effect.gen(function*() {
+      const flags = ["--strategies", "memberlist", "--nodes", "10", "--runs", "1", "--threads", "1"]
+      assert.match((yield* runCommand("compare", ...flags)).stdout, /^memberlist \(our model\) /m)
+    }))
 
   it.live("prints one object per setting, and the result does not depend on the number of threads", () =>
     Effect.gen(function*() {
