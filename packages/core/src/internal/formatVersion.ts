@@ -13,6 +13,9 @@
  *
  * Files always take both steps. Never raise their `oldest`: a node keeps its old files until the next compaction, which
  * may never come.
+ *
+ * `test/formats` keeps the bytes of each version, and a test fails if they change. "Change a format" in
+ * `CONTRIBUTING.md` has the steps.
  */
 
 /**

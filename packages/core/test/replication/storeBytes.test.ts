@@ -1,17 +1,22 @@
 /**
- * `storeBytes.json` is a disk that an earlier version has written. If this test fails, users lose their data in an
- * upgrade. To replace the file on purpose, run this test with `RENEW_STORE=true`.
+ * Compares the stored data with the bytes in `test/formats`. If a node writes other bytes under the same version, users
+ * cannot go back to the previous release. If it cannot read an old version, they lose their data in an upgrade.
  */
 import { Crdt, ReplicaStore, ReplicatedCrdt, ReplicatedMap } from "@effect-gossip/core"
 import { Simulation } from "@effect-gossip/testkit"
 import { assert, it } from "@effect/vitest"
-import { Effect, Layer, Option, Schema } from "effect"
+import { Effect, Layer, Option, Record, Schema } from "effect"
+import { encode as hex } from "effect/encoding/Hex"
 import { KeyValueStore } from "effect/persistence/KeyValueStore"
-// oxlint-disable-next-line imports/packages -- the committed bytes are in a file
-import * as fs from "node:fs"
+import { storeVersion } from "../../src/internal/formatVersion.ts"
+import { packDropped, packMetadata, packRemembered } from "../../src/replication/internal/collection/encoding.ts"
+import * as Batches from "../../src/replication/internal/store/batches.ts"
+import * as Frames from "../../src/replication/internal/store/frames.ts"
+import { VersionVector } from "../../src/replication/internal/versions/versionVector.ts"
+import { assertCommitted, fromHex, readCommitted, versionsToRead } from "../formats/committed.ts"
+import { dot, records } from "../formats/records.ts"
 
-const file = new URL("storeBytes.json", import.meta.url)
-const Disk = Schema.Record(Schema.String, Schema.Uint8ArrayFromHex)
+const folder = `store-${storeVersion.written}`
 
 const Tags = Crdt.ORSet(Schema.String)
 class Prices extends ReplicatedMap.Service<Prices>()("Prices", { key: Schema.String, value: Schema.Int }) {}
@@ -36,19 +41,46 @@ const read = Effect.gen(function*() {
   return { prices: values.map(Option.getOrNull), visits: yield* visits.value, labels: [...yield* labels.value] }
 })
 
-const renew = () =>
-  Simulation.runUnsafe({ nodes: 1, layer }, (sim) =>
+it("a node stores the committed bytes", async () => {
+  const disk = Simulation.runUnsafe({ nodes: 1, layer }, (sim) =>
     Effect.gen(function*() {
       yield* sim.on("n0", write)
       yield* sim.stop("n0")
-      return Schema.encodeUnknownSync(Disk)(Object.fromEntries((yield* sim.disk("n0")).entries()))
+      const entries = Object.fromEntries((yield* sim.disk("n0")).entries())
+      return Schema.encodeUnknownSync(Schema.Record(Schema.String, Schema.Uint8ArrayFromHex))(entries)
     }))
+  await assertCommitted(`${folder}/node.txt`, disk)
+})
 
-it("a node reads the committed bytes of a store", () => {
-  // oxlint-disable-next-line no-restricted-globals -- only a contributor sets this variable
-  if (process.env.RENEW_STORE === "true") fs.writeFileSync(file, `${JSON.stringify(renew(), undefined, 2)}\n`)
-  const entries = Object.entries(Schema.decodeSync(Schema.fromJsonString(Disk))(fs.readFileSync(file, "utf8")))
-  const restore = KeyValueStore.use((store) => Effect.forEach(entries, ([key, bytes]) => store.set(key, bytes)))
+it("each kind of frame, batch and record has the committed bytes", async () => {
+  const time = { millis: 3000, counter: 4 }
+  const versions = new VersionVector()
+  versions.raise(dot.replica, dot)
+  const batch: Batches.Batch = {
+    puts: [[Uint8Array.of(1), Uint8Array.of(2)]],
+    removes: [Uint8Array.of(3)],
+    meta: undefined
+  }
+  const frame = { number: 2 ** 40 + 1, part: 2, payload: Uint8Array.of(3) }
+  const packed = {
+    ...Record.mapEntries(Frames.Kind, (kind, name) => [`frame ${name}`, Frames.encode(0x01020304, { ...frame, kind })]),
+    batch: Batches.encode(batch),
+    "batch with metadata": Batches.encode({ ...batch, meta: Uint8Array.of(4) }),
+    "batch after damage": Batches.encode({ ...batch, meta: Uint8Array.of(4), isDamaged: true }),
+    metadata: packMetadata({ isMap: true, watermark: dot, clock: time, replica: dot.replica, versions }),
+    "dropped value": packDropped(time, { ...dot, value: Uint8Array.of(4) }, 0),
+    "remembered delete": packRemembered({ ...dot, value: undefined }),
+    ...records
+  }
+  await assertCommitted(`${folder}/packed.txt`, Record.map(packed, (bytes) => hex(bytes)))
+})
+
+// this test does not trust `storeVersion.oldest`, because no release may stop reading a version
+it.for(versionsToRead({ ...storeVersion, oldest: 1 }))("a node reads the committed store of version %i", (version) => {
+  const entries = Object.entries(readCommitted(`store-${version}/node.txt`))
+  const restore = KeyValueStore.use((store) =>
+    Effect.forEach(entries, ([key, bytes]) => store.set(key, fromHex(bytes)))
+  )
   Simulation.runUnsafe(
     { nodes: 1, layer: Layer.provide(layer, Layer.effectDiscard(restore)) },
     (sim) =>

@@ -1,23 +1,35 @@
 /**
- * Compares the bytes of each message with `messageBytes.txt`. A difference means that nodes of two versions may not
- * understand each other. After an intended change, run `pnpm test messageBytes --update` and review the difference.
- *
- * The samples are derived from the schemas, so a new message or field always changes the result.
+ * Compares the wire format with the bytes in `test/formats`. A difference means that nodes of two releases may not
+ * understand each other. The samples are derived from the schemas, so each new message or field adds an entry.
  */
 import { assert, expect, it } from "@effect/vitest"
 import { encode as hex } from "effect/encoding/Hex"
+import * as Predicate from "effect/Predicate"
+import * as Record from "effect/Record"
 import * as Schema from "effect/Schema"
 import type * as SchemaAST from "effect/SchemaAST"
+import * as Address from "../../src/Address.ts"
 import { packIds } from "../../src/broadcast/internal/messages.ts"
+import { wireVersion } from "../../src/internal/formatVersion.ts"
 import { fnv1a } from "../../src/internal/hash.ts"
+import { encodeClaim } from "../../src/lease/internal/guard/claim.ts"
 import { packDigests } from "../../src/membership/internal/heartbeat/messages.ts"
-import { packRanges, packSymbols } from "../../src/reconciliation/messages.ts"
+import { packSections } from "../../src/membership/internal/table/metadataSections.ts"
+import { assemble, clusterHash, senderHash, toAddress, toName } from "../../src/node/internal/frame.ts"
+import { recordHeader, RecordType } from "../../src/node/internal/link/records.ts"
+import { packCanary } from "../../src/observability/internal/propagation/messages.ts"
+import { packSlots, serviceId } from "../../src/presence/internal/slot.ts"
+import { packEntries, packItems, packRanges, packSymbols } from "../../src/reconciliation/messages.ts"
 import { root } from "../../src/reconciliation/ranges.ts"
-import { packBatch } from "../../src/replication/internal/collection/encoding.ts"
+import { packBatch, packEntry } from "../../src/replication/internal/collection/encoding.ts"
 import { packDots, replicaId } from "../../src/replication/internal/versions/versionVector.ts"
+import { channelFrame, traceFrame, writeHeader } from "../../src/topic/internal/batch.ts"
+import { makePayloads } from "../../src/topic/internal/streams/payloads.ts"
+import { assertCommitted, fromHex, readCommitted, versionsToRead } from "../formats/committed.ts"
+import { records } from "../formats/records.ts"
 import { filled } from "../reconciliation/replicas.ts"
 import { decodeMessage, encode, encodeMessage, Message } from "../support/wire.ts"
-import { messageReference } from "./messageReference.ts"
+import { fieldTypes, messageReference } from "./messageReference.ts"
 
 /** Returns possible values of a field. They depend on its name, so that two fields cannot swap numbers unnoticed. */
 const candidates = (ast: SchemaAST.AST, name: string): ReadonlyArray<unknown> => {
@@ -58,44 +70,85 @@ const samples = (ast: SchemaAST.AST, name: string): ReadonlyArray<unknown> => {
   }
 }
 
-const lineOf = (message: Message): string => {
-  const bytes = encodeMessage(message)
-  assert.deepStrictEqual(decodeMessage(bytes), message)
-  const { _tag, ...fields } = message
-  const text = JSON.stringify(fields, (_, value) => value instanceof Uint8Array ? hex(value) : value)
-  return `${_tag} ${text}\n${hex(bytes)}\n`
+/** Makes the text of a value independent of the order in which the schema lists its fields. */
+const toJson = (_key: string, value: unknown): unknown => {
+  if (value instanceof Uint8Array) return hex(value)
+  if (!Predicate.isObject(value)) return value
+  return Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => a < b ? -1 : 1))
 }
 
+/** The name of an entry is the content of its message, for example `Nack {"nonce":5}`. */
+const nameOf = ({ _tag, ...fields }: Message): string => `${_tag} ${JSON.stringify(fields, toJson)}`
+
+const folder = `wire-${wireVersion.written}`
+const messages = Schema.toType(Message).ast
+
 it("each message has the committed bytes", async () => {
-  const messages = samples(Schema.toType(Message).ast, "message") as ReadonlyArray<Message>
-  await expect(messages.map(lineOf).toSorted().join("\n")).toMatchFileSnapshot("messageBytes.txt")
+  const file = `${folder}/messages.txt`
+  const sampled = samples(messages, "message") as ReadonlyArray<Message>
+  for (const message of sampled) assert.deepStrictEqual(decodeMessage(encodeMessage(message)), message)
+  // A sample has all optional fields, so a new field changes it. The earlier samples must still have their bytes.
+  const earlier = Object.values(readCommitted(file)).flatMap((bytes) => decodeMessage(fromHex(bytes)) ?? [])
+  const entries = [...earlier, ...sampled].map((message) => [nameOf(message), hex(encodeMessage(message))] as const)
+  await assertCommitted(file, Object.fromEntries(entries))
+})
+
+// the samples would not notice a new bound or a new alternative, although an older node refuses such a value
+it("each field has the committed type and bounds", async () => {
+  await assertCommitted(`${folder}/fields.txt`, fieldTypes(messages))
+})
+
+it.for(versionsToRead(wireVersion))("a node reads the committed messages of version %i", (version) => {
+  const entries = Object.entries(readCommitted(`wire-${version}/messages.txt`))
+  assert.isNotEmpty(entries)
+  for (const [name, bytes] of entries) {
+    const message = decodeMessage(fromHex(bytes))
+    assert.strictEqual(message && nameOf(message), name)
+  }
 })
 
 it("the message reference matches the schemas", async () => {
-  await expect(messageReference(Schema.toType(Message).ast)).toMatchFileSnapshot("../../../../docs/messages.md")
+  await expect(messageReference(messages)).toMatchFileSnapshot("../../../../docs/messages.md")
 })
 
-it("a frame and the packed fields have the committed bytes", () => {
+it("the frames and the packed fields have the committed bytes", async () => {
   const time = { millis: 1000, counter: 2 }
   const writes = [{ time, key: Uint8Array.of(3), value: Uint8Array.of(4), timeToLive: 5 }]
   const { index } = filled(1, 3, "", 0)
-  expect({
-    batch: hex(packBatch({ incarnation: 6, previous: { millis: 7, counter: 8 }, writes })),
-    dots: hex(packDots([{ replica: replicaId("a", 1), ...time }])),
-    ranges: hex(packRanges([index.hashes(root)])),
-    symbols: hex(packSymbols(index.symbols(3)!, 0, 3, index.size)),
-    frame: hex(encode(0x01020304, { _tag: "Nack", nonce: 5 })),
-    digests: hex(packDigests([{ fingerprint: 2 ** 40 + 1, generation: 2, heartbeat: 300 }])),
-    rumorIds: hex(packIds([1, 2 ** 52]))
-  }).toMatchInlineSnapshot(`
-    {
-      "batch": "010600000000000700080000000003e80002010303050104",
-      "digests": "010000000001000000000002ac02",
-      "dots": "00000000000000000161010000000003e80002",
-      "frame": "e602010203040000000008200a0d0d314b090a",
-      "ranges": "0010000011ce47a4bd8ad02211d328eb662bafdb2c2360ea20e6b5b731",
-      "rumorIds": "0000000000000110000000000000",
-      "symbols": "3e0fa5fb47ca4e0c6e5a858b00ed274e9d6c659520cfd2747e002360ea20e6b5b731be7bd9a801",
-    }
-  `)
+  const peer = { id: "a", address: Address.fromStringUnsafe("10.0.0.1:7946") }
+  const cluster = clusterHash("shop")
+  const nack = encodeMessage({ _tag: "Nack", nonce: 5 })
+  const slot = { owner: "a", index: 1, revision: 2, version: 3, service: serviceId("app/Users"), key: "k", value: "v" }
+  const payload = makePayloads(Schema.Struct({ key: Schema.String })).tryEncode({ key: "user:1" })!
+  const packed = {
+    frame: encode(0x01020304, { _tag: "Nack", nonce: 5 }),
+    "frame for any node": assemble(cluster, [nack], senderHash(peer)),
+    "frame for a name": assemble(toName(cluster, "b"), [nack], senderHash(peer)),
+    "frame for an address": assemble(toAddress(cluster, "10.0.0.2:7946"), [nack], senderHash(peer)),
+    ...Record.mapEntries(RecordType, (type, name) => [`record ${name}`, recordHeader(type, 0x01020304)]),
+    metadata: packSections(new Map([["role", Uint8Array.of(1)]]), "eu-1"),
+    digests: packDigests([{ fingerprint: 2 ** 40 + 1, generation: 2, heartbeat: 300 }]),
+    rumorIds: packIds([1, 2 ** 52]),
+    "topic batch: header": writeHeader({ session: 0x01020304, number: 300, sincePrevious: 5 }),
+    "topic batch: channel": channelFrame("lobby"),
+    "topic batch: trace": traceFrame(Uint8Array.from({ length: 24 }, (_, at) => at)),
+    "topic batch: message": payload,
+    canary: packCanary({ id: 0x01020304, isPeriodic: true }),
+    "presence slots": packSlots([slot], 1000).bytes,
+    "lease claim": encodeClaim({
+      source: "store",
+      address: peer.address,
+      state: "Active",
+      age: 5,
+      rival: peer.address
+    }),
+    batch: packBatch({ incarnation: 6, previous: { millis: 7, counter: 8 }, writes }),
+    dots: packDots([{ replica: replicaId("a", 1), ...time }]),
+    entries: packEntries([packEntry(Uint8Array.of(3), records.value)]),
+    items: packItems(Uint32Array.of(1, 2, 3, 4)),
+    ranges: packRanges([index.hashes(root)]),
+    symbols: packSymbols(index.symbols(3)!, 0, 3, index.size),
+    ...records
+  }
+  await assertCommitted(`${folder}/packed.txt`, Record.map(packed, (bytes) => hex(bytes)))
 })

@@ -82,3 +82,27 @@ export const messageReference = (union: SchemaAST.AST): string => {
   const parts = [...new Set(structsIn(union).map(sectionOf))].filter((section) => !messages.includes(section)).sort()
   return [introduction, "## Messages\n", ...messages, "## Parts of messages\n", ...parts].join("\n")
 }
+
+/**
+ * Returns the type and the bounds of each field, by the tags and numbers that lead to it. For example, `Ack.1` is the
+ * field 1 of the message `Ack`. A new optional field leaves all other entries as they are.
+ */
+export const fieldTypes = (union: SchemaAST.AST): Record<string, string> => {
+  const types: Record<string, string> = {}
+  const visit = (ast: SchemaAST.AST, parents: ReadonlyArray<string | number>): void => {
+    for (const each of alternativesOf(ast)) {
+      if (each._tag === "Arrays") visit(each.rest[0]!, parents)
+      if (each._tag !== "Objects") continue
+      const tag = tagOf(each)
+      for (const field of each.propertySignatures.filter(({ name }) => name !== "_tag")) {
+        const path = tag === undefined ? [...parents, numberOf(field)] : [...parents, tag, numberOf(field)]
+        // the name of a struct without a tag lists its fields, which have entries of their own
+        const type = typeOf(field.type).replace(/ \{ .* \}$/, "")
+        types[path.join(".")] = `${SchemaAST.isOptional(field.type) ? "optional" : "required"} ${type}`
+        visit(field.type, path)
+      }
+    }
+  }
+  visit(union, [])
+  return types
+}

@@ -1,19 +1,24 @@
 /**
  * The bytes of the section "Sealing" in `docs/protocol.md`. They do not come from this implementation: a second one
- * made them, with the Python packages `noiseprotocol` 0.3.1 and `cryptography`. A change needs a new version.
+ * made them, with the Python packages `noiseprotocol` 0.3.1 and `cryptography`. So `--update` never
+ * writes them, and a change needs a new version.
  */
 import { Cipher } from "@effect-gossip/core/transport/Cipher"
 import { cipher } from "@effect-gossip/core/transport/PortableCipher"
 import { assert, describe, it } from "@effect/vitest"
-import { Bytes, Clock, Effect, Fiber, Result } from "effect"
+import { Bytes, Clock, Effect, Fiber } from "effect"
 import * as SecureRandom from "effect/crypto/SecureRandom"
 import { Hex } from "effect/encoding"
 import { TestClock } from "effect/testing"
 import { toUtf8 } from "../../../src/internal/bytes.ts"
+import { sealedVersion } from "../../../src/internal/sealRefusal.ts"
 import { CipherState, Handshake } from "../../../src/transport/internal/sealing/noise.ts"
+import { fromHex as hex, readCommitted } from "../../formats/committed.ts"
 import { acceptAll, connect, newKey, oldKey, plainTransport, seal, settle, test } from "./sealing.ts"
 
-const hex = (text: string) => Result.getOrThrow(Hex.decode(text))
+const vectors = readCommitted(`sealing-${sealedVersion}/vectors.txt`)
+const vector = (name: string): string =>
+  vectors[name] ?? assert.fail(`version ${sealedVersion} has no vector "${name}"`)
 
 /** Starts a transport with the keys "old" and "new", each padded with spaces. All its random bytes equal `byte`. */
 const start = (byte: number) =>
@@ -37,32 +42,21 @@ describe("a sealed datagram", () => {
     const { node, peer, sent } = yield* setUp
     node.send(peer.address, toUtf8("hello"))
     yield* settle
-    assert.deepStrictEqual(sent, ["76bf39fc3dee294eb1084748462040007a1137b4ee6d5365aac55bcccbf9b4649fef30811c"])
+    assert.deepStrictEqual(sent, [vector("datagram")])
   })
 
   test("answers a challenge with the specified bytes", function*() {
     const { node, peer, sent } = yield* setUp
-    peer.send(node.address, hex("76bfbd242c2c18f651684748462040013d5a8b8cd2a5d6e6ea65da91275c23f00561316abc3439b69b"))
+    peer.send(node.address, hex(vector("challenge")))
     yield* settle
-    assert.deepStrictEqual(sent, ["76bf39fc3dee294eb10847484620400153059581a64e75787b9b26baaed9cc2984a265cff25db24161"])
+    assert.deepStrictEqual(sent, [vector("proof")])
   })
 })
 
 describe("a sealed connection", () => {
   // each side sends its handshake, the proofs of both keys, and "hello"
-  const initiator = [
-    "e70176bfa4e09292b651c278b9772c569f5fa9bb13d906b46ab68c9df9dc2b4409f8a2098968a87020e0e72b46b2e1c7e02cee4a",
-    "3a6a7137861140e6a76bdad764bacb2b",
-    "00518548cfad0adbabed877852006776c05fe045546a5a0c5c84a208820a123ea32403df4a28f80e88ba908c660a06bc1033b3bd"
-    + "661eb9bd41586258e85bd94e04193d0bbd23d2aee308cf45d952335a5616cb",
-    "00164c75adced59ac9d8000dca29df101f657e7dbdaf8f7d"
-  ].join("")
-  const responder = [
-    "e700ce8d3ad1ccb633ec7b70c17814a5c76ecd029685050d344745ba05870e587d59be1a03b8608e24c13a64532ffae78ac5",
-    "005120a2ace0551e44866baca3557f06895f82b0613ce2a0b5087e1d63c514d5f2fd6788901960b4fbe68451d7484d52f648ecfd"
-    + "c71efe1df65aad49bc63f001644b6e96b9efd1e3f350f7603dbe13c3866967",
-    "0016aebb43626b3bbc2824d98168117ba678ccdfcc015bc3"
-  ].join("")
+  const initiator = vector("initiator")
+  const responder = vector("responder")
 
   test("has the specified bytes at the initiator", function*() {
     const peer = yield* plainTransport(0)
@@ -95,10 +89,7 @@ describe("a sealed connection", () => {
     const state = new CipherState({ ...cipher, withKey }, toUtf8(atob(oldKey)))
     for (let count = 0; count < 65_536; count++) state.encrypt(empty)
     isSkipping = false
-    assert.strictEqual(
-      Hex.encode(Bytes.concat(state.encrypt(toUtf8("hello")))),
-      "0782d5fe2a16f98136d2568dc82c00522d71e69a0d"
-    )
+    assert.strictEqual(Hex.encode(Bytes.concat(state.encrypt(toUtf8("hello")))), vector("message after a rekey"))
   })
 })
 
