@@ -44,6 +44,9 @@ export interface Origin {
   readonly isReachable: boolean
 }
 
+/** The part of an {@link Origin} that tells who has sent the bytes. */
+export type Source = Pick<Origin, "from" | "remote" | "sender">
+
 /** A message of a frame. */
 export interface Incoming extends Routed {
   readonly origin: Origin
@@ -59,6 +62,11 @@ export interface Options {
   readonly counters: Counters
   readonly routes: Routes
   readonly warn: Warn
+  /**
+   * Called for a frame or a request that the node cannot decode completely. A message of an unknown kind does not count,
+   * because a newer release may send it.
+   */
+  readonly onUndecodable: (source: Source, protocol: string | undefined) => void
 }
 
 export class Receiver {
@@ -69,6 +77,8 @@ export class Receiver {
   /** The route and the fingerprint of the message that is being decoded. */
   #route: Route | undefined
   #fingerprint = 0
+  /** The protocol of the latest undecodable message in the current frame. */
+  #failedProtocol: string | undefined
   readonly #decoder: Decoder<Routed> = {
     skips: (frame, start, end) => {
       this.#route = this.#options.routes.at(frame, start)
@@ -86,6 +96,7 @@ export class Receiver {
       const route = this.#route
       if (route === undefined) return undefined
       const message = route.endpoint.decode(bytes)
+      if (message === undefined) this.#failedProtocol = route.endpoint.protocol.name
       return message && { route, message, fingerprint: this.#fingerprint }
     }
   }
@@ -106,8 +117,10 @@ export class Receiver {
       this.#options.counters.drop(refusal)
       return []
     }
+    this.#failedProtocol = undefined
     const { dropped, encoded, messages } = decode(payload, this.#decoder)
     for (const reason of dropped) this.#options.counters.drop(reason)
+    if (dropped.length > 0) this.#options.onUndecodable(origin, this.#failedProtocol)
     return messages.map(({ fingerprint, message, route }, index) => ({
       origin,
       message,
@@ -123,10 +136,13 @@ export class Receiver {
   }
 
   /** Decodes a request or a streamed message. Returns `undefined` if no protocol can handle it. */
-  request(bytes: Uint8Array): Routed | undefined {
+  request(remote: Remote, bytes: Uint8Array): Routed | undefined {
     if (this.#decoder.skips!(bytes, 0, bytes.length)) return undefined
     const request = this.#decoder.decode(bytes)
-    if (request === undefined) this.#options.counters.drop("UndecodableMessage")
+    if (request === undefined) {
+      this.#options.counters.drop("UndecodableMessage")
+      this.#options.onUndecodable({ from: remote.address, remote }, this.#route?.endpoint.protocol.name)
+    }
     return request
   }
 

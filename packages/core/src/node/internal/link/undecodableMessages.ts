@@ -1,0 +1,61 @@
+/**
+ * Reports a member that keeps sending messages which this node cannot decode. This happens if two releases disagree
+ * about a message although they have the same version of the wire format, or if a protocol of the application has
+ * changed its schema.
+ *
+ * A short burst is no problem, because it can come from an old process during a deploy. The `patience` of a diagnosis
+ * does not fit here: it starts again after a pause of 15 s, and would miss a member that sends one such message in
+ * each push-pull sync.
+ */
+import { RecentMap } from "../../../internal/recentMap.ts"
+import type { Warn } from "../../Status.ts"
+
+/** A series is a problem once it has this many messages, and has lasted for this many milliseconds. */
+const minMessages = 3
+const minDuration = 10_000
+
+/** A series ends after a pause of this many milliseconds. */
+const maxPause = 60_000
+
+/** Maximum number of members whose series the node remembers. */
+const maxMembers = 1024
+
+/** The undecodable messages of one member. */
+interface Series {
+  readonly firstAt: number
+  readonly lastAt: number
+  readonly count: number
+}
+
+export class UndecodableMessages {
+  readonly #self: string
+  readonly #warn: Warn
+  readonly #series = new RecentMap<string, Series>(maxMembers)
+
+  constructor(self: string, warn: Warn) {
+    this.#self = self
+    this.#warn = warn
+  }
+
+  /**
+   * Records an undecodable message of a live member.
+   *
+   * @param protocol the name of the protocol that handles this kind of message, if the bytes have a kind
+   */
+  record(member: string, protocol: string | undefined, now: number): void {
+    const before = this.#series.get(member)
+    const series = before === undefined || now - before.lastAt >= maxPause
+      ? { firstAt: now, lastAt: now, count: 1 }
+      : { firstAt: before.firstAt, lastAt: now, count: before.count + 1 }
+    this.#series.set(member, series)
+    if (series.count < minMessages || now - series.firstAt < minDuration) return
+
+    const messages = protocol === undefined ? "messages" : `messages of the protocol "${protocol}"`
+    this.#warn(
+      `undecodable messages of ${member}`,
+      `the member ${member} keeps sending ${messages} that ${this.#self} cannot decode. ` +
+        "Run the same release of effect-gossip and of your application on both nodes",
+      { kind: "UndecodableMessages", nodes: [member] }
+    )
+  }
+}
