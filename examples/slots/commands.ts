@@ -6,7 +6,7 @@ import * as Effect from "effect/Effect"
 import { ClusterState } from "./ClusterState.ts"
 import { Keys } from "./Keys.ts"
 import * as Resp from "./resp.ts"
-import { claimOfPair, claimOfSlot, type Name, names, slotOf } from "./slots.ts"
+import { claimOfPair, claimOfSlot, type Name, names, partnerOf, slotOf } from "./slots.ts"
 
 /** The port of the first node for clients. The other nodes follow. */
 export const FirstPort = Context.Reference("examples/slots/FirstPort", { defaultValue: () => 7001 })
@@ -58,7 +58,43 @@ const clusterNodes = Effect.gen(function*() {
   }).join("")
 })
 
-const usage = "GET key, SET key value, DBSIZE, PING, CLUSTER NODES, CLUSTER KEYSLOT key"
+/** For each range of slots: its first and last slot, its primary, and its replica unless that is down. */
+const clusterSlots = Effect.gen(function*() {
+  const { get, isDown } = yield* ClusterState
+  const { claims } = yield* get
+  const firstPort = yield* FirstPort
+  const node = (name: Name) => Resp.array([Resp.bulk(host), Resp.integer(portOf(name, firstPort)), Resp.bulk(name)])
+  return Resp.array(claims.map(({ first, last, primary }) => {
+    const replica = partnerOf(primary)
+    const nodes = isDown(replica) ? [primary] : [primary, replica]
+    return Resp.array([Resp.integer(first), Resp.integer(last), ...nodes.map(node)])
+  }))
+})
+
+/** The format of `INFO` and `CLUSTER INFO`: one line for each field. */
+const infoReply = (fields: Record<string, string | number>) =>
+  Resp.bulk(Object.entries(fields).map(([name, value]) => `${name}:${value}\r\n`).join(""))
+
+/** ioredis sends `INFO` on each new connection, and waits if the server is still loading its keys from a disk. */
+const info = Effect.gen(function*() {
+  const { ownClaim, self } = yield* ClusterState
+  const role = (yield* ownClaim).primary === self ? "master" : "slave"
+  return infoReply({ redis_version: Resp.redisVersion, redis_mode: "cluster", loading: 0, role })
+})
+
+/** The state is `ok` while this node reaches a majority, because the other pairs go on serving while one is down. */
+const clusterInfo = Effect.gen(function*() {
+  const { currentEpoch } = yield* ClusterState.use(({ get }) => get)
+  const quorum = yield* Quorum.use(({ state }) => state)
+  return infoReply({
+    cluster_state: quorum.status === "Lost" ? "fail" : "ok",
+    cluster_known_nodes: names.length,
+    cluster_current_epoch: currentEpoch
+  })
+})
+
+const usage = "GET key, SET key value, DBSIZE, PING, INFO, HELLO, QUIT, " +
+  "CLUSTER INFO, CLUSTER NODES, CLUSTER SLOTS, CLUSTER KEYSLOT key"
 
 /** Executes a command, and returns the reply in RESP. */
 export const execute = Effect.fnUntraced(function*(words: ReadonlyArray<string>) {
@@ -78,6 +114,9 @@ export const execute = Effect.fnUntraced(function*(words: ReadonlyArray<string>)
   }
   if (is("DBSIZE", 0)) return Resp.integer((yield* keys.entries)?.size ?? 0)
   if (is("PING", 0)) return Resp.status("PONG")
+  if (is("INFO", 0) || is("INFO", 1)) return yield* info
+  if (is("CLUSTER INFO", 0)) return yield* clusterInfo
+  if (is("CLUSTER SLOTS", 0)) return yield* clusterSlots
   if (is("CLUSTER NODES", 0)) return Resp.bulk(yield* clusterNodes)
   if (is("CLUSTER KEYSLOT", 1)) return Resp.integer(slotOf(words[2]!))
   // `redis-cli` asks for `COMMAND DOCS` when it starts, and uses its own help after this error

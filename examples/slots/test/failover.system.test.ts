@@ -42,6 +42,36 @@ it.simulation("asynchronous replication loses an acknowledged write", cluster, (
     assert.deepStrictEqual(yield* entriesOf(sim, "a1"), new Map([["drink", "tea"]]))
   }))
 
+it.simulation(
+  "CLUSTER SLOTS names the promoted replica, and leaves out the crashed primary",
+  cluster,
+  (sim) =>
+    Effect.gen(function*() {
+      const range = ":0\r\n:5460\r\n"
+      const a1 = "*3\r\n$9\r\n127.0.0.1\r\n:7001\r\n$2\r\na1\r\n"
+      const a2 = "*3\r\n$9\r\n127.0.0.1\r\n:7004\r\n$2\r\na2\r\n"
+      yield* begin(sim)
+      assert.include(yield* send(sim, "a2", "CLUSTER SLOTS"), `*4\r\n${range}${a1}${a2}`)
+      yield* sim.crash("a1")
+      yield* read(sim, "a2")
+      assert.include(yield* send(sim, "a2", "CLUSTER SLOTS"), `*3\r\n${range}${a2}`)
+    })
+)
+
+it.simulation(
+  "answers the ready checks of ioredis, and reports a failed cluster in the minority",
+  cluster,
+  (sim) =>
+    Effect.gen(function*() {
+      yield* begin(sim)
+      assert.include(yield* send(sim, "a1", "INFO"), "\r\nloading:0\r\n")
+      assert.include(yield* send(sim, "a1", "CLUSTER INFO"), "\r\ncluster_state:ok\r\n")
+      yield* sim.partition(["a1"])
+      yield* sim.advance("10 seconds")
+      assert.include(yield* send(sim, "a1", "CLUSTER INFO"), "\r\ncluster_state:fail\r\n")
+    })
+)
+
 it.simulation("the keys survive if both nodes of a pair fail in turn", cluster, (sim) =>
   Effect.gen(function*() {
     yield* begin(sim)

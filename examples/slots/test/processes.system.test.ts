@@ -8,6 +8,7 @@ import * as Random from "effect/Random"
 import * as Schedule from "effect/Schedule"
 import * as Net from "node:net"
 import { text } from "node:stream/consumers"
+import { createCluster } from "redis"
 import { canFindProcesses, isInstalled, run, start } from "../../../scripts/processes.ts"
 
 const isSkipped = !isInstalled("redis-cli") && process.env["CI"] === undefined
@@ -22,6 +23,10 @@ const startExample = Effect.gen(function*() {
   const [, pid] = yield* example.wrote(/kill -9 (\d+)|could not start/)
   return pid === undefined ? yield* example.failure : { example, port, pid: Number(pid) }
 }).pipe(Effect.retry({ times: 2 }))
+
+/** Sends commands on a new connection, and returns all replies. */
+const exchange = (port: number, commands: string) =>
+  Effect.promise(() => text(Net.connect(port, "127.0.0.1").end(commands)))
 
 it.live.skipIf(isSkipped)(
   "redis-cli reads the keys of a killed primary from its promoted replica",
@@ -55,6 +60,11 @@ it.live.skipIf(isSkipped)(
       const pipeline = Net.connect(a1, "127.0.0.1").end("*1\r\n$4\r\nPING\r\n".repeat(2000))
       assert.strictEqual((yield* Effect.promise(() => text(pipeline))).length, "+PONG\r\n".length * 2000)
 
+      // after `HELLO 3`, a missing key has the null of RESP3. The server ignores the commands after `QUIT`
+      const get = "*2\r\n$3\r\nGET\r\n$8\r\n{drink}2\r\n"
+      const replies = yield* exchange(a1, `${get}*2\r\n$5\r\nHELLO\r\n$1\r\n3\r\n${get}*1\r\n$4\r\nQUIT\r\n${get}`)
+      assert.match(replies, /^\$-1\r\n%4\r\n.*\r\n_\r\n\+OK\r\n$/s)
+
       // each character is one byte, and the key is no valid UTF-8
       const key = "$9\r\n{drink}\xff\0\r\n"
       const binary = Net.connect(a1, "127.0.0.1").setEncoding("latin1")
@@ -77,6 +87,34 @@ it.live.skipIf(isSkipped)(
       if (canFindProcesses) assert.deepStrictEqual(yield* example.living, [])
     }).pipe(Effect.provide(NodeServices.layer))
 )
+
+it.live("node-redis with its default options writes before and after a failover", () =>
+  Effect.gen(function*() {
+    const { pid, port } = yield* startExample
+    const [b1, a2] = [port + 1, port + 3]
+    const client = createCluster({ rootNodes: [{ url: `redis://127.0.0.1:${b1}` }] })
+    // the client reports each failed attempt to reach the killed primary
+    client.on("error", () => {})
+    yield* Effect.acquireRelease(Effect.promise(() => client.connect()), () => Effect.sync(() => client.destroy()))
+
+    /** Repeats a command until it succeeds, as an application must during a failover. */
+    const send = <A>(command: () => Promise<A>) =>
+      Effect.retry(Effect.tryPromise(command), { schedule: Schedule.spaced("100 millis"), times: 300 })
+
+    // both keys belong to the pair of a1 and a2
+    assert.isNull(yield* send(() => client.get("drink")))
+    assert.strictEqual(yield* send(() => client.set("drink", "tea")), "OK")
+    // the primary does not wait for its replica, so wait here until the replica has the key
+    yield* Effect.repeat(exchange(a2, "*1\r\n$6\r\nDBSIZE\r\n"), {
+      until: (reply) => reply === ":1\r\n",
+      schedule: Schedule.spaced("100 millis")
+    })
+
+    process.kill(pid, "SIGKILL")
+    assert.strictEqual(yield* send(() => client.set("{drink}.size", "large")), "OK")
+    assert.strictEqual(yield* send(() => client.get("drink")), "tea")
+    assert.strictEqual(yield* exchange(a2, "*1\r\n$6\r\nDBSIZE\r\n"), ":2\r\n")
+  }).pipe(Effect.provide(NodeServices.layer)))
 
 it.live("a process says in one line that its port is in use, or that its file is broken", () =>
   Effect.gen(function*() {
