@@ -19,7 +19,7 @@ import * as Stream from "effect/Stream"
 import * as SubscriptionRef from "effect/SubscriptionRef"
 import * as NodePath from "node:path"
 import type { Name } from "./protocols.ts"
-import { type Heard, Order, Report, type View } from "./report.ts"
+import { Order, Report, type RumorEvent, type View } from "./report.ts"
 
 // -----------------------------------------------------------------------------
 // model
@@ -37,8 +37,8 @@ export interface Process {
   readonly address: Option.Option<Address>
   /** The state of each member as this process sees it, by the name of the member. */
   readonly view: ReadonlyMap<string, View>
-  /** The copies of the rumor that have reached this process. */
-  readonly heard: ReadonlyArray<Heard>
+  /** What this process has reported about the rumor, in order. */
+  readonly rumorEvents: ReadonlyArray<RumorEvent>
   readonly hasWrite: boolean
   /** Number of entries that anti-entropy has brought to this process. */
   readonly repairedEntries: number
@@ -126,7 +126,10 @@ export const layer = (protocol: Name, nodes: number) =>
                 view: new Map([...process.view, ...report.members.map((view) => [view.id, view] as const)])
               }
             case "Heard":
-              return { heard: [...process.heard, report] }
+            case "HeardAgain":
+            case "LostInterest":
+            case "Repaired":
+              return { rumorEvents: [...process.rumorEvents, report] }
             case "Has":
               return { hasWrite: true, repairedEntries: report.repairedEntries }
           }
@@ -158,7 +161,7 @@ export const layer = (protocol: Name, nodes: number) =>
             condition: "starting",
             address: former?.address ?? Option.none(),
             view: new Map(),
-            heard: [],
+            rumorEvents: [],
             hasWrite: false,
             repairedEntries: 0,
             orders,

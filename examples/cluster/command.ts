@@ -60,7 +60,8 @@ export const command = Command.make("demo", flags, demo).pipe(
   what they report: each process is a lane, and time runs down.
 
     form    all processes join through the first one
-    rumor   a rumor spreads by rumor mongering, in slow motion
+    rumor   a rumor spreads by rumor mongering, in slow motion, until all
+            have lost interest. Anti-entropy reaches those that it has missed
     crash   a process is killed (SIGKILL) and misses a write. It restarts, and
             gets the write by anti-entropy
     pause   a process is paused (SIGSTOP), and is suspected until it resumes

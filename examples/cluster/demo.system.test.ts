@@ -20,7 +20,7 @@ const assertNoProcesses = (example: Child) =>
 const Json = Schema.fromJsonString(Result)
 
 /** Checks that a process tells only after the round in which it was told, and at most once in a round. */
-const assertRumor = (output: string, nodes: number, rounds: number | null) => {
+const assertRumor = (output: string, { nodes, rumorResidue, rumorRounds }: Result) => {
   let round = 0
   const tells = output.split("\n").flatMap((line) => {
     round = Number(/^ *round (\d+)/.exec(line)?.[1] ?? round)
@@ -33,8 +33,9 @@ const assertRumor = (output: string, nodes: number, rounds: number | null) => {
     assert.isFalse(mayTellAfter.has(to), output)
     mayTellAfter.set(from, round).set(to, round)
   }
-  assert.strictEqual(mayTellAfter.size, nodes, output)
-  assert.strictEqual(rounds, tells.at(-1)?.round, output)
+  assert.strictEqual(rumorResidue, nodes - mayTellAfter.size, output)
+  assert.strictEqual(rumorResidue, output.split("gets it by anti-entropy").length - 1, output)
+  assert.strictEqual(rumorRounds, tells.at(-1)?.round, output)
 }
 
 // run the tests concurrently, because the processes mostly wait
@@ -55,15 +56,17 @@ describe.concurrent("the demo", () => {
         const stdout = yield* example.stdout
         assert.match(stdout, /^\{.*\}\n$/, "stdout must be one line")
         const result = yield* Schema.decodeEffect(Json)(stdout)
-        const { nodes, pauseRefuted, protocol: _, rumorRounds, ...times } = result
+        const { nodes, pauseRefuted, protocol: _, rumorResidue: _residue, rumorRounds: _rounds, ...times } = result
         assert.deepStrictEqual(Object.keys(JSON.parse(stdout)), Object.keys(result), "no other fields")
         assert.strictEqual(nodes, 3)
         assert.strictEqual(result.protocol, protocol)
         assert.strictEqual(pauseRefuted, true)
         for (const time of Object.values(times)) assert(time !== null && time > 0 && time < 60_000, stdout)
 
-        assertRumor(stderr, nodes, rumorRounds)
+        assertRumor(stderr, result)
         const events = [
+          "interest\n",
+          "it has died out",
           "n2 is killed",
           "2 of 2 declare n2 dead",
           "2 of 2 have the write",

@@ -4,12 +4,17 @@ import type { Condition } from "./cluster.ts"
 
 export type Color = "green" | "yellow" | "red" | "blue" | "cyan" | "dim"
 
+/**
+ * The line of a running process. It is `thin` (│) if the process lacks the rumor or the write, and `thick` (┃) if the
+ * process has it. It is `double` (║) if the process has the rumor, but does not spread it.
+ */
+export type Stroke = "thin" | "thick" | "double"
+
 export interface Lane {
   readonly name: string
   /** `undefined` before the process has started. */
   readonly condition: Condition | undefined
-  /** Whether the process has the rumor or the write. */
-  readonly knows: boolean
+  readonly stroke: Stroke
 }
 
 /** An event. */
@@ -34,6 +39,10 @@ export const seconds = (millis: number): string => `${(millis / 1000).toFixed(1)
 
 const margin = 8
 
+/** Returns the title of a step in the margin, and its explanation beside it. */
+export const heading = (title: string, about: string): string =>
+  `${paint("bold", title.padStart(margin))}  ${about.replaceAll("\n", `\n${" ".repeat(margin + 2)}`)}`
+
 /** Returns the columns for each lane. The margin and the text need 50 of the terminal's columns. */
 export const widthOf = (lanes: number, columns: number): number =>
   Math.min(5, Math.floor((Math.max(80, columns) - 50) / (lanes - 0.5)))
@@ -44,10 +53,12 @@ export const header = (names: ReadonlyArray<string>, width: number): ReadonlyArr
     ? []
     : [" ".repeat(margin + 2) + paint("dim", names.map((name) => name.padEnd(width)).join("").trim())]
 
-const lifeline = ({ condition, knows }: Lane): string => {
+const strokes = { thin: paint("dim", "│"), thick: paint("cyan", "┃"), double: paint("blue", "║") }
+
+const lifeline = ({ condition, stroke }: Lane): string => {
   if (condition === "paused") return paint("dim", "┊")
   if (condition !== "running" && condition !== "leaving") return " "
-  return knows ? paint("cyan", "┃") : paint("dim", "│")
+  return strokes[stroke]
 }
 
 export const line = (lanes: ReadonlyArray<Lane>, width: number, time: number, row: Row): string => {

@@ -15,7 +15,11 @@ describe("the diagram of the demo", () => {
   it("draws an arrow from the sender to the receiver, below their names", () => {
     const names = namesOf(5)
     const conditions = ["running", "running", "running", "killed", "paused"] as const
-    const lanes = names.map((name, index): Lane => ({ name, condition: conditions[index], knows: index === 0 }))
+    const lanes = names.map((name, index): Lane => ({
+      name,
+      condition: conditions[index],
+      stroke: index === 0 ? "thick" : "thin"
+    }))
     const tell = (from: string, to: string) => line(lanes, 5, 1500, { text: "tells", color: "cyan", at: [to], from })
     assert.deepStrictEqual([...header(names, 5), tell("n1", "n3"), tell("n3", "n2")].map(plain), [
       "          n1   n2   n3   n4   n5",
@@ -27,7 +31,7 @@ describe("the diagram of the demo", () => {
   it.each([80, 140])("fits into %i columns with any number of processes", (columns) => {
     for (let nodes = 3; nodes <= 30; nodes++) {
       const [names, width] = [namesOf(nodes), widthOf(nodes, columns)]
-      const lanes = names.map((name): Lane => ({ name, condition: "running", knows: false }))
+      const lanes = names.map((name): Lane => ({ name, condition: "running", stroke: "thin" }))
       const row = line(lanes, width, 56_000, { text: "x".repeat(38), color: "cyan", at: [`n${nodes}`], from: "n1" })
       assert.include(row, "●")
       for (const text of [...header(names, width), row]) assert.isAtMost(plain(text).length, columns, text)

@@ -10,7 +10,7 @@ import * as SubscriptionRef from "effect/SubscriptionRef"
 import * as Terminal from "effect/Terminal"
 import { stripVTControlCharacters } from "node:util"
 import { Cluster, type Process, type Processes } from "./cluster.ts"
-import { header, line, paint, type Row, widthOf } from "./diagram.ts"
+import { header, heading, type Lane, line, type Row, type Stroke, widthOf } from "./diagram.ts"
 
 const clearLine = "\r\x1b[K"
 /** A line that has wrapped in a narrow terminal could not be replaced. */
@@ -31,14 +31,14 @@ const make = Effect.fnUntraced(function*(names: ReadonlyArray<string>, toStderr:
   const print = (text: string) =>
     isLive ? control(`${clearLine}${colored(text)}\n`) : (toStderr ? Console.error : Console.log)(colored(text))
 
-  let knows = (_: Process) => false
+  let strokeOf = (_: Process): Stroke => "thin"
   let awaited: ((processes: Processes) => Row) | undefined
 
   const draw = Effect.fnUntraced(function*(row: (processes: Processes) => Row) {
     const all = yield* SubscriptionRef.get(processes)
-    const lanes = names.map((name) => {
+    const lanes = names.map((name): Lane => {
       const process = all.get(name)
-      return { name, condition: process?.condition, knows: process !== undefined && knows(process) }
+      return { name, condition: process?.condition, stroke: process === undefined ? "thin" : strokeOf(process) }
     })
     return line(lanes, width, yield* elapsed, row(all))
   })
@@ -56,11 +56,11 @@ const make = Effect.fnUntraced(function*(names: ReadonlyArray<string>, toStderr:
     /** Milliseconds since the start. */
     elapsed,
     print,
-    /** Begins a step. From now on, a process has a thick lane if it `knows`. */
-    step: (title: string, about: string, isKnown: (process: Process) => boolean = () => false) =>
+    /** Begins a step. From now on, `stroke` chooses the line of each process. */
+    step: (title: string, about: string, stroke: (process: Process) => Stroke = () => "thin") =>
       Effect.suspend(() => {
-        knows = isKnown
-        return print(["", `${paint("bold", title.padStart(8))}  ${about}`, ...header(names, width)].join("\n"))
+        strokeOf = stroke
+        return print(["", heading(title, about), ...header(names, width)].join("\n"))
       }),
     row: (row: Row) => Effect.flatMap(draw(() => row), print),
     /** Keeps a row up to date in the last line while an effect runs. */

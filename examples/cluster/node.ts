@@ -1,5 +1,5 @@
 /**
- * One process of the demo: a node on UDP that reports its members, each copy of the rumor, and the write.
+ * One process of the demo: a node on UDP that reports its members, the events of the rumor, and the write.
  *
  *     node node.ts NAME PORT PROTOCOL NODES [SEED...]
  *
@@ -7,8 +7,6 @@
  *
  * The process leaves the cluster and ends on SIGTERM, and when its standard input closes because the demo has ended.
  */
-import { Broadcast, oneShotPrefix } from "@effect-gossip/core/broadcast/Broadcast"
-import * as PeerSelection from "@effect-gossip/core/broadcast/PeerSelection"
 import * as Gossip from "@effect-gossip/core/Gossip"
 import { type Member, Membership } from "@effect-gossip/core/membership/Membership"
 import * as ReplicatedMap from "@effect-gossip/core/replication/ReplicatedMap"
@@ -19,7 +17,6 @@ import * as NodeStdio from "@effect/platform-node/NodeStdio"
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Ndjson from "effect/encoding/Ndjson"
-import * as SchemaBinary from "effect/encoding/SchemaBinary"
 import * as Exit from "effect/Exit"
 import * as Layer from "effect/Layer"
 import * as Logger from "effect/Logger"
@@ -41,9 +38,6 @@ const Arguments = Schema.TupleWithRest(
 )
 
 class Flags extends ReplicatedMap.Service<Flags>()("demo/Flags", { key: Schema.String, value: Schema.Boolean }) {}
-
-/** Nodes never repair a topic with this prefix, so the rumor spreads only in rounds. They drop it after 8 s. */
-const topic = `${oneShotPrefix}rumor`
 
 const viewOf = ({ id, incarnation, status }: Member): View => ({ id, incarnation, status })
 
@@ -77,32 +71,27 @@ const write = (node: string) =>
     Stream.map((repairedEntries) => ({ _tag: "Has", repairedEntries } as const))
   )
 
-const obey = (order: Order) =>
-  Effect.gen(function*() {
-    if (order === "Write") return void (yield* (yield* Flags).set("dark-mode", true))
-    const message = yield* Schema.encodeEffect(SchemaBinary.toCodec(Schema.String))("Have you heard?")
-    yield* (yield* Broadcast).publish(topic, message)
-  })
+const obey = Effect.fnUntraced(function*(order: Order) {
+  if (order === "Publish") yield* Rumor.publish
+  else yield* (yield* Flags).set("dark-mode", true)
+})
 
-const serve = Effect.fnUntraced(function*(nodes: number) {
+const serve = Effect.gen(function*() {
   const stdio = yield* Stdio.Stdio
   const { address, id } = yield* (yield* Membership).self
-  const heard = yield* Queue.dropping<Report>(1024)
-  // a larger cluster needs more rounds within the life of the rumor
-  const roundInterval = nodes <= 10 ? 750 : 350
-  const strategy = yield* Rumor.make(roundInterval, (report) => Queue.offerUnsafe(heard, report))
-  yield* (yield* Broadcast).subscribe(topic, { strategy, onRumor: () => {} })
+  const rumorEvents = yield* Queue.dropping<Report>(1024)
+  yield* Rumor.subscribe((event) => Queue.offerUnsafe(rumorEvents, event))
   // write the compile cache now, because a killed process does not write it when it ends
   yield* Effect.sync(NodeModule.flushCompileCache)
 
   const report = Stream.succeed<Report>({ _tag: "Ready", address }).pipe(
-    Stream.concat(members.pipe(Stream.merge(write(id)), Stream.merge(Stream.fromQueue(heard)))),
+    Stream.concat(members.pipe(Stream.merge(write(id)), Stream.merge(Stream.fromQueue(rumorEvents)))),
     Stream.pipeThroughChannel(Ndjson.encodeSchema(Report)()),
     Stream.run(stdio.stdout())
   )
   const listen = stdio.stdin.pipe(Stream.pipeThroughChannel(Ndjson.decodeSchema(Order)()), Stream.runForEach(obey))
   yield* Effect.raceFirst(report, listen)
-}, Effect.scoped)
+}).pipe(Effect.scoped)
 
 const program = Effect.gen(function*() {
   const stdio = yield* Stdio.Stdio
@@ -118,11 +107,11 @@ const program = Effect.gen(function*() {
       })
     )
   )
-  const Node = Gossip.layerFromEnv({ name, ...(seeds.length > 0 && { seeds }) }).pipe(
-    // a node tells all peers in a random order before it repeats one, which limits the number of rounds
-    Layer.provide([Network, Protocols.get(protocol).layer, PeerSelection.layerShuffledRoundRobin])
+  const broadcast = Rumor.broadcastOptions(nodes)
+  const Node = Gossip.layerFromEnv({ name, broadcast, ...(seeds.length > 0 && { seeds }) }).pipe(
+    Layer.provide([Network, Protocols.get(protocol).layer])
   )
-  yield* Effect.provide(serve(nodes), Layer.provideMerge(Flags.layer, Node))
+  yield* Effect.provide(serve, Layer.provideMerge(Flags.layer, Node))
 })
 
 program.pipe(

@@ -14,16 +14,34 @@ export type View = typeof View.Type
 /** Members whose state has changed since the last message. */
 export const Saw = Schema.TaggedStruct("Saw", { members: Schema.Array(View) })
 
-/** A copy of the rumor has arrived. */
-export const Heard = Schema.TaggedStruct("Heard", { from: Address, round: Schema.Int, isNew: Schema.Boolean })
+/** A peer has told the process the rumor, and the process now spreads it. */
+export const Heard = Schema.TaggedStruct("Heard", { from: Address, round: Schema.Int })
 
-export type Heard = typeof Heard.Type
+/**
+ * A peer has told the process the rumor, but the process had it already. If the first copy arrived in the same round,
+ * both copies count as news, so neither sender loses interest.
+ */
+export const HeardAgain = Schema.TaggedStruct("HeardAgain", {
+  from: Address,
+  round: Schema.Int,
+  isInSameRound: Schema.Boolean
+})
+
+/** The process has stopped spreading the rumor at the end of this round. */
+export const LostInterest = Schema.TaggedStruct("LostInterest", { round: Schema.Int })
+
+/** Anti-entropy has brought the rumor to the process. */
+export const Repaired = Schema.TaggedStruct("Repaired", { round: Schema.Int })
+
+export const RumorEvent = Schema.Union([Heard, HeardAgain, LostInterest, Repaired])
+
+export type RumorEvent = typeof RumorEvent.Type
 
 /** The map has the write. `repairedEntries` counts the entries that anti-entropy has brought to this process. */
 export const Has = Schema.TaggedStruct("Has", { repairedEntries: Schema.Int })
 
 /** A message from a process. */
-export const Report = Schema.Union([Ready, Saw, Heard, Has])
+export const Report = Schema.Union([Ready, Saw, RumorEvent, Has])
 
 export type Report = typeof Report.Type
 

@@ -1,38 +1,90 @@
-/** Rumor mongering in slow motion, with a report of each copy that arrives. */
+/**
+ * Rumor mongering in slow motion, with a report of each event.
+ *
+ * The strategy is that of the library, with feedback and a counter of 1 (Demers et al. 1987, Table 1). In each round, a
+ * node that spreads the rumor tells one random peer. If that peer knew the rumor already, the node loses interest. So
+ * the rumor often dies out before it has reached all nodes, and anti-entropy then brings it to the rest.
+ */
+import { Broadcast } from "@effect-gossip/core/broadcast/Broadcast"
 import * as RumorMongering from "@effect-gossip/core/broadcast/RumorMongering"
-import type { Rumor, Strategy } from "@effect-gossip/core/broadcast/Strategy"
+import type { Host, Strategy } from "@effect-gossip/core/broadcast/Strategy"
 import * as Effect from "effect/Effect"
-import type { Heard } from "./report.ts"
+import type { RumorEvent } from "./report.ts"
+
+const topic = "demo/rumor"
+
+/** Time between two rounds, in milliseconds. */
+const roundInterval = 600
 
 /**
- * Makes the strategy. Normally the rounds of two nodes begin at different times. Here, all nodes count them from the
- * publication of the rumor, as in a textbook.
+ * Returns the option `broadcast` of a node. Anti-entropy normally includes a rumor after 1 s, so it would overtake a
+ * rumor in slow motion. Here it waits for as many rounds as a rumor usually lives: 8 rounds with 8 nodes.
  */
-export const make = (roundInterval: number, onHeard: (heard: Heard) => void) =>
-  // with this `k`, no node loses interest before all nodes know the rumor
-  Effect.map(RumorMongering.make({ roundInterval, eager: false, k: 100 }), (strategy): Strategy => ({
-    ...strategy,
-    make: (host) => {
-      const mongering = strategy.make(host)
-      // the clocks of two nodes differ by the latency, so a copy can arrive just before its round
-      const roundOf = ({ bornAt }: Rumor) => Math.floor((host.now - bornAt) / roundInterval + 0.25)
-      const awaitRound = (rumor: Rumor) =>
-        host.setTimer(rumor.bornAt + (roundOf(rumor) + 1) * roundInterval - host.now, () => {
-          if (mongering.onRound()) awaitRound(rumor)
-        })
-      return {
-        onRumor: (rumor, from, counter, requested) => {
-          if (from !== undefined) onHeard({ _tag: "Heard", from, round: roundOf(rumor), isNew: true })
-          mongering.onRumor(rumor, from, counter, requested)
-          awaitRound(rumor)
-        },
-        onDuplicate: (rumor, from, counter) => {
-          onHeard({ _tag: "Heard", from, round: roundOf(rumor), isNew: false })
-          mongering.onDuplicate(rumor, from, counter)
-        },
-        receive: (message, from) => mongering.receive(message, from),
-        forget: (ids) => mongering.forget(ids),
-        onRound: () => false
-      }
+export const broadcastOptions = (nodes: number) => {
+  const rounds = Math.ceil(2 * Math.log2(nodes)) + 2
+  return { antiEntropy: { settling: rounds * roundInterval, interval: roundInterval } }
+}
+
+/** Starts the rumor at this node. */
+export const publish = Broadcast.use(({ publish }) => publish(topic, new TextEncoder().encode("Have you heard?")))
+
+/** Lets this node take part in the rumor until the scope closes. */
+export const subscribe = Effect.fnUntraced(function*(report: (event: RumorEvent) => void) {
+  const broadcast = yield* Broadcast
+  const mongering = yield* RumorMongering.make({ interest: "feedback", k: 1, roundInterval, eager: false })
+  /** The round in which the strategy got the rumor. */
+  let arrivedIn: number | undefined
+
+  const make: Strategy["make"] = (host) => {
+    // Normally the rounds of two nodes begin at different times. Here, all nodes count them from the publication of the
+    // rumor, as in a textbook. Their clocks differ by the latency, so a copy can arrive just before its round.
+    let bornAt = 0
+    const round = () => Math.floor((host.now - bornAt) / roundInterval + 0.25)
+    const instance = mongering.make(withRound(host, round))
+
+    const awaitRound = () =>
+      host.setTimer(bornAt + (round() + 1) * roundInterval - host.now, () => {
+        const isSpreading = instance.onRound()
+        if (isSpreading) awaitRound()
+        // a node judges the feedback of a round when the next round begins
+        else report({ _tag: "LostInterest", round: round() - 1 })
+      })
+
+    return {
+      onRumor: (rumor, from, counter, requested) => {
+        bornAt = rumor.bornAt
+        arrivedIn = round()
+        if (from !== undefined) report({ _tag: "Heard", from, round: arrivedIn })
+        instance.onRumor(rumor, from, counter, requested)
+        awaitRound()
+      },
+      onDuplicate: (rumor, from, counter) => {
+        bornAt = rumor.bornAt
+        report({ _tag: "HeardAgain", from, round: round(), isInSameRound: round() === arrivedIn })
+        instance.onDuplicate(rumor, from, counter)
+      },
+      receive: (message, from) => instance.receive(message, from),
+      forget: (ids) => instance.forget(ids),
+      onRound: () => false
     }
-  }))
+  }
+
+  yield* broadcast.subscribe(topic, {
+    strategy: { ...mongering, make },
+    // a node delivers a rumor from anti-entropy without giving it to the strategy, so it does not spread that rumor
+    onRumor: ({ bornAt }) => {
+      if (arrivedIn !== undefined) return
+      report({ _tag: "Repaired", round: Math.floor((broadcast.now() - bornAt) / roundInterval) })
+    }
+  })
+})
+
+/** Returns a host that differs only in the number of the current round. */
+const withRound = (host: Host, round: () => number): Host =>
+  new Proxy(host, {
+    get: (_, key) => {
+      if (key === "round") return round()
+      const value: unknown = Reflect.get(host, key)
+      return typeof value === "function" ? value.bind(host) : value
+    }
+  })

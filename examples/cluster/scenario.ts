@@ -1,4 +1,5 @@
 /** The steps of the demo: form, rumor, crash, pause and leave. Each row shows what the processes have reported. */
+import type { Address } from "@effect-gossip/core/Address"
 import { CliError } from "effect/cli"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
@@ -7,10 +8,10 @@ import * as Stream from "effect/Stream"
 import * as SubscriptionRef from "effect/SubscriptionRef"
 import * as NodeOS from "node:os"
 import { Cluster, failureOf, type Process, type Processes, running } from "./cluster.ts"
-import { type Color, paint, type Row } from "./diagram.ts"
+import { type Color, paint, type Row, type Stroke } from "./diagram.ts"
 import { Display } from "./display.ts"
 import * as Protocols from "./protocols.ts"
-import type { Heard, View } from "./report.ts"
+import type { RumorEvent, View } from "./report.ts"
 
 // -----------------------------------------------------------------------------
 // result
@@ -24,8 +25,10 @@ export const Result = Schema.Struct({
   protocol: Schema.Literals(Protocols.names),
   /** Time from the start of the first process until all processes know each other. */
   formedMs: Measured,
-  /** Number of rounds until all processes know the rumor. */
+  /** The last round in which rumor mongering reached a new process. */
   rumorRounds: Measured,
+  /** Number of processes that rumor mongering has missed, and that got the rumor by anti-entropy. It can be 0. */
+  rumorResidue: Measured,
   /** Time from SIGKILL until the first process suspects the crash. */
   crashSuspectedMs: Measured,
   /** Time from SIGKILL until all processes have declared the node dead. */
@@ -50,6 +53,7 @@ export const emptyResult = (nodes: number, protocol: Protocols.Name): Result => 
   protocol,
   formedMs: null,
   rumorRounds: null,
+  rumorResidue: null,
   crashSuspectedMs: null,
   crashKnownByAllMs: null,
   rejoinedMs: null,
@@ -165,47 +169,105 @@ const form = Effect.fnUntraced(function*(names: ReadonlyArray<string>) {
   return { formedMs: yield* elapsed }
 })
 
-const rumor = Effect.fnUntraced(function*(names: ReadonlyArray<string>) {
+/** The order of the events of one round in the diagram. */
+const eventOrder = { Heard: 0, HeardAgain: 1, LostInterest: 2, Repaired: 3 }
+
+/** Shows the rumor until all processes know it, and none spreads it any more. */
+export const rumor = Effect.fnUntraced(function*(names: ReadonlyArray<string>) {
   const [cluster, display] = [yield* Cluster, yield* Display]
   const knowing = new Set([seed])
-  const shown = new Set<Heard>()
+  const spreading = new Set([seed])
+  const shown = new Set<RumorEvent>()
+  const result = { rumorRounds: 0, rumorResidue: 0 }
+  let labeledRound = 0
+
   const news = (all: Processes) =>
-    [...all.values()].flatMap(({ heard, name }) =>
-      heard.filter((copy) => !shown.has(copy)).map((copy) => ({ copy, name }))
+    [...all.values()].flatMap(({ name, rumorEvents }) =>
+      rumorEvents.filter((event) => !shown.has(event)).map((event) => ({ event, name }))
     )
-  let rumorRounds = 0
+  const strokeOf = ({ name }: Process): Stroke => {
+    if (spreading.has(name)) return "thick"
+    return knowing.has(name) ? "double" : "thin"
+  }
+  const share = () => `${knowing.size} of ${names.length}`
+  const waitingRow = (): Row => ({ text: spreading.size > 0 ? "" : "waiting for anti-entropy", color: "dim", at: [] })
+
+  /** Prints a row of a round. Only the first row of a round names it. */
+  const printIn = (round: number, row: Row) => {
+    const label = round === labeledRound ? "" : `round ${round}`
+    labeledRound = round
+    return display.row({ ...row, label })
+  }
+
+  const showLostInterest = Effect.fnUntraced(function*(round: number, at: ReadonlyArray<string>) {
+    for (const name of at) spreading.delete(name)
+    const subject = at.length <= 3 ? new Intl.ListFormat("en-GB").format(at) : `${at.length} processes`
+    yield* printIn(round, { text: `${subject} lose${sFor(at)} interest`, color: "blue", at, mark: "╥" })
+    if (spreading.size > 0) return
+    const missed = names.filter((name) => !knowing.has(name))
+    const color = missed.length > 0 ? "yellow" : "green"
+    yield* display.row({ text: `it has died out: ${share()} know it`, color, at: missed, mark: "?" })
+  })
+
+  const show = Effect.fnUntraced(function*(all: Processes, name: string, event: RumorEvent) {
+    const at = [name]
+    const senderOf = (address: Address) => names.find((name) => Option.contains(all.get(name)!.address, address))!
+    switch (event._tag) {
+      case "Heard": {
+        const from = senderOf(event.from)
+        knowing.add(name)
+        spreading.add(name)
+        result.rumorRounds = Math.max(result.rumorRounds, event.round)
+        const text = `${from} tells ${name}: ${share()} know it`
+        return yield* printIn(event.round, { text, color: "cyan", at, from })
+      }
+      case "HeardAgain": {
+        const from = senderOf(event.from)
+        const text = event.isInSameRound
+          ? `${from} tells ${name} at the same time`
+          : `${from} tells ${name}, which knew it`
+        return yield* printIn(event.round, { text, color: "dim", at, from, mark: "○" })
+      }
+      case "LostInterest": {
+        // the processes that lose interest in the same round share one row
+        const together = news(all).filter((other) =>
+          other.event._tag === event._tag && other.event.round === event.round
+        )
+        for (const other of together) shown.add(other.event)
+        return yield* showLostInterest(event.round, [name, ...together.map((other) => other.name)])
+      }
+      case "Repaired": {
+        knowing.add(name)
+        result.rumorResidue++
+        const text = `${name} gets it by anti-entropy: ${share()}`
+        return yield* display.row({ text, color: "green", at, mark: "◆" })
+      }
+    }
+  })
 
   yield* display.step(
     "Rumor",
-    "In each round, each process that knows it (┃) tells a random peer.",
-    ({ name }) => knowing.has(name)
+    "In each round, each process that spreads it (┃) tells a random peer.\n" +
+      "If that peer knew it already, the process loses interest (║).",
+    strokeOf
   )
   yield* cluster.order(seed, "Publish")
   yield* display.row({ text: `${seed} starts a rumor, in slow motion`, color: "cyan", at: [seed] })
-  while (knowing.size < names.length) {
-    yield* until((all) => news(all).length > 0)
+  while (knowing.size < names.length || spreading.size > 0) {
+    yield* until((all) => news(all).length > 0).pipe(display.showing(waitingRow))
     // let the other reports of this round arrive
     yield* Effect.sleep("150 millis")
     const all = yield* current
-    const round = Math.min(...news(all).map(({ copy }) => copy.round))
-    const copies = news(all).filter(({ copy }) => copy.round === round)
-    const rows = copies.filter(({ copy }) => copy.isNew).map(({ copy, name }, index): Row => {
-      const from = names.find((name) => Option.contains(all.get(name)!.address, copy.from))!
-      const text = `${from} tells ${name}: ${knowing.size + index + 1} of ${names.length} know it`
-      return { text, color: "cyan", at: [name], from }
-    })
-    const again = [...new Set(copies.filter(({ copy }) => !copy.isNew).map(({ name }) => name))]
-    const text = again.length === 1 ? `${again[0]} hears it again` : `${again.length} processes hear it again`
-    if (again.length > 0) rows.push({ text, color: "dim", at: again, mark: "○" })
-    for (const [index, row] of rows.entries()) {
-      yield* display.row({ ...row, label: index === 0 ? `round ${round}` : "" })
-      if (row.from === undefined) continue
-      knowing.add(row.at[0]!)
-      rumorRounds = Math.max(rumorRounds, round)
+    const events = news(all).sort((a, b) =>
+      (a.event.round - b.event.round) || (eventOrder[a.event._tag] - eventOrder[b.event._tag])
+    )
+    for (const { event, name } of events) {
+      if (shown.has(event)) continue
+      shown.add(event)
+      yield* show(all, name, event)
     }
-    for (const { copy } of copies) shown.add(copy)
   }
-  return { rumorRounds }
+  return result
 })
 
 const crash = Effect.fnUntraced(function*() {
@@ -213,7 +275,7 @@ const crash = Effect.fnUntraced(function*() {
   yield* display.step(
     "Crash",
     "A killed process misses a write (┃). Anti-entropy repairs its copy.",
-    (process) => process.hasWrite
+    (process) => process.hasWrite ? "thick" : "thin"
   )
   yield* cluster.signal(victim, "SIGKILL")
   yield* display.row({ text: `${victim} is killed (SIGKILL)`, color: "red", at: [victim], mark: "✗" })
