@@ -1,6 +1,7 @@
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { assert, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
+import * as FileSystem from "effect/FileSystem"
 import * as Path from "node:path"
 import { start } from "../../scripts/processes.ts"
 
@@ -21,6 +22,29 @@ it.live("a line that is typed in one terminal appears in all three, and Ctrl-C e
       assert.strictEqual(yield* terminal.ended, 130)
       assert.notMatch(yield* terminal.stdout, /ERROR| died: /)
     }
+  }).pipe(Effect.provide(NodeServices.layer)))
+
+/** A module that ends the process with an error if the program imports SQLite. */
+const refuseSqlite = `
+  import { registerHooks } from "node:module"
+  registerHooks({
+    resolve(specifier, context, next) {
+      if (specifier === "node:sqlite") throw new Error("the program has imported node:sqlite")
+      return next(specifier, context)
+    }
+  })`
+
+it.live("the quickstart loads no SQLite, and its first output is the start line", () =>
+  Effect.gen(function*() {
+    const folder = yield* FileSystem.FileSystem.use((fs) => fs.makeTempDirectoryScoped())
+    const terminal = yield* start(main, [], {
+      GOSSIP_LOCAL_DIRECTORY: folder,
+      NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(refuseSqlite)}`
+    })
+    yield* terminal.type("hello")
+    yield* terminal.wrote(/: hello$/m)
+    assert.match(yield* terminal.stdout, /^.* listens at .*discovery: local, leases: local, store: memory/)
+    assert.strictEqual(yield* terminal.stderr, "")
   }).pipe(Effect.provide(NodeServices.layer)))
 
 it.live("a line that is too long ends the program with an error", () =>

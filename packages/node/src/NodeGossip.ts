@@ -73,7 +73,8 @@ export interface Options<
   /**
    * How the node finds the others.
    *
-   * - `local`: the processes of this user on this machine, on loopback. They share a generated key and a SQLite file.
+   * - `local`: the processes of this user on this machine, on loopback. They share a private folder, which has a
+   *   generated key and a small file with the address of each node. `Lease.layer` adds a SQLite file to that folder.
    * - `seeds`: the addresses and DNS names in `seeds`.
    * - `sql`: the table `gossip_leases_<cluster>`. The layer requires a `SqlClient`. SQLite works only on loopback.
    * - `kubernetes`: `Lease` objects in the namespace of the pod.
@@ -115,7 +116,8 @@ export interface Options<
   /**
    * A directory on a local disk for maps and CRDTs. All processes of a machine can share it: each one claims the free
    * store that was written last, and merges the other free stores into it. The node creates a folder for its cluster
-   * there, and refuses one that all users can write to. Default: none, so the data is only in memory.
+   * there, and refuses one that all users can write to. It locks its store through `node:sqlite`, about which Node 22
+   * prints a warning. Default: none, so the data is only in memory.
    */
   readonly directory?: string | undefined
   /** Whether a damaged store in `directory` opens with its intact data: see `ReplicaStore.Options`. Default: `fail`. */
@@ -192,7 +194,8 @@ export type StartError = Gossip.StartError | BindError | LeaseError<LeaseStoreFa
  * **Gotchas**
  *
  * Give each application its own `cluster`. With the same name, two programs of one user form one local cluster. Do not
- * delete its folder in `localDirectory` while processes run, because new processes would form a second cluster.
+ * delete its folder in `localDirectory` while processes run. A new process would generate another key, so it could not
+ * join them, and would not become ready while they run.
  *
  * @category layers
  * @since 0.1.0

@@ -17,7 +17,9 @@ import { Context, Effect, Layer, Logger, ManagedRuntime, Redacted } from "effect
 import { Dns } from "effect/net"
 import { KeyValueStore } from "effect/persistence"
 import type { SqlClient } from "effect/sql/SqlClient"
+import * as Fs from "node:fs"
 import { networkInterfaces } from "node:os"
+import * as Path from "node:path"
 import { setTimeout } from "node:timers/promises"
 import { refusal, start, temporaryDirectory } from "./nodes.ts"
 
@@ -71,6 +73,47 @@ describe("on one machine", () => {
       assert.deepStrictEqual(yield* acquire(yield* start(withLeases(NodeGossip.layer({ cluster: "test-clock" })))), [
         "job"
       ])
+    }))
+})
+
+describe("the SQLite file of local discovery", () => {
+  const leaseFiles = (localDirectory: string) => Fs.globSync(Path.join(localDirectory, "*", "*.sqlite"))
+
+  it.live("is not created by nodes without leases", () =>
+    Effect.gen(function*() {
+      const localDirectory = yield* temporaryDirectory
+      const nodes = yield* Effect.replicateEffect(start(Node({ localDirectory })), 2, { concurrency: 2 })
+      for (const { membership } of nodes) yield* membership.awaitMembers(2)
+      assert.isEmpty(leaseFiles(localDirectory))
+    }))
+
+  it.live("is opened and logged once, however many layers use leases", () =>
+    Effect.gen(function*() {
+      const localDirectory = yield* temporaryDirectory
+      const Leases = Layer.merge(Lease.layer(), Lease.layer())
+      const { lines } = yield* start(Layer.provideMerge(Leases, Node({ localDirectory })))
+      const [file] = leaseFiles(Fs.realpathSync(localDirectory))
+      assert.deepStrictEqual(lines.filter((line) => line.includes("sqlite")), [`leases are stored in ${file}`])
+    }))
+
+  it.live("does not keep a later lease layer from taking the options of the first", () =>
+    Effect.gen(function*() {
+      const Leases = Layer.merge(Lease.layer({ duration: "1 minute" }), Lease.layer())
+      const { context } = yield* start(Layer.provideMerge(Leases, Node({ localDirectory: yield* temporaryDirectory })))
+      assert.strictEqual(Context.get(context, Lease.Lease).duration, 60_000)
+    }))
+
+  it.live("fails only the lease layer if it is damaged, and opens after its deletion", () =>
+    Effect.gen(function*() {
+      const localDirectory = yield* temporaryDirectory
+      const { context } = yield* start(Node({ localDirectory }))
+      const [keyFile] = Fs.globSync(Path.join(localDirectory, "*", "key"))
+      const file = Path.join(Path.dirname(keyFile!), "leases.sqlite")
+      const startLeases = Effect.provideContext(Layer.build(Lease.layer()), context)
+      Fs.writeFileSync(file, "this is not a database")
+      assert.include((yield* Effect.flip(startLeases)).message, "is damaged, stop all processes and delete it")
+      Fs.rmSync(file)
+      yield* startLeases
     }))
 })
 

@@ -9,8 +9,7 @@ import { temporaryDirectory } from "./nodes.ts"
 const openShared = Effect.gen(function*() {
   const parent = yield* temporaryDirectory
   Fs.chmodSync(parent, 0o1777)
-  const { database, key } = yield* open("chat", parent)
-  const folder = Path.dirname(database)
+  const { folder, key } = yield* open("chat", parent)
   return { parent, folder, key, keyFile: Path.join(folder, "key") }
 })
 
@@ -30,7 +29,7 @@ it.effect("a new host name hides no data", () =>
     Fs.renameSync(own, ofHost("former"))
     assert.strictEqual(yield* findData, ofHost("former"))
     // a process with the former name can still run, so both need the same leases
-    assert.strictEqual(`${Path.dirname((yield* open("chat", parent)).database)}.data`, ofHost("former"))
+    assert.strictEqual(`${(yield* open("chat", parent)).folder}.data`, ofHost("former"))
 
     Fs.mkdirSync(ofHost("other"))
     assert.include((yield* Effect.flip(findData)).message, "has data only for other host names")

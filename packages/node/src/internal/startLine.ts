@@ -6,7 +6,6 @@ import { Transport } from "@effect-gossip/core/transport/Transport"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import { networkInterfaces } from "node:os"
-import type { LocalFolder } from "./localFolder.ts"
 import type { Settings } from "./settings.ts"
 
 /** Returns false if the advertised address has another port than the node, or belongs to no interface of this machine. */
@@ -24,7 +23,7 @@ const describeKey = ({ discovery, keys, sealing }: Settings): string | undefined
 }
 
 export const describeNode = Effect.fnUntraced(
-  function*(settings: Settings, local: LocalFolder | undefined, status: Status["Service"]) {
+  function*(settings: Settings, status: Status["Service"]) {
     const transport = yield* Transport
     const isDurable = Option.exists(yield* Effect.serviceOption(ReplicaStore), (store) => store.isDurable)
     const facts = {
@@ -33,7 +32,7 @@ export const describeNode = Effect.fnUntraced(
       protocol: settings.protocol,
       protection: [transport.protection, describeKey(settings)].filter(Boolean).join(" and ") || "none",
       discovery: settings.discovery,
-      leases: local?.database ?? settings.leaseStore ?? "none",
+      leases: settings.leaseStore ?? "none",
       store: settings.directory ?? (isDurable ? "custom" : "memory")
     }
     const { discovery, store } = facts

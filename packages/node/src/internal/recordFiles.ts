@@ -1,0 +1,82 @@
+/**
+ * Keeps the records of local discovery in files, so that a node needs no database.
+ *
+ * Each node has one record, such as `node-3f9a.json`, and only that node writes it. So the files need no lock. The node
+ * writes a draft and renames it, so that a reader never sees half of a record. `StoreDiscovery` deletes the records that
+ * nobody renews, including those that it cannot decode.
+ */
+import { LeaseError, LeaseStoreFailed } from "@effect-gossip/core/lease/Lease"
+import type { Entry, LeaseStore } from "@effect-gossip/core/lease/LeaseStore"
+import * as Effect from "effect/Effect"
+import * as Option from "effect/Option"
+import * as Fs from "node:fs"
+import * as Path from "node:path"
+import { checkFolder } from "./localFolder.ts"
+
+const extension = ".json"
+
+/** The draft of the record `node-3f9a` has the key `node-3f9a.draft`. */
+const draftSuffix = ".draft"
+
+/** These errors concern only one file, which then counts as missing. Otherwise it would hide all other records. */
+const skippedErrors: ReadonlySet<unknown> = new Set(["ENOENT", "EACCES", "EISDIR"])
+
+const readText = (path: string): string | undefined => {
+  try {
+    return Fs.readFileSync(path, "utf8")
+  } catch (error) {
+    if (skippedErrors.has((error as NodeJS.ErrnoException).code)) return undefined
+    throw error
+  }
+}
+
+/**
+ * Makes the store for `StoreDiscovery`. It must not serve leases, because `compareAndSet` writes without comparing, and
+ * `delete` is not atomic. At worst, a node loses its record while it wakes from a freeze, and writes it again after 1 s.
+ */
+export const make = (folder: string): LeaseStore["Service"] => {
+  const pathOf = (key: string) => Path.join(folder, key + extension)
+
+  const attempt = <A>(operation: LeaseStoreFailed["operation"], action: () => A) =>
+    Effect.try({
+      try: () => {
+        checkFolder(folder)
+        return action()
+      },
+      catch: (cause) => new LeaseError({ reason: new LeaseStoreFailed({ operation, cause }) })
+    })
+
+  const read = (key: string): Entry | undefined => {
+    const text = readText(pathOf(key))
+    if (text === undefined) return undefined
+    // A killed process can leave a draft behind. As an empty record, the draft names no node, but it still expires.
+    const value = key.endsWith(draftSuffix) ? "" : text
+    // A record counts its renewals, so its text can serve as its version.
+    return { key, value, version: text }
+  }
+
+  const list = (): Array<Entry> =>
+    Fs.readdirSync(folder)
+      .filter((name) => name.endsWith(extension))
+      .flatMap((name) => read(Path.basename(name, extension)) ?? [])
+
+  const write = (key: string, value: string): Option.Option<string> => {
+    const draft = pathOf(key + draftSuffix)
+    Fs.writeFileSync(draft, value, { mode: 0o600 })
+    Fs.renameSync(draft, pathOf(key))
+    return Option.some(value)
+  }
+
+  const remove = (key: string, expected: string): boolean => {
+    if (read(key)?.version !== expected) return false
+    Fs.rmSync(pathOf(key), { force: true })
+    return true
+  }
+
+  return {
+    read: (key) => attempt("read", () => Option.fromUndefinedOr(read(key))),
+    list: attempt("list", list),
+    compareAndSet: (key, _expected, value) => attempt("compareAndSet", () => write(key, value)),
+    delete: (key, expected) => attempt("delete", () => remove(key, expected))
+  }
+}
