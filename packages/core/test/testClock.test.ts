@@ -1,4 +1,4 @@
-import { ClusterBus, Heartbeat, Membership, Swim } from "@effect-gossip/core"
+import { ClusterBus, Heartbeat, Membership, Readiness, Swim } from "@effect-gossip/core"
 import * as Address from "@effect-gossip/core/Address"
 import * as Gossip from "@effect-gossip/core/Gossip"
 import * as ReplicatedMap from "@effect-gossip/core/replication/ReplicatedMap"
@@ -11,6 +11,7 @@ import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
 import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
+import * as Random from "effect/Random"
 import * as Schema from "effect/Schema"
 import * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
@@ -48,6 +49,24 @@ describe("nodes under TestClock", { timeout: 10_000 }, () => {
         yield* TestClock.adjust("2 seconds")
         assert.deepStrictEqual(yield* Context.get(b, Prices).get("tea"), Option.some(250))
       }).pipe(Effect.provide(MemoryTransport.layerNetwork)))
+
+    it.effect(`know all of twelve members only after time has passed, with ${protocol}`, () =>
+      Effect.gen(function*() {
+        const nodes: Array<Membership.Membership["Service"]> = []
+        for (let host = 1; host <= 12; host++) {
+          const context = yield* Layer.build(node(host, protocol))
+          yield* Context.get(context, Readiness.Readiness).await
+          nodes.push(Context.get(context, Membership.Membership))
+        }
+        const memberCounts = Effect.forEach(nodes, ({ members }) => Effect.map(members, ({ length }) => length))
+
+        // the nodes finish all work that needs no timer
+        yield* Effect.repeat(Effect.yieldNow, { times: 1000 })
+        assert.isBelow(Math.min(...yield* memberCounts), 12)
+
+        yield* TestClock.adjust("10 seconds")
+        assert.deepStrictEqual(yield* memberCounts, nodes.map(() => 12))
+      }).pipe(Effect.provide(MemoryTransport.layerNetwork), Random.withSeed(1)))
 
     it.effect(`receive a node's last message and learn that it has left, with ${protocol}`, () =>
       Effect.gen(function*() {

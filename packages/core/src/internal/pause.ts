@@ -1,20 +1,57 @@
-/** Waits that also end under `TestClock`, which does not advance while a layer starts or closes. */
+/**
+ * Everything that a node does differently under Effect's `TestClock`.
+ *
+ * That clock advances only when the test adjusts it, and a test cannot do so while it waits for a layer to start or to
+ * close. Without the three exceptions in this file, such a test would hang: {@link pause}, {@link earlyRetry} and
+ * {@link startingAge}. None of them replaces a protocol or fires its timers, so a test still has to advance the clock
+ * for gossip and for failure detection. `docs/testing.md` explains the exceptions to users.
+ */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Predicate from "effect/Predicate"
 
+/** Under `TestClock`, the longest pause takes this many turns of the scheduler. */
 const maxTurns = 20_000
 
-export const isTestClock = (clock: Clock.Clock): boolean => Predicate.hasProperty(clock, "adjust")
+/** Under `TestClock`, a starting node repeats its questions this many times without an advance of the clock. */
+const maxEarlyRetries = 8
 
-/** Sleeps. With `TestClock`, each turn of the scheduler counts as a millisecond, so never call this without end. */
-export const pause = (millis: number): Effect.Effect<void> =>
-  Clock.clockWith((clock) => isTestClock(clock) ? yieldTimes(Math.min(millis, maxTurns)) : Effect.sleep(millis))
+/** The pause before the first early retry, in turns of the scheduler. It doubles with each retry. */
+const firstRetryTurns = 50
+
+/** The age of a new process under `TestClock`, in microseconds. */
+const testClockAge = 10_000
+
+/** Do not export this function. Code that asks it can behave differently in a test, which then proves nothing. */
+const isTestClock = (clock: Clock.Clock): boolean => Predicate.hasProperty(clock, "adjust")
 
 const yieldTimes = Effect.fnUntraced(function*(count: number) {
   for (let turn = 0; turn < count; turn++) yield* Effect.yieldNow
 })
 
+/** Sleeps. With `TestClock`, each turn of the scheduler counts as a millisecond, so never call this without end. */
+export const pause = (millis: number): Effect.Effect<void> =>
+  Clock.clockWith((clock) => isTestClock(clock) ? yieldTimes(Math.min(millis, maxTurns)) : Effect.sleep(millis))
+
 /** Runs an effect for at most one {@link pause}. Returns `undefined` if the effect takes longer. */
 export const within = <A, E>(millis: number, effect: Effect.Effect<A, E>): Effect.Effect<A | undefined, E> =>
   Effect.raceFirst(effect, Effect.as(pause(millis), undefined))
+
+/**
+ * Ends when a starting node should ask its seeds again, although its timer has not fired. `round` counts from 0.
+ *
+ * Under `TestClock`, this happens after each of the first rounds, so that a test can start a node before its seed. With
+ * any other clock, the effect never ends.
+ */
+export const earlyRetry = (clock: Clock.Clock, round: number): Effect.Effect<void> =>
+  isTestClock(clock) && round < maxEarlyRetries ? yieldTimes(firstRetryTurns << round) : Effect.never
+
+/**
+ * Returns the microseconds for which a new process counts as running already.
+ *
+ * A sealed transport refuses each datagram that may be older than its process, because an earlier process may have
+ * accepted that datagram. While time stands still, no peer can prove that its first datagram is newer. So under
+ * `TestClock`, the process starts with a small age. With any other clock the age must be 0, because an attacker could
+ * otherwise replay the datagrams from just before a restart.
+ */
+export const startingAge = (clock: Clock.Clock): number => isTestClock(clock) ? testClockAge : 0

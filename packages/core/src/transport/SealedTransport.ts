@@ -48,7 +48,7 @@ import * as Schema from "effect/Schema"
 import { GossipError, InvalidOption } from "../internal/errors.ts"
 import { decode, literals, toConfig } from "../internal/optionSchema.ts"
 import { layerPart } from "../internal/parts.ts"
-import { isTestClock } from "../internal/pause.ts"
+import { startingAge } from "../internal/pause.ts"
 import { secretBytes } from "../internal/secretBytes.ts"
 import { hideKeys } from "../internal/secrets.ts"
 import { makeWarn } from "../internal/warnings.ts"
@@ -58,9 +58,6 @@ import * as SealedConnections from "./internal/sealing/sealedConnections.ts"
 import * as SealedDatagrams from "./internal/sealing/sealedDatagrams.ts"
 import { modes } from "./internal/sealing/sealing.ts"
 import { Sessions } from "./internal/sealing/sessions.ts"
-
-/** The age of a new process under `TestClock`, in microseconds. */
-const testClockAge = 10_000
 import { Transport } from "./Transport.ts"
 
 // -----------------------------------------------------------------------------
@@ -141,8 +138,6 @@ const makeWithKeys = Effect.fnUntraced(function*(options: Options) {
   const newSecret = Effect.provideContext(secretBytes(keySize), yield* Effect.context<never>())
   const sealing = { inner, cipher, keys, mode, newSecret, onRefusal: undefined }
   const clock = yield* Clock.Clock
-  // while time stands still, no peer can prove that its first datagram is newer than this process
-  const age = isTestClock(clock) ? testClockAge : 0
   const transport = Transport.of({
     ...inner,
     protection: inner.protection ?? "key",
@@ -152,7 +147,7 @@ const makeWithKeys = Effect.fnUntraced(function*(options: Options) {
       sealing: mode,
       keyIds: keys.all.map(({ id }) => Hex.encode(id)).join(", ")
     }),
-    ...SealedDatagrams.make(sealing, new Sessions(cipher, clock, yield* newSecret, age)),
+    ...SealedDatagrams.make(sealing, new Sessions(cipher, clock, yield* newSecret, startingAge(clock))),
     ...SealedConnections.make(sealing)
   })
   return { transport, keys }

@@ -5,7 +5,7 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import type { Address } from "../../Address.ts"
 import { addUntilClosed } from "../../internal/addUntilClosed.ts"
-import { isTestClock, pause, within } from "../../internal/pause.ts"
+import { pause, within } from "../../internal/pause.ts"
 import { Membership } from "../../membership/Membership.ts"
 import { Kernel } from "../../node/kernel.ts"
 import { Transport } from "../../transport/Transport.ts"
@@ -14,7 +14,6 @@ import { deliver, deliverToZones, type Delivery } from "./delivery.ts"
 import { makeSharing } from "./earlyDeliveries.ts"
 import { hasStartingMember, meetDead } from "./lastResort.ts"
 import type { Startup } from "./startup.ts"
-import { skipStopped } from "./stoppedClock.ts"
 import { makeBudget } from "./timeBudget.ts"
 
 /** Maximum time for which a leaving node waits for its join, or announces its leave, in milliseconds. */
@@ -102,8 +101,7 @@ export const make = Effect.fnUntraced(function*({ leaveTimeout, seeds }: Options
   const clock = yield* Clock.Clock
   const context = yield* Effect.context<never>()
   const staying = yield* Effect.tap(startup.readiness.add("joined", ""), ({ met }) => met)
-  const deliverToMembers = (cargo: Cargo) =>
-    deliver(isTestClock(clock) ? skipStopped(cargo, node) : cargo, node, (id) => hasLeft(membership, id))
+  const deliverToMembers = (cargo: Cargo) => deliver(cargo, node, (id) => hasLeft(membership, id))
   const attempt = yield* makeAttempt(seeds, startup, deliverToMembers)
   const inBudget = makeBudget(clock, leaveTimeout)
   const cargoes = new Set<Cargo>()
@@ -142,10 +140,7 @@ export const make = Effect.fnUntraced(function*({ leaveTimeout, seeds }: Options
     setLeaving(true),
     Effect.suspend(() => Effect.forEach([...cargoes], run, { concurrency: "unbounded", discard: true }))
   )
-  // A leave takes several gossip rounds. With `TestClock`, the node announces it only once, when it stops.
-  const announce = isTestClock(clock)
-    ? Effect.void
-    : inBudget(within(maxMembershipWait, Effect.ignore(membership.leave)))
+  const announce = inBudget(within(maxMembershipWait, Effect.ignore(membership.leave)))
 
   return {
     service: { isLeaving: () => isLeaving, addCargo: (cargo: Cargo) => addUntilClosed(cargoes, cargo), handOver: run },

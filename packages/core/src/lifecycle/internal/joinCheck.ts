@@ -11,7 +11,7 @@ import * as Random from "effect/Random"
 import * as Stream from "effect/Stream"
 import type { Address } from "../../Address.ts"
 import { monotonicMillis } from "../../internal/monotonicTime.ts"
-import { isTestClock, pause } from "../../internal/pause.ts"
+import { earlyRetry } from "../../internal/pause.ts"
 import { shuffled, survey } from "../../internal/survey.ts"
 import { Discovery } from "../../membership/Discovery.ts"
 import { Membership } from "../../membership/Membership.ts"
@@ -26,9 +26,6 @@ const answerTimeout = 5000
 
 /** The time between two rounds of questions grows to this many milliseconds. */
 const maxInterval = 5000
-
-/** With `TestClock`, this many rounds need no advance, so that a test can start its nodes in any order. */
-const testClockRounds = 8
 
 /** With `Discovery`, the time does not grow for this many rounds, because crashed nodes soon drop out of its list. */
 const discoveryRounds = 8
@@ -210,8 +207,7 @@ export const checkJoin = Effect.fnUntraced(function*(options: Options, readyNode
       body: () => changed.await,
       step: () => changed.closeUnsafe()
     })
-    const turns = isTestClock(clock) && round < testClockRounds ? pause(50 << round) : Effect.never
-    const hasEmptied = yield* Effect.raceFirst(newMembers, turns).pipe(
+    const hasEmptied = yield* Effect.raceFirst(newMembers, earlyRetry(clock, round)).pipe(
       Effect.timeoutOption(limited(interval)),
       Effect.as(false),
       Effect.raceFirst(Effect.as(readyNodes.emptied, true))

@@ -1,17 +1,14 @@
 /** The start of a node: its `Readiness`, and the decision that it has joined or goes on alone. */
-import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import { addUntilClosed } from "../../internal/addUntilClosed.ts"
 import { currentBuilds, started } from "../../internal/application.ts"
-import { isTestClock } from "../../internal/pause.ts"
 import { Membership } from "../../membership/Membership.ts"
 import { Kernel } from "../../node/kernel.ts"
 import * as Readiness from "../../node/Readiness.ts"
 import { Transport } from "../../transport/Transport.ts"
 import { checkJoin, type Options, resolveSeeds } from "./joinCheck.ts"
 import { CurrentReadyNodes, ReadyNodes } from "./readyNodes.ts"
-import { meetMembers } from "./stoppedClock.ts"
 
 export type Startup = Effect.Success<ReturnType<typeof make>>
 
@@ -63,8 +60,6 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   const join = Effect.gen(function*() {
     const verdict = yield* checkJoin(options, readyNodes, { onWait: condition.setUnsafe, onRefusal: setRefusal })
     source = verdict.source
-    // a join would bring back a node that has left
-    if (isTestClock(yield* Clock.Clock) && (yield* membership.hasJoined)) yield* meetMembers(node, membership, source)
     const { size, version } = node.members
     const lasts = () => size === 0 && node.members.version === version
     if (verdict.isAlone) node.warn("alone", describeAlone(options.joinTimeout), { kind: "Alone", lasts, remedy })
