@@ -1,15 +1,29 @@
 import type { Address } from "@effect-gossip/core/Address"
 import type { DatagramReceiver } from "@effect-gossip/core/transport/Transport"
 import { assert, describe } from "@effect/vitest"
-import { Effect } from "effect"
+import { Clock, Effect } from "effect"
 import { addressOf, collidingKey, keyOf, type Mode, newKey, oldKey, plainTransport, seal, test } from "./sealing.ts"
+
+/** A transport that recognizes a `TestClock` starts with an age. These tests check the defence as it is in production. */
+const hideTestClock = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
+  Clock.clockWith((clock) =>
+    Effect.provideService(effect, Clock.Clock, {
+      currentTimeMillisUnsafe: () => clock.currentTimeMillisUnsafe(),
+      currentTimeMillis: clock.currentTimeMillis,
+      currentTimeNanosUnsafe: () => clock.currentTimeNanosUnsafe(),
+      currentTimeNanos: clock.currentTimeNanos,
+      monotonicTimeNanosUnsafe: () => clock.monotonicTimeNanosUnsafe(),
+      monotonicTimeNanos: clock.monotonicTimeNanos,
+      sleep: (duration) => clock.sleep(duration)
+    })
+  )
 
 /** Two sealed transports on a wire that the test controls. */
 const makePair = Effect.fnUntraced(function*(options: { client?: string; server?: string; mode?: Mode } = {}) {
   const base = yield* plainTransport(9)
   const receivers = new Map<Address, DatagramReceiver>()
   const wire = { datagrams: [] as Array<Uint8Array>, isCut: false }
-  const start = (address: Address, keys?: string) =>
+  const start = (address: Address, keys?: string, delay = 1000) =>
     seal(
       {
         ...base,
@@ -22,17 +36,18 @@ const makePair = Effect.fnUntraced(function*(options: { client?: string; server?
       },
       keys,
       options.mode
-    ).pipe(Effect.delay("1 second"), Effect.tap(Effect.sleep("1 second")))
+    ).pipe(hideTestClock, Effect.delay(delay), Effect.tap(Effect.sleep("1 second")))
   const client = yield* start(addressOf(0), options.client)
-  const startServer = Effect.map(
-    start(addressOf(1), options.server),
-    (server) => ({ ...server, numbers: () => server.received.map((payload) => payload[1]) })
-  )
+  const startServer = (delay?: number) =>
+    Effect.map(
+      start(addressOf(1), options.server, delay),
+      (server) => ({ ...server, numbers: () => server.received.map((payload) => payload[1]) })
+    )
   return {
     wire,
     client,
     startServer,
-    server: yield* startServer,
+    server: yield* startServer(),
     /** Sends a frame that contains a number, and returns the datagram. */
     send: (number: number, size = 9) => {
       const index = wire.datagrams.length
@@ -88,7 +103,7 @@ describe("a receiver of sealed datagrams", () => {
     test(`refuses a recording from before its restart if the sender is ${isCut ? "silent" : "present"}`, function*() {
       const { inject, send, startServer, wire } = yield* makePair()
       send(1)
-      const server = yield* startServer
+      const server = yield* startServer()
       wire.isCut = isCut
       // the recording includes the answer to an earlier challenge
       for (const datagram of wire.datagrams.slice()) inject(datagram)
@@ -98,6 +113,15 @@ describe("a receiver of sealed datagrams", () => {
       assert.deepStrictEqual(server.numbers(), [2])
     })
   }
+
+  test("refuses a datagram from 1 ms before its restart", function*() {
+    const { inject, send, startServer } = yield* makePair()
+    const recorded = send(1)
+    const server = yield* startServer(1)
+    inject(recorded)
+    send(2)
+    assert.deepStrictEqual(server.numbers(), [2])
+  })
 
   test("reports no replay if a lost challenge has held a datagram back", function*() {
     const { inject, send, server, wire } = yield* makePair()
@@ -129,7 +153,7 @@ describe("a receiver of sealed datagrams", () => {
   test("holds at most 1024 datagrams, and drops stale ones first", function*() {
     const { inject, send, startServer, wire } = yield* makePair()
     const stale = send(1)
-    const server = yield* Effect.delay(startServer, "1 minute")
+    const server = yield* Effect.delay(startServer(), "1 minute")
     wire.isCut = true
     inject(send(2))
     for (let count = 0; count < 1024; count++) inject(stale, 5)
