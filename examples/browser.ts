@@ -9,6 +9,11 @@ const executablePath = process.env["PATH"]?.split(Path.delimiter).map((folder) =
 
 export const hasBrowser = executablePath !== undefined
 
+// without this error, CI would skip all tests of the pages and still pass
+if (!hasBrowser && process.env["CI"] !== undefined) {
+  throw new Error("CI needs a browser, but PATH has no program `chromium`. Install Chromium")
+}
+
 /** Starts the browser, which can reach only loopback. It ends when the scope closes. */
 export const launchBrowser = Effect.acquireRelease(
   Effect.promise(() => chromium.launch({
