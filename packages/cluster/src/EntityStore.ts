@@ -102,8 +102,8 @@ export const layerSqlWith = (
 
 /**
  * A store in PostgreSQL, or in SQLite 3.43 or later. It takes the name of the cluster from the node, so provide the node's
- * layer to it. Fails with `EntityStoreError` if it cannot create its tables. Fails with `InvalidOption` for SQLite if
- * other machines can reach the node.
+ * layer to it. Fails with `EntityStoreError` if it cannot create its tables, or if they have columns or a format version
+ * that this release cannot use. Fails with `InvalidOption` for SQLite if other machines can reach the node.
  *
  * **Details**
  *

@@ -12,9 +12,11 @@ import type * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import type { GossipError, InvalidOption } from "../internal/errors.ts"
+import { leaseVersion } from "../internal/formatVersion.ts"
 import { decode, defaultsOf, text, withDefault } from "../internal/optionSchema.ts"
 import { layerPart } from "../internal/parts.ts"
-import { LeaseError, LeaseStoreFailed } from "./errors.ts"
+import { fail, LeaseError, LeaseStoreFailed } from "./errors.ts"
+import { ensureFormat } from "./internal/store/formatRecord.ts"
 import * as Api from "./internal/store/kubernetesApi.ts"
 import { type Entry, LeaseStore } from "./LeaseStore.ts"
 
@@ -111,12 +113,9 @@ const make = Effect.fnUntraced(function*({ name, ...connection }: typeof Options
   // try each verb without an effect, because a missing right to delete would otherwise show only at the first failover
   const probe = "access-check"
   const dryRun = call({ method: "POST", path: "?dryRun=All", body: toObject(probe, ""), response: Schema.String })
-  yield* Effect.all([list, get(probe), dryRun, update(probe, "", ""), remove(probe, "")]).pipe(
-    Effect.timeoutOrElse({ duration: openTimeout, orElse: () => Effect.fail(`no answer within ${openTimeout}`) }),
-    failAs("open")
-  )
+  const checkRights = Effect.all([list, get(probe), dryRun, update(probe, "", ""), remove(probe, "")])
 
-  return LeaseStore.of({
+  const store = LeaseStore.of({
     read: (key) => get(key).pipe(Effect.map(Option.map(toEntry)), failAs("read")),
     list: list.pipe(Effect.map((found) => Option.getOrThrow(found).items.map(toEntry)), failAs("list")),
     compareAndSet: (key, expected, value) =>
@@ -126,6 +125,16 @@ const make = Effect.fnUntraced(function*({ name, ...connection }: typeof Options
       ),
     delete: (key, expected) => remove(key, expected).pipe(Effect.map(Option.isSome), failAs("delete"))
   })
+
+  yield* checkRights.pipe(
+    failAs("open"),
+    Effect.andThen(ensureFormat(store, leaseVersion, `the Lease objects ${name}.*`)),
+    Effect.timeoutOrElse({
+      duration: openTimeout,
+      orElse: () => fail(new LeaseStoreFailed({ operation: "open", cause: `no answer within ${openTimeout}` }))
+    })
+  )
+  return store
 })
 
 /**
@@ -145,7 +154,8 @@ export const layerWith = (
  * **Details**
  *
  * The service account needs `get`, `list`, `create`, `update` and `delete` on `leases` in `coordination.k8s.io`. The
- * layer checks these rights at its start, and fails with `LeaseStoreFailed`.
+ * layer checks these rights at its start, and fails with `LeaseStoreFailed`. It also fails if the objects have a format
+ * version that this release cannot read.
  *
  * **Example** (A store with a client that trusts the cluster)
  *

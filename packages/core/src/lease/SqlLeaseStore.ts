@@ -12,11 +12,14 @@ import * as Schema from "effect/Schema"
 import { SqlClient } from "effect/sql/SqlClient"
 import type { Statement } from "effect/sql/Statement"
 import type { GossipError, InvalidOption } from "../internal/errors.ts"
+import { leaseVersion } from "../internal/formatVersion.ts"
 import { decode, defaultsOf, withDefault } from "../internal/optionSchema.ts"
 import { layerPart } from "../internal/parts.ts"
 import { secretBytes } from "../internal/secretBytes.ts"
 import { fail, type LeaseError, LeaseStoreFailed } from "./errors.ts"
+import { ensureFormat } from "./internal/store/formatRecord.ts"
 import { type Entry, LeaseStore } from "./LeaseStore.ts"
+import * as SqlColumns from "./sqlColumns.ts"
 import * as SqlConnections from "./sqlConnections.ts"
 
 /**
@@ -41,6 +44,8 @@ export const Options = Schema.Struct({
  */
 export type Options = typeof Options.Encoded
 
+const columns = { key: "TEXT PRIMARY KEY", value: "TEXT NOT NULL", version: "TEXT NOT NULL" }
+
 const toEntry = ([key, value, version]: ReadonlyArray<unknown>): Entry => ({
   key: String(key),
   value: String(value),
@@ -64,16 +69,17 @@ const make = Effect.fnUntraced(function*(settings: typeof Options.Type) {
       (error) => fail(new LeaseStoreFailed({ operation, cause: error.reason.cause ?? error }))
     )
 
+  const foundColumns = yield* run("open", SqlColumns.query(sql, settings.table))
+  const problem = SqlColumns.findProblem(settings.table, columns, foundColumns)
+  if (problem !== undefined) return yield* fail(new LeaseStoreFailed({ operation: "open", cause: problem }))
+
   const select = sql`SELECT key, value, version FROM ${table}`
   const check = run("open", sql`${select} LIMIT 0`)
-  const create = run(
-    "open",
-    sql`CREATE TABLE IF NOT EXISTS ${table} (key TEXT PRIMARY KEY, value TEXT NOT NULL, version TEXT NOT NULL)`
-  )
+  const create = run("open", sql`CREATE TABLE IF NOT EXISTS ${table} (${SqlColumns.define(sql, columns)})`)
   // An existing table needs no right to create tables. In PostgreSQL, all but one of several concurrent creations fail.
   yield* Effect.catch(check, () => Effect.andThen(Effect.retry(create, { times: 1 }), check))
 
-  return LeaseStore.of({
+  const store = LeaseStore.of({
     read: (key) => Effect.map(run("read", sql`${select} WHERE key = ${key}`), (rows) => Array.head(rows.map(toEntry))),
     list: Effect.map(run("list", select), Array.map(toEntry)),
     compareAndSet: Effect.fnUntraced(function*(key, expected, value) {
@@ -90,6 +96,8 @@ const make = Effect.fnUntraced(function*(settings: typeof Options.Type) {
         (rows) => rows.length > 0
       )
   })
+  yield* ensureFormat(store, leaseVersion, `the table ${settings.table}`)
+  return store
 })
 
 /**
@@ -104,7 +112,8 @@ export const layerWith = (
   layerPart(LeaseStore, "SqlLeaseStore", Effect.flatMap(decode(Options, options), make))
 
 /**
- * Keeps leases in the table `gossip_leases`, and creates this table if it is missing. Fails with `LeaseStoreFailed`.
+ * Keeps leases in the table `gossip_leases`, and creates this table if it is missing. Fails with `LeaseStoreFailed`,
+ * also if the table has columns or a format version that this release cannot use.
  *
  * **Details**
  *

@@ -135,7 +135,9 @@ const register = Effect.fnUntraced(function*(unlimited: LeaseStore["Service"], a
     // an answer that a later one has overtaken would look like a renewal
     if (reading > observed) staleness.observe(entries)
     observed = Math.max(observed, reading)
-    const live = yield* Effect.filter(entries, survives, { concurrency: 8 })
+    // an unreadable record can belong to another release, so it is neither used nor deleted
+    const readable = entries.filter(({ value }) => Option.isSome(decode(value)))
+    const live = yield* Effect.filter(readable, survives, { concurrency: 8 })
     return live.flatMap((entry) =>
       Option.toArray(decode(entry.value)).map((node) => ({ ...node, isRenewed: staleness.isRenewed(entry) }))
     )

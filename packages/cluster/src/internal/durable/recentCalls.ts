@@ -1,4 +1,6 @@
 /** The calls that an entity must not run again, with their replies. They are stored in the column `calls` of its row. */
+import { StoredRecords } from "@effect-gossip/core/internal"
+import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import type { CallId } from "./callIds.ts"
 
@@ -19,7 +21,7 @@ interface Caller {
 
 const Slot = Schema.Tuple([Schema.Int, Schema.Struct({ number: Schema.Int, reply: Schema.NullOr(Schema.String) })])
 const Stored = Schema.Array(Schema.Tuple([Schema.String, Schema.Int, Schema.Int, Schema.Array(Slot)]))
-const decode = Schema.decodeSync(Schema.fromJsonString(Stored))
+const parse = StoredRecords.parseKeepingUnknownFields(Stored)
 
 export class RecentCalls {
   /** In the order of their last calls. */
@@ -27,7 +29,7 @@ export class RecentCalls {
 
   /** Throws if the text is invalid. */
   constructor(text: string | null) {
-    for (const [name, expires, oldest, slots] of text === null ? [] : decode(text)) {
+    for (const [name, expires, oldest, slots] of text === null ? [] : Result.getOrThrow(parse(text))) {
       this.#callers.set(name, { expires, oldest, slots: new Map(slots) })
     }
   }

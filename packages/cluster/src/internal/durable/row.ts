@@ -1,5 +1,12 @@
-/** The data of one entity: its state, its timers, and the bounds of its history. */
+/**
+ * The data of one entity: its state, its timers, and the bounds of its history.
+ *
+ * Each stored object can have further fields, which a later release has added. They must survive a rollback, so always
+ * change such an object by spreading it.
+ */
+import { StoredRecords } from "@effect-gossip/core/internal"
 import * as Effect from "effect/Effect"
+import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
 import type { Formats } from "./definition.ts"
 import { readPart, Versioned } from "./format.ts"
@@ -36,7 +43,7 @@ const History = Schema.Struct({
 export type History = typeof History.Type
 
 /** The column `value`. */
-const Value = Schema.Struct({
+export const Value = Schema.Struct({
   /** `null` stands for the initial state. */
   state: Schema.NullOr(Versioned),
   timers: Schema.Array(StoredTimer),
@@ -53,15 +60,18 @@ export interface State<S> {
 
 export interface Row<S> extends Omit<Value, "state"> {
   readonly state: State<S>
+  /** The fields of the `Value` that this release does not know. */
+  readonly unknownFields: object
   /** The `Value` as JSON. */
   readonly text: string
 }
 
-export const make = <S>(state: State<S>, timers: Value["timers"], history: History): Row<S> => ({
+export const make = <S>({ history, state, timers, unknownFields }: Omit<Row<S>, "text">): Row<S> => ({
   state,
   timers,
   history,
-  text: JSON.stringify({ state: state.stored, timers, history } satisfies Value)
+  unknownFields,
+  text: JSON.stringify({ state: state.stored, timers, history, ...unknownFields } satisfies Value)
 })
 
 /** Whether the entity is deleted, or was never changed. */
@@ -78,15 +88,19 @@ export const dueAt = ({ at, isOutbox }: StoredTimer): number => isOutbox ? atOnc
 export const earliest = (timers: ReadonlyArray<StoredTimer>, timeOf = dueAt): number | null =>
   timers.length === 0 ? null : timers.reduce((first, timer) => Math.min(first, timeOf(timer)), Infinity)
 
-const decodeValue = Schema.decodeSync(Schema.fromJsonString(Value))
+const parseValue = StoredRecords.parseKeepingUnknownFields(Value)
 
 export const read = Effect.fnUntraced(function*<S, T, E>(formats: Formats<S, T, E>, key: string, text: string | null) {
   const initial = (): State<S> => ({ value: formats.initial(), stored: null })
-  if (text === null) return make(initial(), [], { epoch: "", last: 0, trimmed: 0, deleted: 0 })
-  const { history, state: stored, timers } = yield* readPart(key, "row", () => decodeValue(text))
-  if (stored === null) return make(initial(), timers, history)
+  if (text === null) {
+    const history = { epoch: "", last: 0, trimmed: 0, deleted: 0 }
+    return make({ state: initial(), timers: [], history, unknownFields: {} })
+  }
+  const parsed = yield* readPart(key, "row", () => Result.getOrThrow(parseValue(text)))
+  const { history, state: stored, timers, ...unknownFields } = parsed
+  if (stored === null) return make({ state: initial(), timers, history, unknownFields })
   const { json: all, value } = yield* formats.state.read(key, stored)
   const known = yield* readPart(key, "state", () => formats.state.toJson(value))
   const fields = JSON.stringify(all) === JSON.stringify(known) ? undefined : { all, known }
-  return make({ value, stored, fields }, timers, history)
+  return make<S>({ state: { value, stored, fields }, timers, history, unknownFields })
 })

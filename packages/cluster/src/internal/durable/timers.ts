@@ -109,8 +109,8 @@ export const make = <S, T, E>(
   const replace = (timer: Row.StoredTimer, next: Row.StoredTimer) =>
     turns.run(Effect.sync(() => {
       if (!isSet(timer)) return false
-      const { history, state, timers } = activation.current()
-      const row = Row.make(state, timers.map((other) => other === timer ? next : other), history)
+      const current = activation.current()
+      const row = Row.make({ ...current, timers: current.timers.map((other) => other === timer ? next : other) })
       activation.commit({ change: { row, events: [] } })
       return true
     }))

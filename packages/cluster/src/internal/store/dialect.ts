@@ -13,7 +13,7 @@ export type Columns = Readonly<Record<string, "TEXT" | "BIGINT" | "BOOLEAN">>
 
 export interface Dialect {
   /** The type of a key. Keys are ordered by their bytes. */
-  readonly keyType: Fragment
+  readonly keyType: string
   /** The clock of the database, in milliseconds since 1970. */
   readonly now: Fragment
   /** A table of the elements of a JSON array, with the column `value`. */

@@ -39,7 +39,7 @@ export const make = Effect.fnUntraced(function*(sql: SqlClient, { entities, even
     pooled((connection) => connection.executeValuesUnprepared(...query.compile()))
 
   const dialect: Dialect = {
-    keyType: sql`TEXT COLLATE "C"`,
+    keyType: `TEXT COLLATE "C"`,
     now: sql`CAST(extract(epoch FROM statement_timestamp()) * 1000 AS BIGINT)`,
     elements: (json) => sql`jsonb_array_elements(CAST(CAST(${json} AS TEXT) AS JSONB))`,
     // `LATERAL` and `OFFSET 0` fix the plan: one lookup in the index for each key

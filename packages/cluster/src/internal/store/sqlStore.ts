@@ -1,4 +1,5 @@
 /** Opens the entity store in the database of a `SqlClient`. */
+import { entityVersion, type FormatVersion } from "@effect-gossip/core/internal"
 import * as Effect from "effect/Effect"
 import * as Predicate from "effect/Predicate"
 import type { SqlClient } from "effect/sql/SqlClient"
@@ -17,33 +18,38 @@ const isRejected = ({ reason: { _tag, cause } }: SqlError): boolean =>
   _tag === "ConstraintError" || _tag === "UniqueViolation" ||
   Predicate.hasProperty(cause, "code") && dataErrors.test(String(cause.code))
 
+const toStoreError = (operation: EntityStoreError["operation"], error: SqlError) =>
+  new EntityStoreError({ operation, cause: error.reason.cause ?? error, isRejected: isRejected(error) })
+
 const attempt = <A>(operation: EntityStoreError["operation"], effect: Effect.Effect<A, SqlError>) =>
-  Effect.mapError(
-    effect,
-    (error) => new EntityStoreError({ operation, cause: error.reason.cause ?? error, isRejected: isRejected(error) })
-  )
+  Effect.mapError(effect, (error) => toStoreError(operation, error))
 
-export const make = Effect.fnUntraced(function*(client: SqlClient, cluster: string) {
-  const sql = client.withoutTransforms()
-  const names = namesOf(sql, cluster)
-  const cause = `use PostgreSQL or SQLite instead of ${client.driver}`
-  const dialect = yield* sql.onDialectOrElse({
-    pg: () => Postgres.make(sql, names),
-    sqlite: () => Effect.succeed(Sqlite.make(sql, names)),
-    orElse: () => Effect.fail(new EntityStoreError({ operation: "open", cause }))
-  })
-  yield* attempt("open", Tables.ensure(sql, names, dialect))
-  const operations = makeOperations(sql, names, dialect)
+export const make = Effect.fnUntraced(
+  function*(client: SqlClient, cluster: string, format: FormatVersion = entityVersion) {
+    const sql = client.withoutTransforms()
+    const names = namesOf(sql, cluster)
+    const cause = `use PostgreSQL or SQLite instead of ${client.driver}`
+    const dialect = yield* sql.onDialectOrElse({
+      pg: () => Postgres.make(sql, names),
+      sqlite: () => Effect.succeed(Sqlite.make(sql, names)),
+      orElse: () => Effect.fail(new EntityStoreError({ operation: "open", cause }))
+    })
+    yield* Effect.mapError(
+      Tables.ensure(sql, names, dialect, format),
+      (error) => error._tag === "SqlError" ? toStoreError("open", error) : error
+    )
+    const operations = makeOperations(sql, names, dialect)
 
-  const store: Operations = {
-    claim: (claims, owner) => attempt("claim", operations.claim(claims, owner)),
-    write: (writes) => attempt("write", operations.write(writes)),
-    receipts: (queries) => attempt("receipts", operations.receipts(queries)),
-    events: (query) => attempt("events", operations.events(query)),
-    due: (query) => attempt("due", operations.due(query)),
-    list: (query) => attempt("list", operations.list(query)),
-    collect: (limit) => attempt("collect", operations.collect(limit)),
-    inspect: (key) => attempt("inspect", operations.inspect(key))
+    const store: Operations = {
+      claim: (claims, owner) => attempt("claim", operations.claim(claims, owner)),
+      write: (writes) => attempt("write", operations.write(writes)),
+      receipts: (queries) => attempt("receipts", operations.receipts(queries)),
+      events: (query) => attempt("events", operations.events(query)),
+      due: (query) => attempt("due", operations.due(query)),
+      list: (query) => attempt("list", operations.list(query)),
+      collect: (limit) => attempt("collect", operations.collect(limit)),
+      inspect: (key) => attempt("inspect", operations.inspect(key))
+    }
+    return store
   }
-  return store
-})
+)

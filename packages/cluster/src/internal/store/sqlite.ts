@@ -29,7 +29,7 @@ export const make = (sql: SqlClient, { events }: Names): Dialect => {
     sql`SELECT value AS key FROM json_each(${JSON.stringify(rows.map(([key]) => key))})`
 
   return {
-    keyType: sql`TEXT`,
+    keyType: "TEXT",
     now: sql`CAST(unixepoch('subsec') * 1000 AS BIGINT)`,
     elements: (json) => sql`json_each(${json})`,
     lockInOrder: (batch) => batch,

@@ -44,6 +44,16 @@ export const nextRecord = (last: LastRun | undefined, time: number, schedule: nu
   schedule
 })
 
+const unknownFieldsOf = (record: object | undefined, known: object) =>
+  Object.fromEntries(Object.entries(record ?? {}).filter(([name]) => !Object.hasOwn(known, name)))
+
+/** Adds to `next` the fields that a later release has written to the stored record. */
+export const keepUnknownFields = (stored: LastRun | undefined, next: LastRun): LastRun => {
+  const run = { ...next, ...unknownFieldsOf(stored, LastRun.fields) }
+  if (next.attempts === undefined) return run
+  return { ...run, attempts: { ...next.attempts, ...unknownFieldsOf(stored?.attempts, Attempts.fields) } }
+}
+
 export const stepOf = ({ attempts }: LastRun): number => attempts?.step ?? 0
 
 export const isNewer = (run: LastRun, other: LastRun | undefined): boolean =>

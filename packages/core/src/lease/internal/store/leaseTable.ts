@@ -1,6 +1,7 @@
 /** The one record in a lease store that says which session holds which leases. It changes only when they change. */
 import * as Schema from "effect/Schema"
 import { ClusterName, Incarnation, NodeId } from "../../../internal/fields.ts"
+import { parseKeepingUnknownFields } from "../../../internal/storedRecords.ts"
 import { LastRun } from "../cron/lastRun.ts"
 import { SessionKey } from "./sessionRecord.ts"
 
@@ -9,7 +10,7 @@ export const tableKey = "leases"
 /** The name of a lease, which has the same limits as the name of a node. */
 export const LeaseName = ClusterName
 
-const LeaseTable = Schema.Struct({
+export const LeaseTable = Schema.Struct({
   /** The random id of the store. */
   id: Schema.String.check(Schema.isBetweenLength(1, 32)),
   /** The highest fencing token so far. */
@@ -27,7 +28,8 @@ export const emptyTable = (id: string): LeaseTable => ({ id, token: 0, holders: 
 
 export const encodeTable = (table: LeaseTable): string => JSON.stringify(table)
 
-export const decodeTable = Schema.decodeResult(Schema.fromJsonString(LeaseTable))
+/** The result can have fields of a later release. So always change a table and its entries by spreading them. */
+export const decodeTable = parseKeepingUnknownFields(LeaseTable)
 
 export const isSameTable = Schema.toEquivalence(LeaseTable)
 
@@ -65,7 +67,7 @@ export const withClaim = (table: LeaseTable, { held, node, session, waiting, wan
   const granted = available(table.holders, queue, session, wanted)
   const names = [...held, ...granted]
   const index = table.holders.findIndex((holder) => holder.session === session)
-  const own = names.length === 0 ? [] : [{ session, node, names }]
+  const own = names.length === 0 ? [] : [{ ...table.holders[index], session, node, names }]
   const holders = index === -1 ? [...table.holders, ...own] : table.holders.toSpliced(index, 1, ...own)
 
   const queued = new Set(queue.filter((waiter) => waiter.session === session).map(({ name }) => name))

@@ -7,7 +7,7 @@
  *
  * @pure
  */
-import { isNewer, type LastRun, maxJobs } from "../cron/lastRun.ts"
+import { isNewer, keepUnknownFields, type LastRun, maxJobs } from "../cron/lastRun.ts"
 import { type LeaseTable, withClaim } from "./leaseTable.ts"
 
 /** A lease that this node holds. */
@@ -205,8 +205,9 @@ export class SessionLeases {
   #withRuns(stored: LeaseTable["runs"], mayGrow: boolean): LeaseTable["runs"] {
     const runs = new Map(stored)
     for (const [name, run] of this.#runs) {
-      if (!isNewer(run, runs.get(name))) this.#runs.delete(name)
-      else if (runs.delete(name) || mayGrow) runs.set(name, run)
+      const last = runs.get(name)
+      if (!isNewer(run, last)) this.#runs.delete(name)
+      else if (runs.delete(name) || mayGrow) runs.set(name, keepUnknownFields(last, run))
     }
     return [...runs].slice(-maxJobs)
   }

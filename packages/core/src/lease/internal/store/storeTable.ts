@@ -36,7 +36,9 @@ export const make = Effect.fnUntraced(
       if (entry.value === known.value) return known.table
       const result = Table.decodeTable(entry.value)
       if (result._tag === "Failure") {
-        const cause = `the record "${entry.key}" is malformed. Stop all nodes, and delete it. ${result.failure.message}`
+        const cause =
+          `the record "${entry.key}" is malformed, so all leases count as held. If another release has written it, `
+          + `run that release. Otherwise stop all nodes, and delete the record. ${result.failure.message}`
         return yield* fail(new LeaseStoreFailed({ operation: "list", cause }))
       }
       known = { value: entry.value, table: result.success }
