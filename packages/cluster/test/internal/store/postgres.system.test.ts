@@ -1,4 +1,5 @@
 /** The entity store on real servers. */
+import { SqlLeaseStore } from "@effect-gossip/core"
 import * as PgClient from "@effect/sql-pg/PgClient"
 import { assert, describe, it } from "@effect/vitest"
 import { Context, Effect, Fiber, Layer, Option, Redacted, Schedule } from "effect"
@@ -10,6 +11,7 @@ import * as Relay from "../../../../../scripts/servers/relay.ts"
 import { shareServer } from "../../../../../scripts/servers/shareServer.ts"
 import * as EntityStore from "../../../src/EntityStore.ts"
 import { allDue, claim, eventsAt, history, open, put, receipt, suite, writeOf } from "../../support/entityStoreSuite.ts"
+import * as OtherReleases from "../../support/otherReleasesSuite.ts"
 import { until } from "../database/probes.ts"
 import { boxes, call } from "../durable/scripts.ts"
 
@@ -53,6 +55,27 @@ describe.skipIf(Postgres.isSkipped)("one server", { timeout: 60_000 }, () => {
     const settings = { pool_mode: "transaction", default_pool_size: 2, server_round_robin: 1 }
     const pooler = shareServer(Effect.flatMap(database, ({ server }) => PgBouncer.start(server, settings)))
     suite("in transaction mode", Effect.zipWith(pooler, database, (at, { url }) => storageAt(Relay.through(at, url))))
+  })
+
+  describe("with the tables of another release", () => {
+    const emptyDatabase = Effect.flatMap(database, ({ server }) => server.create(`release${clusters++}`))
+    OtherReleases.suite(Effect.map(emptyDatabase, (url) => client(url)))
+
+    it.live("the stores start without the right to create tables", () =>
+      Effect.gen(function*() {
+        const url = yield* emptyDatabase
+        const Stores = Layer.merge(EntityStore.layerSqlWith({ cluster: "shop" }), SqlLeaseStore.layer)
+        const startOn = (sql: SqlClient.SqlClient) =>
+          open(Layer.provide(Stores, Layer.succeed(SqlClient.SqlClient, sql)))
+        const owner = yield* connect(url)
+        yield* startOn(owner)
+        yield* owner`CREATE ROLE restricted LOGIN`
+        yield* owner`REVOKE CREATE ON SCHEMA public FROM PUBLIC`
+        yield* owner`GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO restricted`
+        const restricted = yield* connect(url.replace("bench@", "restricted@"))
+        yield* Effect.flip(restricted`CREATE TABLE forbidden ()`)
+        assert.lengthOf(yield* put(yield* startOn(restricted), writeOf("A/1")), 1)
+      }))
   })
 
   it.live("a write outlasts the rollback of the application's transaction", () =>

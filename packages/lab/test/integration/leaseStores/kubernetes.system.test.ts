@@ -48,6 +48,15 @@ describe.skipIf(Kubernetes.isSkipped)("Kubernetes", { timeout: 60_000 }, () => {
       }
     }))
 
+  it.live("does not start if the objects have a newer format version", () =>
+    Effect.gen(function*() {
+      const options = yield* account()
+      const store = yield* open(layer(options))
+      yield* store.compareAndSet("format", undefined, "99")
+      const { message } = yield* Effect.flip(open(layer(options)))
+      assert.include(message, "the Lease objects gossip.* has the format version 99")
+    }))
+
   it.live.each(Kubernetes.leaseVerbs)("does not start without the right to %s", (verb) =>
     Effect.gen(function*() {
       const options = yield* account(Kubernetes.leaseVerbs.filter((other) => other !== verb))
