@@ -68,7 +68,7 @@ const casesOf = (module: string, options: string): Record<string, Case> => {
 const cases: Record<string, Case> = {
   "no node": [
     `run(Layer.mergeAll(M.layer, C.layer, T.layer, P.layer))`,
-    lacks("LocalNode", "PresenceLists", "Replication", "Topics")
+    lacks("Broadcast", "LocalNode", "PresenceLists", "Replication")
   ],
   "no node for a registry": [`run(R.layer)`, lacks("LocalNode", "PresenceLists")],
   "a node that is merged, not provided": [

@@ -209,7 +209,6 @@ export type Services =
   | Propagation
   | Lifecycle
   | Broadcast.Broadcast
-  | TopicService.Topics
   | Replication.Replication
   | Presence.PresenceLists
 

@@ -12,10 +12,10 @@
  *
  * @since 0.1.0
  */
+import type { Broadcast } from "@effect-gossip/core/broadcast/Broadcast"
 import type { Membership } from "@effect-gossip/core/membership/Membership"
 import type { LocalNode } from "@effect-gossip/core/node/LocalNode"
 import type { PresenceLists } from "@effect-gossip/core/presence/Presence"
-import type { Topics } from "@effect-gossip/core/topic/Topic"
 import * as Cache from "effect/Cache"
 import * as Effect from "effect/Effect"
 import type * as Persistable from "effect/persistence/Persistable"
@@ -63,7 +63,7 @@ export const make = <K extends Persistable.Any, R = never, ServiceMode extends "
   | LocalNode
   | PresenceLists
   | Membership
-  | Topics
+  | Broadcast
 > =>
   Effect.gen(function*() {
     const persisted = yield* (yield* Persistence).make({

@@ -16,12 +16,11 @@
  *
  * @since 0.1.0
  */
-import type { BroadcastError, TopicTaken } from "@effect-gossip/core/broadcast/Broadcast"
+import type { Broadcast, BroadcastError, TopicTaken } from "@effect-gossip/core/broadcast/Broadcast"
 import type { Membership } from "@effect-gossip/core/membership/Membership"
 import type { LocalNode } from "@effect-gossip/core/node/LocalNode"
 import type * as Presence from "@effect-gossip/core/presence/Presence"
 import type { PresenceLists } from "@effect-gossip/core/presence/Presence"
-import type { Topics } from "@effect-gossip/core/topic/Topic"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Hash from "effect/Hash"
@@ -129,7 +128,7 @@ const make = Effect.gen(function*() {
 export const layer: Layer.Layer<
   Reactivity.Reactivity,
   Presence.OpenError | Presence.SetError | BroadcastError<TopicTaken>,
-  LocalNode | PresenceLists | Membership | Topics
+  LocalNode | PresenceLists | Membership | Broadcast
 > = Layer.provide(
   Layer.effect(Reactivity.Reactivity, make),
   QueryTracking.layer

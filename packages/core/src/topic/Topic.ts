@@ -46,7 +46,7 @@ import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
-import { oneShotPrefix } from "../broadcast/Broadcast.ts"
+import { type Broadcast, oneShotPrefix } from "../broadcast/Broadcast.ts"
 import {
   type BroadcastError,
   fail,
@@ -64,7 +64,7 @@ import { Kernel } from "../node/kernel.ts"
 import type { LocalNode } from "../node/LocalNode.ts"
 import { channelFrame, concat, traceFrame } from "./internal/batch.ts"
 import type { Subscription } from "./internal/environment.ts"
-import { Topics } from "./internal/service.ts"
+import { BroadcastWithTopics } from "./internal/service.ts"
 import { Channels } from "./internal/streams/channels.ts"
 import type { Gap, Message } from "./internal/streams/element.ts"
 import { makePayloads } from "./internal/streams/payloads.ts"
@@ -74,8 +74,6 @@ import { makePayloads } from "./internal/streams/payloads.ts"
 // -----------------------------------------------------------------------------
 
 export { type Gap, isMessage, type Message } from "./internal/streams/element.ts"
-
-export { Topics } from "./internal/service.ts"
 
 /**
  * The messages of a topic that share a name, such as those of one room.
@@ -198,7 +196,7 @@ export interface Definition<Self, Id extends string, S extends Schema.Codec<unkn
    *
    * Fails with `TopicTaken` if the node already has a topic with this name, and with `InvalidOption`.
    */
-  readonly layer: Layer.Layer<Self, BroadcastError<TopicTaken> | GossipError<InvalidOption>, LocalNode | Topics>
+  readonly layer: Layer.Layer<Self, BroadcastError<TopicTaken> | GossipError<InvalidOption>, LocalNode | Broadcast>
 }
 
 // -----------------------------------------------------------------------------
@@ -279,10 +277,10 @@ const make = Effect.fnUntraced(function*<A>(id: string, options: Options<Schema.
   // compile the schema here, so that an unsupported schema fails when the layer is built, and not when the module is
   // imported
   const payloads = makePayloads(options.payload)
-  const topics = yield* Topics
+  const { now, settings, topics } = yield* BroadcastWithTopics
   const node = yield* Kernel
   const observer = yield* ActionObserver
-  const maxBytes = topics.settings.maxBytes + spareBytes
+  const maxBytes = settings.maxBytes + spareBytes
   const fork = yield* FiberSet.makeRuntime()
   /** Number of subscribers that need the CPU to catch up. While there are any, the publishers of this topic wait. */
   let busySubscribers = 0
@@ -302,7 +300,7 @@ const make = Effect.fnUntraced(function*<A>(id: string, options: Options<Schema.
     capacity,
     maxBytes,
     decode: payloads.decode,
-    now: topics.now,
+    now,
     holdBack: (effect) => fork(withBackPressure(effect))
   })
   const attributes = { topic }

@@ -21,6 +21,7 @@ import { make as makeStatus } from "../../src/node/internal/status.ts"
 import { LocalNode } from "../../src/node/LocalNode.ts"
 import { channelFrame, concat, maxBatchMessages, writeHeader } from "../../src/topic/internal/batch.ts"
 import type { Subscription } from "../../src/topic/internal/environment.ts"
+import { BroadcastWithTopics, type Topics } from "../../src/topic/internal/service.ts"
 import * as Topic from "../../src/topic/Topic.ts"
 import { between } from "../support/arbitraries.ts"
 
@@ -28,7 +29,7 @@ class Evict extends Topic.Service<Evict>()("test/Evict", {
   payload: Schema.Struct({ key: Schema.String, at: Schema.optionalKey(Schema.Int) })
 }) {}
 
-/** A fake of the service `Topics`. The test uses it to deliver messages and to end streams. */
+/** A fake of the topics of a node. The test uses it to deliver messages and to end streams. */
 const makeFake = (limit = 1000) => {
   const subscriptions = new Map<string, Subscription & { readonly strategy: Strategy | undefined }>()
   const drops: Array<string> = []
@@ -52,10 +53,8 @@ const makeFake = (limit = 1000) => {
     drop: Effect.succeed((reason: string) => drops.push(reason)),
     failure: Effect.succeed(Deferred.await(ended))
   })
-  const topics = Layer.succeed(Topic.Topics, {
+  const topics: Topics = {
     resume: Effect.void,
-    now: () => 0,
-    settings: { ...defaults, maxBytes: 1024 },
     publish: (topic, payload) =>
       payload.length > limit
         ? fail(new PayloadTooLarge({ size: payload.length, limit }))
@@ -67,9 +66,13 @@ const makeFake = (limit = 1000) => {
           Effect.sync(() => subscriptions.set(topic, { ...subscription, strategy })),
           () => Effect.sync(() => subscriptions.delete(topic))
         ))
-  })
+  }
+  const broadcast = { topics, now: () => 0, settings: { ...defaults, maxBytes: 1024 } }
   return {
-    layer: Layer.merge(topics, Layer.effect(LocalNode, Effect.map(node, (node) => node as never))),
+    layer: Layer.merge(
+      Layer.succeed(BroadcastWithTopics, broadcast as never),
+      Layer.effect(LocalNode, Effect.map(node, (node) => node as never))
+    ),
     subscriptions,
     drops,
     deliver,

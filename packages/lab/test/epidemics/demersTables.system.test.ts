@@ -37,7 +37,7 @@ const spread = (options: RumorMongering.Options, seed: string) => {
   experiment.onDatagram((_, __, messages) => {
     if (messages.some(({ _tag }) => _tag === "Rumor")) lastSent = experiment.now
   })
-  experiment.step(0, (machine) => machine.publish("topic", new Uint8Array(1), () => {}))
+  experiment.step(0, (machine) => machine.publish("topic", new Uint8Array(1)))
   // nodes that pull never stop, so the run ends after 8 rounds without a payload
   experiment.run({ until: Infinity, while: () => experiment.now < lastSent + 8 * second })
   const report = combine(experiment.machines.flatMap((machine) => [...machine.reports().values()]))

@@ -1,11 +1,11 @@
-/** Runs the protocol for rumors and topics on a node, and provides the services `Broadcast` and `Topics`. */
-import * as Context from "effect/Context"
+/** Runs the protocol for rumors and topics on a node, and provides the service `Broadcast`. */
+import type * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import type * as Scope from "effect/Scope"
 import { Broadcast, type Settings } from "../../broadcast/Broadcast.ts"
 import { type BroadcastError, fail, PayloadTooLarge, type TopicTaken } from "../../broadcast/errors.ts"
-import * as BroadcastService from "../../broadcast/service.ts"
+import * as Rumors from "../../broadcast/service.ts"
 import type { Strategy } from "../../broadcast/Strategy.ts"
 import { Reader } from "../../internal/bytes.ts"
 import type { Broken, Ended, GossipError } from "../../internal/errors.ts"
@@ -16,14 +16,8 @@ import { maxHeaderSize } from "./batch.ts"
 import type { Subscription } from "./environment.ts"
 import { makeProtocol } from "./machine.ts"
 
-/**
- * The part of a node that delivers the messages of all topics in order. `Gossip.layer` provides it, and the layer of each
- * topic needs it. An application does not call it.
- *
- * @category services
- * @since 0.1.0
- */
-export class Topics extends Context.Service<Topics, {
+/** The operations that the layer of each topic needs from its node. */
+export interface Topics {
   /** Publishes an encoded message. Completes when the node has sent the message, or has added it to a batch. */
   readonly publish: (
     topic: string,
@@ -39,16 +33,19 @@ export class Topics extends Context.Service<Topics, {
 
   /** Lets the publishers continue. Run this effect when the back-pressure of a subscription has ended. */
   readonly resume: Effect.Effect<void>
+}
 
-  /** Returns the present time on the clock of `Rumor.bornAt`, in milliseconds. */
-  readonly now: () => number
+type BroadcastService = Broadcast["Service"]
 
-  readonly settings: Settings
-}>()(
-  // the key appears in the compiler's messages, so it has the public name
-  // @effect-diagnostics-next-line deterministicKeys:off
-  "@effect-gossip/core/topic/Topic/Topics"
-) {}
+interface WithTopics extends BroadcastService {
+  readonly topics: Topics
+}
+
+/**
+ * The key `Broadcast`, with the type of the whole service. So a topic needs no service that an application would have to
+ * know. Only the layer below provides `Broadcast`, so the cast is safe.
+ */
+export const BroadcastWithTopics = Broadcast as unknown as Context.Service<Broadcast, WithTopics>
 
 /** A node waits at least this many milliseconds before it sends a nack, because batches often overtake each other. */
 const minNackDelay = 100
@@ -59,7 +56,7 @@ const make = Effect.fnUntraced(function*(settings: Settings) {
   // an application that turns anti-entropy off wants no repairs at all, so the node then sends no nacks either
   const hasAntiEntropy = settings.antiEntropy.mode !== "off"
 
-  const { attached, service: broadcast } = yield* BroadcastService.make(
+  const { attached, service: broadcast } = yield* Rumors.make(
     settings,
     (broadcastOptions, now) =>
       makeProtocol(broadcastOptions, {
@@ -74,7 +71,7 @@ const make = Effect.fnUntraced(function*(settings: Settings) {
   )
 
   /** Queues a message, and waits for the step of the node that puts it into a batch. */
-  const submit: Topics["Service"]["publish"] = (topic, message) => {
+  const submit: Topics["publish"] = (topic, message) => {
     const { broadcast, outbox } = attached.machine()
     const limit = Math.max(0, broadcast.maxPayloadSize(topic) - maxHeaderSize)
     if (message.length > limit) return fail(new PayloadTooLarge({ size: message.length, limit }))
@@ -103,19 +100,17 @@ const make = Effect.fnUntraced(function*(settings: Settings) {
     }
   )
 
-  const topics = Topics.of({
+  const topics: Topics = {
     publish: (topic, message) =>
       Effect.suspend(() =>
         attached.machine().outbox.tryAddToBatch(topic, message) ? Effect.void : submit(topic, message)
       ),
     subscribe,
-    resume: Effect.ignore(attached.run<void>((machine, complete) => complete(machine.onBackPressureEnd()))),
-    now: broadcast.now,
-    settings
-  })
-  return Context.add(Context.make(Broadcast, broadcast), Topics, topics)
+    resume: Effect.ignore(attached.run<void>((machine, complete) => complete(machine.onBackPressureEnd())))
+  }
+  return BroadcastWithTopics.of({ ...broadcast, topics })
 })
 
 /** Runs the protocol until the scope of the layer closes. */
-export const layer = (settings: Settings): Layer.Layer<Broadcast | Topics, never, LocalNode | Lifecycle> =>
-  Layer.effectContext(make(settings))
+export const layer = (settings: Settings): Layer.Layer<Broadcast, never, LocalNode | Lifecycle> =>
+  Layer.effect(BroadcastWithTopics, make(settings))
