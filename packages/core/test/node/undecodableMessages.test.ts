@@ -38,9 +38,9 @@ const eachSecond = (count: number) => Array.from({ length: count }, (_, index) =
 type Transports = Map<string, Transport.Transport["Service"]>
 
 /** Runs the older release on `n0`, and the newer one on `n1`. */
-const run = (
+const run = <E>(
   { at, message, way }: Traffic,
-  test: (sim: Simulation.Simulation, transports: Transports) => Effect.Effect<void, unknown>
+  test: (sim: Simulation.Simulation, transports: Transports) => Effect.Effect<void, E>
 ) => {
   const act = (context: KernelContext<Message>, isNewer: boolean) => {
     const { address } = Protocol.randomPeer(context)!
