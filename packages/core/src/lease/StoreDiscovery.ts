@@ -135,9 +135,10 @@ const register = Effect.fnUntraced(function*(unlimited: LeaseStore["Service"], a
     // an answer that a later one has overtaken would look like a renewal
     if (reading > observed) staleness.observe(entries)
     observed = Math.max(observed, reading)
-    // an unreadable record can belong to another release, so it is neither used nor deleted
-    const readable = entries.filter(({ value }) => Option.isSome(decode(value)))
-    const live = yield* Effect.filter(readable, survives, { concurrency: 8 })
+    // An unreadable record can belong to another release, so it is neither used nor deleted. An empty record has no data
+    // that could be lost, so it expires. A process that is killed while it writes a file can leave such a record.
+    const canExpire = entries.filter(({ value }) => value === "" || Option.isSome(decode(value)))
+    const live = yield* Effect.filter(canExpire, survives, { concurrency: 8 })
     return live.flatMap((entry) =>
       Option.toArray(decode(entry.value)).map((node) => ({ ...node, isRenewed: staleness.isRenewed(entry) }))
     )

@@ -3,7 +3,7 @@
  *
  * Each node has one record, such as `node-3f9a.json`, and only that node writes it. So the files need no lock. The node
  * writes a draft and renames it, so that a reader never sees half of a record. `StoreDiscovery` deletes the records that
- * nobody renews, including those that it cannot decode.
+ * nobody renews, including empty ones. It keeps other records that it cannot decode.
  */
 import { LeaseError, LeaseStoreFailed } from "@effect-gossip/core/lease/Lease"
 import type { Entry, LeaseStore } from "@effect-gossip/core/lease/LeaseStore"
