@@ -132,6 +132,11 @@ export const suite = <E1, E2>(database: Effect.Effect<Layer.Layer<SqlClient, E1>
         "the column value has the type JSONB instead of TEXT"
       ],
       ["gossip_receipts", ["ADD COLUMN tenant TEXT NOT NULL"], "the column tenant is NOT NULL without a default"],
+      [
+        "gossip_entities",
+        ["DROP COLUMN calls", "ADD COLUMN calls TEXT NOT NULL DEFAULT '[]'"],
+        "the column calls does not allow NULL"
+      ],
       ["gossip_leases", ["DROP COLUMN value"], "the column value is missing"]
     ] as const
 
@@ -173,6 +178,17 @@ export const suite = <E1, E2>(database: Effect.Effect<Layer.Layer<SqlClient, E1>
         const { message } = yield* Effect.flip(start(1, 1))
         assert.include(message, "the table gossip_entities_shop has the format version 2")
         yield* start(1, 1, "other")
+      })
+    )
+
+    test(
+      "of entities finds the format record where every release looks for it",
+      Effect.gen(function*() {
+        yield* Effect.scoped(openEntities())
+        yield* run("DELETE FROM gossip_receipts")
+        yield* run("INSERT INTO gossip_receipts (key, id, expires, value) VALUES ('', 'format', 4102444800000, '99')")
+        const { message } = yield* Effect.flip(openEntities())
+        assert.include(message, "the table gossip_entities has the format version 99")
       })
     )
 

@@ -13,21 +13,21 @@ export const define = (sql: SqlClient, columns: Columns): Fragment =>
   sql.literal(Object.entries(columns).map(([name, definition]) => `${name} ${definition}`).join(", "))
 
 /**
- * Returns a query with one row for each column: its name, its type, and whether an `INSERT` must give it a value. The
- * result is empty if the table does not exist.
+ * Returns a query with one row for each column: its name, its type, whether it is `NOT NULL`, and whether it has a
+ * default. The result is empty if the table does not exist.
  */
 export const query = (sql: SqlClient, table: string): Statement<unknown> =>
   sql.onDialectOrElse({
     // `to_regclass` follows the search path, as the statements of the stores do
     pg: () => sql`SELECT CAST(attname AS TEXT), format_type(atttypid, atttypmod),
-        attnotnull AND NOT atthasdef AND attidentity = ''
+        attnotnull, atthasdef OR attidentity <> ''
       FROM pg_attribute WHERE attrelid = to_regclass(quote_ident(${table})) AND attnum > 0 AND NOT attisdropped`,
-    orElse: () => sql`SELECT name, type, "notnull" AND dflt_value IS NULL FROM pragma_table_info(${table})`
+    orElse: () => sql`SELECT name, type, "notnull", dflt_value IS NOT NULL FROM pragma_table_info(${table})`
   })
 
 /**
- * Returns the reason why this release cannot use a table, if there is one. A further column is no reason, unless it needs
- * a value. Neither is a missing table, because the stores create it.
+ * Returns the reason why this release cannot use a table, if there is one. An additional column is accepted if it is
+ * nullable or has a default. A missing table is accepted too, because the stores create it.
  *
  * @param found the result of {@link query}
  */
@@ -47,10 +47,15 @@ export const findProblem = (
       differences.push(`the column ${name} has the type ${type} instead of ${expectedType}`)
     }
   }
-  for (const [name, , needsValue] of found) {
-    const alwaysGetsValue = /NOT NULL|PRIMARY KEY/.test(expected[String(name)] ?? "")
-    if (Boolean(needsValue) && !alwaysGetsValue) {
-      differences.push(`the column ${String(name)} is NOT NULL without a default`)
+  for (const [column, , isNotNull, hasDefault] of found) {
+    if (!isNotNull) continue
+    const name = String(column)
+    const definition = expected[name]
+    if (definition === undefined) {
+      if (!hasDefault) differences.push(`the column ${name} is NOT NULL without a default`)
+    } else if (!/NOT NULL|PRIMARY KEY/.test(definition)) {
+      // a default does not help here, because the store writes NULL explicitly
+      differences.push(`the column ${name} does not allow NULL`)
     }
   }
   if (differences.length === 0) return undefined
