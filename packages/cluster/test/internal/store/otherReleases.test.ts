@@ -5,6 +5,7 @@ import { assert, describe, expect, it } from "@effect/vitest"
 import { Effect, References, Schema } from "effect"
 import { RecentCalls } from "../../../src/internal/durable/recentCalls.ts"
 import * as Row from "../../../src/internal/durable/row.ts"
+import { TimerCalls } from "../../../src/internal/durable/timerCalls.ts"
 import { put, writeOf } from "../../support/entityStoreSuite.ts"
 import { suite } from "../../support/otherReleasesSuite.ts"
 import { advance, makeStore, startBox } from "../durable/alone.ts"
@@ -27,6 +28,13 @@ describe("the committed JSON", () => {
     Schema.decodeSync(Schema.fromJsonString(Row.Value), { onExcessProperty: "error" })(valueWithRareFields)
   })
 })
+
+it.effect("a timer gives its calls the committed idempotency keys", () =>
+  Effect.gen(function*() {
+    const { id, retries } = entityFormats[entityVersion.written]!.timerReceipt
+    const calls = new TimerCalls({ id: "t", at: 0, failures: 2, retries, payload: { version: 1, data: null } })
+    assert.strictEqual(yield* calls.runWithKey("Account/a", "Pay", (key) => Effect.succeed(key)), id)
+  }))
 
 it.effect("a call and a failing timer keep the fields that a later release has added to a row", () =>
   Effect.gen(function*() {

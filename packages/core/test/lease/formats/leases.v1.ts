@@ -1,5 +1,5 @@
 /**
- * Version 1 of the records in a lease store. Stores contain this data, so never change this file. If a test fails with
+ * Version 1 of the records in a lease store. Stores contain this data, so never change it here. If a test fails with
  * it, undo the change of the format, or add a file for a new version as `formatVersion.ts` describes.
  */
 
@@ -32,3 +32,14 @@ export const records = [
 /** The record `leases` with the fields that it gets only in rare cases. */
 export const tableWithRareFields = `{"id":"a","token":1,"holders":[],"waiters":[],`
   + `"runs":[["report",{"version":1,"time":2,"attempts":{"step":3,"time":4,"ofRun":1,"inRow":1,"pausedUntil":5}}]]}`
+
+/** The object of `KubernetesLeaseStore` for a record with the key `leases` and the value `{}`. */
+export const kubernetesObject = {
+  apiVersion: "coordination.k8s.io/v1",
+  kind: "Lease",
+  metadata: {
+    name: "gossip.leases",
+    labels: { "effect-gossip/store": "gossip" },
+    annotations: { "effect-gossip/value": "{}" }
+  }
+}

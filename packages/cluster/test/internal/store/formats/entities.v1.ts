@@ -1,5 +1,5 @@
 /**
- * Version 1 of the tables of durable entities. Databases contain this data, so never change this file. If a test fails
+ * Version 1 of the tables of durable entities. Databases contain this data, so never change it here. If a test fails
  * with it, undo the change of the format, or add a file for a new version as `formatVersion.ts` describes.
  */
 
@@ -74,3 +74,9 @@ export const valueWithRareFields = `{"state":null,`
 
 /** A column `calls` with the call number 7 in slot 2. Its caller no longer waits for calls below number 6. */
 export const calls = `[["caller",4102444800000,6,[[2,{"number":7,"reply":"done"}]]]]`
+
+/**
+ * The id of the receipt for the first call of `Pay` by the timer `t`, after that call has twice got a new key. With
+ * another id, a timer that runs again after an upgrade would pay twice.
+ */
+export const timerReceipt = { retries: { "Account/a Pay 0": 2 }, id: "timer:t/Pay/0/2" }
