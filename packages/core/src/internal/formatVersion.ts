@@ -15,9 +15,11 @@
  * may never come.
  *
  * The records of entities and leases follow the rule for files. A new field in their JSON needs no new version, and
- * neither does a new column that is nullable or has a default. An older release keeps such a value when it changes the
- * record, but cannot bring it up to date. Each of these stores has one **format record** with the highest version that a
- * process may have written. A store without this record has version 1.
+ * neither does a new column that is nullable or has a default. When an older release changes the record, it leaves
+ * the new field as it is, so the field may be outdated after a rollback.
+ *
+ * The entity store and the lease store each have one **format record**. It contains the highest version that a process
+ * may have written to that store. A store without this record has version 1.
  *
  * `test/formats` keeps the bytes of each version, and a test fails if they change. "Change a format" in
  * `CONTRIBUTING.md` has the steps.
