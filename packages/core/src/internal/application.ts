@@ -4,6 +4,7 @@
  */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
 import * as Layer from "effect/Layer"
 import type * as Scope from "effect/Scope"
 
@@ -31,14 +32,19 @@ interface Conditions {
   readonly add: (
     name: string,
     reason: string
-  ) => Effect.Effect<{ readonly setUnsafe: (reason: undefined) => void }, never, Scope.Scope>
+  ) => Effect.Effect<{ readonly setUnsafe: (reason: string | undefined) => void }, never, Scope.Scope>
 }
+
+/** The nodes for which the build of an application has failed or was interrupted. */
+const nodesWithFailedBuild = new WeakSet<Conditions>()
 
 /** One build of an application's layer. It ends when it succeeds, or when it has released its layers after a failure. */
 export class Build {
   hasEnded = false
   readonly #actions: Array<() => void> = []
   readonly #nodes = new WeakSet<Conditions>()
+  /** Sets or clears the condition `started` that this build has added to each node. */
+  readonly #conditions = new Map<Conditions, (reason: string | undefined) => void>()
 
   onEnd(action: () => void): void {
     this.#actions.push(action)
@@ -50,6 +56,7 @@ export class Build {
       if (this.hasEnded || this.#nodes.has(node)) return Effect.void
       this.#nodes.add(node)
       return Effect.map(node.add(started.name, started.reason), ({ setUnsafe }) => {
+        this.#conditions.set(node, setUnsafe)
         if (this.hasEnded) setUnsafe(undefined)
         else this.onEnd(() => setUnsafe(undefined))
       })
@@ -59,6 +66,28 @@ export class Build {
   end(): void {
     this.hasEnded = true
     for (const action of this.#actions.splice(0)) action()
+  }
+
+  /**
+   * Runs before a successful build releases its layers. If nobody catches the failure of another build on the same
+   * node, that failure releases this application too. The node must not be ready meanwhile, because a deploy would go on.
+   */
+  beforeRelease(exit: Exit.Exit<unknown, unknown>): void {
+    if (Exit.isSuccess(exit)) return
+    for (const [node, setCondition] of this.#conditions) {
+      if (nodesWithFailedBuild.has(node)) setCondition("the application has failed, and releases its layers")
+    }
+  }
+
+  /** Runs after the build has released its layers. It stops holding its nodes, because others may still use them. */
+  afterRelease(): void {
+    const hasFailed = !this.hasEnded
+    for (const [node, setCondition] of this.#conditions) {
+      if (hasFailed) nodesWithFailedBuild.add(node)
+      setCondition(undefined)
+    }
+    this.#conditions.clear()
+    this.end()
   }
 }
 
@@ -83,10 +112,11 @@ export const asApplication = <A, E, R>(
     const build = new Build()
     // A build that fails or is interrupted must end too, because another application may share its node. This finalizer
     // runs after those of the layers. So a node that nobody shares has stopped by then.
-    yield* Effect.addFinalizer(() => Effect.sync(() => build.end()))
+    yield* Effect.addFinalizer(() => Effect.sync(() => build.afterRelease()))
     const context = Context.add(Context.make(UseGossipProvideNode, {}), Enclosing, [...outer, build])
     return make(build).pipe(
       Layer.provide(Layer.succeedContext(context)),
+      Layer.tap(() => Effect.addFinalizer((exit) => Effect.sync(() => build.beforeRelease(exit)))),
       Layer.tap(() => Effect.sync(() => build.end()))
     )
   }))

@@ -184,6 +184,21 @@ describe("Readiness", () => {
         assert.deepStrictEqual(yield* Effect.provide(missing, node), ["started"])
       }).pipe(Effect.scoped, VirtualTime.runUnsafe))
 
+    for (const position of ["first", "second"]) {
+      it(`a shared node is not ready while an uncaught failure of the ${position} feature stops the other`, () =>
+        Effect.gen(function*() {
+          const SlowToStop = Layer.effectDiscard(Effect.addFinalizer(() => Effect.sleep("5 seconds")))
+          const node = yield* start((node) => {
+            const Failed = Gossip.provideNode(Failing, node)
+            const Built = Gossip.provideNode(SlowToStop, node)
+            const Both = position === "first" ? Layer.merge(Failed, Built) : Layer.merge(Built, Failed)
+            return Effect.ignore(Layer.launch(Both))
+          })
+          yield* Effect.sleep("2 seconds")
+          assert.deepStrictEqual(yield* Effect.provide(missing, node), ["started"])
+        }).pipe(Effect.scoped, VirtualTime.runUnsafe))
+    }
+
     it("the node of a `ManagedRuntime` is ready after the build", async () => {
       const During = Layer.effectDiscard(Effect.map(missing, (names) => assert.deepStrictEqual(names, ["started"])))
       const runtime = ManagedRuntime.make(Gossip.provideNode(During, Node))
