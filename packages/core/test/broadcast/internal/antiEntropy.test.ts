@@ -291,6 +291,33 @@ describe("anti-entropy", () => {
     assert.strictEqual(sentRumors(node).length, 1025)
   })
 
+  it("sends a new node no rumor that is older than the `maxAge` of its digest", () => {
+    const node = lab()
+    know(node, [1], 10_000)
+    know(node, [2], 10_001)
+    node.receive({ ...digestOf([3]), maxAge: 10_000 }, a)
+    assert.deepStrictEqual(sentRumors(node), [1])
+  })
+
+  it("sends no rumor in the last 500 ms of its retention, because the peer may have just forgotten it", () => {
+    const node = lab({ retention: 60_000 })
+    know(node, [1], 59_499)
+    know(node, [2], 59_500)
+    node.receive(digestOf([3]), a)
+    assert.deepStrictEqual(sentRumors(node), [1])
+  })
+
+  it("starts no comparison while it is paused", () => {
+    let isPaused = true
+    const node = lab({ pacing: { phase: 0, isAntiEntropyPaused: () => isPaused } })
+    know(node, [1])
+    node.advance(3000)
+    assert.deepStrictEqual(tags(node), [])
+    isPaused = false
+    node.advance(1000)
+    assert.deepStrictEqual(tags(node), ["RumorDigest"])
+  })
+
   it("sends nothing if it is switched off", () => {
     const node = lab({ antiEntropy: { mode: "off" } })
     know(node, [1])
