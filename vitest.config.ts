@@ -26,19 +26,21 @@ const scale: Project = {
   }
 }
 
-/** The tests of the sources that `stryker.config.json` mutates. */
-const mutation: Project = {
-  test: {
-    name: "mutation",
-    include: [
-      "packages/core/test/{lease,transport/sealing}/**/*.test.ts",
-      "packages/core/test/**/{GossipHttp,Readiness,discovery,exposure,firstSync}{,.system}.test.ts",
-      "packages/core/test/**/{readyNodes,runningCluster,stoppedClock}{,.system}.test.ts"
-    ],
-    // this search is too slow to run for each mutant
-    exclude: ["**/storeSearch.system.test.ts"]
-  }
-}
+/** The tests of the sources that `stryker.config.json` mutates. They run for each mutant, so they must be fast. */
+export const mutationTests = [
+  "packages/core/test/membership/internal/swim/localHealth.test.ts",
+  "packages/core/test/membership/internal/swim/pauses.test.ts",
+  "packages/core/test/membership/internal/swim/refutation.test.ts",
+  "packages/core/test/membership/internal/swim/suspicion.test.ts",
+  "packages/core/test/membership/internal/swim/tableSync.test.ts",
+  "packages/core/test/membership/internal/table/updateRules.test.ts",
+  "packages/core/test/broadcast/internal/antiEntropy.test.ts",
+  "packages/core/test/broadcast/internal/strategies/rumorMongering.test.ts",
+  "packages/core/test/lease/sessionWatch.test.ts",
+  "packages/core/test/transport/sealing/sessions.test.ts"
+]
+
+const mutation: Project = { test: { name: "mutation", include: mutationTests } }
 
 /** The built site. It needs the dependencies of `site`, which the other projects do not. */
 const site: Project = { test: { name: "site", include: ["site/*.test.ts"] } }

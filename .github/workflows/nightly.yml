@@ -11,7 +11,7 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 360
+    timeout-minutes: ${{ matrix.minutes || 360 }}
     strategy:
       fail-fast: false
       matrix:
@@ -21,7 +21,7 @@ jobs:
           - script: test:scale --shard 3/3
           - script: test:upgrade
           - { script: "test --coverage", report: coverage, path: coverage }
-          - { script: "stryker run", report: mutation, path: build/mutation }
+          - { script: "test:mutation", report: mutation, path: build/mutation, minutes: 30 }
     name: ${{ matrix.script }}
     steps:
       - uses: actions/checkout@v5
