@@ -114,6 +114,19 @@ describe("Paths", () => {
     assert.deepStrictEqual(network.logs, [])
   })
 
+  it("uses datagrams again as soon as a peer that was unreachable sends one", () => {
+    const network = new Network()
+    network.mtu = 0
+    network.silence()
+    assert.isTrue(network.paths.isCut(peer))
+
+    network.mtu = maxSize
+    network.paths.received(peer, true)
+    network.paths.bypassed(peer)
+    network.carry()
+    assert.strictEqual(network.paths.limit(peer), Infinity)
+  })
+
   it("finds the size of the largest datagram that arrives, and logs a warning", () => {
     const network = new Network()
     network.mtu = 500

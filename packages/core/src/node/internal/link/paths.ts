@@ -205,7 +205,8 @@ export class Paths {
       if (question.size > 0) this.#arrived(this.#path(from), question.size)
     }
     const path = this.#paths.size === 0 ? undefined : this.#paths.get(from)
-    if (path !== undefined && path.failures > 0) {
+    // A peer that was unreachable is back, for example after a restart. Its path may be checked again without delay.
+    if (path !== undefined && (path.failures > 0 || this.isCut(from))) {
       path.failures = 0
       path.checkAt = this.#context.now
     }
