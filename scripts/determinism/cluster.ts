@@ -1,12 +1,48 @@
 /** Simulates a small cluster in which many events happen within 20 seconds. All events depend only on the seed. */
+import { ReplicatedCrdt, ReplicatedMap, Topic } from "@effect-gossip/core"
+import { PNCounter } from "@effect-gossip/core/crdt/Crdt"
 import * as Fault from "@effect-gossip/testkit/Fault"
 import * as Latency from "@effect-gossip/testkit/Latency"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
-import { Effect, Random } from "effect"
+import { Effect, Layer, Random, Schema, Stream } from "effect"
 
 const nodes = 5
 // this node leaves the cluster, and no fault affects it
 const leaver = `n${nodes - 1}`
+
+class News extends Topic.Service<News>()("determinism/News", { payload: Schema.String }) {}
+
+class Settings extends ReplicatedMap.Service<Settings>()("determinism/Settings", {
+  key: Schema.String,
+  value: Schema.Int
+}) {}
+
+class Visits extends ReplicatedCrdt.Service<Visits>()("determinism/Visits", { crdt: PNCounter }) {}
+
+/**
+ * Uses a topic, a map and a CRDT for as long as the node runs, so that the trace covers their protocols too. All nodes write
+ * the same few keys, so that writes conflict. Every fourth message is too large for a datagram.
+ */
+const workload = Effect.gen(function*() {
+  const news = yield* News
+  const settings = yield* Settings
+  const visits = yield* Visits
+  const messages = yield* news.subscribe()
+  yield* Effect.forkScoped(Stream.runDrain(messages))
+
+  for (let round = 0;; round++) {
+    const size = round % 4 === 0 ? 3000 : 10
+    yield* news.publish("x".repeat(size))
+    yield* settings.set(`key ${round % 5}`, round)
+    yield* settings.delete(`key ${(round + 2) % 5}`)
+    yield* visits.update((state, writer) => PNCounter.increment(state, writer, 1))
+    yield* Effect.sleep("2 seconds")
+  }
+})
+
+const application = Layer.effectDiscard(Effect.forkScoped(workload)).pipe(
+  Layer.provideMerge(Layer.mergeAll(News.layer, Settings.layer, Visits.layer))
+)
 
 /** Draws the node, time and duration of a fault. */
 const incident = Effect.gen(function*() {
@@ -21,6 +57,7 @@ export const traceHash = (seed: number): string =>
     nodes,
     seed,
     trace: true,
+    layer: application,
     atMost: "10 minutes",
     hosts: { "gossip.local": ({ running }) => running.length === 0 ? ["n0"] : running },
     gossip: { seeds: ["gossip.local"] },
@@ -55,6 +92,9 @@ export const traceHash = (seed: number): string =>
       for (const name of sim.running()) {
         const members = yield* sim.members(name)
         yield* sim.note(members.map(({ id, incarnation, status }) => `${id} ${status} ${incarnation}`).join())
+        const settings = yield* sim.on(name, Settings.use((settings) => settings.entries))
+        const visits = yield* sim.on(name, Visits.use((visits) => visits.value))
+        yield* sim.note(JSON.stringify({ settings, visits }))
       }
       return sim.traceHash()
     }))
