@@ -67,8 +67,8 @@ export class ClusterStatus extends Context.Service<ClusterStatus, {
   /** Emits the current list of runners, and then the full list again after each change. */
   readonly changes: Stream.Stream<ReadonlyArray<Runner>, GossipError<GaveUp>>
   /**
-   * Returns whether a member is no runner of `GossipCluster` anymore, and all its shards have new owners. A runner that
-   * stops in order keeps each shard until its calls have ended.
+   * Returns whether a member is no longer a runner of `GossipCluster`, and all its shards have new owners. A runner
+   * that shuts down gracefully keeps each shard until its calls have ended.
    */
   readonly isReplaced: (member: string) => Effect.Effect<boolean>
   /** Waits until a member is no registered runner. Its shards may not have new owners yet. */
@@ -113,7 +113,7 @@ const make = Effect.gen(function*() {
   const { logLoss, logReturn, recordMoves } = yield* ShardStatus.make(shards)
 
   const add = (ids: ReadonlyArray<ShardId>) => {
-    // a runner that waits for a lock acquires nothing, ten times per second
+    // Publish nothing for an empty result. A runner that waits for a lock gets one ten times per second.
     if (ids.length === 0) return Effect.void
     for (const id of ids) shards.add(String(id))
     return Effect.andThen(isChanged.open, logReturn)
@@ -142,7 +142,7 @@ const make = Effect.gen(function*() {
     return isSame ? Effect.void : SubscriptionRef.set(registered, addresses)
   })
 
-  // the read cannot fail, because it does not wait for the first sync
+  // `orDie` is safe, because the read does not wait for the first sync, and so cannot fail.
   const readHoldings = Effect.map(
     Effect.orDie(published.entries),
     (entries) => new Map(entries.map(({ owner, value }) => [owner, value] as const))
@@ -184,7 +184,7 @@ const make = Effect.gen(function*() {
     getRunners,
     acquire: (address, ids) => Effect.tap(storage.acquire(address, ids), add),
     refresh: (address, ids) => Effect.tapCause(storage.refresh(address, ids), logLoss),
-    // Effect Cluster makes these effects long before it runs them
+    // Call `remove` inside the effect, because Effect Cluster creates these effects long before it runs them.
     release: (address, id) => Effect.andThen(Effect.sync(() => remove([id])), storage.release(address, id)),
     releaseAll: (address) => Effect.andThen(Effect.sync(() => remove([...shards])), storage.releaseAll(address))
   }))

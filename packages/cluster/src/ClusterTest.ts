@@ -265,7 +265,7 @@ export const faults: Fault.Bounds = {
   longest: "6 seconds",
   stayAway: false,
   clockJumps: ["-5 seconds", "5 seconds"],
-  // leases need similar speeds
+  // The drift is small, because leases assume that all clocks run at similar speeds.
   driftRates: [0.96, 1.04]
 }
 

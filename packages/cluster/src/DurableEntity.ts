@@ -241,7 +241,7 @@ export const make = <Type extends string, Rpcs extends Rpc.Any, S, T = never, E 
   const list = Listing.make(entity.type, formats, timeoutOf(options) ?? Infinity)
   return {
     entity,
-    // the interface checks the handlers and collects their services, so the host needs neither type
+    // The casts are safe, because the signature of `toLayer` checks the handlers, and requires their services.
     toLayer: (build, layerOptions) => Host.layer(entity as never, options, build as Host.Build<S, T, E>, layerOptions),
     of: (handlers) => handlers,
     follow,

@@ -128,7 +128,10 @@ export type StartError = Presence.OpenError | MemberRpcError<EndpointTaken> | Co
 /** Lets the compiler check the errors that {@link layer} declares for each storage. */
 type FailsWith<E> = Layer.Layer<never, StartError | E, unknown>
 
-/** A provided `Lease` can have another store than the one that the runner would find. */
+/**
+ * Uses the `Lease` service in the context, or else builds one. A provided `Lease` is preferred, because it can use
+ * another store than the one that a new `Lease.layer` would find.
+ */
 const providedOrNewLease = Layer.unwrap(Effect.map(
   Effect.serviceOption(Lease.Lease),
   Option.match({ onNone: () => Lease.layer(), onSome: (lease) => Layer.succeed(Lease.Lease, lease) })
@@ -172,7 +175,7 @@ export const layer = <S extends Storage>(
   | ("sql" extends S ? SqlClient : never)
   | ("byo" extends S ? RunnerStorage | MessageStorage.MessageStorage : never)
 > => {
-  // Node runs TypeScript without a type check
+  // Check the option at run time, because Node runs TypeScript without a type check.
   if (!["none", "sql", "byo"].includes(options?.storage)) {
     const problem = `expected none, sql or byo, got ${options?.storage}. Durable entities need only none`
     return Layer.effectDiscard(fail(new InvalidOption({ option: "storage", problem }))) as never

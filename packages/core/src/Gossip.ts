@@ -264,7 +264,10 @@ export const layer = <DiscoveryChoice extends Choice = undefined, StoreChoice ex
 ): Layer.Layer<Services, StartError, Requirements<DiscoveryChoice, StoreChoice>> =>
   layerChecked(options, { isFromConfig: false })
 
-/** Returns a service that the application may provide. Variables and JavaScript can say `byo` without a type check. */
+/**
+ * Returns a service that the application may provide. Fails if the service is missing although its option is `byo`. The
+ * compiler cannot catch this mistake if the option comes from an environment variable or from JavaScript.
+ */
 const findPart = Effect.fnUntraced(function*<I, S>(key: Context.Key<I, S>, option: string, choice: Choice) {
   const part = Option.getOrUndefined(yield* Effect.serviceOption(key))
   if (part !== undefined || choice === undefined) return part
@@ -272,7 +275,10 @@ const findPart = Effect.fnUntraced(function*<I, S>(key: Context.Key<I, S>, optio
   return yield* fail(new InvalidOption({ option, problem }))
 })
 
-/** All users of this layer in one build share the node, but two nodes share no part. */
+/**
+ * Wraps the layers that make up one node. `Layer.fresh` keeps two nodes from sharing any of these layers.
+ * `Layer.suspend` is memoized, so all users of the result in one build still share one node.
+ */
 const layerOfParts = <A, E, R>(parts: Layer.Layer<A, E, R>) => Layer.suspend(() => Layer.fresh(parts))
 
 const layerChecked = (options: Options<Choice, Choice>, { isFromConfig }: { readonly isFromConfig: boolean }) =>
@@ -425,7 +431,8 @@ export const provideNode: {
   2,
   <A, E, R, E2, R2>(application: Layer.Layer<A, E, R>, node: Layer.Layer<Readiness, E2, R2>) =>
     asApplication((build) =>
-      // a new node finds the build by itself, but another application may have built this one
+      // Keep the node unready until this build ends. A node that starts inside this build does that by itself, but a
+      // shared node may have been started by another application.
       Layer.provideMerge(application, Layer.tap(node, (services) => build.hold(Context.get(services, Readiness))))
     )
 )

@@ -95,7 +95,10 @@ const loadPage = Effect.map(
     })
 )
 
-/** The page has its own form for the token. The guard's challenge would open the browser's login dialog instead. */
+/**
+ * Replaces the `WWW-Authenticate` header of a 401 response with a `Bearer` challenge. The original header would open
+ * the browser's login dialog, but the page has its own form for the token.
+ */
 const withoutLogin = (response: HttpServerResponse.HttpServerResponse) =>
   response.status === 401
     ? HttpServerResponse.setHeader(response, "www-authenticate", `Bearer realm="effect-gossip"`)

@@ -14,14 +14,18 @@ import { constTrue, constVoid } from "effect/Function"
 import type * as Http from "node:http"
 import type * as Net from "node:net"
 
-/** A client can send many requests at once, and read no answer. The server would keep all these answers in memory. */
+/**
+ * Maximum number of requests on one connection. Without a limit, a client could send many requests at once and read no
+ * answer, and the server would keep all these answers in memory.
+ */
 const maxRequestsPerConnection = 16
 
 /**
- * Returns a class for requests that closes a connection at its first request above the limit.
+ * Returns a subclass of `IncomingMessage` that closes a connection at its first request above the limit.
  *
- * Node parses all requests of a chunk, even after the socket is destroyed, and 64 kB then block the process for 0.1 s.
- * Only a request for an upgrade stops the parser. The server has no listener for it, so it closes the connection.
+ * Destroying the socket is not enough. Node would still parse all requests of the current chunk, and a chunk of 64 kB
+ * blocks the process for 0.1 s. Only a request for an upgrade stops the parser, so the class marks the request as one.
+ * The server has no listener for upgrades, and therefore closes the connection.
  */
 const limitRequests = (Request: typeof Http.IncomingMessage): typeof Http.IncomingMessage => {
   const counts = new WeakMap<Net.Socket, number>()
@@ -47,12 +51,12 @@ const limitRequests = (Request: typeof Http.IncomingMessage): typeof Http.Incomi
  * @since 0.1.0
  */
 export const make = (): Http.Server => {
-  // an `import` of this module would also load Node's `fetch`
+  // Load `node:http` with `getBuiltinModule`, because an `import` would also load Node's `fetch`.
   const { createServer, IncomingMessage } = process.getBuiltinModule("node:http")
   const server = createServer({ IncomingMessage: limitRequests(IncomingMessage) })
   const limit = new HandshakeLimit()
   const responses = new WeakMap<Net.Socket, Http.ServerResponse>()
-  // the last answer tells the client to close the connection
+  // With this setting, the answer to the last allowed request tells the client to close the connection.
   server.maxRequestsPerSocket = maxRequestsPerConnection
   server.on("request", ({ socket }, response) => responses.set(socket, response))
   server.on("connection", (socket: Net.Socket) => {

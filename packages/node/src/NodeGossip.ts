@@ -123,9 +123,12 @@ export interface Options<
   /** Whether a damaged store in `directory` opens with its intact data: see `ReplicaStore.Options`. Default: `fail`. */
   readonly onDamage?: "fail" | "recover" | undefined
   /**
-   * Where local discovery keeps a private folder for each cluster. A second folder with the suffix `.data` has the
-   * default store of durable entities. Both names contain the host name. After a change of that name, both folders
-   * stay in use. With several folders of data, or on a network drive, the store fails until you choose one.
+   * The directory in which local discovery keeps a private folder for each cluster. A second folder, with the suffix
+   * `.data`, contains the default store of durable entities.
+   *
+   * The names of both folders contain the host name. If the host name changes, the node keeps using the existing
+   * folders. It cannot do that if there are data folders for several other host names, or if the directory is on a
+   * network drive. The store then fails until you choose a folder.
    * Default: `~/.local/state/effect-gossip`.
    */
   readonly localDirectory?: string | undefined

@@ -45,7 +45,11 @@ const make = Effect.fnUntraced(function*(options: Options) {
   const { quorum } = yield* OptionSchema.decode(Options, options)
   const local = yield* CircuitBreaker.CircuitBreakerStore
 
-  /** Makes this node ignore the outcomes of its running calls, and continue with a trial call after the votes. */
+  /**
+   * Runs when enough nodes have voted to open a circuit. Opens the local circuit for a duration of zero, if it is
+   * closed. This node then ignores the outcomes of its running calls, and begins with a trial call when the votes have
+   * ended.
+   */
   const follow = Effect.fnUntraced(
     function*(key: string) {
       if ((yield* local.state(key))._tag !== "Closed") return

@@ -90,7 +90,10 @@ const childrenOf = (node: ConfigProvider.Node): Iterable<string> => {
   return node._tag === "Record" ? node.keys : []
 }
 
-/** Combines two nodes, so that a setting such as `DB_POOL` hides neither `DB` nor `DB_HOST`. */
+/**
+ * Merges two nodes of a configuration tree, and prefers the value from the cluster (`shared`). So a cluster setting
+ * such as `DB_POOL` hides neither the local `DB` nor the local `DB_HOST`.
+ */
 const overlay = (shared: ConfigProvider.Node, local: ConfigProvider.Node): ConfigProvider.Node => {
   const value = shared.value ?? local.value
   if (shared._tag === "Value") return local._tag === "Record" ? { ...local, value } : shared

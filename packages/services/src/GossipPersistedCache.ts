@@ -73,7 +73,9 @@ export const make = <K extends Persistable.Any, R = never, ServiceMode extends "
     if (options.store === "local") yield* Effect.orDie(Effect.retry(persisted.clear, retry))
     const store = CacheStore.make(persisted)
 
-    // Effect's cache keeps only the memory. Its type already includes the errors and the services of the store.
+    // Effect's cache only manages the values in memory: it gets a `Persistence` that reads and writes nothing, and
+    // `load` uses the real store. The cast is safe, because the type of the cache already includes the errors and the
+    // services of the store.
     const load = ((key) => store.load(key, Effect.suspend(() => lookup(key)))) as typeof lookup
     const cache = yield* Effect.provideService(PersistedCache.make(load, options), Persistence, {
       make: () => Effect.succeed({ ...persisted, get: () => Effect.undefined, set: () => Effect.void })
@@ -85,7 +87,9 @@ export const make = <K extends Persistable.Any, R = never, ServiceMode extends "
       }
     })
 
-    // A new node also gets invalidations from before its start. So it leaves the values of other nodes in the store.
+    // Removes keys from the store and from memory. A node that has just joined (`isNew`) also receives invalidations
+    // from before its start. So it removes only the stored values that it has written itself, and leaves those of other
+    // nodes.
     const evict = (selection: CacheStore.Selection, isNew: boolean) =>
       Effect.suspend(() => {
         store.voidLookups(selection)

@@ -43,7 +43,7 @@ const makeStore = Effect.fnUntraced(function*(values: Values["Service"], storeId
     "1 minute"
   )
   const get = (key: string) => refail(Effect.map(values.get({ storeId, key }), Option.getOrUndefined))
-  // if a tombstone does not fit, the map does not have its key
+  // A delete writes a tombstone. If the map has no room for it, the map does not contain the key, so ignore the error.
   const erase = (key: string) =>
     Effect.catchIf(Effect.asVoid(values.delete({ storeId, key })), doesNotFit, () => Effect.void)
   const remove = (key: string) => refail(erase(key))
@@ -52,7 +52,7 @@ const makeStore = Effect.fnUntraced(function*(values: Values["Service"], storeId
       ? remove(key)
       : values.set({ storeId, key }, value, { timeToLive: ttl && timeToLiveOf(ttl) }).pipe(
         Effect.asVoid,
-        // an older value must not stay in place of the skipped one
+        // If the value does not fit, delete the key, so that readers do not get an older value.
         Effect.catchIf(doesNotFit, () => Effect.andThen(warn, erase(key))),
         refail
       )

@@ -68,7 +68,10 @@ const makeCounts = Effect.gen(function*() {
   return counts
 })
 
-/** Makes this node an owner until the scope closes. */
+/**
+ * Makes this node the owner of a share of the keys until the scope closes. The node is not ready until it has the
+ * counts of these keys. When the scope closes, it hands the counts over to the next owners.
+ */
 const takePart = Effect.fnUntraced(
   function*(peers: Peers.Peers, handOver: HandOver.HandOver, drain: Effect.Effect<void>) {
     const condition = yield* (yield* Readiness).add("rate limits", "the counts of this node's keys have not arrived")
@@ -94,7 +97,10 @@ const make = Effect.fnUntraced(function*(options: Options) {
   const server = yield* Server.make({ adaptive, counts, handOver, peers, router })
   yield* takePart(peers, handOver, server.drain)
 
-  /** Tries two owners of an adaptive limit, and then this node. */
+  /**
+   * Runs an operation of an adaptive limit at the owner of its key. After a failure, it looks the owner up again and
+   * retries once. If that fails too, it runs the operation on this node.
+   */
   const atOwner = <A, E>(key: string, local: Effect.Effect<A, E>, remote: Parameters<typeof peers.call<A>>[2]) =>
     Effect.suspend((): Effect.Effect<A, E | { readonly message: string }> => {
       const owner = peers.owners().ownerOf(key)

@@ -33,7 +33,10 @@ import * as QueryTracking from "./internal/queryTracking.ts"
 
 type Keys = QueryTracking.Keys
 
-/** Maximum number of received keys that a node remembers for its untracked queries. */
+/**
+ * Maximum number of received keys that a node remembers. After missed invalidations, it invalidates these keys again.
+ * This reaches the queries that began before this layer, and that `queryTracking.ts` therefore does not know.
+ */
 const maxRecentKeys = 1024
 
 const Ids = Schema.Array(Schema.Unknown)
@@ -73,7 +76,8 @@ const make = Effect.gen(function*() {
   const rerun = (texts: ReadonlyArray<string>) =>
     local.withBatch(Effect.forEach(texts.flatMap((text) => Option.toArray(decode(text))), local.invalidate))
   const send = yield* Invalidations.make("Reactivity", {
-    // a handler that throws would throw again, so a reset is not repeated
+    // Only log a failure. Otherwise `Invalidations` would call `onMissed` again, and the same handler would throw
+    // again.
     onMissed: () => Effect.ignoreCause(rerun([JSON.stringify([QueryTracking.everyQuery]), ...recent]), { log: "Warn" }),
     onKeys: (texts) => {
       texts.forEach(remember)

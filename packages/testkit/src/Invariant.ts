@@ -171,7 +171,7 @@ export const ofEvents = <R = never>(
     )
   })
 
-// a failed assertion throws an error, whose message describes the problem
+// Runs the check of one event. If the check throws, as a failed assertion does, the error's message is the problem.
 const judged = (judge: (event: SimulationEvent) => string | undefined, event: SimulationEvent) => {
   try {
     return judge(event)
@@ -249,7 +249,8 @@ export const bystanders = (options: { readonly within: Duration.Input }): Invari
     const touch = (names: Iterable<string>, at: number) => {
       for (const name of names) touchedAt.set(name, at)
     }
-    // a node that starts or leaves changes the groups of the active faults, and perhaps which group is the smaller one
+    // Updates the nodes that the active faults affect. A node that starts or leaves changes the groups of these faults,
+    // and perhaps which group is the smaller one.
     const regroup = () => {
       for (const { fault, touched } of active.values()) {
         for (const name of touchedBy(fault, members())) touched.add(name)
@@ -311,7 +312,7 @@ const touchedBy = (fault: Fault.Fault, all: ReadonlyArray<string>): Set<string> 
     case "Link":
       if (fault._tag === "Link" && fault.link.corruption !== undefined) return new Set(all)
       return fault.to === undefined ? new Set(fault.group) : smaller(fault.group, fault.to)
-    // no node is affected: members open new connections, and they do not look up host names again
+    // These faults affect no node's membership. Members replace reset connections, and do not look up host names again.
     case "ResetConnections":
     case "StoreOutage":
     case "Lookups":
@@ -378,7 +379,7 @@ export const incarnations: Invariant = watching("incarnations never go back", (s
           }
         }
         if (seen.size === members.length) continue
-        // a member that was forgotten may return with any incarnation
+        // Drop the members that the node no longer lists, because such a member may return with any incarnation.
         const listed = new Set(members.map((member) => member.id))
         for (const id of [...seen.keys()]) if (!listed.has(id)) seen.delete(id)
       }
@@ -414,7 +415,7 @@ export const standings: Invariant = ofEvents("membership updates never go back",
     }
     const before = view.get(member)
     const isSame = before?.incarnation === incarnation
-    // metadata may change while a member is suspected
+    // Ignore a change of metadata within one incarnation, because it may also happen while the member is suspected.
     if (change === "Updated" && isSame) return undefined
     if (before === undefined || before.incarnation < incarnation || isSame && before.rank <= rank[change]) {
       view.set(member, { incarnation, rank: rank[change] })
@@ -442,7 +443,7 @@ export const timeToRefute = (time: Duration.Input): Invariant =>
       if (event.change === "Suspected" && !suspected.has(incarnation)) suspected.set(incarnation, event.at)
       if (event.change !== "Died") return undefined
       const since = suspected.get(incarnation)
-      // timers are accurate to a millisecond
+      // Allow a tolerance of 1 ms, because timers are only accurate to a millisecond.
       if (since !== undefined && event.at - since > millis(time) - 1) return undefined
       return `${event.node} declares ${incarnation} dead ${
         since === undefined ? "without a suspicion" : `after ${event.at - since} ms of suspicion`

@@ -168,7 +168,7 @@ const cases: ReadonlyArray<
               meta: bytes(`${round} ${i}`)
             })
           }
-          // lets a snapshot start
+          // Yield, so that the store can start to write a snapshot.
           yield* Effect.yieldNow
         }))
       }

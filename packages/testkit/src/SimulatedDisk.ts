@@ -460,7 +460,7 @@ const hasEnded = "the process has ended"
 
 const encoder = new TextEncoder()
 
-// not `slice`, which returns a view for a Node.js Buffer
+// Copies with the constructor, because `slice` returns only a view for a Node.js Buffer.
 const copy = (value: Value): Value => typeof value === "string" ? value : new Uint8Array(value)
 
 // these conversions are the same as in Effect's in-memory store

@@ -135,7 +135,8 @@ export const make: (options?: { readonly seed?: string }) => Effect.Effect<Simul
           while (has("stall")) yield* outageEnded.await
           return yield* Effect.exit(has("refuse") ? refuse() : operation)
         })))
-        // the answer travels on the clock of the process, so a paused process gets it late
+        // Wait for the answer in the caller's fiber, which uses the clock of the process. So a paused process gets it
+        // late.
         const late = latest("late")
         if (late !== undefined) yield* Effect.sleep(late.by)
         yield* has("mute") ? Effect.never : travel

@@ -647,7 +647,7 @@ const serviceOf = (network: Network): SimulatedNetwork["Service"] => {
           connect: (to) => Effect.suspend(() => {
             const peer = routes.identityOf(to)
             if (!routes.reaches(identity, to)) return fail(to)
-            // all transports that used this address have closed
+            // The transport that had this address has moved to other addresses, so nobody listens at this one.
             if (peer === undefined) return Effect.delay(fail(to), "1 millis")
             return transport.connect(peer)
           }),

@@ -252,7 +252,7 @@ export type SeenEvent = MembershipEvent & { readonly at: number }
  * Services of every node: those of `Gossip.layer`, a `KeyValueStore` on the node's simulated disk, and the shared
  * `LeaseStore`.
  *
- * `PhiDetector`, `Quorum` exist only if the option `protocol` provides them.
+ * `PhiDetector` and `Quorum` exist only if the option `protocol` provides them.
  *
  * @category models
  * @since 0.1.0
@@ -513,18 +513,21 @@ const build = Effect.fnUntraced(function*<R, E>(
   trace.recorder = observer
   if (observer !== undefined) yield* trace.observe(observer)
 
-  // works for both clocks, because virtual time implements `TestClock`
+  // `TestClock.adjust` also advances virtual time, because the virtual clock implements `TestClock`.
   const advance = TestClock.adjust
 
   let timeLimit = maxWaiting
-  /** Advances time on behalf of the program. This time does not count as waiting. */
+  /**
+   * Advances time for `advance` and `until`. It raises `timeLimit` by the same duration, because the limit applies only
+   * to the time that passes outside these two functions.
+   */
   const pass = (duration: Duration.Input) =>
     Effect.suspend(() => {
       timeLimit += Option.match(Duration.fromInput(duration), { onNone: () => 0, onSome: Duration.toMillis })
       return advance(duration)
     })
 
-  /** Ends the run when the program has waited too long. */
+  /** Ends the run with `NotFinished` when the time reaches `timeLimit`. */
   const watchdog = Effect.gen(function*() {
     while (network.now() < timeLimit) yield* Effect.sleep(Math.ceil(timeLimit - network.now()))
     onDefect(new VirtualTime.VirtualTimeError({ reason: new VirtualTime.NotFinished({ atMost: timeLimit }) }))
@@ -537,7 +540,8 @@ const build = Effect.fnUntraced(function*<R, E>(
       if (virtualTime === undefined) {
         yield* advance("10 millis")
       } else {
-        // `Fiber.await` returns as soon as the fiber ends; `runUntil` alone would return only at the end of the instant
+        // Race with `Fiber.await`, which returns as soon as the fiber ends. `runUntil` alone would return only after
+        // all other work at the same virtual time has run.
         const moving = virtualTime.runUntil(() => fiber.pollUnsafe() !== undefined, { atMost: "1 day" })
         yield* Effect.raceFirst(Fiber.await(fiber), Effect.ignore(moving))
       }
@@ -560,7 +564,7 @@ const build = Effect.fnUntraced(function*<R, E>(
       const elapsed = timing.now() - start
       if (yield* condition) return Duration.millis(elapsed)
       const left = limit - elapsed
-      // `elapsed` may be slightly too small because of rounding
+      // Treat less than one clock step as no time left, because `elapsed` may be slightly too small after rounding.
       if (left < clockStep) {
         return yield* Nodes.fail(new NotReached({ atMost: Duration.format(Duration.millis(limit)) }))
       }
@@ -668,14 +672,14 @@ const build = Effect.fnUntraced(function*<R, E>(
       yield* faults.abortOperations
       yield* nodes.crashAll
       for (let waited = 0; nodes.closing.size > 0 && waited < closeTimeout; waited += 100) yield* advance("100 millis")
-      // a finalizer that never ends must not hide the result of the run
+      // Interrupt the remaining finalizers, because a finalizer that never ends must not hide the result of the run.
       for (const fiber of nodes.closing) fiber.interruptUnsafe()
     })
   )
 
   const startNodes = options.start === false
     ? Effect.void
-    // close the nodes concurrently, because the application in one node may wait for another node
+    // Start the nodes concurrently, because the application in one node may wait for another node.
     : Effect.forEach(nodes.all, ({ info }) => nodes.start(info.name), { concurrency: "unbounded", discard: true })
   return { simulation, nodes, trace, faults, startNodes, watchdog }
 })
@@ -760,7 +764,8 @@ export const runEffect = Effect.fnUntraced(function*<A, E, R = never, E2 = never
       yield* startNodes
       yield* simulation.inject(faults.filter((fault) => !isInitial(fault)))
       const value = yield* Effect.scoped(program(simulation))
-      // a deploy can inject a further fault in this time
+      // Advance to the end of the last fault. Repeat if that end has moved, because a deploy can inject a further
+      // fault.
       for (let end: number | undefined; end !== injection.endsAt();) {
         end = injection.endsAt()
         yield* simulation.advance(Math.max(0, end - injection.now()))
@@ -972,7 +977,8 @@ const search = <A, E, R, E2>(
 }
 
 /**
- * Formats the result of a search as text: the problem, the faults, the actions of the application, and the token that replays the run.
+ * Formats the result of a search as text: the problem, the faults, the actions of the application, and the token that
+ * replays the run.
  *
  * @category searching
  * @since 0.1.0

@@ -103,7 +103,10 @@ export const run = <A, E, R>(
       + "Check that the nodes that it needs are running, or raise `atMost`"
   )
 
-/** A node can wait for a timer while it stops, for example if one of its entities has an open stream. */
+/**
+ * Makes the scope of the nodes, and advances the clock while that scope closes. A node can wait for a timer while it
+ * stops, for example if one of its entities has an open stream.
+ */
 const makeScope = (options: Options | undefined) => {
   const describe = (limit: string) =>
     `TestNodes.start has advanced the clock by ${limit}, but its nodes have not stopped. `
@@ -117,7 +120,10 @@ const makeScope = (options: Options | undefined) => {
 /** The clock advances in steps of this many milliseconds. */
 const step = 50
 
-/** Turns of the scheduler before each step. Nodes use them for work that needs no timer, so that it does not time out. */
+/**
+ * How often the test yields to other fibers before each step of the clock. The nodes can then finish work that needs no
+ * timer, before the advancing clock makes that work time out.
+ */
 const turnsPerStep = 50
 
 const advanceDuring = Effect.fnUntraced(function*<A, E, R>(

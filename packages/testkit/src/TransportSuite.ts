@@ -72,7 +72,8 @@ export interface Options<R = never, E = never> {
 
   /**
    * Opens a transport whose connections reach yours, but skip its handshake: usually the transport below yours. The suite
-   * checks that such strangers cannot crowd members out. A transport with `protection` needs this option.
+   * checks that many unfinished handshakes from it cannot keep cluster members from connecting. A transport with
+   * `protection` needs this option.
    */
   readonly stranger?: ((options: OpenOptions) => Layer.Layer<Transport, TransportError | GossipError, R>) | undefined
 

@@ -1,4 +1,7 @@
-/** Finds what is new in each overview of a series. */
+/**
+ * Finds the changes that the command `watch` prints, by comparing each overview of the cluster with the previous one.
+ * An overview contains the current problems, and the status document of each node with its recent events.
+ */
 import type { Event, Problem } from "@effect-gossip/core/node/Status"
 import type * as Overview from "@effect-gossip/core/observability/Overview"
 
@@ -6,22 +9,24 @@ export type Change =
   | { readonly _tag: "Event"; readonly seenBy: string } & Event
   | { readonly _tag: "Problem" | "Solved"; readonly at: number } & Problem
 
-/** The same event counts as an echo if another node reports it within this many milliseconds. */
+/** An event is shown only once if other nodes report it too within this many milliseconds. */
 const echoTime = 30_000
 
-/** The message of a problem can contain figures that change. */
+/** Identifies a problem across overviews. The key leaves out the message, which can contain figures that change. */
 const keyOfProblem = ({ about, kind, nodes }: Problem): string => JSON.stringify([kind, about, nodes])
 
 const keyOfEvent = ({ kind, message, node }: Event): string => JSON.stringify([kind, node, message])
 
 export class Changes {
-  /** The events in the last document of each node that has answered or was silent. */
+  /** The events in the last status document of each node. A node that does not answer keeps its earlier entry. */
   #known: Map<string, ReadonlySet<string>> | undefined
   #problems = new Map<string, Problem>()
   /** The events that were shown recently, with the nodes that have reported them. */
   readonly #shown = new Map<string, { readonly at: number; readonly by: Set<string> }>()
 
-  /** The first call returns only the current problems. */
+  /**
+   * Returns the new events, the solved problems and the new problems. The first call returns only the current problems.
+   */
   next(overview: Overview.Document, now: number): Array<Change> {
     const before = this.#problems
     const after = this.#problems = new Map(overview.problems.map((problem) => [keyOfProblem(problem), problem]))
@@ -40,7 +45,8 @@ export class Changes {
       const old = before?.get(name)
       known.set(name, new Set(keys))
       return events
-        // a new node learns of all members, which is no news
+        // From a node that has just appeared, show only the events about itself. Its other events say that it has
+        // learned of the existing members, which is not new.
         .filter((event, index) =>
           old === undefined ? before !== undefined && event.node === name : !old.has(keys[index]!)
         )

@@ -15,7 +15,7 @@ import { overviewOf } from "./gather.ts"
 import { measure } from "./measure.ts"
 import type { Source } from "./targets.ts"
 
-/** A fixed port lets an open page without a token survive a restart of the command. */
+/** The default port. It is fixed, so that an open page that needs no token still works after the command restarts. */
 const usualPort = 7950
 
 export const portFlag = (name: string) =>
@@ -39,8 +39,10 @@ const listen = (port: number) =>
   ))
 
 /**
- * Serves until the scope closes, and returns the link. A guarded page gets a new token, and never that of the nodes: an
- * open page goes on sending its token to the port, on which another program may listen later.
+ * Serves the dashboard until the scope closes, and returns its URL.
+ *
+ * With `isGuarded`, the page requires a newly generated token, which the URL contains. The token of the nodes is never
+ * used for this, because an open page keeps sending its token to the port, where another program may listen later.
  */
 export const serve = Effect.fnUntraced(
   function*(source: Source, port: Option.Option<number>, { isGuarded }: { readonly isGuarded: boolean }) {

@@ -1,4 +1,4 @@
-/** The output of `dev`. */
+/** Formats the output of the command `dev`: the log lines of its processes, and its own messages. */
 import { count, padEnd, type Screen, type Style, widest, wrap } from "./layout.ts"
 import type { View } from "./output.ts"
 
@@ -13,7 +13,7 @@ export type Entry =
   | { readonly _tag: "Waiting"; readonly dashboard: string }
   | {
     readonly _tag: "Ready"
-    /** The port for all processes, if the program has a server. */
+    /** The URL of the port that forwards to all processes. Absent if the program has no server. */
     readonly url?: string | undefined
     readonly dashboard: string
     readonly nodes: ReadonlyArray<Child & { readonly url: string | undefined }>
@@ -23,7 +23,7 @@ export type Entry =
   | { readonly _tag: "Stopping" }
   | { readonly _tag: "Stopped"; readonly isOrderly: boolean }
 
-/** Red and yellow are for errors and warnings. */
+/** The colours for the names of the processes. Red and yellow are left out, because they mark errors and warnings. */
 const colors: ReadonlyArray<Style> = [
   "cyan",
   "magenta",
@@ -34,7 +34,10 @@ const colors: ReadonlyArray<Style> = [
   "greenBright"
 ]
 
-/** The annotations of a node's own log lines repeat the prefix and the message. */
+/**
+ * Matches the annotations at the end of a node's log line, such as `{ node: 'node-1' }`. They are removed, because the
+ * prefix and the message of the line already contain the same information.
+ */
 const nodeAnnotations = / \{ node: '[^']*'(, (event|member|seed): '[^']*')* \}$/
 
 /** Shortens the start of a line of Effect's default logger, and marks its level. */

@@ -1,6 +1,9 @@
-/** Makes the text of nodes harmless for a terminal. */
+/** Escapes the text that nodes send, so that it cannot control the terminal or disguise the output. */
 
-/** Control characters, invisible characters such as those that reverse the direction, and piles of accents. */
+/**
+ * Matches control characters, and invisible characters such as those that reverse the direction of the text. Also
+ * matches each combining mark (an accent) after the fourth in a row.
+ */
 const dangerous = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]|(?<=\p{M}{4})\p{M}/gu
 
 const maxLength = 2000
@@ -8,7 +11,7 @@ const maxLength = 2000
 const codeOf = (character: string): string =>
   character.split("").map((unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`).join("")
 
-/** Shows each dangerous character as its code. */
+/** Replaces each dangerous character with its escape sequence, such as `\u001b`. */
 export const text = (value: string): string => value.replace(dangerous, codeOf)
 
 /** Escapes and shortens all strings of a JSON value. */
@@ -19,5 +22,8 @@ export const deep = <A>(value: A): A => {
   return Object.fromEntries(Object.entries(value).map(([key, field]) => [deep(key), deep(field)])) as A
 }
 
-/** Writes one line of JSON with the same value. `JSON.stringify` escapes only some of the characters. */
+/**
+ * Returns a value as one line of JSON. Also escapes the dangerous characters that `JSON.stringify` leaves as they are.
+ * This does not change the parsed value.
+ */
 export const json = (value: unknown): string => text(JSON.stringify(value))

@@ -2,7 +2,10 @@ import * as Schema from "effect/Schema"
 
 export const exitCodes = { Problem: 1, Usage: 2, NoAnswer: 3 } as const
 
-/** Ends a command with an exit code. It has no `error` if the output of the command already explains the code. */
+/**
+ * The error with which a command fails. `reason` selects the exit code. `error` is absent if the output of the command
+ * already explains the failure.
+ */
 export class Failure extends Schema.TaggedError<Failure>()("Failure", {
   reason: Schema.Literals(["Problem", "Usage", "NoAnswer"]),
   error: Schema.optionalKey(Schema.String),

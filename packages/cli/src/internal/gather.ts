@@ -1,4 +1,10 @@
-/** Fetches the status documents of the nodes, without joining their cluster. */
+/**
+ * Fetches the status documents of the nodes over HTTP, without joining their cluster.
+ *
+ * The command first asks its "targets": the nodes on this machine, or those that `--url` names. If they list further
+ * members, a target acts as a "relay", and fetches the documents of those members. A node that was asked but has not
+ * answered is called "silent".
+ */
 import * as Status from "@effect-gossip/core/node/Status"
 import * as Overview from "@effect-gossip/core/observability/Overview"
 import * as Arr from "effect/Array"
@@ -15,10 +21,10 @@ export interface Answer extends Overview.Report {
 
 export const concurrency = 256
 
-/** Maximum number of nodes that are asked for the documents of others. Each side of a split needs one. */
+/** Maximum number of relays. One is usually enough, but during a partition each side needs its own. */
 const maxRelays = 4
 
-/** The time that a node gives its members, in milliseconds. */
+/** The time that a relay waits for the answers of its members, in milliseconds. */
 const relayTime = 2000
 
 /** Asks each target for its own document. */
@@ -31,7 +37,7 @@ export const askAll = Effect.fnUntraced(function*({ targets, timeout }: Source) 
   })
   const asked = yield* targets
   const received = yield* Effect.forEach(asked, (target) => Effect.result(ask(target)), { concurrency })
-  // decode afterwards, so that this does not count as the delay of other nodes
+  // Decode only after all answers have arrived. Otherwise the decoding would add to the measured response times.
   const results = yield* Effect.forEach(received, (result) =>
     Effect.fromResult(result).pipe(
       Effect.flatMap(({ body, ...rest }) =>
@@ -39,13 +45,13 @@ export const askAll = Effect.fnUntraced(function*({ targets, timeout }: Source) 
       ),
       Effect.result
     ))
-  // a local node that has stopped in the meantime is not silent
+  // Do not report an error for a local node that has stopped since it was listed.
   const running = results.some(Result.isFailure) ? new Set((yield* localNodes).map(({ socket }) => socket)) : undefined
   const isGone = (target: Target) => target._tag === "Local" && running?.has(target.socket) === false
   const errors: Array<RequestError> = results.flatMap((result, index) =>
     Result.isFailure(result) && !isGone(asked[index]!) ? [result.failure] : []
   )
-  // several URLs can lead to one node
+  // Remove duplicates, because several URLs can lead to the same node.
   const answers = Arr.dedupeWith(
     results.filter(Result.isSuccess).map(({ success }) => success),
     ({ document: a }, { document: b }) => a.name === b.name && a.address === b.address && a.startedAt === b.startedAt
@@ -54,7 +60,10 @@ export const askAll = Effect.fnUntraced(function*({ targets, timeout }: Source) 
   return yield* toFailure(results.find(Result.isFailure)!.failure)
 })
 
-/** Converts the times of a report from the clock of the relay to the clock of this process, and keeps them as bounds. */
+/**
+ * Converts the times of a report from the relay's clock to the clock of this process. The exact offset is unknown, so
+ * `askedAt` becomes the earliest possible time, and `receivedAt` the latest.
+ */
 const throughRelay = (relay: Answer, report: Overview.Report): Overview.Report => ({
   document: report.document,
   askedAt: report.askedAt - relay.document.writtenAt + relay.askedAt,
@@ -63,7 +72,11 @@ const throughRelay = (relay: Answer, report: Overview.Report): Overview.Report =
 
 const hostOf = (address: string): string => /^(?:https?:\/\/)?(\[.*\]|[^:/]*)/.exec(address)![1]!
 
-/** A silent URL gets the name of the only missing member at its host. `127.0.0.1` says nothing about a node. */
+/**
+ * Replaces the URL of a silent target with the name of its member, where that is unambiguous. For example,
+ * `http://10.0.0.5:8080` becomes `node-3` if that is the only member at 10.0.0.5 that has not answered. Loopback URLs
+ * stay as they are, because a loopback address does not identify a node.
+ */
 const withNames = (silent: ReadonlyArray<Overview.Silent>, reports: ReadonlyArray<Overview.Report>) => {
   const answering = new Set(reports.map(({ document }) => document.name))
   const missing = reports.flatMap(({ document }) =>

@@ -5,7 +5,10 @@ import * as Exit from "effect/Exit"
 
 let isAccepted = false
 
-/** Lets the interrupted process end with the code 0. An interrupted fiber cannot return a result. */
+/**
+ * Declares that an interruption from now on ends the process with the exit code 0. This sets a global flag, because an
+ * interrupted fiber cannot return a result.
+ */
 export const accept: Effect.Effect<void> = Effect.sync(() => {
   isAccepted = true
 })

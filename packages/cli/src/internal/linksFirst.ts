@@ -1,22 +1,36 @@
-/** Holds the first log lines of `dev` back, so that its links come before them. */
+/**
+ * Buffers the first log lines of the processes that the command `dev` starts. So the message "The cluster is ready",
+ * which has the links to open, appears before them.
+ */
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import * as Semaphore from "effect/Semaphore"
 import type { Entry } from "./devLog.ts"
 
-/** If the cluster is not ready this long after the first line, or after this many lines, the log may tell why. */
+/**
+ * The buffer is printed early after this time from its first line, or when it has `maxHeld` lines. If the cluster is
+ * not ready by then, the log may tell why.
+ */
 const patience = "10 seconds"
 const maxHeld = 200
 
-/** Lines of a node that say no more than "The cluster is ready". */
+/**
+ * Matches the log lines about joins. They are dropped from the buffer once the cluster is ready, as they add nothing.
+ */
 const joined = / INFO \(#\d+\): (member \S+ at \S+ joined: it is new|joined the cluster through .*) \{ node: '/
 
-/** A leaving node asks its seeds for a member that stays. Its line about that would look like a new start. */
+/**
+ * Matches a line that is hidden while the processes stop. A leaving node asks its seeds for a member that stays, and
+ * then logs "joined the cluster", which would look like a new start.
+ */
 const rejoined = / INFO \(#\d+\): joined the cluster through .* \{ node: '/
 
 const error = /^\[[\d:.]+\] (ERROR|FATAL) /
 
-/** Returns a function that prints entries. An error ends the wait, and so does each entry other than a line. */
+/**
+ * Returns a function that prints entries, but buffers log lines at first. The buffering ends at the first line with an
+ * error, or at the first entry that is not a log line.
+ */
 export const make = Effect.fnUntraced(function*<R>(print: (entry: Entry) => Effect.Effect<void, never, R>) {
   const inTurn = Semaphore.makeUnsafe(1).withPermit
   let held: Array<Entry & { readonly _tag: "Line" }> | undefined = []

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** The process of the command. */
+/** The entry point of the executable `effect-gossip`. It handles signals, runs the command and sets the exit code. */
 import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import * as Effect from "effect/Effect"
@@ -8,14 +8,15 @@ import * as Runtime from "effect/Runtime"
 import * as Cli from "../Cli.ts"
 import * as Interruption from "./interruption.ts"
 
-// a closed terminal or pipe ends the command in order, so that `dev` still stops its processes
+// Treat a closed terminal or pipe like SIGTERM. The command then shuts down normally, so `dev` stops its processes.
 const stop = () => process.emit("SIGTERM", "SIGTERM")
 process.on("SIGHUP", stop)
 process.stdout.on("error", stop)
-// a package manager repeats Ctrl-C, and that signal may arrive after `runMain` has removed its own listener
+// Ignore the second SIGINT. A package manager repeats the signal of Ctrl-C, and the repetition may arrive after
+// `runMain` has removed its own listener.
 process.once("SIGINT", () => process.once("SIGINT", () => {}))
 
-/** A pipe may not have taken all output yet. */
+/** Exits after all output is written, because writes to a pipe may still be pending. */
 const exitAfterOutput = (code: number) => process.stdout.write("", () => process.exit(code))
 
 NodeRuntime.runMain(Effect.provide(Cli.run(process.argv.slice(2)), NodeServices.layer), {

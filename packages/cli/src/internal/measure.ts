@@ -1,3 +1,4 @@
+/** Measures how long a message takes to reach all members, for the command `propagation` and for the dashboard. */
 import { Propagation } from "@effect-gossip/core/node/Status"
 import * as Effect from "effect/Effect"
 import { Failure } from "./failure.ts"
@@ -6,10 +7,10 @@ import { some } from "./layout.ts"
 import { send, toFailure } from "./request.ts"
 import type { Source } from "./targets.ts"
 
-/** The time that a node waits for the confirmations of its canary, in milliseconds. */
+/** The time that a node waits for the members to confirm its test message (the "canary"), in milliseconds. */
 const canaryTime = 10_000
 
-/** Lets a node measure the propagation time: the one with this name, or the first one that answers. */
+/** Asks one node to measure the propagation time: the node named `from`, or else the first of those that answer. */
 export const measure = Effect.fnUntraced(function*(source: Source, from?: string) {
   const { answers } = yield* askAll(source)
   const sender = answers.find(({ document }) => from === undefined || document.name === from)

@@ -1,4 +1,4 @@
-/** Shows the status of a member. The signs also differ without colour. */
+/** Shows the status of a member. Each status has its own symbol, so that the output is also readable without colour. */
 import type * as Status from "@effect-gossip/core/node/Status"
 import type { Screen } from "./layout.ts"
 

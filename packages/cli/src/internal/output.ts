@@ -1,4 +1,7 @@
-/** All output of the commands goes through this module, so no view ever gets the raw text of a node. */
+/**
+ * Prints the results and errors of the commands, as text or as JSON. All output goes through this module, which escapes
+ * the strings first. So no view can print unescaped text from a node.
+ */
 import * as CliOutput from "effect/cli/CliOutput"
 import * as Flag from "effect/cli/Flag"
 import * as GlobalFlag from "effect/cli/GlobalFlag"
@@ -39,7 +42,7 @@ export const reportFailure = <A, R>(command: Effect.Effect<A, Failure, R>) =>
     ({ error, remedy }) => error === undefined ? Effect.void : note({ error, ...remedy && { remedy } }, showFailure)
   )
 
-/** Answers wrong arguments with their errors, and not with the whole help. */
+/** If the arguments are wrong, prints only the errors and a hint, instead of the whole help text. */
 export const layerPresenter = CliOutput.layerPresenter({
   present: (event) =>
     event._tag !== "InvalidInvocation" ? CliOutput.defaultPresenter.present(event) : TerminalCapabilities.use(

@@ -1,4 +1,4 @@
-/** Shows what is wrong. The nodes and `Overview.compare` supply all the words. */
+/** Formats the problems of a cluster. Their messages and remedies come from the nodes and from `Overview.compare`. */
 import type { Problem } from "@effect-gossip/core/node/Status"
 import type * as Overview from "@effect-gossip/core/observability/Overview"
 import * as Effect from "effect/Effect"
@@ -18,7 +18,7 @@ export const showProblem = ({ kind, message, nodes, remedy, severity }: Problem,
   ]
 }
 
-/** Warns that a result may be incomplete. */
+/** Warns that a result may be incomplete, if some nodes have not answered. */
 export const noteSilent = ({ silent }: Overview.Document) =>
   silent.length === 0 ? Effect.void : Output.note({ silent }, ({ silent }, screen) =>
     wrap(

@@ -1,4 +1,7 @@
-/** Runs the processes of `dev`. Each one leads a process group, so that its own children end with it. */
+/**
+ * Starts and stops the processes of the command `dev`. Each one has its own process group, so that its child processes
+ * end with it.
+ */
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as ChildProcess from "effect/process/ChildProcess"
@@ -34,13 +37,13 @@ export const start = Effect.fnUntraced(function*<R>({ args, env, hasInput, onLin
   const ended = handle.exitStatus.pipe(
     Effect.map((status) => status._tag === "Exited" ? Number(status.code) : status.signal),
     Effect.orElseSucceed(() => "an unknown cause"),
-    // a child of the process can keep the output open
+    // Wait at most 1 s for the remaining output, because a child of the process can keep the pipes open.
     Effect.tap(() => Effect.timeoutOption(Fiber.awaitAll(readers), "1 second"))
   )
   return { handle, ended } satisfies Process
 })
 
-/** A node takes up to 20 s to hand its data over. */
+/** Time to wait for the processes to end. A stopping node takes up to 20 s to hand its data over to other nodes. */
 const stopTimeout = "25 seconds"
 
 /** Waits for another Ctrl-C. Package managers repeat the first one, so signals in the first second do not count. */
@@ -62,7 +65,7 @@ const signal = ({ handle }: Process, name: NodeJS.Signals) =>
 export const stop = (processes: ReadonlyArray<Process>) =>
   Effect.forEach(
     processes,
-    // a frozen process handles no signal
+    // Also send SIGCONT, because a suspended process cannot handle SIGTERM until it continues.
     (child) => Effect.all([signal(child, "SIGTERM"), signal(child, "SIGCONT"), child.ended]),
     { concurrency: "unbounded", discard: true }
   ).pipe(Effect.as(true), Effect.raceFirst(Effect.as(Effect.timeoutOption(impatience, stopTimeout), false)))

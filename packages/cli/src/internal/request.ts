@@ -14,10 +14,10 @@ import type { Target } from "./targets.ts"
 export class RequestError extends Schema.TaggedError<RequestError>()("RequestError", {
   /** The name of the target. */
   target: Schema.String,
-  /** A clause about the node. */
+  /** What went wrong, as a part of a sentence. For example: "it needs another token". */
   problem: Schema.String,
   status: Schema.optionalKey(Schema.Int),
-  /** The start of the node's own explanation. */
+  /** The first 400 characters of the response body, in which the node explains the error. */
   body: Schema.optionalKey(Schema.String)
 }) {}
 
@@ -104,6 +104,6 @@ const remedyOf = ({ body, status }: RequestError): string => {
   return "Check that --url has the port and the prefix of GossipHttp, and that the node has this release."
 }
 
-/** Ends a command that needs the answer. */
+/** Converts a failed request into the `Failure` that ends the command, with advice for the user. */
 export const toFailure = (error: RequestError): Failure =>
   new Failure({ reason: "NoAnswer", error: `Cannot ask ${error.target}: ${error.problem}.`, remedy: remedyOf(error) })

@@ -1,8 +1,9 @@
 /**
- * One port on loopback for all processes of `dev`. It forwards TCP, so streams and WebSockets pass unchanged.
+ * A round-robin TCP proxy that makes all processes of the command `dev` reachable at one loopback port. It forwards
+ * bytes, so streams and WebSockets pass unchanged.
  *
- * It never answers by itself. If no process listens, it closes the connection: `EventSource` tries again after that,
- * but gives up after an HTTP error.
+ * The proxy never sends a response of its own. If no process listens, it closes the connection instead. A browser's
+ * `EventSource` reconnects after a closed connection, but would give up after an HTTP error.
  */
 import * as Effect from "effect/Effect"
 import * as Net from "node:net"
@@ -14,7 +15,7 @@ export interface Target {
 
 const host = "127.0.0.1"
 
-/** Further connections are closed at once. */
+/** Maximum number of open connections. Further ones are closed immediately. */
 const maxConnections = 10_000
 
 const socketOptions = { allowHalfOpen: true, noDelay: true }
@@ -31,7 +32,8 @@ export const targetOf = (link: string): Target | undefined => {
 const forward = (client: Net.Socket, [target, ...others]: ReadonlyArray<Target>): void => {
   if (target === undefined || client.destroyed) return void client.destroy()
   const server = Net.connect({ ...target, ...socketOptions })
-  // after an orderly end, the pipe still delivers the last bytes
+  // When the client closes, destroy the connection to the server, unless both sides have ended normally. In that case
+  // the pipe still has to deliver the last bytes.
   const abort = () => client.readableEnded && server.readableEnded || server.destroy()
   const tryOthers = () => {
     client.off("close", abort)

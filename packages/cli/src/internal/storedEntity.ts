@@ -1,4 +1,7 @@
-/** The facts that the store has about a durable entity. They contain no data of the application. */
+/**
+ * Decodes and shows what the entity store knows about a durable entity: its version, size and next timer. This includes
+ * no data of the application.
+ */
 import * as Schema from "effect/Schema"
 import { bytes, duration, padEnd, type Screen, wrap } from "./layout.ts"
 
@@ -19,10 +22,10 @@ export type Stored = typeof Stored.Type
 
 const showTimer = (at: number | null, now: number, { paint }: Screen): string => {
   if (at === null) return paint("dim", "none")
-  // a timer without a time
+  // A negative value stands for a timer that was set without a time, and so is due immediately.
   if (at < 0) return "due"
   const distance = at > now ? `in ${duration(at - now)}` : paint("yellow", `due ${duration(now - at)} ago`)
-  // the Swedish format is that of ISO 8601
+  // The Swedish locale formats a date like ISO 8601, for example `2025-03-01 14:05:00`.
   return `${distance}  ${paint("dim", new Date(at).toLocaleString("sv-SE"))}`
 }
 

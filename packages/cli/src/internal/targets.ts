@@ -1,4 +1,7 @@
-/** Finds the nodes that a command asks. */
+/**
+ * Finds the "targets" of a command, which are the nodes that it sends requests to. These are the nodes on this machine,
+ * or the addresses behind the flag `--url`.
+ */
 import { Variables } from "@effect-gossip/core/internal"
 import * as RunningNodes from "@effect-gossip/node/RunningNodes"
 import * as Flag from "effect/cli/Flag"
@@ -21,7 +24,7 @@ export type Target =
     readonly token: Redacted.Redacted<string> | undefined
   }
 
-/** The nodes of a command. */
+/** Tells a command which nodes to ask, and how long to wait for them. */
 export interface Source {
   /** Returns at least one target. A command that keeps running calls this again and again. */
   readonly targets: Effect.Effect<ReadonlyArray<Target>, Failure>
@@ -104,7 +107,7 @@ const resolve = Effect.fnUntraced(function*(url: URL, token: Redacted.Redacted<s
       })
     )
   )
-  // a node with addresses of both families usually listens on IPv4
+  // If the name has IPv4 and IPv6 addresses, use only the IPv4 ones, because such a node usually listens on IPv4.
   const family = found.some(({ family }) => family === 4) ? 4 : 6
   return found.filter((entry) => entry.family === family).map(({ address }): Target => {
     const name = `${url.protocol}//${family === 6 ? `[${address}]` : address}${url.port && `:${url.port}`}`
@@ -118,7 +121,8 @@ export const source = Effect.fnUntraced(
     const timeout = flags.timeout * 1000
     const cluster = Option.getOrUndefined(flags.cluster)
     if (flags.urls.length === 0) {
-      // keep the cluster of the start, also if another one starts later
+      // Keep using the cluster that is found now, even if another cluster starts on this machine while the command
+      // runs.
       const first = yield* findLocal(cluster, mayMix)
       return { timeout, targets: findLocal(mayMix ? cluster : first[0]!.cluster, mayMix) }
     }

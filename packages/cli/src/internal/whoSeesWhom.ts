@@ -9,7 +9,7 @@ const maxGroups = 8
 
 interface Row {
   readonly name: string
-  /** The status of each column. A node that has not answered has none. */
+  /** The status in which this node sees each member, in column order. Undefined if the node has not answered. */
   readonly sees: ReadonlyArray<Seen> | undefined
 }
 
@@ -42,7 +42,7 @@ const groups = (screen: Screen, names: ReadonlyArray<string>, rows: ReadonlyArra
       const seen = names.filter((_, column) => sees?.[column] === status)
       const lead = `    ${String(seen.length).padStart(digits)} ${padEnd(label(screen, status), 11)}`
       if (seen.length === names.length) return [`${lead}all nodes`]
-      // the minority is the interesting part
+      // Name the members only if at most half of them have this status, because the exceptions matter most.
       return seen.length === 0 ? [] : wrap(screen, lead, 2 * seen.length > names.length ? "all others" : some(seen))
     })
     return ["", ...wrap(screen, `  ${screen.paint("bold", title)} `, some(group.map(({ name }) => name))), ...lines]
@@ -52,7 +52,10 @@ const groups = (screen: Screen, names: ReadonlyArray<string>, rows: ReadonlyArra
   return [...all.slice(0, maxGroups).flatMap(show), ...rest.length === 0 ? [] : ["", more]].slice(1)
 }
 
-/** Leaves out the members that have departed in the view of all nodes, unless a problem names them. */
+/**
+ * Returns the lines of the matrix or of the groups. Leaves out a member that no node sees as live, unless a problem
+ * names it.
+ */
 export const whoSeesWhom = ({ problems, reports, silent }: Overview.Document, screen: Screen): Array<string> => {
   const documents = reports.map(({ document }) => document)
   const answering = new Set(documents.map(({ name }) => name))

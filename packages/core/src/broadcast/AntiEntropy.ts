@@ -1,7 +1,7 @@
 /**
- * Anti-entropy repairs every loss (Demers et al. 1987, "Epidemic algorithms for replicated database maintenance", §1.3).
- * In each interval, a node chooses one peer and compares its data with the data of that peer. The nodes then send each
- * other what is missing. So an update that one node has reaches all n nodes in O(log n) intervals.
+ * Anti-entropy repairs every loss (Demers et al. 1987, "Epidemic algorithms for replicated database maintenance",
+ * §1.3). In each interval, a node chooses one peer and compares its data with the data of that peer. The nodes then
+ * send each other what is missing. So an update that one node has reaches all n nodes in O(log n) intervals.
  *
  * **Details**
  *
@@ -89,7 +89,8 @@ export const ReplicaOptions = Schema.Struct({
    *
    * - `full`: the nodes compare all keys and versions, as in Demers et al.
    * - `ranges`: the nodes compare hashes of ever smaller ranges of keys (Meyer 2023).
-   * - `rateless`, the default: one node sends coded symbols until the other can decode the differences (Yang et al. 2024).
+   * - `rateless`, the default: one node sends coded symbols until the other can decode the differences (Yang et al.
+   *   2024).
    */
   comparison: literals(Comparison.literals, "rateless")
 })

@@ -5,14 +5,14 @@
  *
  * **Details**
  *
- * - **Direct mail** (Demers et al. 1987 §1.2): the origin pushes a rumor to all nodes if there are at most `fanOut`. In a
- *   larger cluster, the origin sorts the other nodes by name, and divides them into `fanOut` groups. The origin pushes
- *   the rumor to the first node of each group, which pushes it to the rest of the group.
- *   Under load, the pushes travel on lasting connections instead of in datagrams.
+ * - **Direct mail** (Demers et al. 1987 §1.2): the origin pushes a rumor to all nodes if there are at most `fanOut`. In
+ *   a larger cluster, the origin sorts the other nodes by name, and divides them into `fanOut` groups. The origin
+ *   pushes the rumor to the first node of each group, which pushes it to the rest of the group. Under load, the pushes
+ *   travel on lasting connections instead of in datagrams.
  * - **Repair by lazy push** (as in Plumtree, Leitão et al. 2007): a node announces only the id of the rumor. This
  *   repairs a loss within about one round. `DirectMail` leaves the repair to anti-entropy, which takes seconds.
- * - **Zones**: an origin with a `zone` sends the payload to one node of each other zone, which passes it on there. Nodes
- *   announce the rumor in their own zone. One or two announcements enter each zone, in case that node has failed.
+ * - **Zones**: an origin with a `zone` sends the payload to one node of each other zone, which passes it on there.
+ *   Nodes announce the rumor in their own zone. One or two announcements enter each zone, in case that node has failed.
  *   Members without a zone get the rumor directly. A node that sees over 64 other zones ignores them.
  *
  * @since 0.1.0

@@ -1,6 +1,6 @@
 /**
- * Push-then-pull (Mercier, Hayez and Matos 2017, "Optimal epidemic dissemination", arXiv 1709.00198). Nodes push a rumor
- * while few of them have it, and pull it afterwards. So nearly every node gets each payload only once.
+ * Push-then-pull (Mercier, Hayez and Matos 2017, "Optimal epidemic dissemination", arXiv 1709.00198). Nodes push a
+ * rumor while few of them have it, and pull it afterwards. So nearly every node gets each payload only once.
  *
  * **When to use**
  *

@@ -5,8 +5,8 @@
  * **When to use**
  *
  * Use rumor mongering with feedback for urgent messages in a network that loses 20% of the datagrams or more. A node
- * keeps sending a rumor until it gets feedback, so it sends more when datagrams are lost. `DirectMailWithRepair` suits most
- * other clusters.
+ * keeps sending a rumor until it gets feedback, so it sends more when datagrams are lost. `DirectMailWithRepair` suits
+ * most other clusters.
  *
  * **Details**
  *

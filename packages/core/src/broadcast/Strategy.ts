@@ -91,8 +91,8 @@ export interface Rumor {
 
 export type {
   /**
-   * Messages between two nodes that use the same strategy. `strategy` is its `kind`. Their lists of rumor ids are bytes:
-   * see {@link packIds}.
+   * Messages between two nodes that use the same strategy. `strategy` is its `kind`. Their lists of rumor ids are
+   * bytes: see {@link packIds}.
    *
    * @category models
    * @since 0.1.0
@@ -140,7 +140,10 @@ export interface Host {
    * fit into a datagram, the node uses a lasting connection.
    */
   readonly mail: (to: Address, rumor: Rumor, options?: PushOptions) => void
-  /** Returns whether a peer does not answer directly, or lags far behind this node's rumors. Such a peer is a poor relay. */
+  /**
+   * Returns whether a peer does not acknowledge this node's topic messages, or lags far behind them. Such a peer is a
+   * poor relay.
+   */
   readonly isBehind: (peer: Peer) => boolean
   /** Tells a peer that this node has some rumors. The peer requests the rumors that it lacks. */
   readonly announce: (to: Address, rumors: ReadonlyArray<Rumor>) => void
@@ -149,7 +152,8 @@ export interface Host {
    * order. This guarantees that every node has a predecessor that announces every rumor to it. Rumors that arrive
    * within a short time are announced together.
    *
-   * With `isNear`, the node chooses these peers in its own zone. It adds the node with the next name if that has no zone.
+   * With `isNear`, the node chooses these peers in its own zone. It adds the node with the next name if that has no
+   * zone.
    */
   readonly lazyPush: (rumor: Rumor, peers: number, isNear?: boolean) => void
   readonly send: (to: Address, message: StrategyMessage) => void
@@ -183,7 +187,8 @@ export interface Host {
  */
 export interface StrategyInstance {
   /**
-   * Handles a new rumor. A message that this node publishes without members comes when the first member appears.
+   * Handles a new rumor. If this node publishes a rumor while it has no members, the call can wait until the first
+   * member appears.
    *
    * @param from the sender. `undefined` if this node has published the rumor
    * @param counter the `counter` in the {@link PushOptions} of the sender
@@ -229,8 +234,8 @@ export interface Strategy {
  * **Details**
  *
  * To choose the strategy of a node, provide the layer of a strategy to `Gossip.layer`. To choose the strategy of a
- * topic, provide it to the layer of the topic. By default, a node uses `DirectMailWithRepair`, and a topic uses its node's
- * strategy.
+ * topic, provide it to the layer of the topic. By default, a node uses `DirectMailWithRepair`, and a topic uses its
+ * node's strategy.
  *
  * @category services
  * @since 0.1.0

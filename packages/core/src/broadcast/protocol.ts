@@ -1,4 +1,6 @@
-/** The parts of the broadcast protocol from which the folder `topic` builds the protocol of a node: see `upperLayer.ts`. */
+/**
+ * The parts of the broadcast protocol from which the folder `topic` builds the protocol of a node: see `upperLayer.ts`.
+ */
 export type { Options } from "./internal/environment.ts"
 export { BroadcastMachine, type Kept, routing } from "./internal/machine.ts"
 export { Message, TopicName } from "./internal/messages.ts"

@@ -22,8 +22,9 @@ import { type Rumor, Strategy } from "./Strategy.ts"
 /**
  * Runs the broadcast protocol until the scope closes.
  *
- * @param makeProtocol returns the protocol that contains both the broadcast machine and its upper layer. Its argument
- *   `now` reads the clock of `Rumor.bornAt`, and also works outside of a step
+ * @param makeProtocol returns the protocol that contains both the broadcast machine and the layer that adds order and
+ *   reliability (see `upperLayer.ts`). Its argument `now` reads the clock of `Rumor.bornAt`, and also works while the
+ *   state machine is not handling an event
  */
 export const make = Effect.fnUntraced(
   function*<In extends AnyMessage, M extends OuterMachine<In>>(

@@ -1,18 +1,22 @@
 /**
  * The border between the broadcast protocol and a reliable protocol on top of it.
  *
- * The broadcast protocol spreads rumors with best effort: it promises no order, and it does not notice a loss. The folder
- * `topic` adds both. It numbers its rumors, and calls them _batches_. The two state machines run as one protocol of the
- * node and call each other directly, so a defect in one of them restarts both.
+ * The broadcast protocol (the _lower layer_) spreads payloads as _rumors_, with best effort: it promises no order, and
+ * it does not notice a loss. The folder `topic` (the _upper layer_) adds both. It numbers its rumors, and calls them
+ * _batches_. The two state machines run as one protocol of the node and call each other directly, so a defect in one of
+ * them restarts both.
  */
 import type { Address } from "../Address.ts"
 import type { Rumor } from "./Strategy.ts"
 
 /** The operations of the broadcast protocol that the upper layer calls. */
 export interface LowerLayer {
-  /** The time of the current step in milliseconds, on the clock of `Rumor.bornAt`. */
+  /** The time of the event that the node is handling, in milliseconds, on the clock of `Rumor.bornAt`. */
   readonly now: number
-  /** Whether the cluster has so many messages that it pays to batch all of them. */
+  /**
+   * Whether the cluster publishes so many messages that the upper layer should collect all of them in batches, instead
+   * of sending the first one immediately.
+   */
   readonly isLoadHigh: boolean
   /** Returns the maximum size of a payload on this topic, in bytes. */
   readonly maxPayloadSize: (topic: string) => number
@@ -24,10 +28,14 @@ export interface LowerLayer {
   readonly createBatch: (topic: string, payload: Uint8Array) => Rumor
   /** Stores a rumor of this node, and gives it to its strategy. `messageCount` is needed to measure the load. */
   readonly spread: (rumor: Rumor, messageCount: number) => void
-  /** Sends rumors to one member again. If they are large or many, the node announces them, and the member fetches them. */
+  /**
+   * Sends rumors to one member again. If they are large or many, the node announces them, and the member fetches them.
+   */
   readonly resend: (to: Address, rumors: ReadonlyArray<Rumor>) => void
   readonly isStored: (rumor: Rumor) => boolean
-  /** Returns whether this node waits for requested rumors, and has received bytes on a connection in the last `millis`. */
+  /**
+   * Returns whether this node waits for requested rumors, and has received bytes on a connection in the last `millis`.
+   */
   readonly isFetching: (millis: number) => boolean
 }
 
@@ -35,18 +43,23 @@ export interface LowerLayer {
 export interface UpperLayer {
   /** Called once with each new batch, from this node or from a peer. */
   readonly onBatch: (rumor: Rumor) => void
-  /** Called when a member is alive again that this node had declared dead. */
+  /** Called when a member that this node had declared dead is alive again. */
   readonly onReturn: (member: Address) => void
-  /** Returns whether a member does not keep up with this node's batches on a topic. Without a topic, any topic counts. */
+  /**
+   * Returns whether a member does not keep up with this node's batches on a topic. Without a topic, any topic counts.
+   */
   readonly isSlow: (member: Address, topic?: string) => boolean
-  /** The batches of this node that the upper layer retains, by id. Peers can fetch them after the store has evicted them. */
+  /**
+   * The batches of this node that the upper layer retains, by id. Peers can fetch them after the store has evicted
+   * them.
+   */
   readonly ownBatches: {
     readonly get: (id: number) => Rumor | undefined
     readonly values: () => Iterable<Rumor>
   }
   /** Whether `flush` would publish anything. */
   readonly hasOpenBatches: boolean
-  /** Publishes the batches that still collect messages. A node calls this before its handoff. */
+  /** Publishes the batches that still collect messages. A leaving node calls this before it hands off its rumors. */
   readonly flush: () => void
 }
 

@@ -7,6 +7,10 @@ import { IdMap } from "../internal/idMap.ts"
  * Each replica numbers its writes from 1. A dot consists of a replica and such a number, and identifies one write. The
  * dots of a replica are stored as runs of consecutive numbers. Usually there is only one run, like an entry of a
  * version vector. Writes that arrive out of order need more runs, which the paper calls the dot cloud.
+ *
+ * A replica is one incarnation of a node, so a restart can add a replica. To keep a context small, old incarnations can
+ * be retired. The context then drops their runs, and stores only a range of incarnations. Every dot of an incarnation
+ * in that range counts as seen.
  */
 
 /** One incarnation of a node. */
@@ -21,12 +25,12 @@ export interface Dot extends Replica {
 }
 
 /**
- * A replica's write numbers as runs of consecutive values, each stored as its first and last number. Runs are in
- * ascending order, with gaps between them.
+ * A set of numbers as runs of consecutive values. Each run is stored as its first and last number, so `[1, 3, 7, 7]`
+ * stands for 1, 2, 3 and 7. Runs are in ascending order, with gaps between them.
  */
 export type Runs = ReadonlyArray<number>
 
-/** The dots of each incarnation of one node. Incarnations without dots are left out. */
+/** Maps each incarnation ("life") of one node to its write numbers. Incarnations without writes are left out. */
 export type Lives = IdMap<Runs>
 
 /** A set of dots. */
@@ -35,7 +39,7 @@ export interface Context {
   readonly nodes: ReadonlyMap<string, Lives>
   /** The retired incarnations. The set contains every dot with such an incarnation, for all nodes. */
   readonly retired: Runs
-  /** The digest of the writes that were known at the latest retirement: see {@link digestBelow}. */
+  /** A hash of the retired writes, as far as they were known at the latest retirement: see {@link digestBelow}. */
   readonly digest: number
 }
 
@@ -256,10 +260,11 @@ export const digestBelow = (context: Context, bound: number): number => {
 }
 
 /**
- * Returns the set that retires all incarnations below a bound, or undefined if there is nothing to retire.
+ * Returns the context that retires all incarnations below a bound, or undefined if there is nothing to retire.
  *
- * The range starts at the oldest known incarnation. So a cluster that has started without the data of an older cluster
- * cannot remove that data when the two meet.
+ * The retired range starts at the oldest incarnation that this context knows, and not at 0. This matters if a cluster
+ * has started without the data of an older cluster, and the two meet later. A range from 0 would mark the writes of the
+ * older cluster as seen, and a merge would then remove them.
  */
 export const retirement = (context: Context, bound: number): Context | undefined => {
   let oldest = context.retired[0] ?? bound

@@ -1,4 +1,8 @@
-/** A seal announces that old replicas will be retired. `../replication/internal/collection/retirement.ts` describes the protocol. */
+/**
+ * A seal is a marker in a CRDT state. It tells old replicas to stop writing, because they will be retired: the state
+ * will stop tracking their writes one by one, to save space. `../replication/internal/collection/retirement.ts`
+ * describes the protocol.
+ */
 import type { Reader, Writer } from "../internal/bytes.ts"
 
 export interface Seal {
@@ -6,7 +10,7 @@ export interface Seal {
   readonly round: number
   /** Replicas with a lower incarnation must stop writing. */
   readonly below: number
-  /** The digest of all writes of these replicas. */
+  /** A hash of all writes of these replicas. With it, a node can check whether it has exactly the same writes. */
   readonly digest: number
   /** How long running nodes have known this seal, in milliseconds. */
   readonly age: number

@@ -1,5 +1,12 @@
 /**
- * Defines CRDT states and their encoding. A state consists of a dot store and its causal context.
+ * Defines CRDT states and their encoding.
+ *
+ * A dot identifies one write of a replica, which is one incarnation of a node. A state consists of a dot store, which
+ * holds the data under their dots, and a causal context, which is the set of all dots that the state has seen.
+ * `causalContext.ts` explains runs and retired incarnations, and `seal.ts` explains the seal.
+ *
+ * The first line below lists the fields of an encoded state, and the other lines expand them. `kinds` are numbers that
+ * identify the type of the CRDT.
  *
  * ```text
  *  kinds · retired · seal · number of nodes · nodes · store
@@ -85,7 +92,11 @@ export const retire = <S>(kind: DotStore<S>, state: State<S>, bound: number): St
   return context && { store: kind.fold(state.store, bound), context }
 }
 
-/** Returns whether a merge may lose writes, because one state has retired replicas of which the other has other writes. */
+/**
+ * Returns whether a merge may lose writes. This is the case if one state has retired some replicas, and the other state
+ * has a different set of writes from them. The merge treats each write of a retired replica as already seen, so it
+ * drops those that the retiring state did not have.
+ */
 export const mayLoseWrites = <S>(kind: DotStore<S>, a: State<S>, b: State<S>): boolean => {
   const isAtRisk = ({ context, store }: State<S>, retiring: Context): boolean => {
     const bound = retiredBelow(retiring)

@@ -16,11 +16,14 @@ export interface States<S> {
   readonly encode: (state: S) => Uint8Array | undefined
   /** Merges two states. Returns `a` itself if `b` contains nothing new. */
   readonly merge: (a: S, b: S) => S
-  /** Returns the delta that contains only a seal. */
+  /** Returns the delta that contains only a seal, which announces that old replicas will be retired. */
   readonly seal: (seal: Seal) => S
   /** Returns the delta that retires the incarnations below a bound, or `undefined` if there are none. */
   readonly retire: (state: S, bound: number) => S | undefined
-  /** Returns the delta that repeats the writes of a replica with an unused incarnation. */
+  /**
+   * Returns a delta with the writes of `replica`, as if it had made them with `incarnation`. That incarnation must not
+   * have written before.
+   */
   readonly reassign: (state: S, replica: Replica, incarnation: number) => S
   /** Returns whether a merge may lose writes of retired replicas. */
   readonly mayLoseWrites: (a: S, b: S) => boolean

@@ -1,6 +1,11 @@
-/** The problems about absent members. The comparison of documents restates them without the members that still run. */
+/**
+ * Describes the two problems in a status document that report absent members: `MemberDied` and `LongSuspicion`.
+ *
+ * The membership uses this module to report them. The code that compares the status documents of several nodes uses it
+ * too, to describe such a problem again without the members that turn out to be running.
+ */
 
-/** A suspicion is a problem after this many milliseconds. */
+/** A member that has been suspected for this many milliseconds is reported as `LongSuspicion`. */
 export const maxSuspicion = 60_000
 
 const absences = {
@@ -9,7 +14,7 @@ const absences = {
     cause: "died without leaving: a crash, a stall or a split of the network.",
     remedy: "Check the process and the network, or remove the member with `effect-gossip forget`."
   },
-  // ClusterBus declares no member dead without a majority
+  // A suspicion can last this long with ClusterBus, which declares a member dead only if a majority agrees.
   LongSuspicion: {
     severity: "Error",
     cause: `been suspected for ${maxSuspicion / 1000} s: a crash, a stall or a split of the network.`,

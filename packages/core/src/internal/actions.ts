@@ -16,11 +16,14 @@ export interface Action {
   readonly endpoint?: string | undefined
   readonly method: string
   readonly input: ReadonlyArray<unknown>
-  /** Returns the result to show after a success. Without this function, the input says everything. */
+  /** Converts the result of a successful call to the value to show. If it is absent, only the input is shown. */
   readonly result?: ((value: unknown) => unknown) | undefined
 }
 
-/** An action of another package, which describes itself. `preview` formats the start of a value. */
+/**
+ * An action of another package, which brings its own description. `describe` gets the function `preview`, which formats
+ * the start of a value.
+ */
 export interface CustomAction extends Pick<Action, "result"> {
   readonly kind: Action["kind"] | "Timer" | "Move"
   readonly describe: (preview: (value: unknown) => string) => string
@@ -59,5 +62,5 @@ export const observed = <Service extends object>(
   return { ...service, ...Object.fromEntries(wrapped) }
 }
 
-/** Shows the first arguments of a call. */
+/** Returns details that show only the first `count` arguments of a call. */
 export const first = (count: number): Details => (input) => ({ input: input.slice(0, count) })

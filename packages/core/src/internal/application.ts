@@ -1,6 +1,9 @@
 /**
- * Tells nodes and parts when the application has built its layers. Effect has no event for the end of a build, so a
- * wrapper around the application's layer reports it.
+ * Tracks when an application has finished building its layers. A node must not report that it is ready before then, and
+ * `parts.ts` waits for the same moment to report unused layers.
+ *
+ * Effect has no event for the end of a build. So `asApplication` wraps the application's layer, and reports the end to
+ * a `Build` object.
  */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
@@ -21,7 +24,7 @@ export class UseGossipProvideNode extends Context.Service<UseGossipProvideNode, 
   "@effect-gossip/core/Gossip/UseGossipProvideNode"
 ) {}
 
-/** The condition of `Readiness` that is missing during a build. */
+/** The readiness condition that is not met until the build has ended. */
 export const started = {
   name: "started",
   reason: "the application still builds its layers. If a layer runs for ever, fork its work with `Effect.forkScoped`"
@@ -50,7 +53,7 @@ export class Build {
     this.#actions.push(action)
   }
 
-  /** Keeps a node unready until the end. */
+  /** Adds the condition `started` to a node, so that the node is not ready until this build ends. */
   hold(node: Conditions): Effect.Effect<void, never, Scope.Scope> {
     return Effect.suspend(() => {
       if (this.hasEnded || this.#nodes.has(node)) return Effect.void
@@ -69,8 +72,11 @@ export class Build {
   }
 
   /**
-   * Runs before a successful build releases its layers. If nobody catches the failure of another build on the same
-   * node, that failure releases this application too. The node must not be ready meanwhile, because a deploy would go on.
+   * Runs before a successful build releases its layers. Marks a node as not ready if the release is due to a failure,
+   * and another build on that node has failed.
+   *
+   * This happens if two applications share a node, one fails to build, and nobody catches the failure. Effect then also
+   * releases the other application. The node must not be ready meanwhile, because a rolling deploy would continue.
    */
   beforeRelease(exit: Exit.Exit<unknown, unknown>): void {
     if (Exit.isSuccess(exit)) return
@@ -79,7 +85,10 @@ export class Build {
     }
   }
 
-  /** Runs after the build has released its layers. It stops holding its nodes, because others may still use them. */
+  /**
+   * Runs after the build has released its layers. Clears the condition `started` of this build on each node, because
+   * other applications may still use the node.
+   */
   afterRelease(): void {
     const hasFailed = !this.hasEnded
     for (const [node, setCondition] of this.#conditions) {
@@ -91,13 +100,16 @@ export class Build {
   }
 }
 
-/** The builds around the current layer, the outermost one first. A fiber keeps them after their end. */
+/**
+ * The builds that contain the current layer, the outermost one first. The list can include builds that have ended,
+ * because a forked fiber keeps its context.
+ */
 export const Enclosing = Context.Reference<ReadonlyArray<Build>>(
   "@effect-gossip/core/internal/application/Enclosing",
   { defaultValue: () => [] }
 )
 
-/** The builds that wait for the current layer, the outermost one first. */
+/** The builds that contain the current layer and have not ended yet, the outermost one first. */
 export const currentBuilds: Effect.Effect<ReadonlyArray<Build>> = Effect.map(
   Enclosing,
   (builds) => builds.filter(({ hasEnded }) => !hasEnded)
@@ -110,8 +122,8 @@ export const asApplication = <A, E, R>(
   Layer.unwrap(Effect.gen(function*() {
     const outer = yield* currentBuilds
     const build = new Build()
-    // A build that fails or is interrupted must end too, because another application may share its node. This finalizer
-    // runs after those of the layers. So a node that nobody shares has stopped by then.
+    // End the build even if it fails or is interrupted, because another application may share its node. This finalizer
+    // runs after those of the layers. So a node that is not shared has already stopped, and does not become ready.
     yield* Effect.addFinalizer(() => Effect.sync(() => build.afterRelease()))
     const context = Context.add(Context.make(UseGossipProvideNode, {}), Enclosing, [...outer, build])
     return make(build).pipe(

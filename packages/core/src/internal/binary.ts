@@ -11,7 +11,8 @@ const maxProblemSize = 200
 
 /** Shortens a string and removes its line breaks. */
 export const shorten = (text: string, size = maxProblemSize): string => {
-  // a pattern with a line break in its middle would take quadratic time for a long run of spaces
+  // Match each run of white space, and then look for a line break in it. A pattern with the line break in its middle
+  // would take quadratic time for a long run of spaces.
   const line = text.replaceAll(/\s+/gu, (space) => space.includes("\n") ? " " : space)
   return line.length > size ? `${line.slice(0, size)}…` : line
 }

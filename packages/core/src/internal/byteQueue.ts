@@ -10,7 +10,7 @@ export class ByteQueue {
 
   push(chunk: Uint8Array): void {
     if (chunk.length === 0) return
-    // use a plain view, because `slice` of Node's `Buffer` does not copy
+    // Wrap the chunk in a `Uint8Array`. It may be a Node.js `Buffer`, whose `slice` does not copy.
     this.#chunks.push(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length))
     this.size += chunk.length
   }

@@ -1,10 +1,16 @@
-/** The warning of a place that relies on a detail of Effect. `docs/effect-internals.md` lists these places. */
+/**
+ * Some code relies on internal details of Effect, and `docs/effect-internals.md` lists these places. Such code logs the
+ * warning in this file when it finds that the installed version of Effect behaves differently.
+ */
 import * as Effect from "effect/Effect"
 
-/** The peer range of `effect`. */
+/** The versions of `effect` that the peer dependency allows. */
 const testedVersions = "~4.2.1"
 
-/** Makes an effect that warns at its first run. `change` names the detail, and the consequence of its change. */
+/**
+ * Makes an effect that logs a warning the first time that it runs. `change` says which detail of Effect has changed,
+ * and what the consequence is.
+ */
 export const warnOnceOfEffect = (change: string): Effect.Effect<void> => {
   let hasWarned = false
   return Effect.suspend(() => {

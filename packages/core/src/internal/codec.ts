@@ -41,7 +41,7 @@ export interface Messages<In extends AnyMessage> extends Schema.Codec<In, unknow
 }
 
 export interface Codec<In extends AnyMessage> {
-  /** The tag of each kind of message. */
+  /** Maps the kind of a message, which is the hash in its encoding, to its tag. */
   readonly tags: ReadonlyMap<number, In["_tag"]>
   /**
    * Encodes a message with a length prefix. The result is a view of a larger buffer, so copy it if you keep it. Throws
@@ -68,7 +68,10 @@ export const variant = 0x0a
 
 const codecs = new WeakMap<object, unknown>()
 
-/** The tag of each kind that this process has a codec for. The simulator names the messages of any protocol with it. */
+/**
+ * Maps kinds to tags, for all codecs that this process has created. The simulator uses this map to show the names of
+ * messages, whichever protocol they belong to.
+ */
 export const knownTags = new Map<number | undefined, string>()
 
 /** Returns the codec for a schema. All nodes of a process share it. Throws if the schema is not suitable. */
@@ -78,7 +81,10 @@ export const codecOf = <In extends AnyMessage>(messages: Messages<In>): Codec<In
   return codec
 }
 
-/** Returns the tag of a message. Throws if `SchemaBinary` would write another kind than {@link kindOf}. */
+/**
+ * Returns the tag of a message's schema. Throws if the tag is invalid, or if another required field is a single
+ * literal. `SchemaBinary` would then write a kind that differs from the result of {@link kindOf}.
+ */
 const tagOf = ({ fields }: Messages<AnyMessage>["members"][number]): string => {
   const tag = fields._tag.ast.literal
   if (typeof tag !== "string" || !/^[\x21-\x7e]{1,128}$/.test(tag)) {
@@ -110,7 +116,8 @@ const compile = <In extends AnyMessage>(messages: Messages<In>): Codec<In> => {
 /** Returns the kind that `SchemaBinary` writes for a tag, as a signed 32-bit number. */
 export const kindOf = (tag: string): number => fnv1aBytes(Uint8Array.of(...hashed("_tag"), ...hashed(tag))) | 0
 
-// the type of a string, its length in 4 bytes, and its ASCII characters
+// Returns the bytes that `SchemaBinary` hashes for a string: the type code 1, the length in 4 bytes, and the
+// characters.
 const hashed = (text: string): ReadonlyArray<number> => [1, text.length, 0, 0, 0, ...toUtf8(text)]
 
 /** Returns the kind of the message that begins at `start`. Returns `undefined` if no message begins there. */

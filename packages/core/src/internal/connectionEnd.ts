@@ -1,4 +1,17 @@
-/** One end of a connection, for transports that have no sockets of their own. */
+/**
+ * One end of a connection, for transports that have no sockets of their own.
+ *
+ * The two ends use credit-based flow control. An end may send `window` bytes at first, and further bytes only after its
+ * peer has read some. For example, with a window of 100 bytes:
+ *
+ * ```text
+ * writer, with 130 bytes to send        reader
+ *   data, 100 bytes               ->
+ *                                 <-    credit 100, after the application has read them
+ *   data, 30 bytes                ->
+ *   close                         ->
+ * ```
+ */
 import { isArrayNonEmpty, type NonEmptyReadonlyArray } from "effect/Array"
 import * as Effect from "effect/Effect"
 import * as Socket from "effect/socket/Socket"
@@ -40,7 +53,7 @@ export class ConnectionEnd implements Wire {
   #unsent = new ByteQueue()
   #unread: Array<Uint8Array> = []
   #sent = 0
-  /** The total number of bytes that this end may send. */
+  /** The total number of bytes that this end may send, including those that it has already sent. */
   #credit: number
   /** The number of received bytes for which the peer has no new credit yet. */
   #received = 0
@@ -85,7 +98,8 @@ export class ConnectionEnd implements Wire {
     this.#received += bytes.length
     if (this.#received > this.#window) return this.abort()
     this.#unread.push(bytes)
-    // discard the bytes, so that two closing ends do not wait for each other
+    // A closing end discards the bytes, but still gives credit for them. Otherwise two closing ends could wait for each
+    // other's credit for ever.
     if (this.#state === "Closing") this.#takeUnread()
     this.#wake()
   }
@@ -164,7 +178,7 @@ export class ConnectionEnd implements Wire {
     const seen = this.#changes
     return Effect.withFiber((fiber) =>
       Effect.callback<A, Socket.SocketError>((resume) => {
-        // the fiber can yield before it gets here
+        // Check for a signal again, because the fiber may have yielded since it read `#changes`.
         if (this.#changes !== seen) return resume(next)
         const wake = () => fiber.currentDispatcher.scheduleTask(() => resume(next), 0)
         this.#waiting.add(wake)

@@ -35,7 +35,7 @@ export const NodeId = Schema.String.check(isName(maxNodeIdSize))
 /** The name of a cluster, with the same limits as a {@link NodeId}. */
 export const ClusterName = Schema.String.check(isName(maxClusterNameSize))
 
-/** The name of a zone: like a {@link NodeId}, but at most 64 bytes. Each label of Kubernetes fits. */
+/** The name of a zone: like a {@link NodeId}, but at most 64 bytes. That is enough for any Kubernetes label value. */
 export const Zone = Schema.String.check(isName(64))
 
 /** An unsigned 32-bit integer. */

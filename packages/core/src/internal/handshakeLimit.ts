@@ -11,7 +11,10 @@ export const handshakeTimeout = 10_000
 /** Maximum number of handshakes in progress. */
 const capacity = 256
 
-/** A host counts as greedy above this number of handshakes. A member can have several at once. */
+/**
+ * If a host has more handshakes in progress than this, the host with the most is the first to lose a connection. The
+ * number is well above 1, because a member can have several handshakes at once.
+ */
 const fairShare = 32
 
 interface Entry {
@@ -21,7 +24,7 @@ interface Entry {
 }
 
 /**
- * Keeps at most 256 connections whose peers have not proved themselves, so that strangers cannot crowd members out.
+ * Keeps at most 256 connections whose handshake has not finished, so that unknown peers cannot lock members out.
  *
  * **When to use**
  *
@@ -29,8 +32,9 @@ interface Entry {
  *
  * **Details**
  *
- * At the limit, a new connection displaces the oldest one. If a host has more than 32, the host with the most loses its
- * oldest instead. So a host that opens many silent connections displaces only its own.
+ * At the limit, a new connection displaces the oldest one, which is then closed. If any host has more than 32
+ * connections, the oldest connection of the host with the most is displaced instead. So a host that opens many
+ * connections and sends nothing displaces only its own.
  *
  * @category models
  * @since 0.1.0

@@ -11,7 +11,8 @@ const twoTo32 = 0x1_0000_0000
 /** Returns a key for a `Map` or `Set` that identifies two 32-bit numbers. */
 export const keyOf = (high: number, low: number): string => String.fromCharCode(high >>> 16, high, low >>> 16, low)
 
-// a step looks up one id in several tables, and V8 hashes each string only once
+// Cache the key of the last id. Callers often look up one id in several maps in a row, and V8 calculates the hash only
+// once if they use the same string.
 let last = { id: -1, key: "" }
 
 const toKey = (id: number): string => {
@@ -25,7 +26,7 @@ const toId = (key: string): number => wordAt(key, 0) * twoTo32 + wordAt(key, 2)
 
 /** Like `Map`, for keys that are integers from 0 to 2^53. */
 export class IdMap<V> {
-  // not a `#` field, so that a deep comparison sees the entries
+  // This is not a `#` field, so that a deep comparison of two maps can see their entries.
   private readonly map: Map<string, V>
 
   /** @param map stores the entries. Pass a `RecentMap` to limit their number */

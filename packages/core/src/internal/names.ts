@@ -4,14 +4,20 @@ import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js"
 
 const maxLength = 32
 
-/** Turns a name into at most 45 lower-case letters, digits and inner hyphens. A hash keeps changed names distinct. */
+/**
+ * Turns a name into at most 45 lower-case letters, digits and inner hyphens. A name such as `my-shop` stays as it is. A
+ * name that must change gets a hash at its end, so that `My Shop` and `my_shop` give different results.
+ */
 export const slug = (name: string): string => {
   const words = name.toLowerCase().slice(0, maxLength).match(/[a-z0-9]+/g) ?? []
   if (words.join("-") === name) return name
   return [...words, bytesToHex(sha256(utf8ToBytes(name))).slice(0, 12)].join("-")
 }
 
-/** Gives each cluster its own resource, such as `gossip-shop`. The cluster `default` gets the bare stem. */
+/**
+ * Returns the name of a cluster's resource. For the stem `gossip`, the cluster `shop` gets `gossip-shop`, and the
+ * cluster `default` gets just `gossip`.
+ */
 export const resource = (stem: string, cluster: string): string =>
   cluster === "default" ? stem : `${stem}-${slug(cluster)}`
 

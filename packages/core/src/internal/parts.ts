@@ -1,8 +1,12 @@
 /**
- * Reports a part of a node that the program builds, but that nothing uses. Usually its layer is merged with the node, which
- * then silently runs its default.
+ * Warns about a part of a node that the program builds, but that nothing uses. A part is a service that the application
+ * provides to a node, such as a `Discovery` or a `LeaseStore`.
  *
- * Each access to the service counts as a use. So a part also counts as used without a node, or inside another part.
+ * The usual mistake is to combine the part and the node with `Layer.merge` instead of `Layer.provide`. The node then
+ * cannot see the part, and uses its default without an error.
+ *
+ * A proxy around the service detects its first use. Any access counts, so a part also counts as used if the application
+ * or another part calls it, and no node does.
  */
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
@@ -11,19 +15,26 @@ import * as Layer from "effect/Layer"
 import type * as Scope from "effect/Scope"
 import { currentBuilds } from "./application.ts"
 
-/** Time until the report if the end of the build is unknown, in milliseconds. */
+/**
+ * The delay of the warning in a program without `Gossip.provideNode`, in milliseconds. Such a program does not report
+ * the end of its build.
+ */
 const patience = 10_000
 
 declare const setTimeout: (action: () => void, millis: number) => { readonly unref?: () => void }
 declare const clearTimeout: (timer: unknown) => void
 
-/** The timer of `Effect.sleep` would keep the process alive. A program in virtual time never gets here. */
+/**
+ * Sleeps on a real timer that does not keep the process alive, as the timer of `Effect.sleep` would. It is used only
+ * with the real clock, so it does not affect programs in virtual time.
+ */
 const sleepInBackground = Effect.callback<void>((resume) => {
   const timer = setTimeout(() => resume(Effect.void), patience)
   timer.unref?.()
   return Effect.sync(() => clearTimeout(timer))
 })
 
+/** Waits until the application has built its layers, or for a fixed time if the end of the build is unknown. */
 const untilStarted = Effect.gen(function*() {
   const [build] = yield* currentBuilds
   if (build !== undefined) return yield* Effect.callback<void>((resume) => build.onEnd(() => resume(Effect.void)))
@@ -35,13 +46,13 @@ const describe = (name: string): string =>
   `nothing has used the layer of ${name}. Give it to the layer of the node with \`Layer.provide\`, or remove it. `
   + "A node does not see a layer that is merged with it"
 
-/** Returns a stand-in for a service, and warns if nothing has used it when the application has started. */
+/** Returns a proxy for a service. Logs a warning if nothing has used the proxy by the time the application is built. */
 export const watchPart = <S extends object>(name: string, service: S): Effect.Effect<S, never, Scope.Scope> =>
   Effect.suspend(() => {
     let isUsed = false
     const use = <A>(result: A): A => {
       isUsed = true
-      // later accesses go straight to the service
+      // Remove the traps, so that later accesses go straight to the service.
       delete traps.get
       delete traps.apply
       return result
@@ -65,7 +76,10 @@ export const layerPart = <I, S extends object, E, R>(
 ): Layer.Layer<I, E, Exclude<R, Scope.Scope>> =>
   Layer.effect(key, Effect.flatMap(make, (service) => watchPart(name, service)))
 
-/** Counts a part as used, because a node has taken it. The node may need it much later, or never. */
+/**
+ * Marks a part as used, by reading a property of its proxy. Call it when a node stores a part that it may call only
+ * much later, or never. Otherwise that part would cause a false warning.
+ */
 export const takePart = <S extends object>(service: S): S => {
   Reflect.get(service, "taken")
   return service

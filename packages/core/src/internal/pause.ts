@@ -13,7 +13,7 @@ import * as Predicate from "effect/Predicate"
 /** Under `TestClock`, the longest pause takes this many turns of the scheduler. */
 const maxTurns = 20_000
 
-/** Under `TestClock`, a starting node repeats its questions this many times without an advance of the clock. */
+/** Under `TestClock`, a starting node asks its seeds again up to this many times while the clock stands still. */
 const maxEarlyRetries = 8
 
 /** The pause before the first early retry, in turns of the scheduler. It doubles with each retry. */
@@ -22,18 +22,27 @@ const firstRetryTurns = 50
 /** The age of a new process under `TestClock`, in microseconds. */
 const testClockAge = 10_000
 
-/** Do not export this function. Code that asks it can behave differently in a test, which then proves nothing. */
+/**
+ * Detects `TestClock`. Do not export this function. Code that calls it can behave differently in a test than in
+ * production, and the test then proves nothing.
+ */
 const isTestClock = (clock: Clock.Clock): boolean => Predicate.hasProperty(clock, "adjust")
 
 const yieldTimes = Effect.fnUntraced(function*(count: number) {
   for (let turn = 0; turn < count; turn++) yield* Effect.yieldNow
 })
 
-/** Sleeps. With `TestClock`, each turn of the scheduler counts as a millisecond, so never call this without end. */
+/**
+ * Sleeps. With `TestClock`, it does not wait for the clock, but yields to the scheduler once for each millisecond.
+ * Never call it in an endless loop, because that loop would keep the processor busy in a test.
+ */
 export const pause = (millis: number): Effect.Effect<void> =>
   Clock.clockWith((clock) => isTestClock(clock) ? yieldTimes(Math.min(millis, maxTurns)) : Effect.sleep(millis))
 
-/** Runs an effect for at most one {@link pause}. Returns `undefined` if the effect takes longer. */
+/**
+ * Runs an effect with a timeout of `millis`, and returns `undefined` if the effect takes longer. The timeout is a
+ * {@link pause}, so it also ends while a `TestClock` stands still.
+ */
 export const within = <A, E>(millis: number, effect: Effect.Effect<A, E>): Effect.Effect<A | undefined, E> =>
   Effect.raceFirst(effect, Effect.as(pause(millis), undefined))
 
@@ -47,11 +56,11 @@ export const earlyRetry = (clock: Clock.Clock, round: number): Effect.Effect<voi
   isTestClock(clock) && round < maxEarlyRetries ? yieldTimes(firstRetryTurns << round) : Effect.never
 
 /**
- * Returns the microseconds for which a new process counts as running already.
+ * Returns the age with which a new process starts, in microseconds. It is 0, except under `TestClock`.
  *
- * A sealed transport refuses each datagram that may be older than its process, because an earlier process may have
- * accepted that datagram. While time stands still, no peer can prove that its first datagram is newer. So under
- * `TestClock`, the process starts with a small age. With any other clock the age must be 0, because an attacker could
- * otherwise replay the datagrams from just before a restart.
+ * An encrypting (sealed) transport refuses each datagram that may have been sent before its process started, because an
+ * earlier process may have accepted that datagram. While time stands still, no peer can prove that its first datagram
+ * is newer. So under `TestClock`, the process pretends to have started 10 ms ago. With any other clock the age must be
+ * 0, because an attacker could otherwise replay the datagrams from just before a restart.
  */
 export const startingAge = (clock: Clock.Clock): number => isTestClock(clock) ? testClockAge : 0

@@ -2,7 +2,10 @@
 export class RecentMap<K, V> extends Map<K, V> {
   readonly #capacity: number
   readonly #onDrop: ((value: V) => void) | undefined
-  /** Yields the oldest key. A new iterator for each key would be slow, because it must skip all deleted entries. */
+  /**
+   * An iterator whose next key is the oldest one. The map reuses it, because a new iterator for each eviction would be
+   * slow: it would first have to skip all deleted entries.
+   */
   #oldest: Iterator<K> | undefined
   #writes = 0
 
@@ -14,7 +17,8 @@ export class RecentMap<K, V> extends Map<K, V> {
   }
 
   override set(key: K, value: V): this {
-    // an unused iterator would keep every former table of the map in memory
+    // Drop the iterator from time to time. While it does not advance, it keeps every hash table in memory that the
+    // engine has replaced since.
     if (++this.#writes % this.#capacity === 0) this.#oldest = undefined
     this.delete(key)
     if (this.size >= this.#capacity) {

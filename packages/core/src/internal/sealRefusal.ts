@@ -1,17 +1,25 @@
 /**
- * The two bytes that refuse a connection because of its sealing. Nodes with and without keys send and read them. They
- * are not authenticated, so they can only keep a starting node from becoming ready.
+ * Encodes the two bytes with which a node refuses a connection because the two ends do not agree on sealing, which is
+ * the encryption with a cluster key. The first byte is `sealedMagic`. The second one has the reason, and a flag that
+ * says whether the refusing node is ready.
+ *
+ * Nodes with and without keys send and read these bytes, so they are not authenticated. A refusal therefore has only
+ * one power: it can keep a starting node from becoming ready.
  */
 
 /** The first byte in each direction of a sealed connection. */
 export const sealedMagic = 0xe7
 
-/** The second byte from the opener of a sealed connection. */
+/** The version of the sealing protocol. The node that opens a sealed connection sends it as its second byte. */
 export const sealedVersion = 1
 
-/** The code of a reason is its index plus 1. `PlainPeer`: the opener does not seal. `NoKey`: the acceptor has no key. */
+/**
+ * The reasons for a refusal. The code of a reason is its index plus 1. `PlainPeer` means that the connecting node does
+ * not encrypt. `NoKey` means that the accepting node has no key.
+ */
 const reasons = ["UnknownKey", "ForeignVersion", "PlainPeer", "NoKey"] as const
 
+/** This bit is set in the second byte if the refusing node is not ready. */
 const notReady = 0x80
 
 export interface SealRefusal {

@@ -8,11 +8,17 @@ const keyPattern = /[\w+/-]{20,}=+|(?<=")(?:[\w+/-]{43}|[\dA-Fa-f]{64})(?=")/g
 /** Replaces the parts of a text that look like a key. */
 export const hideKeys = (text: string): string => text.replaceAll(keyPattern, "<redacted>")
 
-/** The error of a driver can quote its URL or its connection string. Such errors also appear in the status document. */
+/**
+ * Replaces the credentials in URLs and connection strings. The error of a database driver can quote them, and such
+ * errors also appear in the status document.
+ */
 export const hidePasswords = (text: string): string =>
   text.replaceAll(/(?<=:\/\/)\S{1,512}(?=@)|(?<=password=)[^\s&;]+/gi, "<redacted>")
 
-/** Describes a value without revealing a key. Lists and objects could contain a key in any encoding. */
+/**
+ * Describes a value without revealing a key. It never shows the content of a list or an object, because that could be a
+ * key in any encoding.
+ */
 export const describeValue = (value: unknown): string => {
   if (Array.isArray(value)) return `a list of length ${value.length}`
   if (typeof value === "function") return "a function"

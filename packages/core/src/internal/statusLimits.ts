@@ -1,7 +1,7 @@
 /** Bounds the size of a status document, for the node that writes it and for the nodes that read it. */
 import { shorten } from "./binary.ts"
 
-/** Maximum length of a text. Any valid name fits. */
+/** Maximum length of a string in the document. It is long enough that no valid name is shortened. */
 const maxText = 1024
 
 /** Shortens all long texts in a JSON value. */
@@ -12,7 +12,10 @@ export const clip = <A>(value: A): A => {
   return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, clip(field)])) as A
 }
 
-/** Returns whether a JSON value has at most `levels` levels. A deep value overflows the stack of `JSON.stringify`. */
+/**
+ * Returns whether a JSON value is nested at most `levels` deep. A very deep value would overflow the stack in
+ * `JSON.stringify`.
+ */
 export const isShallow = (value: unknown, levels = 32): boolean =>
   typeof value !== "object" || value === null ||
   levels > 0 && Object.values(value).every((field) => isShallow(field, levels - 1))
@@ -31,6 +34,6 @@ export const limitRows = <Name extends string, A extends Record<Name, ReadonlyAr
   return kept
 }
 
-/** The order of problems, in which a limit removes the warnings first. */
+/** Sorts errors before warnings, so that shortening a list of problems removes the warnings first. */
 export const errorsFirst = (a: { readonly severity: string }, b: { readonly severity: string }): number =>
   Number(b.severity === "Error") - Number(a.severity === "Error")

@@ -42,7 +42,7 @@ class Subscriber<A> {
 
   /** Waits until {@link wake} is called. */
   readonly sleep: Effect.Effect<void> = Effect.callback((resume) => {
-    // the fiber may have yielded since it found the buffer empty
+    // Check again before sleeping, because the fiber may have yielded since it found the buffer empty.
     if (this.buffer.size > 0 || this.#hasEnded()) return resume(Effect.void)
     this.#resume = resume
     return Effect.sync(() => this.#resume = undefined)
@@ -118,7 +118,10 @@ export class Subscriptions<A> {
     return Stream.unwrap(Effect.map(subscription, ({ stream }) => stream))
   }
 
-  /** Adds a subscriber now. Each run of its stream continues the previous one. After `close`, the stream ends. */
+  /**
+   * Adds a subscriber immediately, and not when its stream starts. All runs of the stream share one buffer, so a run
+   * continues where the previous one has stopped. After `close`, the stream ends.
+   */
   open<B, E, R>(
     buffer: Buffer<A>,
     dispatcher: Scheduler.SchedulerDispatcher,

@@ -1,20 +1,23 @@
-/** Finds a suitable node with few questions, and without waiting for silent nodes. */
+/**
+ * Asks nodes in growing groups, called waves, until one gives a sufficient answer. This needs few requests if an early
+ * node has the answer, and a node that does not answer delays the search only briefly.
+ */
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Random from "effect/Random"
 import { within } from "./pause.ts"
 
-/** Time that a wave of questions has before the next one starts, in milliseconds. */
+/** The next wave starts after this many milliseconds, or earlier if all nodes of the current wave have answered. */
 export const headStart = 250
 
 const maxWave = 16
 
 /**
- * Asks the candidates in waves of 1, 2, 4 and so on, until an answer is sufficient or all have answered. Returns the
- * answers so far.
+ * Asks the candidates in waves of 1, 2, 4, 8 and then 16, until an answer is sufficient or all have answered. Returns
+ * all answers that have arrived by then.
  *
- * @param firstHeadStart the head start of the first candidate
+ * @param firstHeadStart how long to wait for the first candidate before the second wave starts, in milliseconds
  */
 export const survey = Effect.fnUntraced(function*<C, A>(
   candidates: ReadonlyArray<C>,

@@ -15,8 +15,8 @@ export const size = 24
 const traceIdSize = 16
 
 /**
- * The tracer whose spans nobody collects, so that messages do not carry them. Default: the default tracer of Effect. The
- * simulator sets its own.
+ * The tracer that is in use if the application has not set one. Nobody collects its spans, so messages do not carry
+ * their ids. Default: the default tracer of Effect. The simulator sets its own.
  */
 export const DefaultTracer = Context.Reference<Tracer.Tracer>(
   "@effect-gossip/core/internal/traceContext/DefaultTracer",
@@ -43,7 +43,8 @@ export const produce = <A, E, R>(
   send: (context: Uint8Array | undefined) => Effect.Effect<A, E, R>
 ): Effect.Effect<A, E, R> =>
   Effect.withFiber((fiber) => {
-    // a message does not start a trace of its own, because a span is a large part of its cost
+    // Create a span only inside a sampled trace. A message never starts a new trace, because a span would be a large
+    // part of the cost of sending it.
     const isRecorded = Context.getOrUndefined(fiber.context, Tracer.ParentSpan)?.sampled === true &&
       fiber.getRef(Tracer.Tracer) !== fiber.getRef(DefaultTracer) && fiber.getRef(References.TracerEnabled)
     if (!isRecorded) return send(undefined)

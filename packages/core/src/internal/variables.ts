@@ -1,13 +1,13 @@
 /**
- * Reads `GOSSIP_*` variables. All packages use this module, so they follow the same rules:
+ * Reads `GOSSIP_*` environment variables. All packages use this module, so they follow the same rules:
  *
- * - Trailing line breaks do not count, because a value often comes from a file.
+ * - Trailing line breaks are removed, because a value often comes from a file.
  * - An empty variable counts as unset. An empty secret is an error.
- * - The variables that Kubernetes sets for a `Service` do not count, such as `GOSSIP_PORT=tcp://10.0.0.1:7946`.
+ * - The variables that Kubernetes sets for a `Service` are ignored, such as `GOSSIP_PORT=tcp://10.0.0.1:7946`.
  * - An error names the variable, and shows its value unless it is secret.
  *
- * The variables come from the `ConfigProvider`, and otherwise from the environment. So a provider of the application
- * cannot hide a key.
+ * The module looks for a variable in the current `ConfigProvider` first, and then in the environment. So a cluster key
+ * in the environment is still found if the application has installed its own provider.
  */
 import * as Config from "effect/Config"
 import * as ConfigProvider from "effect/ConfigProvider"
@@ -25,13 +25,19 @@ import { describeValue } from "./secrets.ts"
 
 const prefix = "GOSSIP"
 
-/** Kubernetes sets `<SERVICE>_PORT` to a URL. Only this value tells it from a variable such as `GOSSIP_HTTP_PORT`. */
+/**
+ * Returns whether a value is a URL such as `tcp://10.0.0.1:7946`. Kubernetes sets `<SERVICE>_PORT` to such a URL. The
+ * name of that variable can equal one of ours, such as `GOSSIP_HTTP_PORT`, so only the value tells them apart.
+ */
 const isServiceUrl = (value: string | undefined): boolean => /^(tcp|udp|sctp):\/\/\S+:\d+$/.test(value ?? "")
 
-/** The other variables of a `Service`. */
+/** Matches the names of the other variables that Kubernetes sets for a `Service`, such as `GOSSIP_SERVICE_HOST`. */
 const serviceLink = /_(SERVICE_HOST|SERVICE_PORT(_\w+)?|PORT_\d+_(TCP|UDP|SCTP)(_PROTO|_PORT|_ADDR)?)$/
 
-/** Returns the variable of an option. `group` is the name of the enclosing option. */
+/**
+ * Returns the name of an option's variable, for example `GOSSIP_LEAVE_TIMEOUT` for `leaveTimeout`. `group` is the name
+ * of the enclosing option.
+ */
 export const nameOf = (option: string, group?: string): string =>
   [prefix, group, String.camelToSnake(option)].filter(Predicate.isNotUndefined).join("_").toUpperCase()
 
@@ -54,11 +60,14 @@ const provider = Effect.map(sources, ([first, second]) => ConfigProvider.orElse(
 export const text = (name: string): Effect.Effect<string | undefined, Config.ConfigError> =>
   Effect.flatMap(provider, (provider) => Config.withDefault(Config.String(name), undefined).parse(provider))
 
-/** Lists the variables below a path. The environment appears as a tree with a level for each word. */
+/**
+ * Lists the variables below a path. A provider presents the environment as a tree with one level for each word, so
+ * `GOSSIP_HTTP_PORT` has the path `["GOSSIP", "HTTP", "PORT"]`.
+ */
 const below = (provider: ConfigProvider.ConfigProvider, path: Array<string>): Effect.Effect<Array<string>> =>
   Effect.gen(function*() {
     const node = yield* Effect.orElseSucceed(provider.load(path), () => undefined)
-    // an empty variable has a key in its parent, but no node
+    // A missing node also counts as a variable: the parent lists the key of an empty variable, but has no node for it.
     const own = node === undefined || node.value !== undefined && !isServiceUrl(node.value) ? [path.join("_")] : []
     if (node?._tag !== "Record") return own
     const keys = [...node.keys].filter((key) => path.length > 0 || key.startsWith(prefix))
@@ -90,7 +99,7 @@ export const secret = Effect.fnUntraced(
 
 const describe = (name: string, value: string | undefined): string => {
   if (value === undefined) return `${name} is empty or not set`
-  // the value of a path can be a private key by mistake
+  // Also hide a value that contains a private key. A user may put the key itself where the path of its file belongs.
   const isSecret = /_(KEYS?|TOKEN)$/.test(name) || value.includes("PRIVATE KEY")
   return isSecret ? `The value comes from ${name}` : `${name} is ${shorten(describeValue(value))}`
 }
@@ -109,7 +118,7 @@ export const read = <A>(config: Config.Config<A>): Effect.Effect<A, Config.Confi
     })
   )
 
-/** Returns the given options, with the missing ones of `fields` from their variables. */
+/** Completes the given options. Each option in `fields` that is undefined is read from its variable. */
 export const complete = <O extends object>(
   fields: Record<string, Schema.ConstraintCodec<unknown, unknown>>,
   options: O,

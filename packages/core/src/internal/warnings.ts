@@ -10,7 +10,10 @@ const interval = 60_000
 /** Maximum number of subjects whose last warning is remembered. */
 const maxSubjects = 256
 
-/** Returns a function that logs warnings, at most one per minute for each subject. `log` sets another level. */
+/**
+ * Returns a function that logs warnings, at most one per minute for each subject. To log at another level, pass a
+ * function such as `Effect.logInfo` as `log`.
+ */
 export const makeWarn = Effect.fnUntraced(
   function*(annotations: Record<string, unknown>, log: (text: string) => Effect.Effect<void> = Effect.logWarning) {
     const clock = yield* Clock.Clock

@@ -74,7 +74,10 @@ const toEntry = ({ metadata }: typeof LeaseObject.Type): Entry => ({
   version: `${metadata.uid}/${metadata.resourceVersion}`
 })
 
-/** Without the `uid`, an update would create a deleted object again. A malformed version matches no object. */
+/**
+ * Splits the version of an entry into the preconditions of a write. The `uid` is needed because an update without it
+ * would create a deleted object again. A malformed version gives preconditions that match no object.
+ */
 const toPreconditions = (version: string) => {
   const [, uid = "none", resourceVersion = "1"] = /^(.+)\/(.+)$/.exec(version) ?? []
   return { uid, resourceVersion }
@@ -110,7 +113,8 @@ const make = Effect.fnUntraced(function*({ name, ...connection }: typeof Options
     return call({ method: "DELETE", path: pathOf(key), body, response: Schema.String, unmet })
   }
 
-  // try each verb without an effect, because a missing right to delete would otherwise show only at the first failover
+  // Check the permissions at the start, by trying each verb in a way that changes nothing. Otherwise a missing right to
+  // delete would show only at the first failover.
   const probe = "access-check"
   const dryRun = call({ method: "POST", path: "?dryRun=All", body: toObject(probe, ""), response: Schema.String })
   const checkRights = Effect.all([list, get(probe), dryRun, update(probe, "", ""), remove(probe, "")])

@@ -57,7 +57,7 @@ const make = Effect.fnUntraced(function*(settings: typeof Options.Type) {
   const sql = client.withoutTransforms()
   const table = sql(settings.table)
   const withConnection = yield* sql.onDialectOrElse({
-    // a small pool has no connection to spare, because Effect Cluster can keep one too
+    // Reserve a connection only if the pool has more than two, because Effect Cluster can reserve one too.
     pg: () => Effect.map(SqlConnections.postgres(client, { spare: 2 }), ({ kept }) => kept),
     sqlite: () => Effect.succeed(SqlConnections.sqlite(client)),
     orElse: () =>
@@ -76,14 +76,15 @@ const make = Effect.fnUntraced(function*(settings: typeof Options.Type) {
   const select = sql`SELECT key, value, version FROM ${table}`
   const check = run("open", sql`${select} LIMIT 0`)
   const create = run("open", sql`CREATE TABLE IF NOT EXISTS ${table} (${SqlColumns.define(sql, columns)})`)
-  // An existing table needs no right to create tables. In PostgreSQL, all but one of several concurrent creations fail.
+  // Create the table only if it cannot be read, so that an existing table needs no right to create tables. Retry once,
+  // because PostgreSQL fails all but one of several concurrent creations.
   yield* Effect.catch(check, () => Effect.andThen(Effect.retry(create, { times: 1 }), check))
 
   const store = LeaseStore.of({
     read: (key) => Effect.map(run("read", sql`${select} WHERE key = ${key}`), (rows) => Array.head(rows.map(toEntry))),
     list: Effect.map(run("list", select), Array.map(toEntry)),
     compareAndSet: Effect.fnUntraced(function*(key, expected, value) {
-      // a counter in the row would start again after a deletion
+      // Use a random version. A counter in the row would start again after a deletion, and repeat earlier versions.
       const version = bytesToHex(yield* secretBytes(12))
       const write = expected === undefined
         ? sql`INSERT INTO ${table} (key, value, version) VALUES (${key}, ${value}, ${version}) ON CONFLICT DO NOTHING`

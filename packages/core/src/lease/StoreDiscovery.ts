@@ -32,22 +32,29 @@ import { withDeadline } from "./internal/store/storeDeadline.ts"
 import { randomId } from "./internal/store/storeSession.ts"
 import { type Entry, LeaseStore } from "./LeaseStore.ts"
 
-// The sessions of leases cannot serve as these records. They start after the node, and only if the program uses leases.
+// Each node has a record whose key begins with this prefix. The session records of `Lease.layer` also contain
+// addresses, but cannot be used here. They appear only after the node has started, and only if the program uses leases.
 const prefix = "node-"
 
-/** Time between two renewals, in milliseconds. It is part of the protocol, because nodes compare their renewals. */
+/**
+ * Time between two renewals of a node's record, in milliseconds. All nodes must use the same value, because a node
+ * measures the age of other records by counting its own renewals.
+ */
 const interval = 1000
 
 /** Time that the store has to answer, in milliseconds. */
 const timeout = 2500
 
-/** A record is stale if it stays the same during this many own renewals. Unlike a clock, renewals stop in an outage. */
+/**
+ * The record of another node is stale if it stays the same while this node renews its own record this many times.
+ * Counting renewals is safer than using a clock, because the count stops while the store is down.
+ */
 const staleAfter = 4
 
 const NodeRecord = Schema.fromJsonString(Schema.Struct({
   address: Address,
   renewal: Schema.Int,
-  /** The name of the node, as soon as it has been ready, and until it leaves. */
+  /** The name of the node. It is present from the first time that the node is ready, until the node leaves. */
   ready: Schema.optionalKey(NodeId)
 }))
 const encode = Schema.encodeSync(NodeRecord)
@@ -64,7 +71,10 @@ class Staleness {
     }))
   }
 
-  /** Records an own renewal. After a failure, the others get their full time again. */
+  /**
+   * Counts a renewal of this node's record. A failed renewal resets all ages to 0, because the other nodes may not have
+   * reached the store either.
+   */
   renewed(hasSucceeded: boolean): void {
     for (const record of this.#records.values()) record.age = hasSucceeded ? record.age + 1 : 0
   }
@@ -92,7 +102,8 @@ const ownRecord = Effect.fnUntraced(function*(store: LeaseStore["Service"], addr
     reload,
     (found) => found === undefined ? Effect.succeed(true) : store.delete(key, found)
   )
-  // an interrupted renewal can arrive between the two steps
+  // Repeat the removal until it succeeds. An interrupted renewal can still reach the store between the `read` and the
+  // `delete`, and then changes the version.
   yield* Effect.addFinalizer(() =>
     Effect.ignore(within(interval, Effect.repeat(remove, { until: (isGone) => isGone })))
   )
@@ -119,6 +130,7 @@ const register = Effect.fnUntraced(function*(unlimited: LeaseStore["Service"], a
   })
   yield* Effect.forkScoped(Effect.forever(Effect.all([renew, Effect.sleep(interval)], { concurrency: 2 })))
 
+  /** Deletes a record if it is stale. Returns whether the record still exists. */
   const survives = (entry: Entry) =>
     staleness.isStale(entry)
       ? Effect.andThen(store.delete(entry.key, entry.version), Effect.map(store.read(entry.key), Option.isSome))
@@ -127,12 +139,12 @@ const register = Effect.fnUntraced(function*(unlimited: LeaseStore["Service"], a
   let readings = 0
   let observed = 0
   const others = Effect.gen(function*() {
-    // each node writes before it reads, so one of two nodes that start together sees the other one
+    // Wait for this node's first write before reading. If two nodes start together, at least one then sees the other.
     yield* hasTried.await
     if (failure !== undefined) return yield* failure
     const reading = ++readings
     const entries = (yield* store.list).filter(({ key }) => key.startsWith(prefix) && key !== record.key)
-    // an answer that a later one has overtaken would look like a renewal
+    // Ignore the versions in a list if a later request was answered first. Its older versions would look like renewals.
     if (reading > observed) staleness.observe(entries)
     observed = Math.max(observed, reading)
     // An unreadable record can belong to another release, so it is neither used nor deleted. An empty record has no data

@@ -15,7 +15,10 @@ import * as SqlClient from "effect/sql/SqlClient"
 import type { Compiler } from "effect/sql/Statement"
 import * as PostgresPool from "./internal/store/postgresPool.ts"
 
-/** Connections that statements leave to others: to a lock session, to a lease store, and to the search for the primary. */
+/**
+ * The number of connections in the pool that ordinary statements must leave free: one for the session that holds
+ * database locks, one for a lease store, and one for the search for the primary.
+ */
 const spare = 3
 
 /**
@@ -59,6 +62,7 @@ export const make: (
   }).pipe(Effect.provideServiceEffect(Reactivity.Reactivity, Reactivity.make))
 
   const { withTransaction } = own
+  /** Whether the fiber is in a transaction that the application's client has started, and not this client. */
   const isForeign = Effect.map(
     Effect.serviceOption(client.transactionService),
     Option.exists(([connection]) => pool.stateOf(connection) === undefined)

@@ -54,7 +54,7 @@ export const findProblem = (
     if (definition === undefined) {
       if (!hasDefault) differences.push(`the column ${name} is NOT NULL without a default`)
     } else if (!/NOT NULL|PRIMARY KEY/.test(definition)) {
-      // a default does not help here, because the store writes NULL explicitly
+      // Report the column even if it has a default, because the store writes NULL explicitly.
       differences.push(`the column ${name} does not allow NULL`)
     }
   }

@@ -26,7 +26,7 @@ export type WithConnection = <A>(
 /** Time that a statement waits for another writer of a SQLite file, in milliseconds. */
 const busyTimeout = 5000
 
-/** The time between two attempts grows to this many milliseconds. */
+/** The longest pause between two attempts on a locked SQLite file, in milliseconds. */
 const maxBusyDelay = 20
 
 /** Changes a setting of a SQLite connection until the scope closes. */
@@ -51,7 +51,7 @@ export const sqlite = (sql: SqlClient, options?: { readonly fsync?: boolean }): 
     const connection = yield* sql.reserve
     yield* withPragma(connection, "busy_timeout", 0)
     if (options?.fsync === true) yield* withPragma(connection, "synchronous", syncEachCommit)
-    // other processes must not wait for a lock while this one runs other fibers
+    // Do not yield to other fibers during `use`. Other processes would have to wait for the file's lock meanwhile.
     return yield* Effect.provideService(use(connection), References.PreventSchedulerYield, true)
   }, Effect.scoped)
 
@@ -64,13 +64,19 @@ export const sqlite = (sql: SqlClient, options?: { readonly fsync?: boolean }): 
   return (use) => whileBusy(attempt(use), 0)
 }
 
-/** How long a connection to PostgreSQL has to answer, in milliseconds. A store may take 1.5 s with the default leases. */
+/**
+ * The timeout after which a connection to PostgreSQL counts as unresponsive, in milliseconds. It is longer than the 1.5
+ * s that a call of the store may take with the default lease duration.
+ */
 const patience = 2000
 
-/** After this wait for the kept connection, a statement also asks the pool for one, in milliseconds. */
+/** A statement that has waited this many milliseconds for the reserved connection also asks the pool for one. */
 const maxQueueTime = 50
 
-/** A stricter isolation level than the default rolls back a statement that meets a concurrent one. */
+/**
+ * Retries a statement after a serialization failure. If the database uses a stricter isolation level than the default,
+ * it rolls back a statement that conflicts with a concurrent one.
+ */
 const onConflict = { times: 10, while: (error: SqlError) => error.reason._tag === "SerializationError" }
 
 /**
@@ -94,7 +100,8 @@ export const postgres: (
       drop: RcRef.invalidate(kept)
     }))
     const pooled = Effect.map(connect, (connection) => ({ connection, drop: Effect.void }))
-    // a connection runs one statement at a time, so a queue would multiply the latency of a slow server
+    // If the reserved connection is busy, also ask the pool, and use the connection that is free first. A connection
+    // runs one statement at a time, so a queue for it would multiply the latency of a slow server.
     const either = Effect.raceFirst(own, pooled.pipe(Effect.delay(maxQueueTime), Effect.catch(() => Effect.never)))
     const lend = (reserve: typeof pooled): WithConnection => (use) =>
       Effect.scoped(Effect.flatMap(

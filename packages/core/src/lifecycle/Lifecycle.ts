@@ -33,7 +33,7 @@ import type { Peer } from "../node/Protocol.ts"
 import type { Missing } from "../node/Readiness.ts"
 
 /**
- * Whether a member can take a cargo.
+ * The answer of a member to the question whether it can take a `Cargo`, which is the data of a leaving node.
  *
  * - `Staying`: the member can take it.
  * - `Leaving`: the member leaves too, or closes its own copy of the data.
@@ -72,11 +72,12 @@ export interface Cargo {
   /** Returns whether there is nothing to give. The node then skips the hand-over. */
   readonly isEmpty: () => boolean
   /**
-   * Returns a text that changes when this node writes, or tells a member that it stays. With it, the node can deliver
-   * the cargo early, while other layers close. It delivers again if the text has changed since then.
+   * Returns a text that identifies the state of the cargo. The text must change when this node writes to the data, and
+   * when it answers `Staying` to a member. If the cargo has this function, the node can deliver it early, while other
+   * layers close. The node delivers it again if the text has changed since then.
    */
   readonly revision?: () => string
-  /** Asks a member. The effect must end with `Silent` if the member does not answer. */
+  /** Asks a member whether it can take the cargo. The effect must return `Silent` if the member does not answer. */
   readonly standingOf: (peer: Peer) => Effect.Effect<Standing>
   /** Sends the data, and returns true when the member has all of it. A member can get the same data several times. */
   readonly give: (peer: Peer) => Effect.Effect<boolean>
@@ -92,13 +93,19 @@ export interface Cargo {
 export interface ReadyNodes {
   /** Whether such nodes run, or may run. After this node has been ready, it is true only during `consult`. */
   readonly mayRun: boolean
-  /** Reads the list, and keeps it current until the scope closes. A plain node needs this for each first sync. */
+  /**
+   * Reads the list, and keeps it current until the scope closes. If `Lifecycle.isPlain` is true, call this before each
+   * first sync of data, because the node may already have been ready.
+   */
   readonly consult: Effect.Effect<void, never, Scope.Scope>
   /** Returns whether a member is one of these nodes. */
   readonly includes: (peer: Peer) => boolean
   /** Returns whether each of these nodes has one of the given names. */
   readonly areAmong: (names: ReadonlyArray<string>) => boolean
-  /** Returns the cause and the remedy for a wait, or `undefined` if all of these nodes are among the `reached` names. */
+  /**
+   * Returns a text that says for which nodes this node waits, and what an operator can do. Returns `undefined` if all
+   * of these nodes are among the `reached` names.
+   */
   readonly describe: (reached?: ReadonlyArray<string>) => string | undefined
 }
 
@@ -139,8 +146,8 @@ export class Lifecycle extends Context.Service<Lifecycle, {
   readonly isPlain: boolean
 
   /**
-   * Answers `/ready` with the missing conditions. After an empty list, a deploy can stop old nodes. A plain node always
-   * lacks the condition `started` here, and logs the remedy.
+   * Returns the missing conditions, as the answer to `/ready`. After an empty list, a deploy can stop old nodes. If
+   * `isPlain` is true, the list always contains the condition `started`, and the node logs the remedy.
    */
   readonly probe: Effect.Effect<ReadonlyArray<Missing>>
 
@@ -151,8 +158,8 @@ export class Lifecycle extends Context.Service<Lifecycle, {
   readonly isLeaving: () => boolean
 
   /**
-   * Includes a cargo in each `Membership.leave` until the scope closes. A layer that uses the node closes before the
-   * node leaves by itself, so also call `handOver` in a finalizer.
+   * Hands over a cargo in each `Membership.leave`, until the scope closes. Also call `handOver` in a finalizer: in a
+   * shutdown, your layer closes before the node leaves, so the cargo is no longer registered by then.
    */
   readonly addCargo: (cargo: Cargo) => Effect.Effect<void, never, Scope.Scope>
 

@@ -48,7 +48,7 @@ import { layerPart } from "../internal/parts.ts"
 export type Lookup<E = Cause.YieldableError, R = never> = Effect.Effect<ReadonlyArray<string>, E, R>
 
 /**
- * Another node that has been ready at some time. Its record has not expired.
+ * Another node that has been ready at some time, and whose record in the source of seeds has not expired.
  *
  * @category models
  * @since 0.1.0
@@ -96,7 +96,10 @@ export interface Registration {
 export class Discovery extends Context.Service<Discovery, {
   /** Publishes the address of a starting node until the scope closes, if the source needs that. */
   readonly register: (address: Address, self?: Self) => Effect.Effect<Registration, never, Scope.Scope>
-  /** Whether stopped nodes soon drop out of the list. A starting node then also waits for addresses that refuse connections. */
+  /**
+   * Whether a node that has stopped soon disappears from the result of `lookup`. If so, a starting node assumes that
+   * each listed node is running, and also waits for those that refuse connections.
+   */
   readonly listsOnlyRunningNodes?: boolean
 }>()("@effect-gossip/core/membership/Discovery") {}
 

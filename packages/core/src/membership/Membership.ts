@@ -235,6 +235,7 @@ const changesCapacity = 1024
 
 const eventOf = { Alive: "Joined", Suspect: "Suspected", Dead: "Died", Left: "Left" } as const
 
+/** Returns one event for each member, which describes its current status. A new subscriber gets these first. */
 const present = (members: ReadonlyArray<Member>): Array<MembershipEvent> =>
   members.map((member) => ({ _tag: eventOf[member.status], member }))
 
@@ -344,7 +345,8 @@ const make = Effect.fnUntraced(function*(options: Options) {
     }),
     awaitMembers: (count) =>
       allChanges.pipe(
-        // count once for each batch, because the first batch has an event for each departed member
+        // Count the members once for each batch of events, and not for each event, because the first batch has an event
+        // for each departed member.
         Stream.chunks,
         Stream.filter(() => machine().members().filter((member) => member.status === "Alive").length >= count),
         Stream.runHead,
@@ -383,6 +385,9 @@ const metadataLimit = (node: Kernel): number => {
   return Math.max(0, Math.min(maxMetadataSize, node.directory.maxMessageSize - (largest.length - maxMetadataSize)))
 }
 
+/**
+ * Returns the events that turn one list of members into another. They are published after a restart of the protocol.
+ */
 const difference = (before: ReadonlyArray<Member>, now: ReadonlyArray<Member>): Array<MembershipEvent> => {
   const former = new Map(before.map((member) => [member.id, member]))
   const events: Array<MembershipEvent> = []

@@ -1,4 +1,4 @@
-/** Host names among the seeds. */
+/** Definitions for seeds that are host names, and so must be resolved to addresses. */
 import type { Address } from "../Address.ts"
 
 /** The host name that stands for the `Discovery` service. RFC 9476 reserves `.alt` for names outside the DNS. */

@@ -166,7 +166,7 @@ export interface Timer {
 }
 
 /**
- * Gets the response to a request. Without a response, `problem` is a clause about the peer, such as {@link notServed}.
+ * Gets the response to a request. If there is no response, `problem` says why, for example {@link notServed}.
  *
  * @category models
  * @since 0.1.0
@@ -341,8 +341,8 @@ export const encode = <In extends AnyMessage>(messages: Messages<In>, message: N
 export const notServed = "it runs no protocol for this request (NotServed)"
 
 /**
- * The size in bytes at which a request or a response should take no further parts. A link of 1 Mbit/s transfers it in
- * 2 s, so a reset loses little, and other requests to the peer get their turn.
+ * The recommended size of a request or a response, in bytes. Stop adding data to a message once it has this size. A
+ * link of 1 Mbit/s transfers it in 2 s, so a reset loses little, and other requests to the peer get their turn.
  *
  * @category constants
  * @since 0.1.0

@@ -92,7 +92,7 @@ export class Readiness extends Context.Service<Readiness, {
   readonly add: (name: string, reason: string) => Effect.Effect<Condition, never, Scope.Scope>
 }>()("@effect-gossip/core/node/Readiness") {}
 
-/** A condition that is missing for this many milliseconds is a problem. */
+/** The node reports a problem once a condition has been missing for this many milliseconds. */
 const patience = 30_000
 
 const notReady = { kind: "NotReady", severity: "Error" } as const
@@ -174,7 +174,8 @@ export const make: (
     patience
   ))
 
-  // The latch can open within a step of the node. Yielding keeps application code out of that step.
+  // Yield after the latch has opened. A protocol can open it, and the waiting application code would otherwise run in
+  // the middle of that protocol's call.
   const opened = Effect.andThen(Effect.raceFirst(ready.await, failure), Effect.yieldNow)
 
   return Readiness.of({

@@ -59,13 +59,19 @@ export interface Diagnosis {
   /** Default: this node. */
   readonly nodes?: ReadonlyArray<string>
   readonly about?: string
-  /** Replaces a text that contains data of the application. */
+  /**
+   * The text for the status document, instead of the text of the warning. Set it if the warning contains data of the
+   * application, which must not appear in the document.
+   */
   readonly text?: string
   /** Default: the text after its first sentence. */
   readonly remedy?: string
-  /** Returns whether the cause still lasts. Default: it lasts while the warning recurs. */
+  /** Returns whether the problem is still active. Default: it is active as long as the warning recurs. */
   readonly lasts?: () => boolean
-  /** The warning must recur for this many milliseconds, because a deploy can cause it for a moment. */
+  /**
+   * The warning becomes a problem only after it has recurred for this many milliseconds. Use it for a warning that a
+   * normal deploy can cause for a moment.
+   */
   readonly patience?: number
 }
 

@@ -1,4 +1,8 @@
-/** The parts of a node that only its membership protocol uses. */
+/**
+ * The interface between a node and its membership protocol. The node does not find members itself. It looks them up in
+ * a `Directory`, which the membership protocol provides. In return, that protocol gets operations that no other one
+ * has.
+ */
 import type * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type { Address } from "../Address.ts"
@@ -45,10 +49,10 @@ export type Recipient = "Anyone" | "Seed"
 /**
  * A change of the connection from `DirectoryContext.watch`. Each event except `Opened` is the last one.
  *
- * - `Closed`: the other side has closed the open connection. It has not announced this, and no bytes from this node have
- *   caused it. The kernel does so when a process ends.
- * - `Refused`: the connection has not opened, because the port is closed, or another node has it. The member does not
- *   watch this node either.
+ * - `Closed`: the other side has closed the open connection without announcing it, and not in reply to bytes from this
+ *   node. The operating system does this when a process ends.
+ * - `Refused`: the connection has not opened, because the port is closed, or another node has it. In addition, the
+ *   member has no open watch connection to this node.
  * - `Failed`: any other end.
  */
 export type WatchEvent = "Opened" | "Closed" | "Refused" | "Failed"
@@ -88,7 +92,10 @@ export interface DirectoryProtocol<In extends AnyMessage, M extends KernelMachin
   readonly idempotent?: ReadonlyArray<In["_tag"]>
   /** The tags of messages that get their own datagram, without piggybacked messages. */
   readonly alone?: ReadonlyArray<In["_tag"]>
-  /** The tags of messages that test whether a stranger exists. It gets one per minute even if it has sent nothing. */
+  /**
+   * The tags of messages that test whether a node exists at an unknown address. The node may send one such message per
+   * minute to that address, even if it has received nothing from there.
+   */
   readonly challenges?: ReadonlyArray<In["_tag"]>
 }
 

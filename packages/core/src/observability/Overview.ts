@@ -115,7 +115,8 @@ export const compare = (reports: ReadonlyArray<Report>, silent: ReadonlyArray<Si
   const namedBy = (isCause: (problem: Status.Problem) => boolean) =>
     new Set(known.filter(isCause).flatMap(({ nodes }) => nodes))
   const apart = namedBy(({ kind, severity }) => severity === "Error" && separations.has(kind))
-  // nodes whose only seed is broken cannot find each other
+  // If a problem separates some nodes from the cluster, also leave out the nodes that have not joined. Their only seed
+  // may be a separated node, and then they cannot find each other.
   const stranded = namedBy(({ kind }) => apart.size > 0 && (kind === "NotJoined" || kind === "Alone"))
   const together = documents.filter(({ name }) => !apart.has(name) && !stranded.has(name))
   const compared = [
@@ -129,7 +130,10 @@ export const compare = (reports: ReadonlyArray<Report>, silent: ReadonlyArray<Si
   return { reports: sorted, silent, problems: joinCauses(documents, compared).sort(errorsFirst) }
 }
 
-/** Bounds the work that the document of a hostile node can cause. An honest document stays as it is. */
+/**
+ * Applies the size limits to a received document, to bound the work that a hostile node can cause. The document of an
+ * honest node does not change.
+ */
 const limitForeign = (document: Status.Document): Status.Document => {
   const kept = limitRows(document, Status.maxRows)
   return {

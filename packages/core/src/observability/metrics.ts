@@ -1,5 +1,6 @@
 /**
- * The metrics of `Propagation`. The rules of `Gossip.Metrics` apply.
+ * The metrics of `Propagation`, which broadcasts a test message (a canary) and measures when it reaches each member.
+ * The rules of `Gossip.Metrics` apply.
  *
  * @since 0.1.0
  */

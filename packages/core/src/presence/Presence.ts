@@ -125,18 +125,20 @@ export type Change<K, V> =
   | { readonly _tag: "Left"; readonly owner: string; readonly key: K }
 
 /**
- * The entries of one group, such as the users in a room. The cost of a read or a stream does not depend on other groups.
+ * The entries of one group, such as the users in a room. The cost of a read or a stream does not depend on other
+ * groups.
  *
- * A group has each key once, so a user with tabs at two nodes counts once. If several nodes publish a key, the group shows
- * the entry of the owner with the lowest name. `get` of the service returns all of them.
+ * A group has each key once, so a user with tabs at two nodes counts once. If several nodes publish a key, the group
+ * shows the entry of the owner with the lowest name. `get` of the service returns all of them.
  *
  * Reads and streams wait for the first sync, and end or fail, as those of the service do.
  *
  * **Details**
  *
  * `liveEntries` and `liveCount` can skip states, but always reach the newest one. A small group updates them at once,
- * without a clock. A large group pauses between two updates, for 20 ms to 1 s by its size. A count is large from 100
- * followers at this node. For a list, each follower counts once more for every 100 entries.
+ * without a timer. A large group pauses between two updates, for 20 ms to 1 s depending on its size. `liveCount` pauses
+ * if it has 100 or more subscribers at this node. For `liveEntries`, each subscriber counts once more for every 100
+ * entries: for example, 10 subscribers of a group with 900 entries count as 100.
  *
  * @category models
  * @since 0.1.0
@@ -149,18 +151,18 @@ export interface Group<K, V> {
   readonly count: Effect.Effect<number, SyncError>
 
   /**
-   * Emits `entries`, and emits them again after changes. The followers at a node share each array, so do not change it.
-   * A follower that starts during a pause begins with the array of the last update.
+   * Emits `entries`, and emits them again after changes. The subscribers at a node share each array, so do not change
+   * it. A subscriber that starts during a pause between two updates begins with the array of the last update.
    */
   readonly liveEntries: Stream.Stream<ReadonlyArray<Entry<K, V>>, GossipError<GaveUp>>
 
-  /** Emits `count`, and then each new count. The cost for a follower does not depend on the size of the group. */
+  /** Emits `count`, and then each new count. The cost for a subscriber does not depend on the size of the group. */
   readonly liveCount: Stream.Stream<number, GossipError<GaveUp>>
 
   /**
-   * Starts with `Joined` for each key, and continues with each change, without a pause. A key has `Left` when its last
-   * entry has ended, or has moved to another group. A key is `Updated` when the group shows another value or owner. A slow
-   * subscriber gets only the last state of each key.
+   * Starts with `Joined` for each key, and continues with each change, without a pause. The stream emits `Left` when
+   * the last entry of a key has ended, or has moved to another group. It emits `Updated` when the group shows another
+   * value or owner for a key. A slow subscriber gets only the last state of each key.
    */
   readonly changes: Stream.Stream<Change<K, V>, GossipError<GaveUp>>
 }
@@ -252,7 +254,7 @@ export interface Presence<K, V, G = never> {
 
   /**
    * Returns one group. The service needs the option `group`: without it, `G` is `never`, and a call does not compile. A
-   * group without entries and followers needs no memory.
+   * group without entries and subscribers needs no memory.
    */
   readonly group: (name: G) => Group<K, V>
 
@@ -298,15 +300,15 @@ export type Options<
   typeof Settings.Encoded &
   {
     /**
-     * Schema of the keys. Equal keys must have equal encodings. Strings, numbers and literals can be used as keys, and so
-     * can tuples and structs of them.
+     * Schema of the keys. Equal keys must have equal encodings. Strings, numbers and literals can be used as keys, and
+     * so can tuples and structs of them.
      */
     readonly key: K
     /** Schema of the values. You can add optional fields while nodes with the old schema still run. */
     readonly value: V
     /**
-     * Returns the name of an entry's group, or `undefined` for no group. Each node calls it once for each new or changed
-     * entry. If it throws, the node logs a warning, and the entry is in no group.
+     * Returns the name of an entry's group, or `undefined` for no group. Each node calls it once for each new or
+     * changed entry. If it throws, the node logs a warning, and the entry is in no group.
      */
     readonly group?: ((key: K["Type"], value: V["Type"]) => G | undefined) | undefined
   }
@@ -373,7 +375,7 @@ export const Service =
 // internals
 // -----------------------------------------------------------------------------
 
-/** Number of entries to decode before yielding to other fibers. Such a batch takes a few milliseconds. */
+/** Number of entries to decode before yielding to other fibers. Decoding this many takes a few milliseconds. */
 const yieldAfter = 256
 
 const Names = Schema.Struct({ name: ClusterName })
@@ -474,7 +476,7 @@ const decoder = <K, V>({ keys, name, node, values }: Parts<K, V>) => {
   }
 }
 
-/** Returns the functions that convert slots to the values of the application. */
+/** Returns the functions that convert slots, which hold encoded entries, to the values of the application. */
 const makeReaders = <K, V, G>(parts: Parts<K, V>, group: ((key: K, value: V) => G | undefined) | undefined) => {
   const { name, node } = parts
   const read = decoder(parts)
@@ -570,7 +572,7 @@ const makeWrites = Effect.fnUntraced(function*<K, V>(parts: Parts<K, V>) {
   const whileOpen = <A, E>(write: () => Effect.Effect<A, E>) =>
     Effect.suspend((): Effect.Effect<A, E | End> => ended ?? write())
 
-  /** Checks the limits and writes in one step, so that no other fiber comes between. */
+  /** Checks the limits and writes synchronously, so that no other fiber can write between the check and the write. */
   const write = <A>(added: ReadonlyMap<string, string>, apply: () => A) =>
     whileOpen(() => {
       const overflow = own.overflow(added)

@@ -1,4 +1,4 @@
-/** Collects entries for one message, up to its maximum size. */
+/** Collects encoded entries for one reconciliation message, until the message has reached its maximum size. */
 import { maxEntries, packedEntrySize, packEntries } from "./messages.ts"
 
 /** Number of bytes in a message that are reserved for fields other than the entries. */
@@ -9,7 +9,10 @@ export const maxEntrySize = (maxBytes: number): number => maxBytes - reserved
 
 export class EntryPacker {
   readonly #maxEntrySize: number
-  /** Number of bytes that only the first entry may use. This reserve keeps messages small on a slow link. */
+  /**
+   * Number of bytes of `room` that only the first entry may use. Further entries leave these bytes free, so that a
+   * message with several entries stays within `limit`. This keeps messages small on a slow link.
+   */
   readonly #reserve: number
   readonly #entries: Array<Uint8Array> = []
   /** Number of bytes still available for entries. */

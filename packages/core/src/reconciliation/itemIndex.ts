@@ -1,5 +1,11 @@
 /**
- * An index of the items in a set. The index supports all strategies that compare the set with the set of another node.
+ * An index of the items in a set. An _item_ is a 64-bit hash that represents one entry (see `items.ts`). The index
+ * holds all the data that a node needs to compare its set with the set of another node:
+ *
+ * - A hash table finds the _slot_ of an item, which is its index in the arrays that store the items.
+ * - A hash tree gives the hashes of _ranges_ of the set, for the comparison in `ranges.ts`. Each range has 16 parts.
+ * - The _coded symbols_ are XOR sums of subsets of the items, for the comparison in `internal/rateless.ts`. That
+ *   comparison also needs a log of the latest changes.
  */
 import { ChangeLog } from "./internal/changeLog.ts"
 import { HashTree, type Slots } from "./internal/hashTree.ts"
@@ -17,11 +23,14 @@ export const logCapacity = 4096
  */
 const firstPrefix = 256
 
-/** For one message, range queries may visit each item `maxPasses` times, plus `spareVisits` items. */
+/** The range queries for one message may visit at most `maxPasses` * (size of the set) + `spareVisits` items. */
 const maxPasses = 4
 const spareVisits = 2 ** 18
 
-/** The checksum of a set. The probability that two different sets have the same checksum is 2^-96. */
+/**
+ * The checksum of a set. `high` and `low` are the XOR of all items, and `checked` is the XOR of a second hash of each
+ * item (see `check`). The probability that two different sets have the same checksum is 2^-96.
+ */
 export interface Checksum {
   readonly count: number
   readonly high: number
@@ -123,6 +132,7 @@ export class ItemIndex<Key> {
     return slot < 0 ? undefined : this.#keys[slot]
   }
 
+  /** Updates the checksum, the change log and the coded symbols after an item was added (1) or removed (-1). */
   #changed(high: number, low: number, sign: number): void {
     this.#checked = (this.#checked ^ check(high, low)) >>> 0
     this.#log?.push(high, low, sign)
@@ -212,6 +222,7 @@ export class ItemIndex<Key> {
   }
 }
 
+/** Allocates the arrays for `capacity` slots, and copies the content of the former arrays into them. */
 const columns = (capacity: number, former?: Slots): Slots => {
   const made = {
     positions: new Uint32Array(capacity),

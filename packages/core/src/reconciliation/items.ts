@@ -31,8 +31,9 @@ export const hash = (key: HashKey, bytes: Uint8Array, length = bytes.length): It
   let v3 = 0x74656462 ^ key[1]
   const whole = length & ~3
   let low = 0
-  // One loop absorbs the whole words and the last word, and then produces the two halves. Helper functions would have to
-  // share the state, which triples the time.
+  // A single loop does all phases of the hash: it mixes in each complete word, then the last word, and then produces
+  // the two halves of the output. The phases are not helper functions, because those would have to share the state,
+  // which triples the time.
   for (let at = 0; at <= whole + 8; at += 4) {
     let word = 0
     if (at < whole) word = bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)
@@ -63,8 +64,9 @@ export const hash = (key: HashKey, bytes: Uint8Array, length = bytes.length): It
 }
 
 /**
- * Returns the check hash of an item. The check hash shows whether a sum in a coded symbol is a single item, or the
- * XOR of several items.
+ * Returns the _check hash_ of an item, which is a second hash of 32 bits. A coded symbol (see `internal/symbols.ts`)
+ * holds the XOR of some items, and the XOR of their check hashes. If the check hash of the first value equals the
+ * second value, the symbol holds a single item.
  */
 export const check = (high: number, low: number): number => mixWords(0x9e3779b9, high, low)
 

@@ -3,6 +3,10 @@
  *
  * Two nodes compare sets of *items*. An item represents one entry: it is a 64-bit hash of the entry's key and version.
  *
+ * In a _session_, one node (the requester) finds the entries that only it or only a peer (the responder) has.
+ * `session.ts` shows the exchange of messages. The nodes compare either hashes of _ranges_ of their sets (see
+ * `ranges.ts`), or _coded symbols_, which are XOR sums of subsets of the items (see `internal/symbols.ts`).
+ *
  * @since 0.1.0
  */
 import { fieldId } from "effect/encoding/SchemaBinary"
@@ -75,13 +79,16 @@ export const forEachEntry = (bytes: Uint8Array, f: (entry: Uint8Array) => unknow
 // -----------------------------------------------------------------------------
 
 /**
- * A range of the hash space. Ranges form a tree, in which each range has 16 parts. The first `depth` groups of 4 bits
- * identify the range, and all other bits are zero.
+ * Identifies a range of a set. Ranges form a tree, in which each range has 16 parts.
+ *
+ * Each entry has a sort key of 96 bits: `position`, `high` and `low`. A range holds the entries whose sort key begins
+ * with the first `depth` groups of 4 bits of the path. All other bits of the path are zero. For example, the path with
+ * the depth 2 and the position 0xa7000000 holds the entries whose position begins with 0xa7.
  */
 export interface Path {
   /** Number of 4-bit groups that identify the range: 0 for the whole set, and at most {@link maxDepth}. */
   readonly depth: number
-  /** The first 32 bits: a hash of the key. */
+  /** The first 32 bits of the sort key, which are a hash of the entry's key. */
   readonly position: number
   /**
    * The high 32 bits of the item. `low` holds the low 32 bits. The item distinguishes entries whose keys have the same
@@ -222,7 +229,9 @@ export interface Symbols {
    * For each symbol: the XOR of the items that map to it. Each XOR value occupies two 32-bit numbers, high half first.
    */
   readonly sums: Uint32Array
-  /** For each symbol: the XOR of the check hashes of the items that map to it. */
+  /**
+   * For each symbol: the XOR of the check hashes of the items that map to it. A check hash is a second hash of an item.
+   */
   readonly checks: Uint32Array
   /** For each symbol: the number of items that map to it. */
   readonly counts: Int32Array
@@ -308,7 +317,10 @@ export const CompareRanges = Schema.TaggedStruct("CompareRanges", {
 
 /** Asks for coded symbols of the responder's set. */
 export const GetSymbols = Schema.TaggedStruct("GetSymbols", {
-  /** The `instance` of the response that contained the first symbols. */
+  /**
+   * The `instance` of the response that contained the first symbols. It identifies the responder's index, so that the
+   * responder notices if it has restarted since then.
+   */
   instance: Uint32.pipe(fieldId(1)),
   /** The sequence number of the responder's latest change that the requester knows about. */
   sequence: Incarnation.pipe(fieldId(2)),

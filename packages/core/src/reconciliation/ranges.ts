@@ -1,9 +1,22 @@
 /**
- * Range-based set reconciliation (Meyer 2023). A node splits a range of its set into 16 parts, and describes the range
- * by their hashes. If the range holds only a few items, the node lists the items instead. The other node compares this
- * description with its own set. The other node answers with descriptions of the parts that differ, and so on.
+ * Range-based set reconciliation (Meyer 2023). Two nodes find the differences between their sets of _items_, which are
+ * 64-bit hashes of their entries.
  *
- * Both nodes use the function {@link compare}, which stores no state.
+ * A node splits a range of its set into 16 parts, and describes the range by their hashes. If the range holds only a
+ * few items, the node lists the items instead. The other node compares this description with its own set, and answers
+ * with descriptions of the parts that differ, and so on. For example:
+ *
+ * ```text
+ * requester                                     responder
+ *   CompareSets: a checksum                ->
+ *                                          <-   RangesCompared: the hashes of the parts 0 to 15
+ *   CompareRanges: the items of part 7,    ->
+ *     the only part that differs
+ *                                          <-   RangesCompared: the entries that the requester lacks,
+ *                                                 and the items that the responder lacks
+ * ```
+ *
+ * Both nodes use the function `compare`, which stores no state.
  */
 import { keyOf } from "../internal/idMap.ts"
 import type { ItemIndex } from "./itemIndex.ts"
@@ -145,7 +158,10 @@ export class RangeComparison<Key> implements Comparison {
    * peer lacks in these ranges.
    */
   readonly #unsent: Array<Path> = []
-  /** The open requests. `isPulling`: it asks for entries that did not fit into an earlier response. */
+  /**
+   * The requests that have no response yet. `asked` is the number of ranges in a request. `isPulling` is true if the
+   * request asks for entries that did not fit into an earlier response.
+   */
   readonly #open = new Map<SessionRequest, { readonly isPulling: boolean; readonly asked: number }>()
   /**
    * Maximum number of ranges in the next request. If a request contains many ranges, the response has less room for
@@ -169,7 +185,9 @@ export class RangeComparison<Key> implements Comparison {
   }
 
   /**
-   * Several requests can be open at once, because no two ranges overlap. `"Done"` is final only if none is open.
+   * Returns the next request, or `"Done"` if no range waits to be compared. Several requests can be open at once,
+   * because no two ranges overlap. While a request is open, `"Done"` is not final, because its response can add further
+   * ranges.
    *
    * @param shares the number of requests among which the ranges with unsent entries are divided
    */
@@ -201,12 +219,14 @@ export class RangeComparison<Key> implements Comparison {
   }
 
   receive(response: SessionResponse, request: SessionRequest): boolean {
-    // the first response answers the comparison of the checksums
+    // The first response answers the session's `CompareSets` request, which is not in `#open`.
     const { asked, isPulling } = this.#open.get(request) ?? { asked: 0, isPulling: false }
     this.#open.delete(request)
     if (response._tag !== "RangesCompared") return false
     const ranges = response.ranges === undefined ? [] : unpackRanges(response.ranges)
     if (ranges === undefined || this.#unknown.length + this.#unsent.length + ranges.length > maxUnknown) return false
+    // If the peer has only deferred ranges, and has sent no entry, halve the number of ranges in the next request. That
+    // leaves more room in the response.
     const isStuck = response.entries === undefined && ranges.length > 0 &&
       ranges.every(({ _tag }) => _tag === "Postponed" || _tag === "Unsent")
     this.#window = isStuck ? Math.max(1, asked >>> 1) : Math.min(maxAsked, 2 * this.#window)

@@ -1,6 +1,12 @@
 /**
- * The responding side of a session. A responder stores nothing between two requests, so that peers cannot fill its
- * memory. `maxBytes` and the size of the request limit the size of a response.
+ * The responding side of a reconciliation session, in which two nodes find and transfer the entries that only one of
+ * them has. `session.ts` is the requesting side, and shows the exchange of messages.
+ *
+ * The nodes compare _items_, which are 64-bit hashes of their entries. They use either hashes of _ranges_ of their sets
+ * (see `ranges.ts`), or _coded symbols_, which are XOR sums of subsets of the items (see `internal/symbols.ts`).
+ *
+ * A responder stores nothing between two requests, so that peers cannot fill its memory. `maxBytes` and the size of the
+ * request limit the size of a response.
  */
 import { keyOf } from "../internal/idMap.ts"
 import { EntryPacker } from "./entryPacker.ts"
@@ -98,7 +104,7 @@ const compareSets = <Key>(
 // ranges
 // -----------------------------------------------------------------------------
 
-/** Number of bytes that are reserved for a list of unsent ranges. */
+/** Number of bytes that are reserved for `Unsent` ranges, which name the ranges whose entries did not all fit. */
 const unsentSize = 1024
 
 /** Compares the ranges in a request until the response is full, and postpones the remaining ranges. */
@@ -157,7 +163,11 @@ class RangeResponse<Key> {
     this.#entries.room -= rangeSize(range)
   }
 
-  /** Sends the entries of a range, part by part. */
+  /**
+   * Adds the entries of a range to the response, except those whose items are in `theirs`. A large range is split into
+   * its 16 parts first. A part whose entries do not all fit is reported as `Unsent`, so that the peer requests it
+   * again.
+   */
   #send(path: Path, theirs: ReadonlySet<string>): void {
     if (this.#mode === 1) return
     const { index, read } = this.#set

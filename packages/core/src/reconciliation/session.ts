@@ -1,14 +1,29 @@
 /**
- * The requesting side of a session. This side compares its set with the set of a peer. After that, each node sends the
- * entries that the other lacks.
+ * The requesting side of a reconciliation session. This side compares its set with the set of a peer. After that, each
+ * node sends the entries that the other lacks. `responder.ts` is the side of the peer.
+ *
+ * ```text
+ * this node                              peer
+ *   CompareSets: a checksum         ->
+ *                                   <-   SetsEqual, which ends the session, or CodedSymbols, or RangesCompared
+ *   GetSymbols or CompareRanges     ->   (repeated until all differences are known)
+ *                                   <-   CodedSymbols or RangesCompared
+ *   TransferEntries: wanted items   ->
+ *                                   <-   EntriesTransferred: their entries
+ *   TransferEntries: own entries    ->
+ *                                   <-   EntriesTransferred
+ * ```
+ *
+ * An _item_ is a 64-bit hash of an entry. The nodes compare either hashes of _ranges_ of their sets (see `ranges.ts`),
+ * or _coded symbols_, which are XOR sums of subsets of the items (the strategy `rateless`, see `internal/rateless.ts`).
  *
  * The caller sends each request that `next` returns to the peer, and passes the response to `receive`. The caller can
  * abandon a session at any time, because the next session finds the remaining differences. A session first requests the
  * missing entries, and then sends its own. This order avoids sending entries for which the peer has newer versions.
  *
  * Several requests for ranges or for missing entries can be open at once, so that the peer prepares a response while
- * this node merges another one. Their responses can arrive in any order. The session begins to send its own
- * entries, and ends, only when no request is open.
+ * this node merges another one. Their responses can arrive in any order. The session begins to send its own entries,
+ * and ends, only when no request is open.
  */
 import { EntryPacker } from "./entryPacker.ts"
 import { Rateless } from "./internal/rateless.ts"
@@ -82,6 +97,7 @@ export class Session<Key> {
   readonly #strategy: Strategy
   readonly #ranges: RangeComparison<Key>
   #comparison: Comparison | undefined
+  /** The items that only the peer has. `#surplus` holds the items that only this node has. */
   readonly #lacking = new ItemQueue()
   readonly #surplus = new ItemQueue()
   /** The requests without a response, the oldest first. */
@@ -149,14 +165,15 @@ export class Session<Key> {
 
   /** Returns a request that does not depend on the responses to the open ones, if there is such a request. */
   #overlapping(shares: number): SessionRequest | undefined {
-    // while the checksums are compared, no item is known to be missing
+    // Request missing entries if no comparison runs, or if too many are missing. `#comparison` is also undefined while
+    // the checksums are compared. But no item is known to be missing then, so `#nextWants` returns no request.
     if (this.#comparison === undefined || this.#lacking.size > maxFound) return this.#nextWants()
     if (this.#comparison !== this.#ranges || this.#surplus.size > maxFound) return undefined
     const request = this.#ranges.next(shares)
     return request === "Done" ? undefined : request
   }
 
-  /** Handles the response to an open request. Default: the oldest one. */
+  /** Handles the response to an open request. Without `request`, the response belongs to the oldest open request. */
   receive(response: SessionResponse, request = this.#open.values().next().value): void {
     if (this.outcome !== undefined) return
     if (request === undefined || !this.#open.delete(request) || !this.#receive(response, request)) {
@@ -229,7 +246,7 @@ export class Session<Key> {
     while (size < items.length && this.#lacking.size > 0) {
       const [high, low] = this.#lacking.peek(1)
       this.#lacking.drop(1)
-      // a rumor may have brought the entry in the meantime
+      // Skip an entry that has arrived in another way in the meantime, for example by gossip.
       if (index.has(high!, low!)) continue
       items[size++] = high!
       items[size++] = low!
@@ -237,7 +254,12 @@ export class Session<Key> {
     return size === 0 ? undefined : { _tag: "TransferEntries", wants: packItems(items.subarray(0, size)) }
   }
 
-  /** @param served number of requested items that the peer has handled. Undefined if it has handled all */
+  /**
+   * Queues the requested items again that the peer has not handled, because its response was full. Returns `false` if
+   * `served` is invalid: it is higher than the number of requested items, or the peer has handled none of them.
+   *
+   * @param served number of requested items that the peer has handled. Undefined if it has handled all
+   */
   #isServed(wants: Uint8Array = new Uint8Array(0), served?: number): boolean {
     const all = wants.length / itemSize
     const count = served ?? all

@@ -304,7 +304,8 @@ const make = Effect.fnUntraced(function*<C extends Crdt.Any>(id: string, { crdt,
     strategy: Option.getOrUndefined(yield* Effect.serviceOption(Strategy)),
     onChanges: (changes) => {
       const { store } = changes.at(-1)!.state as State
-      // a seal changes the state, but not its value
+      // Notify the subscribers only if the data in `store` have changed. A seal, which announces the retirement of
+      // former writers, changes the state but not its value.
       if (store !== publishedStore) subscriptions.publish("Changed")
       publishedStore = store
     },
@@ -317,8 +318,8 @@ const make = Effect.fnUntraced(function*<C extends Crdt.Any>(id: string, { crdt,
   const nextTime = (state: State): HybridLogicalClock.Time => {
     const now = clock.currentTimeMillisUnsafe()
     const seen = "timestamp" in crdt ? (crdt as unknown as WithTimestamp).timestamp(state) : Option.none()
-    // the clock ignores a timestamp that is too far in the future, so a write with such a timestamp still wins over the
-    // new write
+    // Advance the clock past the latest write of the register. The clock ignores a timestamp that is too far in the
+    // future, so a write with such a timestamp still wins over the new write.
     if (Option.isSome(seen)) last = HybridLogicalClock.receive(last, seen.value, now)
     return last = HybridLogicalClock.send(last, now)
   }
@@ -381,7 +382,7 @@ const make = Effect.fnUntraced(function*<C extends Crdt.Any>(id: string, { crdt,
           problem = overflow
           return undefined
         }
-        // throws an error, which `collection.update` catches
+        // If the mutator has returned a failure, this line throws it, and `collection.update` catches it.
         const change = Result.isResult(result) ? Result.getOrThrow(result) : result
         const merged = crdt.merge(state, change)
         if (merged === state) return undefined

@@ -278,9 +278,10 @@ export interface ReplicatedMap<K, V> {
    *
    * **Details**
    *
-   * A slow subscriber gets only one event for each changed key, with the current value. If the changed keys exceed
-   * the keys of the map by 1024, it gets `Lagged`, and then all current entries. Subscribers also get `Lagged` and all
-   * entries after the node restarts. The stream ends when the node stops, and fails when the node gives up.
+   * A slow subscriber gets only one event for each changed key, with the current value. If the number of unread changed
+   * keys exceeds the size of the map by more than 1024, the subscriber gets `Lagged`, and then all current entries.
+   * Subscribers also get `Lagged` and all entries after the node restarts. The stream ends when the node stops, and
+   * fails when the node gives up.
    */
   readonly changes: Stream.Stream<Change<K, V>, GossipError<GaveUp>>
 
@@ -578,7 +579,7 @@ const make = Effect.fnUntraced(function*<K, V>(
     )
 
   /**
-   * Fails if a write would replace an unreadable entry. Also sets `expects`, so that the function runs again if another
+   * Fails if a write would replace an unreadable entry. Also sets `expects`, so that the check is repeated if another
    * entry arrives before the write.
    */
   const protect = (

@@ -48,9 +48,10 @@ export const Options = Schema.Struct({
    */
   retention: duration("1 day", { minimum: "1 second", maximum: "365 days" }),
   /**
-   * Number of processes that a map with deletes or expiries remembers after the `retention`, 16 to 2,048. A longer
-   * partition loses no entries until more processes have written during it. Each one adds about 35 bytes to a join and to
-   * each commit of a store. Use the same value at all nodes. Default: 2,048.
+   * Number of former writers (processes) that a map with deletes or expiries still remembers after the `retention`, 16
+   * to 2,048. A partition that lasts longer than the `retention` loses no entries, unless more than this number of
+   * processes have written during it. Each remembered process adds about 35 bytes to a join and to each commit of a
+   * store. Use the same value at all nodes. Default: 2,048.
    */
   formerWriters: integer(2048, { minimum: 16, maximum: 2048 }),
   /**

@@ -1,4 +1,7 @@
-/** The copies of one collection at other members, as the first sync and the hand-over use them. */
+/**
+ * Operations on the copies that other members have of one collection. The first sync uses them to load the data of the
+ * cluster. The hand-over uses them to give this node's data to another member before the node leaves.
+ */
 import * as Effect from "effect/Effect"
 import { within } from "../internal/pause.ts"
 import type { Cargo, Standing } from "../lifecycle/Lifecycle.ts"
@@ -8,29 +11,31 @@ import type { ReplicaMachine } from "./internal/machine.ts"
 import type { CopyState } from "./internal/sync/copyStates.ts"
 import type { Purpose } from "./internal/sync/exchanges.ts"
 
+/** A member's answer to the question about the state of its copy. */
 export interface Report {
   readonly peer: Peer
   /** Undefined if the member has not answered. */
   readonly state: CopyState | undefined
 }
 
-/** The time that each question in a datagram has for its answer, in milliseconds. */
+/** How long the node waits for the answer to each of its queries by datagram, in milliseconds. */
 const datagramTimeouts = [100, 200, 400, 800]
 
 export interface Copies extends Pick<Cargo, "standingOf" | "give"> {
-  /** Asks over a connection. */
+  /** Asks a member for the state of its copy, over a connection. */
   readonly ask: (peer: Peer) => Effect.Effect<Report>
-  /** Asks in datagrams, and over a connection only if none gets an answer. */
+  /** Like `ask`, but sends datagrams. It uses a connection only if none of the datagrams gets an answer. */
   readonly askByDatagram: (peer: Peer) => Effect.Effect<Report>
-  /** Returns whether the exchange was complete. */
+  /** Exchanges entries with a member. Returns whether the exchange was complete. */
   readonly exchange: (peer: Peer, purpose: Purpose) => Effect.Effect<boolean>
-  /** Returns whether an exchange has advanced within the last milliseconds. */
+  /** Returns whether any exchange has made progress within the last `millis` milliseconds. */
   readonly hasProgressed: (millis: number) => boolean
 }
 
 export const makeCopies = (name: string, { machine, run }: Attached<ReplicaMachine>): Copies => {
   const call = <A>(fallback: A, action: (machine: ReplicaMachine, complete: (result: A) => void) => void) =>
-    // yield, because the fiber resumes within a step of the node
+    // The fiber resumes while the node's state machine is still running. Yield, so that the caller continues outside of
+    // it.
     run(action).pipe(Effect.orElseSucceed(() => fallback), Effect.tap(Effect.yieldNow))
   const stateAt = (peer: Peer) =>
     call<CopyState | undefined>(undefined, ({ states }, complete) => states.ask(name, peer, complete))
@@ -54,6 +59,7 @@ export const makeCopies = (name: string, { machine, run }: Attached<ReplicaMachi
   }
 }
 
+/** Converts the state of a member's copy to its `Standing`, which tells whether the member can take over the data. */
 const standingOf = (state: CopyState | undefined): Standing => {
   if (state === undefined) return "Silent"
   return state.isLeaving ? "Leaving" : state.copy === "Absent" ? "Unable" : "Staying"

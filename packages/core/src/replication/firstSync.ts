@@ -1,7 +1,20 @@
 /**
- * The first sync of a collection: one complete exchange with a member that has it synced. If no reachable member has,
- * the node merges the copies that differ from its own, and goes on. A starting node first needs an answer from one of
- * `ReadyNodes`.
+ * The first sync of a collection: a node that opens a map or CRDT loads the data of the cluster before it serves reads.
+ *
+ * ```text
+ * this node                      member
+ *   state of your copy?     ->
+ *                           <-   Absent, Syncing or Synced, with a digest of the entries
+ *   exchange of entries    <->   see `internal/sync/exchanges.ts`
+ * ```
+ *
+ * The node asks the members in rounds. If a member's copy is `Synced`, the node completes an exchange with that member,
+ * which is called a *source*. If no reachable member is synced, for example because all nodes start at once, the node
+ * merges the copies that differ from its own, and then counts as synced.
+ *
+ * A starting node first needs an answer from one of the *ready nodes* (`ReadyNodes`). These are the nodes that have
+ * been ready and still run, according to the discovery. In this file, the *seed* is the ready member that has accepted
+ * the join of this node (`lifecycle.source()`).
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -20,7 +33,10 @@ import type { SyncGate } from "./syncGate.ts"
 /** Reads fail after this many seconds without progress. */
 const stallSeconds = 20
 
-/** A member is unreachable after this many rounds without an answer, or after `silenceLimit` milliseconds. */
+/**
+ * The node treats a member as unreachable after this many rounds without an answer, or after `silenceLimit`
+ * milliseconds.
+ */
 const quickRounds = 5
 const silenceLimit = 5000
 
@@ -28,18 +44,25 @@ const silenceLimit = 5000
 export const sourceGrace = 60_000
 
 /**
- * A member with the data has `sourceHeadStart` milliseconds to answer. Until it answers or fails, the node then asks
- * only `maxStandIns` others. If many nodes join at once, this member is slow, and they would otherwise all open
- * connections to each other.
+ * The node first asks one member that probably has the data, and waits `sourceHeadStart` milliseconds for its answer.
+ * After that, it asks only `maxStandIns` other members, until the first one answers or its request fails. The reason:
+ * if many nodes join at once, the member with the data is slow, and the new nodes would otherwise all open connections
+ * to each other.
  */
 const sourceHeadStart = 1500
 const maxStandIns = 2
 
-/** The node asks this many members for a second copy, for at most `secondTimeout` milliseconds. */
+/**
+ * When the node looks for a second source besides the first one, it asks at most this many members. It waits at most
+ * `secondTimeout` milliseconds for their answers.
+ */
 const maxSecond = 7
 const secondTimeout = 600
 
-/** Nodes that start within this many milliseconds probably wait for the same data. */
+/**
+ * A node that has started within this many milliseconds of this node is a *newcomer*. It probably waits for the same
+ * data.
+ */
 const joinTogether = 5000
 
 export interface Parts {
@@ -55,7 +78,8 @@ export interface Parts {
 export const firstSync = Effect.fnUntraced(function*(parts: Parts) {
   const isStarting = !parts.lifecycle.hasJoined()
   yield* parts.lifecycle.joined
-  // a plain node has been ready before it opens its collections
+  // A node without `Gossip.provideNode` (`isPlain`) can be ready before it opens its collections. It no longer reads
+  // the list of ready nodes by then, so read the list again.
   if (parts.lifecycle.isPlain) yield* parts.lifecycle.readyNodes.consult
   if (parts.node.members.size === 0 && !parts.lifecycle.readyNodes.mayRun) return
   const search = new Search(parts, yield* Clock.Clock, isStarting ? parts.lifecycle.source() : undefined)
@@ -81,10 +105,12 @@ export const watchProgress = Effect.fnUntraced(function*(
 })
 
 /**
- * Selects the peers that may have data which a seed lacks. An incarnation begins as the time of the start.
+ * Selects the peers that may have data which the seed lacks. The function uses the incarnation of a member as its start
+ * time, because that is the initial value of an incarnation.
  *
- * The peers that have started before the seed come first. Younger ones follow, because clocks can be wrong. The result
- * leaves out younger peers that have started together with this node, but always has at least the oldest peer.
+ * The peers that have started before the seed come first. Younger peers follow, because clocks can be wrong. The result
+ * leaves out the younger peers that have started together with this node. But it always contains at least one peer, if
+ * there is any besides the seed.
  */
 const secondSources = (seed: Peer, self: Member, peers: ReadonlyArray<Peer>, members: ReadonlyArray<Member>) => {
   const incarnations = new Map(members.map(({ id, incarnation }) => [id, incarnation]))
@@ -96,13 +122,16 @@ const secondSources = (seed: Peer, self: Member, peers: ReadonlyArray<Peer>, mem
   return [...older, ...younger.filter((peer, index) => !isNewcomer(peer) || older.length + index === 0)]
 }
 
-/** Selects the peers of this node's zone to ask for a copy. Those that have started together with it come last. */
+/**
+ * Selects the peers in this node's zone to ask for a copy. Peers that have started together with this node come last.
+ */
 const nearSources = (self: Member, near: ReadonlyArray<Peer>, membership: Parts["membership"]) => {
   const isNewcomer = ({ id }: Peer) =>
     Math.abs((membership.getUnsafe(id)?.incarnation ?? 0) - self.incarnation) < joinTogether
   return [...near.filter((peer) => !isNewcomer(peer)), ...near.filter(isNewcomer).slice(0, maxStandIns)]
 }
 
+/** Searches for members that have the data of a collection, and loads the data from them. */
 class Search {
   readonly #parts: Parts
   readonly #now: () => number
@@ -113,9 +142,9 @@ class Search {
   /** The members whose data this node has, because it has merged their copies or found them equal. */
   readonly #merged = new Set<string>()
   readonly #connecting = Semaphore.makeUnsafe(1)
-  /** Whether the last round found no node that has been ready, although one runs. */
+  /** Whether the last round reached too few of the ready nodes, although such nodes may run: see `#areEnough`. */
   #isCutOff = false
-  /** The names of the nodes that have been ready, and have answered in the last round. */
+  /** The names of the ready nodes that have answered in the last round. */
   #reached: ReadonlyArray<string> = []
 
   constructor(parts: Parts, clock: Clock.Clock, source: string | undefined) {
@@ -139,31 +168,47 @@ class Search {
     }
   })
 
+  /** Describes the ready nodes that this node cannot reach, if they are the reason why it still waits. */
   readonly obstacle = (): string | undefined =>
     this.#isCutOff ? this.#parts.lifecycle.readyNodes.describe(this.#reached) : undefined
 
+  /** Returns whether a member is synced, and no exchange with it has failed. */
   readonly #isPromising = ({ peer, state }: Report): boolean => state?.copy === "Synced" && !this.#failed.has(peer.id)
 
   /**
-   * One ready node without the collection shows that the cluster has none. There are two exceptions. A node that has closed
-   * the collection may have handed its data over to an unreachable one, and a plain node may have yet to open it.
+   * Returns whether the answers of these ready nodes prove that the cluster has no synced copy. Usually, one ready node
+   * without the collection is enough. Two kinds of nodes prove nothing, so with only those, all ready nodes must
+   * answer:
+   *
+   * - A node that is leaving or has closed the collection. It may have handed its data over to an unreachable node.
+   * - A node without `Gossip.provideNode` (`isPlain`). It may open the collection later.
    */
   #areEnough(ready: ReadonlyArray<Report>): boolean {
     return ready.some(({ state }) => state?.isLeaving === false && state.isPlain !== true) ||
       this.#parts.lifecycle.readyNodes.areAmong(this.#reached)
   }
 
-  /** The source has said itself that it is ready. If it syncs again, a new process may have taken its name. */
+  /**
+   * Returns whether an answer comes from a ready node. The seed counts as one, because it has said at the join that it
+   * is ready. But if the seed now reports `Syncing`, it does not count, because a new process may have taken its name.
+   */
   readonly #hasBeenReady = ({ peer, state }: Report): boolean => {
     const { readyNodes, source } = this.#parts.lifecycle
     return state !== undefined && (readyNodes.includes(peer) || peer.id === source() && state.copy !== "Syncing")
   }
 
-  /** After a failed exchange, only a connection shows whether the member is reachable. */
+  /**
+   * Asks a member for the state of its copy, in datagrams. After a failed exchange with the member, the function uses a
+   * connection instead, because only a connection shows whether another exchange is possible.
+   */
   readonly #askOne = (peer: Peer): Effect.Effect<Report> =>
     this.#failed.has(peer.id) ? this.#parts.copies.ask(peer) : this.#parts.copies.askByDatagram(peer)
 
-  /** A synced member counts only if a connection reaches it. The node needs only one, so each has a head start. */
+  /**
+   * Asks a member for the state of its copy. If the member is synced, the function asks again over a connection,
+   * because the member is useful only if a connection reaches it. The node needs only one source, so it connects to one
+   * member at a time. The next member gets its turn after at most `headStart` milliseconds.
+   */
   readonly #askForSource = (peer: Peer): Effect.Effect<Report> =>
     Effect.gen({ self: this }, function*() {
       const report = yield* this.#askOne(peer)
@@ -172,6 +217,7 @@ class Search {
       return (yield* this.#connecting.withPermits(1)(within(headStart, connect))) ?? (yield* connect)
     })
 
+  /** Asks the members for the states of their copies, until one is synced. The probable sources are asked first. */
   #ask(): Effect.Effect<ReadonlyArray<Report>> {
     return Effect.gen({ self: this }, function*() {
       const { copies, node, lifecycle } = this.#parts
@@ -194,7 +240,11 @@ class Search {
     })
   }
 
-  /** A restarted seed can be synced, and yet lack the data of the cluster. So the node also fetches a second copy. */
+  /**
+   * Fetches the data from a synced member, and returns whether that has succeeded. If this member is the seed, the node
+   * also fetches the copy of a second member, because a restarted seed can be synced and yet lack the data of the
+   * cluster.
+   */
   #fetchConfirmed(source: Peer): Effect.Effect<boolean> {
     return Effect.gen({ self: this }, function*() {
       const { copies, membership, node, lifecycle } = this.#parts
@@ -205,14 +255,14 @@ class Search {
       const reports = yield* within(secondTimeout, survey(others, copies.ask, this.#isPromising))
       const second = reports?.find(this.#isPromising)
       if (second !== undefined && !(yield* this.#fetch(second.peer))) return false
-      // the seed comes last, so that the exchange also gives it the entries that it lacks
+      // Fetch from the seed last, so that this exchange also gives the seed the entries that it lacks.
       return yield* this.#fetch(source)
     })
   }
 
   /**
-   * Loads the data from this node's zone, so that the following exchanges transfer only differences. It replaces none
-   * of them, because a whole zone can be behind. Returns false if the exchange has failed.
+   * Loads the data from a member in this node's zone, so that the following exchanges transfer only differences. Those
+   * exchanges are still necessary, because a whole zone can be behind. Returns false if the exchange has failed.
    */
   #fetchNear(): Effect.Effect<boolean> {
     return Effect.gen({ self: this }, function*() {
@@ -221,7 +271,7 @@ class Search {
       const near = nearSources(yield* membership.self, yield* Random.shuffle(members.near), membership)
       const reports = yield* within(secondTimeout, survey(near.slice(0, maxSecond), copies.ask, this.#isPromising))
       const peer = reports?.find(this.#isPromising)?.peer
-      // the peer does not enter `#sources`, because a later round would then take it in place of the seed
+      // Do not add the peer to `#sources`, because a later round would then fetch from this peer instead of the seed.
       if (peer === undefined || (yield* copies.exchange(peer, "Fetch"))) return true
       this.#failed.add(peer.id)
       return false
@@ -236,12 +286,16 @@ class Search {
     })
   }
 
-  /** Merges the copies of members that are not synced either. Returns whether the node may go on. */
+  /**
+   * Merges the copies of members that are not synced either. Returns whether the first sync is complete.
+   *
+   * @param isPatient whether the node still waits for members that have not answered
+   */
   #merge(reports: ReadonlyArray<Report>, isPatient: boolean): Effect.Effect<boolean> {
     return Effect.gen({ self: this }, function*() {
       const { name, node } = this.#parts
       if (!(yield* this.#mergeAll(reports.filter(({ state }) => state?.copy === "Syncing")))) return false
-      // further members have joined in the meantime
+      // Start another round if further members have joined in the meantime.
       if (isPatient && node.members.size > reports.length) return false
       const silent = reports.filter(({ state }) => state === undefined).map(({ peer }) => peer.id)
       const mustWait = silent.some(this.#isAlive) && (isPatient || silent.length === reports.length)
@@ -255,8 +309,10 @@ class Search {
   }
 
   /**
-   * Returns whether this node has the data of all these members. The others merge at the same time, so the node asks
-   * again after each merge. Among n different copies, about log n merges then make all equal.
+   * Merges the copies of these members, one at a time. Returns whether this node now has the data of all of them.
+   *
+   * The other members merge at the same time, so the node asks for their digests again after each merge, and skips the
+   * copies that have become equal to its own. With n different copies, each node then needs about log n merges.
    */
   #mergeAll(reports: ReadonlyArray<Report>): Effect.Effect<boolean> {
     return Effect.gen({ self: this }, function*() {
@@ -276,11 +332,15 @@ class Search {
     })
   }
 
-  /** A suspect does not count, because ClusterBus declares no member dead without a majority. */
+  /**
+   * Returns whether a member is alive and not suspected. A suspect does not count, because it can stay a suspect
+   * forever: the `ClusterBus` failure detector declares no member dead without a majority.
+   */
   readonly #isAlive = (id: string): boolean => this.#parts.membership.getUnsafe(id)?.status === "Alive"
 
   readonly #mayReturn = (id: string): boolean => (this.#parts.membership.getUnsafe(id)?.status ?? "Left") !== "Left"
 
+  /** Returns whether a probable source is alive, or was alive within `sourceGrace` and has not left the cluster. */
   #awaitsSource(): boolean {
     return [...this.#sources].some(([id, liveAt]) =>
       this.#isAlive(id) || this.#mayReturn(id) && this.#now() - liveAt < sourceGrace

@@ -1,4 +1,7 @@
-/** Holds back the reads of a collection, and the readiness of the node, until the first sync. */
+/**
+ * A gate that opens when a collection has completed its first sync, that is, when it has loaded the data of the
+ * cluster. While the gate is closed, reads of the collection wait, and the node is not ready.
+ */
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
 import * as Stream from "effect/Stream"
@@ -31,12 +34,15 @@ export class SyncGate {
   /** Whether reads fail at the moment. */
   readonly isFailing = (): boolean => this.#problem !== undefined
 
-  /** Waits for the first sync. Fails with `NotSynced` while the node is refused, or the transfer stalls. */
+  /** Waits for the first sync. Fails with `NotSynced` while the cluster refuses this node, or the transfer stalls. */
   readonly awaitSynced = this.#wait(() =>
     this.#end ?? (this.#problem && new ReplicationError({ reason: this.#problem }))
   )
 
-  /** Waits for the first sync, however long it takes. A stream uses it, so that it survives a stall. */
+  /**
+   * Waits for the first sync, however long it takes. Streams wait in this way, so that a stalled transfer does not end
+   * them.
+   */
   readonly eventually = this.#wait(() => this.#end)
 
   #wait<E>(failure: () => E | undefined): Effect.Effect<void, E> {
@@ -44,7 +50,7 @@ export class SyncGate {
       if (this.#isSynced) return Effect.void
       const error = failure()
       if (error !== undefined) return Effect.fail(error)
-      // yield, so that application code never runs in a step of the node
+      // Yield after the wait, so that application code never runs inside the node's state machine.
       return Deferred.await(this.#changed).pipe(Effect.andThen(Effect.yieldNow), Effect.andThen(wait))
     })
     return wait
@@ -73,7 +79,9 @@ export class SyncGate {
     if (this.#isSynced) this.#set(false, undefined)
   }
 
-  /** Makes reads fail. With `undefined` they wait again. */
+  /**
+   * Makes reads fail with `NotSynced`, unless the gate is open. If `problem` is undefined, reads wait again instead.
+   */
   stall(problem: string | undefined, kind: NotSynced["kind"] = "Stalled"): void {
     if (this.#isSynced || problem === this.#problem?.problem) return
     this.#set(false, problem === undefined ? undefined : new NotSynced({ collection: this.#name, kind, problem }))
@@ -99,7 +107,9 @@ export class SyncGate {
   }
 }
 
-/** Returns a function that makes a gate. The node is not ready until it opens, or its scope closes. */
+/**
+ * Returns a function that makes a gate. The node is not ready until the gate opens, or the scope of the gate closes.
+ */
 export const gateMaker = Effect.gen(function*() {
   const node = yield* LocalNode
   const lifecycle = yield* Lifecycle

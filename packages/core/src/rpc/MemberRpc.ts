@@ -327,7 +327,8 @@ export const client = Effect.fnUntraced(function*<Rpcs extends Rpc.Any>(
     toEach,
     toAll: (call) =>
       Effect.flatMap(membership.self, (self) => {
-        // `membership.members` would list all departed members for each call
+        // Use `node.members`, which has only live peers. `membership.members` would also list all departed members on
+        // each call.
         const peers = Array.from({ length: node.members.size }, (_, index) => node.members.at(index).id)
         return toEach(isLive(self) ? [self.id, ...peers] : peers, call)
       })

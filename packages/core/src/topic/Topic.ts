@@ -32,8 +32,8 @@
  *
  * A subscriber gets each message **once**, and the messages of one publishing process **in order**. If it misses
  * messages, its stream reports a **gap**. This happens if the node is unreachable for longer than the `retention` of
- * `Broadcast.Options`, or if the subscriber is too slow. The `Strategy` of the node or of the topic decides how messages
- * spread.
+ * `Broadcast.Options`, or if the subscriber is too slow. The `Strategy` of the node or of the topic decides how
+ * messages spread.
  *
  * @since 0.1.0
  */
@@ -86,8 +86,8 @@ export interface Channel<A> {
    * Publishes a message to all nodes, including this one. Completes when this node has begun to send the message.
    * In a burst, it completes when the message is in a batch, which the node sends in this turn of the event loop.
    *
-   * Under load, this effect waits so that it does not outrun the fastest member. It also waits for a slow member that is
-   * about to lose messages of this topic, but for at most 4 s. After that, the slow member gets a gap.
+   * Under load, this effect waits so that it does not outrun the fastest member. It also waits for a slow member that
+   * is about to lose messages of this topic, but for at most 4 s. After that, the slow member gets a gap.
    *
    * Fails with `InvalidPayload` if the schema rejects the value, with `PayloadTooLarge`, or if the
    * node has ended. With a tracer and within a sampled trace, the effect has the span `Topic.publish`, and the message
@@ -146,8 +146,8 @@ export interface Options<S extends Schema.Codec<unknown, unknown>> {
   readonly payload: S
   /**
    * Maximum number of messages that wait for a slow subscriber, 1 to 1,000,000. Default: 65,536. A batch counts as one
-   * message. A full buffer replaces its oldest messages with a gap, and counts them as `TopicBufferFull`. It is also full
-   * at 16 MiB more than `maxBytes` of `Broadcast.Options`.
+   * message. A full buffer replaces its oldest messages with a gap, and counts them as `TopicBufferFull`. It is also
+   * full at 16 MiB more than `maxBytes` of `Broadcast.Options`.
    */
   readonly capacity?: number | undefined
   /**
@@ -156,13 +156,13 @@ export interface Options<S extends Schema.Codec<unknown, unknown>> {
    */
   readonly ordered?: boolean | undefined
   /**
-   * Time without progress after which the node reports a missing message as a gap, 100 ms to 1 h. Default: 5 s. While the
-   * publisher is unreachable, its later messages still wait, until the `retention` has passed.
+   * Time without progress after which the node reports a missing message as a gap, 100 ms to 1 h. Default: 5 s. While
+   * the publisher is unreachable, its later messages still wait, until the `retention` has passed.
    */
   readonly gapTimeout?: Duration.Input | undefined
 }
 
-// the broadcast protocol does not repair one-shot rumors
+// Refuse the prefix that marks one-shot topics, because the broadcast protocol does not repair their lost messages.
 const Name = TopicName.check(
   Schema.makeFilter((name: string) => !isOneShot(name), {
     expected: `a name that does not begin with "${oneShotPrefix}"`
@@ -176,7 +176,10 @@ const Settings = Schema.Struct({
   gapTimeout: duration("5 seconds", { minimum: "100 millis", maximum: "1 hour" })
 })
 
-/** After a partition, all stored batches can reach a subscriber at once. Its buffer has room for this many more bytes. */
+/**
+ * Number of bytes by which the buffer of a subscriber may exceed `maxBytes` of `Broadcast.Options`. The buffer must be
+ * that large, because after a partition all stored batches can reach a subscriber at once.
+ */
 const spareBytes = 16 * 1024 * 1024
 
 /**
@@ -235,8 +238,8 @@ export const Service =
 // -----------------------------------------------------------------------------
 
 /**
- * Makes a handler continue the trace of the publisher, in a span named `Topic.receive`. The handler of a message without
- * a trace gets no span.
+ * Makes a handler continue the trace of the publisher, in a span named `Topic.receive`. The handler of a message
+ * without a trace gets no span.
  *
  * **Example** (A handler within the trace of each message)
  *
@@ -282,7 +285,10 @@ const make = Effect.fnUntraced(function*<A>(id: string, options: Options<Schema.
   const observer = yield* ActionObserver
   const maxBytes = settings.maxBytes + spareBytes
   const fork = yield* FiberSet.makeRuntime()
-  /** Number of subscribers that need the CPU to catch up. While there are any, the publishers of this topic wait. */
+  /**
+   * Number of subscribers that are behind, and need CPU time to catch up. While there are any, the publishers of this
+   * topic wait.
+   */
   let busySubscribers = 0
   const withBackPressure = (effect: Effect.Effect<void>) =>
     Effect.acquireUseRelease(
@@ -310,7 +316,8 @@ const make = Effect.fnUntraced(function*<A>(id: string, options: Options<Schema.
   yield* Effect.forkScoped(Effect.catch(node.failure, ({ reason }) => Effect.sync(() => channels.end(reason))))
 
   const deliver = (rumor: Rumor): void => {
-    // The sequence has already passed this batch, so a defect here would lose it silently. Report a gap instead.
+    // Report a gap if the delivery throws. The reorder buffer already counts this batch as delivered, so the
+    // subscribers would otherwise lose it without noticing.
     try {
       channels.deliver(rumor)
     } catch (defect) {
@@ -335,7 +342,7 @@ const make = Effect.fnUntraced(function*<A>(id: string, options: Options<Schema.
   const send = (prefix: Uint8Array, frame: Uint8Array, trace: Uint8Array | undefined) => {
     published++
     if (trace === undefined) return topics.publish(topic, concat(prefix, frame))
-    // a message must not fail because of the size of its trace
+    // If the message is too large with its trace context, publish it without the context.
     return Effect.catchIf(
       topics.publish(topic, concat(concat(prefix, traceFrame(trace)), frame)),
       ({ reason }) => reason._tag === "PayloadTooLarge",

@@ -110,7 +110,10 @@ export interface Dial {
   readonly refusal: () => Refusal | undefined
   /** Starts the peer's handler, if it has one, and returns the peer's end. That end sends its signals to `toCaller`. */
   readonly accept: (toCaller: Wire) => Wire | undefined
-  /** Completes the caller's `connect`, which fails if there is a refusal. `Unreachable` passes `isPortClosed` on. */
+  /**
+   * Completes the caller's `connect`, which fails if there is a refusal. If the refusal is `Unreachable`, the error
+   * contains `isPortClosed`.
+   */
   readonly settle: (refusal: Refusal | undefined, isPortClosed?: boolean) => void
 }
 
@@ -223,7 +226,7 @@ export const layer = (
 
 const closed = Effect.suspend(() => fail(new Closed({})))
 
-// `slice` of a Node Buffer returns a view of the same bytes
+// This does not use `slice`, because `slice` of a Node Buffer returns a view of the same bytes.
 const copy = (bytes: Uint8Array): Uint8Array => new Uint8Array(bytes)
 
 /** Maximum number of unread bytes of a connection. This is the largest send buffer of Linux. */
@@ -231,6 +234,7 @@ const window = 4 * 1024 * 1024
 
 type Settings = typeof Options.Type
 
+/** The state of one network: its open transports by address, its model, and the number of connection attempts. */
 class Hub {
   readonly endpoints = new Map<Address.Address, Endpoint>()
   readonly model: NetworkModel
@@ -272,7 +276,7 @@ class Endpoint {
   readonly receiver = new Exclusive<DatagramReceiver, TransportError<Closed>>(closed)
   /** Starts the handler for a connection. */
   readonly server = new Exclusive<(from: Address.Address, toCaller: Wire) => Wire, TransportError<Closed>>(closed)
-  /** The open ends. An accepted end has the fiber of its handler. */
+  /** This transport's ends of the open connections. An end that it has accepted maps to the fiber of its handler. */
   private readonly ends = new Map<ConnectionEnd, Fiber.Fiber<void> | undefined>()
   /** The functions that complete the pending calls of `connect`. */
   private readonly dials = new Set<(result: Effect.Effect<void, TransportError<NotConnected>>) => void>()
@@ -342,7 +346,7 @@ class Endpoint {
       Effect.callback((resume) => {
         if (this.isClosed) return resume(closed)
         const settle = (result: Effect.Effect<void, TransportError<NotConnected>>) => {
-          // use the caller's scheduler, which a simulation can pause
+          // Resume the caller through its own scheduler, because a simulation can pause that scheduler.
           if (this.dials.delete(settle)) fiber.currentDispatcher.scheduleTask(() => resume(result), 0)
         }
         this.dials.add(settle)

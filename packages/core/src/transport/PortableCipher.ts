@@ -34,7 +34,8 @@ export const cipher: Cipher["Service"] = {
     open: (nonce, sealed, aad) => Result.getOrUndefined(Result.try(() => gcm(key, nonce, aad).decrypt(sealed)))
   }),
   keyPair: (privateKey) => ({
-    // `getPublicKey` has the same result, but draws random bytes from the host, which a simulation forbids
+    // This computes the same result as `getPublicKey`. That function is not used, because it draws random bytes from
+    // the host, which a simulation forbids.
     publicKey: x25519.scalarMult(privateKey, x25519.GuBytes),
     sharedSecret: (publicKey) => Result.getOrUndefined(Result.try(() => x25519.getSharedSecret(privateKey, publicKey)))
   }),

@@ -141,7 +141,7 @@ const makeWithKeys = Effect.fnUntraced(function*(options: Options) {
   const transport = Transport.of({
     ...inner,
     protection: inner.protection ?? "key",
-    // each sealed datagram shows the id of its key, so the ids are no secret
+    // The settings may show the key ids, because each sealed datagram also carries its key id unencrypted.
     settings: () => ({
       ...inner.settings?.(),
       sealing: mode,

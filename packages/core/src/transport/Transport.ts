@@ -70,8 +70,9 @@ export interface Connection extends Socket {
   /** Returns whether the certificate of the peer allows this node name. Default: the peer may use any name. */
   readonly certifies?: ((name: string) => boolean) | undefined
   /**
-   * The limit in which the next layer runs its handshake. A transport with a maximum number of connections can then
-   * displace a stranger instead of a member. Default: the layer uses a limit of its own.
+   * The `HandshakeLimit` in which the layer above this transport should run its handshake. When the transport reaches
+   * its maximum number of connections, it can then close an unfinished handshake instead of the connection of a member.
+   * Default: the layer uses a limit of its own.
    */
   readonly handshakes?: HandshakeLimit | undefined
 }
@@ -122,7 +123,7 @@ export class Transport extends Context.Service<Transport, {
    */
   readonly reach?: "private" | "loopback" | "network" | undefined
 
-  /** The means by which the transport keeps strangers out. Default: none. */
+  /** How the transport authenticates its peers: with a cluster key, or with TLS. Default: not at all. */
   readonly protection?: "key" | "tls" | undefined
 
   /**
@@ -135,8 +136,9 @@ export class Transport extends Context.Service<Transport, {
   readonly settings?: (() => Readonly<Record<string, string>>) | undefined
 
   /**
-   * A transport that binds names to certificates has this function. The node calls it at its start, with its own name and
-   * a function that returns the name of the live member at an address. A failure stops the start.
+   * Only a transport that checks node names against certificates has this function. The node calls it at its start,
+   * with its own name and a function that returns the name of the live member at an address. If the effect fails, the
+   * node does not start.
    */
   readonly bindNames?:
     | ((

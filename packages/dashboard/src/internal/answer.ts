@@ -1,3 +1,4 @@
+/** The parts of the dashboard's HTTP API that the server and the page share. */
 import * as Overview from "@effect-gossip/core/observability/Overview"
 import * as Schema from "effect/Schema"
 
@@ -11,7 +12,7 @@ export const Answer = Schema.Struct({
 export type Answer = typeof Answer.Type
 
 /**
- * The page sends this header with a request for a measurement. A page of another origin cannot send it without a
- * permission from the server.
+ * The page sends this header with a request for a measurement. It protects against cross-site request forgery: a page
+ * of another origin cannot send a custom header unless the server allows that through CORS.
  */
 export const intentHeader = "x-effect-gossip-dashboard"

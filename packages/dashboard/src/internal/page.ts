@@ -35,7 +35,8 @@ export const bundle = async (input: string, define: Record<string, string> = {})
 
 /** Puts a script into a document with the style of the dashboard. `styles` lists the files of further style sheets. */
 export const assemble = (code: string, styles: ReadonlyArray<string> = []): Page => {
-  // the HTML parser would end the element at these sequences, or replace them
+  // Escape `</script`, `<!--` and NUL characters. Otherwise the HTML parser would end the script element at the wrong
+  // place, or would replace the character.
   const script = code.replaceAll(/<(?=\/script|!--)/gi, "\\x3c").replaceAll("\0", "\\x00")
   const style = [fileURLToPath(import.meta.resolve("uplot/dist/uPlot.min.css")), source("style.css"), ...styles]
     .map((file) => readFileSync(file, "utf8").replaceAll("\r", "")).join("\n")

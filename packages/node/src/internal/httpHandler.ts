@@ -14,9 +14,11 @@ export const make = Effect.fnUntraced(function*(listener: string | Net.AddressIn
   const address = typeof listener === "string"
     ? NetAddress.unixPathAddress(listener)
     : NetAddress.inetAddressFromIpStringUnsafe(listener.address, listener.port)
-  // the guard must see this listener, and not a server of the application
+  // The access check of `GossipHttp` reads the address from the `HttpServer` service. Provide the address of this
+  // listener, so that the check does not use a server of the application.
   const Server = Layer.succeed(HttpServer.HttpServer, { address, serve: () => Effect.void })
-  // a plain node also serves the routes, and its `/ready` names the remedy
+  // Satisfy the requirement for `Gossip.provideNode`, so that a node that runs without it also serves the routes. The
+  // answer of `/ready` then tells the user what to change.
   const Unchecked = Layer.succeed(UseGossipProvideNode, {})
   const routes = yield* HttpRouter.toHttpEffect(Layer.provide(GossipHttp.layer(options), [Server, Unchecked]))
   return yield* NodeHttpServer.makeHandler(routes, { scope: yield* Effect.scope })

@@ -3,11 +3,14 @@ import { Variables } from "@effect-gossip/core/internal"
 import * as Effect from "effect/Effect"
 import * as Redacted from "effect/Redacted"
 
-/** Writes an option as its variable would contain it. */
+/** Formats the value of an option like an environment variable. For example, `["a", "b"]` becomes `a,b`. */
 const asText = (value: unknown): string =>
   [value].flat().map((item) => Redacted.isRedacted(item) ? Redacted.value(item) : item).join()
 
-/** Warns about each option that hides its variable, or that is unknown. `node main.ts` does not check types. */
+/**
+ * Warns about each option that overrides an environment variable with a different value. Also warns about unknown
+ * options, because `node main.ts` runs a program without checking its types.
+ */
 export const checkOptions = Effect.fnUntraced(function*(known: object, options: object, group?: string) {
   for (const [option, value] of Object.entries(options)) {
     const [name, variable] = [group === undefined ? option : `${group}.${option}`, Variables.nameOf(option, group)]

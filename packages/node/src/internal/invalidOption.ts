@@ -1,3 +1,4 @@
+/** Makes the `InvalidOption` errors of `NodeGossip`, which tell the user which option or variable to correct. */
 import { GossipError, InvalidOption } from "@effect-gossip/core/Gossip"
 import { Variables } from "@effect-gossip/core/internal"
 import { TransportError } from "@effect-gossip/core/transport/Transport"
@@ -7,11 +8,11 @@ import * as Effect from "effect/Effect"
 export const invalid = (option: string, problem: string): GossipError<InvalidOption> =>
   new GossipError({ reason: new InvalidOption({ option, problem }) })
 
-/** Returns a function that blames an option for any failure. */
+/** Returns a function that turns any failure into an `InvalidOption` for this option, and appends `advice`. */
 export const blame = (option: string, advice: string) => (cause: unknown): GossipError<InvalidOption> =>
   invalid(option, `${cause instanceof Error ? cause.message : String(cause)}. ${advice}`)
 
-/** The options that can cause an error of a transport. */
+/** For each reason of a `TransportError`, the options that can cause it. */
 const causes: Record<string, ReadonlyArray<string>> = {
   AddressInUse: ["port"],
   PermissionDenied: ["port"],
@@ -19,7 +20,10 @@ const causes: Record<string, ReadonlyArray<string>> = {
   UnknownHost: ["host", "advertise"]
 }
 
-/** Like `Variables.explain`, but also blames the variable that has caused an error of a transport. */
+/**
+ * Fails with the error. If the faulty option came from an environment variable, the error names that variable. This
+ * extends `Variables.explain` to transport errors: for example, `AddressInUse` can name `GOSSIP_PORT`.
+ */
 export const explain = Effect.fnUntraced(function*<E>(error: E, variableOf: (option: string) => string | undefined) {
   if (!(error instanceof TransportError)) return yield* Variables.explain(error, variableOf)
   const { reason }: TransportError = error

@@ -1,10 +1,17 @@
+/** Checks whether a process on this machine is still running, by connecting to its socket. */
 import * as Effect from "effect/Effect"
 import * as Net from "node:net"
 
-/** A frozen process may not accept a connection. It counts as running after this many milliseconds. */
+/**
+ * Time to wait for the connection, in milliseconds. After a timeout the process counts as running, because a frozen
+ * process may not accept connections.
+ */
 const connectTimeout = 500
 
-/** On one machine, a refused connection proves at once that a process has crashed. */
+/**
+ * Returns false if the connection is refused or the socket file is missing, and true in all other cases. On the same
+ * machine, such an error proves that the process has ended.
+ */
 export const mayListen = (target: Net.NetConnectOpts) =>
   Effect.callback<boolean>((resume, signal) => {
     const socket = Net.connect({ ...target, timeout: connectTimeout, signal })

@@ -1,4 +1,7 @@
-/** Finds the processes of this machine. */
+/**
+ * Finds the other nodes on this machine. It reads their addresses through `StoreDiscovery`, and leaves out the
+ * addresses at which no process listens any more.
+ */
 import * as StoreDiscovery from "@effect-gossip/core/lease/StoreDiscovery"
 import * as Discovery from "@effect-gossip/core/membership/Discovery"
 import * as Effect from "effect/Effect"
@@ -14,7 +17,7 @@ export const make = Effect.map(StoreDiscovery.make, (stored) =>
     ...stored,
     register: Effect.fnUntraced(function*(own, self) {
       const { lookup, readyNodes = Effect.succeed([]) } = yield* stored.register(own, self)
-      // on one machine, a record with the address of this process belongs to a crashed one
+      // Skip a record with this node's own address. It was left by a crashed process that had the same port.
       const isOther = (address: string) => address === own ? Effect.succeed(false) : isRunning(address)
       const together = { concurrency: 16 }
       return {

@@ -1,4 +1,7 @@
-/** The SQLite files of local discovery, for this node and for the layers above it. */
+/**
+ * Provides the `LocalMachine` service. It tells other layers whether the node is on a network. With local discovery, it
+ * also lets them open SQLite databases in the data folder of the cluster.
+ */
 import { LocalMachine } from "@effect-gossip/core/internal"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
@@ -9,7 +12,7 @@ import { blame } from "./invalidOption.ts"
 import { isOnNetwork } from "./isolation.ts"
 import type { LocalFolder } from "./localFolder.ts"
 
-/** The driver loads on demand, so that other nodes start faster. */
+/** Opens a SQLite file. The driver is imported only now, so that nodes without SQLite start faster. */
 export const openSqlite = Effect.fnUntraced(function*(filename: string, advice: string) {
   const SqliteClient = yield* Effect.promise(() => import("@effect/sql-sqlite-node/SqliteClient"))
   const client = yield* Effect.mapError(Layer.build(SqliteClient.layer({ filename })), blame("localDirectory", advice))

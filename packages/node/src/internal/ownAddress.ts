@@ -8,14 +8,20 @@ import { isIPv4, isIPv6 } from "node:net"
 import { invalid } from "./invalidOption.ts"
 import * as Routes from "./routes.ts"
 
-/** A platform publishes the name of a service some seconds after the start of its first process. In milliseconds. */
+/**
+ * Maximum time to wait for a route to the seeds, in milliseconds. The wait is necessary because a hosting platform
+ * publishes the DNS name of a service some seconds after its first process has started.
+ */
 const maxWait = 10_000
 const pause = 250
 
 /** Maximum number of seeds that the choice looks at. */
 const maxSeeds = 32
 
-/** Addresses for documentation. Only the default route leads to them. */
+/**
+ * Addresses from the ranges that are reserved for documentation. They are used to find the default route, because no
+ * other route leads to them.
+ */
 const elsewhere = ["203.0.113.255", "3fff::1"]
 
 interface Given {
@@ -50,14 +56,18 @@ const firstRoute = Effect.fnUntraced(
   }
 )
 
-/** Looks once at the addresses of this machine, and at its routes to the seeds. */
+/**
+ * Resolves the seeds, and looks for an address of this machine that has a route to one of them. In the result,
+ * `unknown` lists the seeds that did not resolve, and `mayImprove` says whether a later attempt could find a route.
+ */
 const survey = Effect.fnUntraced(function*(seeds: ReadonlyArray<string>, canBind: Filter) {
   const own = (yield* Routes.ownAddresses).filter(({ ip }) => canBind(ip))
   const found = yield* Effect.forEach(seeds, Routes.lookup, { concurrency: "unbounded" })
-  // the address of a peer says more about the network of the cluster than the own one
+  // Try the addresses of other machines first. The route to a peer says more about the cluster's network than the route
+  // to this machine itself.
   const isOwn = (seed: string) => Number(own.some(({ ip }) => ip === seed))
   const all = found.flat().sort((a, b) => isOwn(a) - isOwn(b) || Routes.byFamily(a, b))
-  // the own host name often stands for loopback, although the peers are on other machines
+  // Ignore loopback addresses. A machine often resolves its own name to loopback, even if its peers are remote.
   const remote = all.filter((ip) => !Routes.isLoopback(ip))
   const isUsable: Filter = (ip) => canBind(ip) && !Routes.isLoopback(ip) && !Routes.isLinkLocal(ip)
   const route = yield* firstRoute(remote, isUsable, (seed) => `it has the route to the seed ${seed}`)
@@ -67,7 +77,10 @@ const survey = Effect.fnUntraced(function*(seeds: ReadonlyArray<string>, canBind
   return { own, route, unknown, expectsRemote, mayImprove, needsIpv6: isOnlyIpv6(all) }
 })
 
-/** All nodes reach their database, so they probably share its network. */
+/**
+ * Asks PostgreSQL from which address this node connects. All nodes reach the database, so they can probably also reach
+ * each other in that network.
+ */
 const towardsDatabase = Effect.fnUntraced(function*(isUsable: Filter) {
   const sql = Option.getOrUndefined(yield* Effect.serviceOption(SqlClient))
   if (sql === undefined || sql.driver.startsWith("sqlite")) return undefined
@@ -82,7 +95,7 @@ const guess = Effect.fnUntraced(function*(candidates: ReadonlyArray<string>, { l
   if (first === undefined) return undefined
   if (others.length === 0) return { ip: first, reason: "no other address of this machine suits" }
   const isUsable: Filter = (ip) => candidates.includes(ip)
-  // a name server in a private network serves the machines of this network
+  // If the name server has a private address, it probably is in the same network as the other nodes.
   const nameServer = getServers().slice(0, 1).map(hostOf).filter(Routes.isPrivate)
   return (leaseStore === "sql" ? yield* towardsDatabase(isUsable) : undefined)
     ?? (yield* firstRoute(nameServer, isUsable, (server) => `it has the route to the name server ${server}`))
@@ -106,7 +119,10 @@ const surveyUntilClear = Effect.fnUntraced(function*(given: Given, canBind: Filt
   return last
 })
 
-/** Behind NAT, the advertised address belongs to no interface, but the peers use its family. */
+/**
+ * Returns the address to bind for a given `advertise` option: all interfaces, in the same address family. The node
+ * cannot bind the advertised address itself, because behind NAT it belongs to no interface.
+ */
 const hostFor = Effect.fnUntraced(function*(advertise: string) {
   return isOnlyIpv6(yield* Routes.lookup(hostOf(advertise))) ? "::" : "0.0.0.0"
 })
@@ -139,7 +155,8 @@ export const choose = Effect.fnUntraced(function*(given: Given) {
   const text = `this node advertises ${choice.ip}, because ${choice.reason}. GOSSIP_ADVERTISE overrides this choice`
   const isUnsure = route === undefined && unknown.length > 0 && candidates.length > 1
   yield* isUnsure ? Effect.logWarning(`the seed ${unknown[0]} has no address yet, so ${text}`) : Effect.logInfo(text)
-  // without a seed, peers may choose the other family. `::` serves both
+  // Without a route to a seed, it is unknown whether the peers use IPv4 or IPv6. So if the machine has an IPv6 address,
+  // bind `::`, which accepts both.
   const isDual = isIPv6(choice.ip) || route === undefined && candidates.some(isIPv6)
   return { host: host ?? (isDual ? "::" : "0.0.0.0"), advertise: choice.ip }
 })

@@ -1,3 +1,7 @@
+/**
+ * Refuses paths that another user of this machine could control. For example, an attacker could create ("plant") a
+ * folder or a symbolic link in `/tmp` before the node uses that path.
+ */
 import * as Fs from "node:fs"
 import * as Path from "node:path"
 
@@ -6,7 +10,10 @@ export const sticky = 0o1000
 export const writableByAll = 0o002
 const writableByGroup = 0o020
 
-/** Throws if another user has prepared a part of an absolute path in a directory such as `/tmp`. */
+/**
+ * Throws if a component of an absolute path is in a sticky directory such as `/tmp`, and belongs to another user than
+ * this one or root.
+ */
 export const refusePlanted = (path: string): void => {
   const parent = Path.dirname(path)
   if (parent === path) return
@@ -17,8 +24,11 @@ export const refusePlanted = (path: string): void => {
 }
 
 /**
- * Throws if any user can write to a folder, or if another user has made it in a parent that is open to all. A volume
- * often is such a parent, and shares its folders with a group of this process.
+ * Throws if all users can write to a folder. Also throws if the folder belongs to another user, and all users can write
+ * to its parent.
+ *
+ * The second rule does not apply if a group of this process can write to the folder. A mounted volume is often writable
+ * by all, and shares its folders through such a group.
  */
 export const refuseOpen = (folder: string): void => {
   const user = process.geteuid?.()

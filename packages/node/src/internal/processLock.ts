@@ -5,7 +5,10 @@ export interface Lock {
   readonly close: () => void
 }
 
-/** Returns undefined if the lock is taken. It first blocks the process for at most `wait` milliseconds. */
+/**
+ * Takes the lock at `path`. If the lock is held, blocks the whole process for at most `wait` milliseconds, and returns
+ * `undefined` if it is still held then.
+ */
 export type TryLock = (path: string, wait?: number) => Lock | undefined
 
 export const load = Effect.map(Effect.promise(() => import("node:sqlite")), (Sqlite): TryLock => (path, wait = 0) => {

@@ -18,7 +18,10 @@ const extension = ".json"
 /** The draft of the record `node-3f9a` has the key `node-3f9a.draft`. */
 const draftSuffix = ".draft"
 
-/** These errors concern only one file, which then counts as missing. Otherwise it would hide all other records. */
+/**
+ * A file whose read fails with one of these codes is treated as missing. Otherwise one bad file would make the whole
+ * listing fail.
+ */
 const skippedErrors: ReadonlySet<unknown> = new Set(["ENOENT", "EACCES", "EISDIR"])
 
 const readText = (path: string): string | undefined => {
@@ -51,7 +54,7 @@ export const make = (folder: string): LeaseStore["Service"] => {
     if (text === undefined) return undefined
     // A killed process can leave a draft behind. As an empty record, the draft names no node, but it still expires.
     const value = key.endsWith(draftSuffix) ? "" : text
-    // A record counts its renewals, so its text can serve as its version.
+    // A record contains a counter that grows with each renewal, so its text can serve as its version.
     return { key, value, version: text }
   }
 

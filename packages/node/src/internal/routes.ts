@@ -13,10 +13,10 @@ import { setTimeout } from "node:timers/promises"
 /** Time that a name service or a database has for its answer, in milliseconds. */
 const answerTimeout = 3000
 
-/** Also ends under a `TestClock`. */
+/** Sleeps in real time. Unlike `Effect.sleep`, it also ends if the program uses a `TestClock`. */
 export const sleep = (millis: number) => Effect.promise((signal) => setTimeout(millis, undefined, { signal }))
 
-/** Returns no addresses if the question fails, or takes too long. */
+/** Runs a query for addresses. Returns an empty list if the query fails, or takes longer than `answerTimeout`. */
 export const orNone = <E>(question: Effect.Effect<ReadonlyArray<string>, E>): Effect.Effect<ReadonlyArray<string>> =>
   Effect.raceFirst(Effect.orElseSucceed(question, () => []), Effect.as(sleep(answerTimeout), []))
 
@@ -31,7 +31,10 @@ export const isPrivate = (ip: string): boolean => /^(10\.|172\.(1[6-9]|2\d|3[01]
 /** Sorts IPv4 before IPv6. */
 export const byFamily = (a: string, b: string): number => isIP(a) - isIP(b)
 
-/** Returns the addresses of this machine without loopback. Some sandboxes forbid the question. */
+/**
+ * Returns the addresses of this machine, except loopback and link-local IPv6 addresses. The list is empty in a sandbox
+ * that forbids listing the interfaces.
+ */
 export const ownAddresses = Effect.try(() => Object.entries(Os.networkInterfaces())).pipe(
   Effect.orElseSucceed(() => []),
   Effect.map((interfaces) =>
@@ -58,7 +61,10 @@ export const lookup = Effect.fnUntraced(function*(host: string) {
   return yield* orNone(Effect.map(found, (ips) => ips.map((ip) => NetAddress.formatIp(NetAddress.toCanonical(ip)))))
 })
 
-/** Returns the own address that has the longest prefix in common with `target`, if the two seem to share a network. */
+/**
+ * Returns the address of this machine that has the longest prefix in common with `target`. Returns `undefined` if no
+ * address has at least 8 bits in common with it.
+ */
 const nearestTo = Effect.fnUntraced(function*(target: string) {
   const family = isIPv6(target) ? "ipv6" : "ipv4"
   const own = (yield* ownAddresses).map(({ ip }) => ip).filter((ip) => isIP(ip) === isIP(target))
@@ -75,7 +81,7 @@ const nearestTo = Effect.fnUntraced(function*(target: string) {
 export const sourceFor = (target: string): Effect.Effect<string | undefined> =>
   Effect.acquireUseRelease(
     Effect.try(() => Dgram.createSocket(isIPv6(target) ? "udp6" : "udp4")),
-    // connecting a UDP socket only selects its route
+    // Connecting a UDP socket sends nothing. It only makes the kernel select a route and a source address.
     (socket) =>
       Effect.tryPromise(() =>
         new Promise<void>((resolve, reject) =>
@@ -87,7 +93,7 @@ export const sourceFor = (target: string): Effect.Effect<string | undefined> =>
       ),
     (socket) => Effect.ignore(Effect.try(() => socket.close()))
   ).pipe(
-    // Deno does not connect the socket
+    // Deno does not really connect the socket, and reports `0.0.0.0` or `::`. Guess the address in that case.
     Effect.flatMap((ip) => isUnspecified(ip) ? nearestTo(target) : Effect.succeed(ip)),
     Effect.orElseSucceed(() => undefined)
   )

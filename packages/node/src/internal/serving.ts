@@ -12,7 +12,7 @@ import { blame } from "./invalidOption.ts"
 import type { Settings } from "./settings.ts"
 import * as SocketFolder from "./socketFolder.ts"
 
-/** The HTTP modules of Effect take long to load, and most nodes never get a request. */
+/** Imports the handler on demand, because Effect's HTTP modules are slow to load, and most nodes get no request. */
 const loadHandler = Effect.promise(() => import("./httpHandler.ts"))
 
 /** Listens until the scope closes. Closing waits for no client, and needs no timer. */
@@ -38,14 +38,17 @@ const listenPrivately = Effect.fnUntraced(function*(path: string) {
     )
   )
   let loading: Fiber.Fiber<Http.RequestListener, unknown> | undefined
-  // without `exclusive`, the primary of `node:cluster` would own the socket of a worker
+  // Set `exclusive`, because the primary process of `node:cluster` would otherwise own the socket of a worker.
   yield* listen({ path, exclusive: true }, (request, response) => {
     loading ??= track(fork(load))
     loading.addObserver((exit) => exit._tag === "Success" ? exit.value(request, response) : response.destroy())
   })
 })
 
-/** A node also works without its socket, so a failure is only a warning. */
+/**
+ * Opens the local socket through which the command `effect-gossip` reaches this node. A failure only logs a warning,
+ * because the node also works without the socket.
+ */
 export const layerSocket = ({ cluster, localDirectory, name, socket }: Settings) =>
   !socket ? Layer.empty : Layer.effectDiscard(
     Effect.suspend(() => SocketFolder.publish(localDirectory, { name, cluster, pid: process.pid }, listenPrivately))
@@ -62,7 +65,7 @@ export const layerSocket = ({ cluster, localDirectory, name, socket }: Settings)
 export const layerHttp = ({ httpHost: host = "127.0.0.1", httpPort: port, httpToken: token, name }: Settings) =>
   port === undefined ? Layer.empty : Layer.effectDiscard(Effect.gen(function*() {
     const { make } = yield* loadHandler
-    // the routes need the bound address
+    // Answer with 503 until the real handler exists. It needs the bound address, so it is made after `listen`.
     let handle: Http.RequestListener = (_, response) => response.writeHead(503).end()
     const server = yield* Effect.mapError(
       listen({ host, port }, (request, response) => handle(request, response)),

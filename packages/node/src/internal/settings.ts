@@ -25,7 +25,7 @@ import * as OwnAddress from "./ownAddress.ts"
 
 type Options = NodeGossip.Options<NodeGossip.DiscoveryChoice, NodeGossip.LeaseStoreChoice, Gossip.Choice>
 
-/** The options that can be written as text. */
+/** The options that can be written as text, and so can also come from an environment variable. */
 const fields = {
   ...Struct.omit(Gossip.Options.fields, ["broadcast", "defectRetryPolicy", "keys", "metadata", "replication"]),
   name: Schema.optional(Gossip.Options.fields.name),
@@ -65,18 +65,26 @@ const otherOptions: Record<Exclude<keyof Options, keyof Given>, true> = {
   tls: true
 }
 
-/** Seeds name a port, so all nodes need the same one. */
+/**
+ * The default port if the discovery is `seeds` or provided by the application. It is fixed, because the address of a
+ * seed includes the port.
+ */
 const portWithSeeds = 7946
 
 /** Stands for a service that the application provides. */
 const custom = "custom" as const
 
-/** The options that can say `byo`. */
+/**
+ * The options that accept the value `byo` ("bring your own"), which means that the application provides the service.
+ */
 const choices = ["discovery", "leaseStore", "store"] as const
 
 /**
- * Returns `custom` if the context has the service. `options` are those for the same purpose. Fails if one of them would
- * have no effect, or if it says `byo` and the service is missing.
+ * Returns `custom` if the application provides the service `key`, and otherwise `undefined`.
+ *
+ * `options` names the options that configure the built-in version of this service, such as `host` and `port` for
+ * `Transport`. The function fails if the service is provided and one of them is set, because that option would have no
+ * effect. It also fails if one of them is `byo` and the service is missing.
  */
 const provided = Effect.fnUntraced(
   function*<I, S extends object>(key: Context.Key<I, S>, given: Given, ...options: Array<keyof Given>) {
@@ -111,7 +119,10 @@ const defaultDiscovery = Effect.fnUntraced(function*({ seeds }: Given) {
 
 const isLoopback = (address: string): boolean => /^(::1|(localhost|127(\.\d+){3}|\[::1\])(:\d+)?)$/.test(address)
 
-/** The key, the leases and the addresses of one machine must not mix with those of a larger cluster. */
+/**
+ * Fails if local discovery is combined with a non-loopback address, with seeds, or with another lease store. The key,
+ * the leases and the addresses of a cluster on one machine must not mix with those of a larger cluster.
+ */
 const checkLocal = Effect.fnUntraced(function*(given: Given, hasOtherStore: boolean) {
   const transport = Option.getOrUndefined(yield* Effect.serviceOption(Transport))
   const conflicts = {
@@ -144,7 +155,8 @@ const chooseSources = Effect.fnUntraced(function*(given: Given) {
 
 const readTls = Effect.fnUntraced(function*({ tls }: Options) {
   const verifyNames = Variables.nameOf("verifyNames", "tls")
-  // the variable of a file also counts if it is empty, so that a missing secret does not turn TLS off
+  // A variable such as `GOSSIP_TLS_CERT` selects TLS even if it is empty. Otherwise a missing secret would silently
+  // turn TLS off.
   const hasFile = (yield* Variables.names).some((name) => name !== verifyNames && tlsVariables.includes(name))
   if (tls === undefined && !hasFile && (yield* Variables.text(verifyNames)) === undefined) return undefined
   if (Option.isSome(yield* Effect.serviceOption(Transport))) {
@@ -153,7 +165,10 @@ const readTls = Effect.fnUntraced(function*({ tls }: Options) {
   return (yield* Variables.complete(tlsFields, tls ?? {}, "tls")) as Schema.Struct.Encoded<typeof tlsFields>
 })
 
-/** Containers can share a host name and a process id. The suffix ignores `Random`, which may have a fixed seed. */
+/**
+ * Returns the default name of a node, such as `web-4711-3f9a0c`. It has a random suffix, because containers can have
+ * the same host name and process id. The suffix does not come from Effect's `Random`, which may have a fixed seed.
+ */
 const uniqueName = (): string =>
   `${hostname().replace(/[^\w.-]/g, "").slice(0, 64)}-${process.pid}-${randomBytes(3).toString("hex")}`
 
@@ -189,7 +204,10 @@ export const read = Effect.fnUntraced(function*(options: Options) {
   return { ...settings, ...isLocal ? { host: given.host ?? "127.0.0.1" } : yield* OwnAddress.choose(settings) }
 })
 
-/** Returns the variable from which an option comes, unless the program has set it. Errors also name nested options. */
+/**
+ * Returns the name of the environment variable for an option, or `undefined` if the program has set the option. Errors
+ * use the short names of nested options, so `cert` is looked up as `tls.cert`, and `token` as `httpToken`.
+ */
 export const variableOf = (options: Options) => (option: string): string | undefined => {
   const [name, group] = option in tlsFields ? [option, "tls"] : [option === "token" ? "httpToken" : option]
   const given = (group === undefined ? options : options.tls ?? {}) as Record<string, unknown>

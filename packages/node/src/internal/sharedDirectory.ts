@@ -1,9 +1,13 @@
 /**
- * A `ReplicaStore` in a directory that processes without fixed names share. Each collection claims its store separately,
- * because the processes may open different collections.
+ * A `ReplicaStore` in a directory that several processes share.
  *
- * A process merges all other free stores into its own, and deletes them. Such a store may hold the last writes of a
- * crashed process. It may also hold keys whose tombstones are gone, which it would bring back in a later process.
+ * The processes have no fixed names, so a restarted process cannot tell which files were its own. Instead, each
+ * collection has numbered stores, `<directory>/<cluster>/<collection>/<number>`, and a process claims (locks) a free
+ * one. It does this separately for each collection, because the processes may open different collections.
+ *
+ * The process then merges all other free stores, the "spares", into its own, and deletes them. There are two reasons. A
+ * spare may hold the last writes of a crashed process. It may also hold deleted keys whose tombstones the cluster has
+ * removed, and a later process would bring those keys back.
  */
 import { Names } from "@effect-gossip/core/internal"
 import type { Readiness } from "@effect-gossip/core/node/Readiness"
@@ -19,7 +23,7 @@ import { blame } from "./invalidOption.ts"
 import { refuseOpen, refusePlanted } from "./plantedPath.ts"
 import { claim, remove } from "./storeClaim.ts"
 
-/** Claims wait for the join for at most this many milliseconds. */
+/** Maximum time that opening a collection waits for the node to join the cluster, in milliseconds. */
 const maxJoinWait = 2000
 const joinPoll = 10
 
@@ -74,12 +78,15 @@ const openCollection = Effect.fnUntraced(
 const awaitJoin = Effect.fnUntraced(function*({ check }: Readiness["Service"]) {
   for (let waited = 0; waited < maxJoinWait; waited += joinPoll) {
     if ((yield* check).every(({ name }) => name !== "joined")) return
-    // the wait must also end under a `TestClock`
+    // Use a real timer, so that the wait also ends under a `TestClock`.
     yield* Effect.promise(() => setTimeout(joinPoll))
   }
 })
 
-/** `readiness` waits for the node that uses the store. */
+/**
+ * Makes the store. The node that uses it does not exist yet, so the effect `readiness` waits for that node and returns
+ * its `Readiness` service.
+ */
 export const make = Effect.fnUntraced(function*(
   directory: string,
   { cluster, onDamage }: ReplicaStore.Options & { readonly cluster: string },
@@ -89,7 +96,8 @@ export const make = Effect.fnUntraced(function*(
     try: () => prepare(directory, cluster),
     catch: blame("directory", "You can also choose another directory (GOSSIP_DIRECTORY)")
   })
-  // A process that gets an empty store must know the holder of the data. Otherwise it would not wait for that data.
+  // Wait for the join before opening a collection. A process that gets an empty store must already know the member that
+  // has the data. Otherwise it would not wait for that data.
   const joined = yield* Effect.cached(Effect.flatMap(readiness, awaitJoin))
   const open: ReplicaStore.Store["open"] = (collection, options) =>
     Effect.andThen(joined, openCollection({ directory: root, onDamage }, collection, options))

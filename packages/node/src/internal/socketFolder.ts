@@ -1,6 +1,9 @@
 /**
- * The private folder with the sockets of all nodes of one user on one machine. Beside each socket, a file names its node,
- * because a frozen node cannot answer.
+ * Manages the private folder that contains the sockets of all nodes of one user on one machine. The command
+ * `effect-gossip` finds the nodes through this folder.
+ *
+ * Next to each socket is a JSON file with the node's "label": its name, cluster and process id. So a node can be listed
+ * even if it is frozen and cannot answer.
  */
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
@@ -32,8 +35,9 @@ const orUndefined = <A>(attempt: () => A): A | undefined => {
 }
 
 /**
- * The possible folders, the best one first. The others serve if the home is read-only, or if its path is too long. They
- * ignore `TMPDIR`, which differs between shells and services. A container with a read-only root still has `/dev/shm`.
+ * Returns the possible folders, in order of preference. `/tmp` and `/dev/shm` are used if the home directory is
+ * read-only, or if its path is too long for a socket. `/dev/shm` is writable even in a container with a read-only root.
+ * `TMPDIR` is ignored, because it differs between shells and services.
  */
 const folders = (localDirectory: string | undefined): Array<string> => {
   const parent = localDirectory === undefined ? orUndefined(defaultParent) : Path.resolve(localDirectory)
@@ -54,7 +58,7 @@ const entryOf = (file: string, label: Label): Entry => ({
 })
 
 const readFolder = (folder: string): Array<Entry> => {
-  // a socket of another user could show a false cluster
+  // Refuse a folder that is not private, because another user could put a socket there that shows a fake cluster.
   checkPrivate(folder, "directory")
   return Fs.readdirSync(folder).filter((name) => name.endsWith(".json")).flatMap((name) => {
     const file = Path.join(folder, name)
@@ -74,7 +78,7 @@ const isOtherProcess = (pid: number): boolean => pid !== process.pid && orUndefi
 /** Returns whether the node still runs. If not, removes its files. */
 export const keepIfOpen = Effect.fnUntraced(function*(entry: Entry) {
   if (yield* mayListen({ path: entry.socket })) return true
-  // other systems also refuse a connection if too many wait for a frozen process
+  // Except on Linux, a frozen process also refuses connections when its backlog is full. So check the process id too.
   if (process.platform !== "linux" && isOtherProcess(entry.pid)) return true
   yield* remove(entry)
   return false
@@ -104,7 +108,8 @@ export const publish = <R>(
       const entry = entryOf(Path.join(real, `${randomBytes(6).toString("hex")}.json`), label)
       if (Buffer.byteLength(entry.socket) > maxPathSize) return yield* unusable(`${real} is too long`)
       yield* Effect.mapError(listen(entry.socket), unusable)
-      // only now, because a reader removes the files of a socket that refuses connections
+      // Write the label only after the socket listens, because a reader removes the files of a socket that refuses
+      // connections.
       yield* Effect.acquireRelease(
         attempt(() => Fs.writeFileSync(entry.file, JSON.stringify(label), { mode: 0o600 })),
         () => remove(entry)

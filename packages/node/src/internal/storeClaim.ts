@@ -1,10 +1,15 @@
-/** Claims the numbered stores in the folder of one collection. */
+/**
+ * Decides which on-disk store of a replicated collection this process uses.
+ *
+ * The folder of a collection contains the stores `0`, `1` and so on. A process claims a store by locking a file next to
+ * it, such as `0.lock`. A store is free if no running process has locked it.
+ */
 import * as Effect from "effect/Effect"
 import * as Fs from "node:fs"
 import * as Path from "node:path"
 import * as ProcessLock from "./processLock.ts"
 
-/** A claim takes about a millisecond. After this many milliseconds, a process stops waiting for that of another one. */
+/** Maximum time to wait while another process claims stores, in milliseconds. A claim takes about a millisecond. */
 const maxTurnWait = 1000
 
 const writtenAt = (store: string): number => {
@@ -21,10 +26,11 @@ class Claims {
     this.#tryLock = tryLock
   }
 
-  /** Takes all free stores, or else a new one. Returns them, the one that was written last first. */
+  /** Locks all free stores, or a new one if none is free. Returns their paths, the most recently written first. */
   takeFree(folder: string): ReadonlyArray<string> {
     Fs.mkdirSync(folder, { recursive: true, mode: 0o700 })
-    // without turns, processes that start together would divide the stores, and none would merge them
+    // Let only one process claim at a time. Otherwise processes that start together would each get some of the free
+    // stores, and none would merge them all.
     const turn = this.#tryLock(Path.join(folder, "turn.lock"), maxTurnWait)
     try {
       for (const name of Fs.readdirSync(folder)) if (/^\d+$/.test(name)) this.#take(Path.join(folder, name))
@@ -50,7 +56,10 @@ class Claims {
   }
 }
 
-/** Claims the free store that was written last until the scope closes, and the other free ones until `releaseSpares`. */
+/**
+ * Claims all free stores. `own` is the most recently written one, and stays locked until the scope closes. `spares` are
+ * the others, and stay locked until the caller runs `releaseSpares`.
+ */
 export const claim = Effect.fnUntraced(function*(folder: string) {
   const claims = new Claims(yield* ProcessLock.load)
   yield* Effect.addFinalizer(() => Effect.sync(() => claims.release()))
@@ -58,7 +67,7 @@ export const claim = Effect.fnUntraced(function*(folder: string) {
   return { own: own!, spares, releaseSpares: Effect.sync(() => claims.release(spares)) }
 })
 
-/** Deletes a claimed store. It gets another name first, so that a crash leaves no half of a store. */
+/** Deletes a claimed store. It is renamed first, so that a crash cannot leave a partly deleted store in use. */
 export const remove = (store: string) =>
   Effect.try(() => {
     const aside = `${store}.merged`

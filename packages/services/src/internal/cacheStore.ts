@@ -1,4 +1,9 @@
-/** The stored values of one cache. An invalidation voids the running lookups of its keys, so they store nothing. */
+/**
+ * Reads and writes the persisted values of one cache.
+ *
+ * A lookup that is running when its key is invalidated may return an outdated result. The invalidation therefore
+ * "voids" the lookup: its caller still gets the result, but the result is not stored.
+ */
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import type * as Persistable from "effect/persistence/Persistable"
@@ -11,26 +16,28 @@ export type Selection = ReadonlySet<string> | "All"
 
 export const selects = (selection: Selection, id: string): boolean => selection === "All" || selection.has(id)
 
-/** Maximum number of written keys that a new node remembers. */
+/** Maximum number of keys that `writtenOf` remembers. Above this number, it forgets all of them. */
 const maxWritten = 10_000
 
 export const make = (store: PersistenceStore) => {
+  /** The running lookups that no invalidation has voided. */
   const valid = new Set<{ readonly id: string }>()
   let written: Set<string> | undefined = new Set()
 
-  // the store reads only the primary key of a request
+  // An object with only a primary key is enough here, because the store reads nothing else from the request.
   const removeOne = (id: string) => store.remove({ [PrimaryKey.symbol]: () => id } as Persistable.Any)
 
   return {
     /** Returns the stored result, or runs the lookup and stores its result. */
     load: Effect.fnUntraced(function*<A, E, R>(request: Persistable.Any, lookup: Effect.Effect<A, E, R>) {
-      // the type of Effect's cache already requires the services of these schemas
+      // The cast is safe, because the type of Effect's cache already requires the services of these schemas.
       const key = request as Persistable.Persistable<Schema.Codec<A, unknown>, Schema.Codec<E, unknown>>
       const run = { id: PrimaryKey.value(key) }
       const write = (result: Exit.Exit<A, E>) => {
         if (!valid.has(run) || Exit.hasInterrupts(result)) return Effect.void
         if (written !== undefined && written.add(run.id).size > maxWritten) written = undefined
-        // a removal can overtake the write
+        // Check again after the write. If the key was invalidated in the meantime, its removal may have finished before
+        // the write, so remove it once more.
         return Effect.onExit(store.set(key, result), () => valid.has(run) ? Effect.void : removeOne(run.id))
       }
       valid.add(run)

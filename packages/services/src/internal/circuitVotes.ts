@@ -1,4 +1,9 @@
-/** Counts the nodes that have opened each circuit. A vote is an entry of `Presence`, so it ends with its process. */
+/**
+ * Counts the nodes that have opened each circuit of a circuit breaker.
+ *
+ * A node that opens a circuit because of its own failures casts a vote. While enough votes exist, by default from a
+ * majority, the circuit is open at all nodes. A vote is an entry in `Presence`, so it disappears when its process ends.
+ */
 import * as Presence from "@effect-gossip/core/presence/Presence"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
@@ -15,7 +20,7 @@ class Voters extends Presence.Service<Voters>()("@effect-gossip/services/Circuit
 
 class Votes extends Presence.Service<Votes>()("@effect-gossip/services/CircuitVotes", {
   key: Schema.String,
-  // the number makes each vote differ from the previous one
+  // `number` grows with each vote, so that a new vote is a change even if it has the same `openFor`.
   value: Schema.Struct({ number: Schema.Int, openFor: Schema.Duration })
 }) {}
 
@@ -27,7 +32,7 @@ export const make = Effect.fnUntraced(
     const votes = yield* Votes
     const now = yield* monotonicTime
     const ownVotes = yield* FiberMap.make<string>()
-    /** For each circuit, the end of each node's vote by this node's clock. */
+    /** For each circuit and each voting node, the time at which the vote expires, on this node's monotonic clock. */
     const circuits = new Map<string, Map<string, number>>()
     const names = new Set<string>()
     let number = 0

@@ -1,4 +1,19 @@
-/** Sends invalidated keys to all nodes, and tells a node when it may have missed some: see `ledger.ts`. */
+/**
+ * Sends invalidated keys to all nodes, and tells a node when it may have missed some.
+ *
+ * A "channel" is a name for one cache, or for `Reactivity`. Each call of `make` is a sender and a subscriber on a
+ * channel.
+ *
+ * ```text
+ * sender                                                 subscribers on the same channel
+ *   topic: batch 1, batch 2, ... with the keys      ->   call `onKeys`
+ *   `Presence`: the number of the latest batch      ->   call `onMissed` if a batch stays missing
+ *   topic: a batch with `isLast`, before it stops   ->   know that the sender has not crashed
+ * ```
+ *
+ * A subscriber that may have missed keys "drops everything": it clears its cache, or reruns all queries. `ledger.ts`
+ * decides when that is necessary.
+ */
 import { type Member, Membership } from "@effect-gossip/core/membership/Membership"
 import * as Presence from "@effect-gossip/core/presence/Presence"
 import * as Topic from "@effect-gossip/core/topic/Topic"
@@ -17,13 +32,13 @@ import { makeWorker } from "./worker.ts"
 /** Maximum number of characters in a key. A longer key makes the other nodes drop everything. */
 export const maxKeyLength = 4096
 
-/** A batch ends after this number of characters. */
+/** A batch is full when its keys have this number of characters. */
 const batchLength = 8192
 
 /** Maximum number of keys that wait to be sent. More keys make the other nodes drop everything. */
 const maxUnsent = 100_000
 
-/** A subscriber that needs longer for the waiting keys drops everything instead. */
+/** Timeout for one call of `onKeys`. A subscriber that takes longer drops everything instead. */
 const maxApplyTime = "5 seconds"
 
 const everySecond = Schedule.spaced("1 second")
@@ -31,7 +46,8 @@ const everySecond = Schedule.spaced("1 second")
 const Sender = Schema.Struct({ channel: Schema.String, id: Schema.Int })
 type Sender = typeof Sender.Type
 
-// The ledger finds the losses, so the subscriber ignores gaps. An order would only delay the keys that follow a missing batch.
+// The topic that carries the keys. Subscribers ignore the gaps that it reports, because `Ledger` detects lost batches.
+// The topic is unordered, because ordering would only delay the keys that follow a missing batch.
 class Batches extends Topic.Service<Batches>()("@effect-gossip/services/Invalidations", {
   payload: Schema.Struct({
     id: Sender.fields.id,
@@ -55,7 +71,10 @@ const drops = Metric.counter("gossip_invalidation_resets", {
 })
 
 interface Subscriber<E> {
-  /** Gets the keys of other senders. `isNew` means that they can be older than this node. A failure counts as a miss. */
+  /**
+   * Receives the keys of other senders. `isNew` means that this node has just joined, so the keys may have been
+   * invalidated before its start. If the effect fails, `onMissed` runs.
+   */
   readonly onKeys: (keys: ReadonlyArray<string>, isNew: boolean) => Effect.Effect<unknown, E>
   /** Runs when this node may have missed keys. After a failure, it runs again. */
   readonly onMissed: (isNew: boolean) => Effect.Effect<unknown, E>
@@ -79,7 +98,7 @@ const makeSender = Effect.fnUntraced(function*(self: Sender) {
   const unsent = new Set<string>()
   let latest = 0
 
-  // a batch that fails leaves a gap, which the other nodes notice
+  // A failure is ignored here. The batch has used up its number, so the other nodes notice the gap.
   const publish = (isLast: boolean) =>
     Effect.suspend(() =>
       Effect.ignore(batches.publish({ id: self.id, number: ++latest, isLast, keys: takeBatch(unsent) }))
@@ -100,14 +119,18 @@ const makeSender = Effect.fnUntraced(function*(self: Sender) {
 
   return (key: string): void => {
     if (key.length <= maxKeyLength && unsent.size < maxUnsent) unsent.add(key)
+    // The key cannot be sent. Skip a batch number, so that the other nodes see a gap and drop everything.
     else latest++
     send()
   }
 })
 
 /**
- * Returns the members whose invalidations may not arrive. Within a majority, other nodes pass on those of a suspect, or
- * declare it dead. Without a majority, `ClusterBus` declares no member dead.
+ * Returns the members whose invalidations may not reach this node.
+ *
+ * While most members are alive, the result is empty: other nodes forward the invalidations of a suspect member, or
+ * declare it dead. Otherwise the result contains all suspect and dead members. The node cannot wait until they are
+ * declared dead, because the protocol `ClusterBus` never does that without a majority.
  */
 const absentMembers = (members: ReadonlyArray<Member>): ReadonlySet<string> => {
   const alive = members.filter(({ status }) => status === "Alive")
@@ -169,7 +192,8 @@ const subscribe = Effect.fnUntraced(function*<E>(self: Sender, { onKeys, onMisse
 
 const layer = Layer.merge(Batches.layer, Senders.layer)
 
-// A node can open a topic only once, and caches are made outside of layers. So all callers on one node share a `MemoMap`.
+// All callers of `make` on one node share a `MemoMap`, so that `layer` is built only once for that node. A node can
+// open a topic only once, and caches are made outside of layers, where Effect would not share it.
 const memoMaps = new WeakMap<Membership["Service"], Layer.MemoMap>()
 
 /** Joins a channel until the scope closes. Returns the function that sends a key. */

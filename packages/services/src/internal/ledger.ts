@@ -1,19 +1,31 @@
 /**
- * Decides whether a node may have missed invalidations.
+ * Decides whether a node may have missed cache invalidations, and must therefore drop its whole cache.
  *
- * Each sender numbers its batches, lists its latest number in `Presence`, and marks its last batch. A node has missed
- * nothing if it has all numbers, and each sender is either listed or finished. All times are in milliseconds.
+ * A sender publishes invalidated keys in numbered batches, and marks the last batch before it stops. While it runs, it
+ * is "listed": it has an entry in `Presence` with the number of its latest batch. This node has missed nothing if it
+ * has received all numbers, and each sender is either listed or has sent its last batch. A sender that disappears
+ * without a last batch is "lost".
  *
- * The gaps of a topic are not enough for a cache. A topic does not know of a sender that is cut off or has crashed, or of
- * keys that were never published. It finds the loss of a last message only after a time that grows with the cluster.
+ * For example, a sender is listed with the number 7, but only the batches 1 to 6 have arrived. If batch 7 is still
+ * missing after 5 s, the node drops its cache.
+ *
+ * The gap detection of a topic is not enough for this. A topic does not know that a sender is cut off or has crashed,
+ * or that some keys were never published. And it notices the loss of a last message only after a time that grows with
+ * the cluster.
+ *
+ * All times are in milliseconds.
  */
 
-/** A batch may take this long to arrive. The time covers several rounds of anti-entropy. */
+/**
+ * Time that the node waits for a missing batch, or for an unlisted sender, before it assumes a loss. The time covers
+ * several rounds of anti-entropy.
+ */
 const graceTime = 5000
 
 /**
- * A node that has lost all senders may be cut off itself, while they still change data. It drops its cache once more
- * after this time. Further drops would punish the survivor of a crash.
+ * A node that has lost all senders drops its cache a second time after this delay. The node may itself be cut off,
+ * while the senders still change data. It does not repeat this further, because the senders may really have crashed,
+ * and the surviving node would then keep losing its cache.
  */
 const repeatTime = 60_000
 
@@ -23,12 +35,12 @@ const maxLostTime = 24 * 3_600_000
 /** Old batches can arrive for this long after a join, or after the end of their sender. */
 const replayTime = 60_000
 
-/** During a longer pause of this node, a sender can come and go unnoticed. */
+/** If this node pauses for longer, it drops its cache, because a sender may have started and ended unnoticed. */
 const maxPause = 30_000
 
 const maxSenders = 16_384
 
-/** Maximum number of one sender's batches that have overtaken a missing batch. */
+/** Maximum number of batches of one sender that are recorded while an earlier batch is missing. */
 const maxAhead = 16_384
 
 interface Sender {
@@ -36,12 +48,17 @@ interface Sender {
   /** This node has all batches up to this number, or has dropped its cache after them. */
   covered: number
   latest: number
+  /** The numbers of the batches that have arrived while an earlier batch is missing. */
   readonly ahead: Set<number>
+  /** Set while batches are missing: the node has waited for those up to `upTo` from the time `since`. */
   gap: { readonly upTo: number; readonly since: number } | undefined
   isFinished: boolean
-  /** Whether a new node knows the sender only from its batches. Such a sender has probably ended before the join. */
+  /**
+   * Whether this node has first heard of the sender shortly after its own join, and has never seen it listed. Such a
+   * sender has probably ended before the join, and its batches are old.
+   */
   isReplayed: boolean
-  /** `undefined` while the sender is listed. */
+  /** The time since which the sender is not listed, or `undefined` while it is listed. */
   unlistedAt: number | undefined
   isLost: boolean
 }
@@ -60,7 +77,10 @@ export class Ledger {
     return now < this.#syncedAt + replayTime
   }
 
-  /** Records that all current senders are listed. Their earlier batches count as missed. */
+  /**
+   * Records that `Presence` has synced, so this node knows all running senders. Any of their batches that has not
+   * arrived by now counts as missed.
+   */
   synced(now: number): void {
     this.#syncedAt = now
     for (const sender of this.#senders.values()) if (sender.covered < sender.latest) this.miss()
@@ -84,7 +104,8 @@ export class Ledger {
 
   list(node: string, id: number, latest: number, now: number): void {
     const sender = this.#sender(node, id, now)
-    // a lost sender may have changed data until it returned, or until a deploy replaced it
+    // Drop the cache when a lost sender returns, or when another sender appears after a loss, as in a deploy. The lost
+    // sender may have changed data until now.
     if (sender.isLost || sender.unlistedAt !== undefined && this.#hasVacancy) {
       this.miss()
       this.#hasVacancy = false

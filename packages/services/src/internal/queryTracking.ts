@@ -1,4 +1,7 @@
-/** Lets a `Reactivity` rerun all its queries. Effect has no operation for this, so each query gets one more key. */
+/**
+ * Lets a `Reactivity` rerun all its queries. Effect has no operation for this, so this file adds the key `everyQuery`
+ * to each query.
+ */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Reactivity from "effect/reactivity/Reactivity"
@@ -23,5 +26,8 @@ const track = (reactivity: Reactivity.Reactivity) => {
   )
 }
 
-/** Extends the instance of this graph of layers, because SQL clients and atoms never use another `Reactivity`. */
+/**
+ * Provides `Reactivity.layer`, and patches its instance in place. A wrapper would not work, because SQL clients and
+ * atoms always use the instance of `Reactivity.layer` in their graph of layers.
+ */
 export const layer = Layer.provideMerge(Layer.effectDiscard(Reactivity.Reactivity.use(track)), Reactivity.layer)

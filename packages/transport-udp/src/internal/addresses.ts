@@ -35,7 +35,7 @@ export const fromInet = (inet: NetAddress.InetAddress): Option.Option<Address.Ad
  * IPv6 zone whose interface no longer exists.
  */
 export const fromNative = (host: string, port: number): Option.Option<Address.Address> => {
-  // Node.js writes IPv4 addresses in the canonical form, so they need no parser
+  // Skip the parser for an IPv4 address, because Node.js already writes it in the canonical form.
   if (port !== 0 && isIPv4(host)) return Option.some(`${host}:${port}` as Address.Address)
   try {
     return fromInet(NetAddress.inetAddressFromNativeUnsafe(host, port, host.includes("%") ? scopeIds() : undefined))

@@ -81,7 +81,10 @@ const portOf = (server: Net.Server): number => (server.address() as Net.AddressI
 const describe = (ip: NetAddress.IpAddress, port: number, protocol: "tcp" | "udp") =>
   `${NetAddress.formatUrlHost(ip)}:${port}/${protocol}`
 
-/** Closes an accepted socket. A new server does this with all sockets, until the transport removes this listener. */
+/**
+ * Closes an accepted socket. A new server uses this as its `connection` listener, so it refuses all connections until
+ * the transport replaces the listener.
+ */
 export const refuseConnection = (socket: Net.Socket): void => void socket.on("error", constVoid).destroy()
 
 const listen = (ip: NetAddress.IpAddress, port: number) =>
@@ -103,7 +106,7 @@ const bindDatagrams = (ip: NetAddress.IpAddress, port: number) =>
         type: NetAddress.isIpv4Address(ip) ? "udp4" : "udp6",
         lookup: numericLookup
       })
-      // Node.js throws socket errors if there is no listener, and the datagram module adds its own listener only later
+      // Ignore errors until `datagrams.ts` adds its own listener. Without any listener, Node.js would throw them.
       socket.on("error", constVoid)
       const fail = (cause: unknown) => {
         close(socket)

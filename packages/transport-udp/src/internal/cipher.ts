@@ -1,18 +1,20 @@
-/** The primitives of `node:crypto`. */
+/** Implements the `Cipher` service (AES-256-GCM, X25519 and SHA-256) with `node:crypto`. */
 import { type Cipher, type Keyed, type KeyPair, tagSize } from "@effect-gossip/core/transport/Cipher"
 import { Buffer } from "node:buffer"
 import * as Crypto from "node:crypto"
 
 const algorithm = "aes-256-gcm"
 
-/** The DER encodings of X25519 keys, without the 32 bytes of the key (RFC 8410). */
+/** The bytes that precede the 32 bytes of an X25519 key in its DER encoding (RFC 8410). */
 const privatePrefix = Buffer.from("302e020100300506032b656e04220420", "hex")
 const publicPrefix = Buffer.from("302a300506032b656e032100", "hex")
 
-/** Returns a plain view, because `slice` of a `Buffer` does not copy. */
+/**
+ * Returns the same memory as a plain `Uint8Array`. Callers expect `slice` to copy, which that of a `Buffer` does not.
+ */
 const toBytes = (buffer: Buffer): Uint8Array => new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.length)
 
-// GCM is a stream mode, so `final` returns no bytes
+// The result of `final` is ignored below, because GCM is a stream mode, in which `update` returns all bytes.
 const withKey = (bytes: Uint8Array): Keyed => {
   const key = Crypto.createSecretKey(bytes)
   return {
@@ -55,7 +57,7 @@ const keyPair = (bytes: Uint8Array): KeyPair => {
       })
       try {
         const secret = toBytes(Crypto.diffieHellman({ privateKey, publicKey }))
-        // for a key of low order, a runtime either throws or returns zeros
+        // Refuse a public key of low order. Some runtimes throw for such a key, and others return a secret of zeros.
         return Crypto.timingSafeEqual(secret, new Uint8Array(secret.length)) ? undefined : secret
       } catch {
         return undefined

@@ -17,7 +17,10 @@ import * as metrics from "./metrics.ts"
 import type { Shutdown } from "./shutdown.ts"
 import { TcpConnection } from "./tcpConnection.ts"
 
-/** Maximum number of closed connections that wait for their peer. At the limit, the oldest one stops waiting. */
+/**
+ * Maximum number of lingering connections: this node has closed them, and waits for the peer to close its end. Above
+ * the limit, the socket of the oldest one is freed immediately.
+ */
 const maxLingering = 128
 
 export const make = Effect.fnUntraced(function*(options: {
@@ -61,7 +64,8 @@ export const make = Effect.fnUntraced(function*(options: {
       const fail = (cause: unknown) =>
         resume(Effect.fail(shutdown.begun() ? errors.closed() : errors.connectFailure(to, cause)))
       socket.on("error", fail).on("close", fail).once("connect", () => {
-        // TCP can connect a socket to itself if no server listens at the port
+        // Refuse a socket that is connected to itself. TCP allows this if no server listens at a local port, and the
+        // system chooses the same port as the source.
         if (socket.localPort === inet.port && socket.localAddress === socket.remoteAddress) {
           return void socket.destroy(new Error("nothing listens there"))
         }
@@ -107,7 +111,10 @@ export const make = Effect.fnUntraced(function*(options: {
     })
   })
 
-  /** Runs a handler, but resets its connection unless the handler admits the peer in time. */
+  /**
+   * Runs the handler of an incoming connection. The handler must finish its handshake and call `admit` or `open`. If
+   * that takes over 10 s, or `HandshakeLimit` needs the room for a newer connection, this connection is reset.
+   */
   const serve = Effect.fnUntraced(function*(from: Address, tcp: TcpConnection, handler: Effect.Effect<void>) {
     const fiber = yield* Effect.forkChild(Effect.ensuring(handler, tcp.admitted.open), { startImmediately: true })
     if (tcp.admitted.isOpen() || Option.isSome(yield* handshakes.run(from, tcp.admitted.await))) {

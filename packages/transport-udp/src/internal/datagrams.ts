@@ -115,10 +115,10 @@ export const make = Effect.fnUntraced(function*(options: {
     const from = ports(address)(port)
     if (Option.isNone(from)) return metrics.datagramsUnanswerable.updateUnsafe(1, context)
     try {
-      // pass a plain Uint8Array to the receiver, because `slice` on a Buffer shares memory instead of copying
+      // Pass a plain `Uint8Array` to the receiver, because `slice` on a `Buffer` shares memory instead of copying.
       receiver(from.value, new Uint8Array(payload.buffer, payload.byteOffset, payload.byteLength))
     } catch (defect) {
-      // an exception in a listener would end the process
+      // Only log the exception, because an exception in an event listener would end the process.
       warn("receiver", `dropped a datagram from ${from.value}, because its receiver has thrown ${String(defect)}`)
     }
   })
@@ -167,7 +167,7 @@ const grant = (socket: Dgram.Socket, size: number): number => {
         socket.setRecvBufferSize(asked)
         break
       } catch {
-        // some systems refuse a size above their limit, and others reduce it
+        // Try half the size. Some systems throw for a size above their limit, while others silently reduce it.
       }
     }
     const granted = socket.getRecvBufferSize()

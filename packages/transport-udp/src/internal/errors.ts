@@ -39,7 +39,8 @@ export const openFailure = (address: string, cause: unknown): TransportError<Not
     case "EACCES":
     case "EPERM":
       return failure(new PermissionDenied({ address, cause }))
-    // the machine does not support the address family, or the zone of a link-local address is missing
+    // Besides an address of another machine, these codes can mean that the machine does not support the address family,
+    // or that a link-local address lacks its zone.
     case "EADDRNOTAVAIL":
     case "EAFNOSUPPORT":
     case "EINVAL":
@@ -52,7 +53,8 @@ export const openFailure = (address: string, cause: unknown): TransportError<Not
 /** Returns the error for a connection to `address` that could not be opened. */
 export const connectFailure = (address: string, cause: unknown): TransportError<Refused | Unreachable> => {
   switch (codeOf(cause)) {
-    // the reset of a peer that refuses a connection can arrive before the socket reports that it is connected
+    // These codes count as a refusal, because the peer's reset can arrive before the socket reports that it is
+    // connected.
     case "ECONNRESET":
     case "ECONNABORTED":
     case "EPIPE":

@@ -1,8 +1,8 @@
 /**
- * Limits the number of connections from peers. One host can use all places, but only until another host needs one.
+ * Limits the number of incoming connections, and shares this limit fairly between the remote hosts.
  *
- * Above the limit, the host with the most connections loses its newest one. The caller first displaces unfinished
- * handshakes.
+ * A single host may use the whole capacity while no other host needs it. Above the limit, the caller first gets the
+ * chance to close an unfinished handshake. If there is none, the host with the most connections loses its newest one.
  */
 export class HostShares<A> {
   readonly #capacity: number

@@ -1,8 +1,8 @@
 /**
- * Implements the rules of `Connection` on a TCP socket.
+ * Implements `Transport.Connection` on a TCP socket.
  *
- * Effect's `NodeSocket` does not fit: it cannot reset a connection, and its close lasts as long as the peer does not
- * read.
+ * Effect's `NodeSocket` is not used, because it cannot reset a connection, and because closing it waits for as long as
+ * the peer does not read.
  */
 import type { Connection } from "@effect-gossip/core/transport/Transport"
 import { isArrayNonEmpty, type NonEmptyReadonlyArray } from "effect/Array"
@@ -14,10 +14,13 @@ import { clearTimeout, setTimeout } from "node:timers"
 import type { TcpSocket } from "../TcpEndpoint.ts"
 import { codeOf } from "./errors.ts"
 
-/** The time that the peer gets to read the last bytes and to close its end, in milliseconds. A reset follows. */
+/**
+ * After `close`, the time that the peer gets to read the last bytes and to close its end, in milliseconds. The
+ * connection is then reset.
+ */
 const lingerTimeout = 5000
 
-/** A closed connection stops reading after it has discarded this number of bytes. */
+/** A closed connection discards the bytes that still arrive. It stops reading after this number of bytes. */
 const maxDiscarded = 16 * 1024
 
 type Chunks = NonEmptyReadonlyArray<Uint8Array>
@@ -109,7 +112,7 @@ export class TcpConnection implements TcpSocket {
       if (this.#discarded > maxDiscarded) this.#socket.pause()
       return
     }
-    // use a plain view, because `slice` of a `Buffer` does not copy
+    // Convert the `Buffer` to a plain `Uint8Array`, because callers expect `slice` to copy.
     const chunk = new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.length)
     if (this.#reader !== undefined) return this.#resumeReader(Effect.succeed([chunk]))
     this.#unread.push(chunk)
@@ -128,7 +131,8 @@ export class TcpConnection implements TcpSocket {
       this.#fail(codeOf(error) === "ECONNRESET" ? broken : closed)
     }
     if (this.#failure !== undefined || this.#socket.writableLength > 0) return finish()
-    // libuv reports a reset that directly follows data as a normal end. An empty write returns the hidden error.
+    // Write an empty string to learn whether the peer has closed or reset the connection. libuv reports a reset that
+    // directly follows data as a normal end, but the next write then fails with `ECONNRESET`.
     this.#socket.write("", finish)
   }
 
@@ -178,7 +182,7 @@ export class TcpConnection implements TcpSocket {
   close(): void {
     this.#unread = []
     if (this.#failure !== undefined) return
-    // the timer belongs to the socket, so it does not use the `Clock`
+    // This timer watches a real socket, so it uses real time and not the `Clock`.
     const timer = setTimeout(() => this.reset(), lingerTimeout).unref()
     this.#socket.once("close", () => clearTimeout(timer))
     this.#socket.end().resume().unref()
@@ -189,7 +193,7 @@ export class TcpConnection implements TcpSocket {
   /** Sends a TCP reset, which also discards the unsent bytes in the kernel. */
   reset(): void {
     const socket = this.#socket
-    // libuv refuses a reset in the short time in which it shuts a socket down
+    // libuv refuses a reset during the short time in which it shuts a socket down. Only destroy the socket then.
     const isShuttingDown = socket.writableEnded && !socket.writableFinished && socket.writableLength === 0
     if (!socket.destroyed && !this.raw.destroyed && !socket.connecting && !isShuttingDown) this.raw.resetAndDestroy()
     socket.destroy()

@@ -1,3 +1,4 @@
+/** The command `dashboard`, which serves a web page about the cluster until the user presses Ctrl-C. */
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import * as DashboardServer from "../dashboardServer.ts"
@@ -12,7 +13,8 @@ export const dashboard = Command.make(
   Effect.fnUntraced(
     function*({ port, ...flags }) {
       const source = yield* Targets.source(flags)
-      // report a wrong URL or token here, and not on the page
+      // Ask the nodes once before serving, so that a wrong URL or token is reported in the terminal, and not on the
+      // page.
       yield* askAll(source)
       const url = yield* DashboardServer.serve(source, port, { isGuarded: true })
       yield* Interruption.accept

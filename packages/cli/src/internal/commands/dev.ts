@@ -1,3 +1,7 @@
+/**
+ * The command `dev`, which runs several processes of a program as a local cluster. It merges their logs, forwards one
+ * port to all of them, and serves the dashboard.
+ */
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
@@ -21,7 +25,7 @@ import { localNodes, type Source, tokenVariable } from "../targets.ts"
 
 const maxNodes = 64
 
-/** A fixed port lets open pages reconnect after a restart of the command. */
+/** The default of `--port`. It is fixed, so that open pages can reconnect after a restart of the command. */
 const usualPort = 7900
 
 const flags = {
@@ -49,14 +53,20 @@ const flags = {
   dashboardPort: DashboardServer.portFlag("dashboard-port")
 }
 
-/** Skips the names of running nodes, so that a second `dev` adds nodes to the first one. */
+/**
+ * Returns `count` names such as `node-1`. Skips the names of running nodes, so that a second `dev` command can add
+ * nodes to the cluster of the first.
+ */
 const freeNames = (count: number) =>
   Effect.map(localNodes, (running) =>
     Array.from({ length: count + running.length }, (_, index) => `node-${index + 1}`)
       .filter((name) => !running.some((node) => node.name === name))
       .slice(0, count))
 
-/** A program can choose its own name, or start its node in a child process. */
+/**
+ * Finds the nodes of the started processes, by process id or by name. Neither is enough alone, because a program can
+ * choose its own name, or start its node in a child process.
+ */
 const sourceOf = (children: ReadonlyArray<DevLog.Child>): Source => ({
   timeout: 2000,
   targets: localNodes.pipe(
@@ -132,7 +142,7 @@ export const dev = Command.make(
         })
       )
 
-      // the servers of a program usually start after its node
+      // Print the links 1 s after all nodes are ready, because a program usually starts its servers after its node.
       const announcing = yield* awaitReady(source, nodes).pipe(
         Effect.raceFirst(
           Effect.andThen(Effect.delay(print({ _tag: "Waiting", dashboard }), "10 seconds"), Effect.never)
@@ -158,7 +168,7 @@ export const dev = Command.make(
         ({ ended }, index) =>
           Effect.tap(ended, (status) => {
             const name = names[index]!
-            // another program can get the port of this process
+            // Stop forwarding to this process, because another program can now take its port.
             targets.delete(name)
             return log({ _tag: "Ended", name, status })
           }),

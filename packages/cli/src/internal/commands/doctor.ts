@@ -1,3 +1,4 @@
+/** The command `doctor`, which shows how each node sees the others, and lists the problems of the cluster. */
 import type * as Overview from "@effect-gossip/core/observability/Overview"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
@@ -37,7 +38,7 @@ export const doctor = Command.make(
   "doctor",
   Targets.flags(),
   Effect.fnUntraced(function*(flags) {
-    // a node with a wrong cluster name must not hide
+    // Include the local nodes of all clusters, so that a node with a wrong cluster name shows up too.
     const overview = yield* overviewOf(yield* Targets.source(flags, { mayMix: true }))
     yield* Output.print(overview, showDiagnosis)
     if (flags.urls.length === 0 && clustersOf(overview).length > 1) {

@@ -1,3 +1,4 @@
+/** The command `forget`, which removes a dead member from the member lists of all nodes. */
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
@@ -20,7 +21,8 @@ export const forget = Command.make(
     const { answers } = yield* askAll(source)
     const statusAt = ({ document }: typeof answers[number]) =>
       document.members.find((member) => member.name === name)?.status
-    // one side of a split would agree to forget the other side
+    // Refuse if any node still sees the member as live. Asking one node is not enough: during a partition, each side
+    // would agree to forget the other side.
     const witnesses = answers.filter((answer) => isLive(statusAt(answer) ?? "Dead")).map(({ document }) =>
       document.name
     )
@@ -32,7 +34,8 @@ export const forget = Command.make(
       })
     }
     const knowing = answers.find((answer) => statusAt(answer) !== undefined)
-    // a document lists only the latest departures, so the node may still know the name
+    // Send the request even if no status document lists the member. A document lists only the members that have
+    // departed most recently, so the node may still know the name.
     const { target } = knowing ?? answers[0]!
     const path = `/forget?${new URLSearchParams({ name })}`
     yield* Effect.mapError(

@@ -1,3 +1,4 @@
+/** The command `keygen`, which prints a new random secret. */
 import { generateKey } from "@effect-gossip/core/transport/SealedTransport"
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"

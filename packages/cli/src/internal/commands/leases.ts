@@ -1,3 +1,4 @@
+/** The command `leases`, which lists the leases that the nodes hold. */
 import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import { overviewOf } from "../gather.ts"

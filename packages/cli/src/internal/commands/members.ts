@@ -1,3 +1,4 @@
+/** The command `members`, which combines the member lists of all nodes into one table. */
 import type * as Overview from "@effect-gossip/core/observability/Overview"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"
@@ -16,7 +17,10 @@ interface Member {
   readonly zone?: string
   /** The status that most nodes see. */
   readonly status: MemberStatus
-  /** The number of nodes that see each status. `Unknown` counts those that do not list a live member. */
+  /**
+   * For each status, the number of nodes that see the member with that status. If the member is live, `Unknown` counts
+   * the nodes that do not list it at all.
+   */
   readonly seenAs: { readonly [S in Seen]?: number }
   /** Only a member that has answered has the following fields. `uptime` is in milliseconds. */
   readonly isReady?: boolean
@@ -37,7 +41,7 @@ const membersOf = ({ reports }: Overview.Document): Array<Member> => {
   }
   return Array.from(views, ([name, { address, seenAs, zone: seenZone }]): Member => {
     const own = documents.get(name)
-    // a member can restart in another zone, so its own document comes first
+    // Prefer the zone that the member reports itself, because it may have restarted in another zone.
     const zone = own === undefined ? seenZone : own.members.find((member) => member.name === name)?.zone
     const status = Object.entries(seenAs).reduce((a, b) => b[1] > a[1] ? b : a)[0] as MemberStatus
     const unknown = Object.values(seenAs).reduce((rest, views) => rest - views, reports.length)

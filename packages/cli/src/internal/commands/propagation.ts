@@ -1,3 +1,4 @@
+/** The command `propagation`, which measures how long a message from one node takes to reach all members. */
 import type { Propagation } from "@effect-gossip/core/node/Status"
 import * as Command from "effect/cli/Command"
 import * as Flag from "effect/cli/Flag"

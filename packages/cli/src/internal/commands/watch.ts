@@ -1,3 +1,4 @@
+/** The command `watch`, which polls the nodes once per second, and prints new events and problems. */
 import * as Command from "effect/cli/Command"
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -48,7 +49,8 @@ export const watch = Command.make(
       paint("dim", `Watching ${count(watching, "node")}. Ctrl-C ends.`)
     ])
     yield* Interruption.accept
-    // the nodes may be restarting, so go on, and report each cause once
+    // Keep polling after a failure, because the nodes may be restarting. Print an error only if it differs from the
+    // last.
     const survive = (failure: Failure) => {
       const isNew = outage !== failure.error
       outage = failure.error

@@ -1,3 +1,4 @@
+/** The command `where`, which shows the node that hosts an entity such as `Room/lobby`, and what is stored for it. */
 import type * as Overview from "@effect-gossip/core/observability/Overview"
 import * as Argument from "effect/cli/Argument"
 import * as Command from "effect/cli/Command"
@@ -12,7 +13,10 @@ import { send, toFailure } from "../request.ts"
 import { showStored, Stored } from "../storedEntity.ts"
 import * as Targets from "../targets.ts"
 
-/** The answer of the lookup `entity`. Only the application can compute the group of an entity. */
+/**
+ * A node's answer to `/lookup/entity`: the shard of the entity, or else the entity types that the node knows. The
+ * command must ask a node, because only the application can compute the shard group of an entity.
+ */
 const Location = Schema.Union([
   Schema.Struct({ type: Schema.optionalKey(Schema.String), group: Schema.String, shard: Schema.Int }),
   Schema.Struct({ types: Schema.Array(Schema.String) }),
@@ -75,7 +79,7 @@ const noReader = (hosts: ReadonlyArray<string>) =>
 
 const pathOf = (lookup: string, key: string) => `/lookup/${encodeURIComponent(lookup)}?${new URLSearchParams({ key })}`
 
-/** One node reads the store, if possible the node of the entity. */
+/** Asks one node what is stored for the entity. Prefers the node that hosts the entity. */
 const readStored = (readers: ReadonlyArray<Answer>, { entity, nodes, type = "" }: Place, timeout: number) => {
   const { target } = readers.find(({ document }) => nodes.includes(document.name)) ?? readers[0]!
   const path = pathOf(`stored-entity:${type}`, entity.slice(type.length + 1))

@@ -1,8 +1,8 @@
 /**
- * Decides when a starting runner may register.
+ * Decides when a starting runner may register in the database's list of runners.
  *
- * A runner with a wrong key or wrong seeds reaches the database, but no other runner. If it registered, it would get
- * shards that nobody can call.
+ * A runner with a wrong cluster key or wrong seeds reaches the database, but no other runner. If it registered, it
+ * would get shards whose entities nobody can call.
  */
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import type { RunnerAddress } from "effect/cluster/RunnerAddress"
@@ -15,7 +15,7 @@ import { formerRunnerOf, RunnerInfo } from "../runner/runnerInfo.ts"
 /** How long a node that has met no member waits before it becomes the first runner, in milliseconds. */
 const joinTimeout = 3000
 
-/** Time between two looks at the members and at the copy of the list of runners, in milliseconds. */
+/** Time between two checks of the members and of the cached list of runners, in milliseconds. */
 const pause = 50
 
 /**
@@ -28,7 +28,7 @@ export const make = Effect.fnUntraced(function*(runners: RunnerStorage["Service"
   const info = yield* RunnerInfo
   const scope = yield* Effect.scope
 
-  // a dead member also shows that this node is in the right cluster
+  // Dead members count too, because knowing one also proves that this node is in the right cluster.
   const knowsOneOf = (addresses: ReadonlyArray<RunnerAddress>) =>
     Effect.map(membership.members, (members) =>
       members.some((member) => {
@@ -55,7 +55,8 @@ export const make = Effect.fnUntraced(function*(runners: RunnerStorage["Service"
     }
   })
 
-  // the wait continues in the background, because Effect Cluster interrupts a registration after 5 s
+  // The wait runs in a background fiber, which the next call joins, because Effect Cluster interrupts a registration
+  // after 5 s.
   let waiting: Fiber.Fiber<void, Effect.Error<typeof runners>> | undefined
   return Effect.fnUntraced(function*(own: RunnerAddress) {
     if (waiting === undefined || waiting.pollUnsafe()?._tag === "Failure") {

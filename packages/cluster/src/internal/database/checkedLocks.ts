@@ -1,9 +1,10 @@
 /**
- * Shard locks that are kept in another `RunnerStorage`, and checked in the background.
+ * Wraps the shard locks of another `RunnerStorage`, and checks them in the background.
  *
- * Effect Cluster uses one setting as the interval of its refreshes and as the timeout of all calls. The interval must be
- * short, so that entities stop in time. This module therefore answers refreshes from the clock, and lets slow calls
- * continue after the timeout.
+ * Effect Cluster uses one setting both as the interval at which it refreshes its locks, and as the timeout of all its
+ * calls to the storage. The interval must be short, so that entities stop in time after a lock is lost. But as a
+ * timeout, that is too short for a slow database. So this module answers a refresh without a query, by comparing the
+ * expiry time of each lock with the clock. It also lets slow calls continue after their timeout.
  */
 import * as Clock from "effect/Clock"
 import type { PersistenceError } from "effect/cluster/ClusterError"
@@ -22,13 +23,16 @@ import type { Times } from "./times.ts"
 /** A lock that the storage has granted. Each grant is a new object, so a late answer cannot change a newer grant. */
 interface Grant {
   readonly shard: ShardId
-  /** Monotonic time in milliseconds. An expired grant is never extended, because the runner has refused work. */
+  /**
+   * The expiry time on the monotonic clock, in milliseconds. An expired grant is never extended, because the runner may
+   * already have refused calls for the shard.
+   */
   expiresAt: number
-  /** Whether Effect Cluster knows of the grant. It does not if its call has timed out. */
+  /** Whether `acquire` has returned the grant to Effect Cluster. It has not if that call has timed out first. */
   isDelivered: boolean
 }
 
-/** How long a late grant waits for the next call of Effect Cluster, before it is released. */
+/** A grant that arrives after the timeout of `acquire` is released if no further call takes it within this time. */
 const deliveryTimeout = "2 seconds"
 
 const expire = (grants: Iterable<Grant>) => {
@@ -77,7 +81,8 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
     times.checkInterval
   )
 
-  // after an error or an interruption, SQL storage replaces its session, and loses all locks
+  // Runs a call in a separate fiber, so that a timeout does not interrupt it, and checks the locks soon if it fails.
+  // After an error or an interruption, the SQL storage replaces its session, and so loses all locks.
   const detached = <A>(call: Effect.Effect<A, PersistenceError>) =>
     Effect.flatMap(Effect.forkIn(Effect.onError(call, () => checks.runSoon), scope), Fiber.join)
 
@@ -95,7 +100,8 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
   }, (effect) => Effect.delay(acquiring.withPermit(effect), deliveryTimeout))
 
   const request = Effect.fnUntraced(function*(address: RunnerAddress, shards: ReadonlyArray<ShardId>) {
-    // deliver late grants first, because the next request may time out too
+    // Send no request while there are undelivered grants, so that `acquire` returns them now. Another request could
+    // time out too.
     if (grantsOf(shards).some(({ isDelivered, shard }) => !isDelivered && holds(shard))) return
     const expiresAt = now() + times.lockTimeout
     const granted = (yield* storage.acquire(address, shards)).map((shard) => ({ shard, expiresAt, isDelivered: false }))
@@ -110,10 +116,11 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
     start: (address: RunnerAddress) => Effect.sync(() => void (own = address)),
     acquire: Effect.fnUntraced(function*(address: RunnerAddress, shards: Iterable<ShardId>) {
       const asked = [...shards]
-      // wait here, where a timeout can interrupt the call, so that requests do not pile up during a stall
+      // Wait for the previous request here, where a timeout can still interrupt the call. Otherwise, requests would
+      // pile up while the database stalls.
       yield* acquiring.withPermit(Effect.void)
       yield* detached(acquiring.withPermit(request(address, asked))).pipe(
-        // Effect Cluster tries again soon if it gets no lock, but only after 10 s if the call fails
+        // Only log the error. Effect Cluster retries soon if it gets no lock, but only after 10 s if the call fails.
         Effect.catch((error) => Effect.logDebug("could not acquire shard locks in the database", error))
       )
       const acquired = asked.filter(holds)
@@ -122,16 +129,16 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
     }),
     refresh: Effect.fnUntraced(function*(address: RunnerAddress, shards: Iterable<ShardId>) {
       const asked = [...shards]
-      // Effect Cluster refreshes a single shard before it stores a reply. It drops the reply after a timeout, so the
-      // clock decides if the storage is slow.
+      // Effect Cluster refreshes a single shard before it stores a reply, so ask the storage in this case. But wait
+      // only briefly, and then decide by the clock, because Effect Cluster drops the reply if this call times out.
       if (asked.length === 1 && holds(asked[0]!)) {
         const answer = yield* Effect.forkIn(check(address, grantsOf(asked)), scope)
         yield* Effect.timeoutOption(Fiber.await(answer), interval / 2)
       }
       const hasLostOne = grantsOf(asked).some(({ shard }) => !holds(shard))
       if (asked.length === 0 ? now() < availableUntil : !hasLostOne) return asked.filter(holds)
-      // after a failure, Effect Cluster stops all entities at once. If the shard were only left out of the result, its
-      // entities could run for 15 more seconds.
+      // Give up all locks and fail, because Effect Cluster then stops all entities immediately. If the shard were only
+      // left out of the result, its entities could run for 15 more seconds.
       expire(grants.values())
       return yield* lockError(
         `the database has ended this runner's locks, or has not confirmed them for ${times.lockTimeout} ms`

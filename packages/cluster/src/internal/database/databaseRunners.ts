@@ -1,4 +1,10 @@
-/** A `RunnerStorage` in which a database decides who is a runner, and grants the locks. Gossip reports changes sooner. */
+/**
+ * A `RunnerStorage` in which a database decides who is a runner, and grants the locks. Gossip only makes the runners
+ * notice changes sooner.
+ *
+ * All runners must have the same number of shards. Each runner stores its number in its row, as a **mark** such as
+ * `shard-count:300`. A runner with another number is a **rival**: see `shardCount.ts`.
+ */
 import { PersistenceError } from "effect/cluster/ClusterError"
 import * as Runner from "effect/cluster/Runner"
 import type { RunnerAddress } from "effect/cluster/RunnerAddress"
@@ -23,7 +29,7 @@ interface Options extends Times {
 
 type Rows = Effect.Success<RunnerStorage["Service"]["getRunners"]>
 
-/** The row of a runner has no field for the mark of `shardCount.ts`, so the mark is one of its groups. */
+/** Copies a runner with other groups. The row of a runner has no field for the mark, so it is stored as a group. */
 const withGroups = ({ address, weight }: Runner.Runner, groups: ReadonlyArray<string>) =>
   Runner.make({ address, weight, groups })
 
@@ -47,10 +53,16 @@ export const make = Effect.fnUntraced(function*(database: RunnerStorage["Service
       groups.filter(count.isRival).map((mark) => [mark, address.host] as const)
     )
 
-  /** After an outage, the copy of the list can be older than a rival. */
+  /**
+   * Reloads the list of runners, and clears `hasLostLocks` if it has no rival. The cached list is not enough, because a
+   * rival may have registered during an outage.
+   */
   const lookForRivals = Effect.map(list.reload, (rows) => hasLostLocks = rivalsIn(rows).length > 0)
 
-  /** Two rivals can both step back, so each pauses for a random time. Effect Cluster then registers its runner again. */
+  /**
+   * Fails if there is a rival, and unregisters this runner first. Two rivals can do this at the same time, so each then
+   * pauses for a random time. After the failure, Effect Cluster registers its runner again.
+   */
   const stepBackFromRivals = Effect.fnUntraced(function*(address: RunnerAddress, rows: Rows) {
     if (yield* count.admits(rivalsIn(rows))) return
     if (rows.some(isOwn)) {
@@ -60,16 +72,18 @@ export const make = Effect.fnUntraced(function*(database: RunnerStorage["Service
     return yield* lockError("another runner has another number of shards")
   })
 
-  // the metadata changes after the database, because the change makes the other members read the database
+  // `register` and `unregister` change the database before the gossip metadata, because a change of the metadata makes
+  // the other members read the database.
   const storage = RunnerStorage.of({
     ...locks,
-    // Rivals can start while a runner is frozen, and its next heartbeat revives its row. So it must register again.
+    // If this runner has lost its locks and a rival exists, omit its own row, so that Effect Cluster registers it
+    // again. A rival can start while a runner is frozen, and the runner's next heartbeat revives its row.
     getRunners: Effect.map(
       list.get,
       (rows) => withoutMarks(hasLostLocks && rivalsIn(rows).length > 0 ? rows.filter((row) => !isOwn(row)) : rows)
     ),
     acquire: Effect.fnUntraced(function*(address, shards) {
-      // the query has its own fiber, so a slow one outlasts the timeout of this call
+      // Run the query in a separate fiber, so that a slow query continues after the timeout of this call.
       if (hasLostLocks) yield* Fiber.await(yield* Effect.forkIn(lookForRivals, scope))
       return hasLostLocks || count.isBlocked() ? [] : yield* locks.acquire(address, shards)
     }),

@@ -1,8 +1,8 @@
 /**
  * A session of PostgreSQL that holds advisory locks.
  *
- * It fails with its first error, or when it has been silent for `lockTimeout`. It then takes no further statement, but
- * keeps its locks until its scope closes.
+ * The session fails at its first error, or when the database has not answered for `lockTimeout`. A failed session runs
+ * no further statement, but keeps its locks until its scope closes.
  */
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
@@ -16,12 +16,18 @@ import type { AdvisoryTimes } from "./times.ts"
 export const sessionError = (message: string) =>
   new SqlError({ reason: new ConnectionError({ cause: new Error(message), message }) })
 
-/** Frees the locks and resets the timeout. It returns no row if a pooler has sent it to another session. */
+/**
+ * A statement that frees the locks, and resets the idle timeout. If a connection pooler sends it to another session
+ * than `backend`, it does nothing and returns no row.
+ */
 const reset = (backend: string) => `SELECT pg_advisory_unlock_all()::text,
     (SELECT set_config(name, reset_val, false) FROM pg_settings WHERE name = 'idle_session_timeout')
   WHERE ${SharedSessions.backend} = '${backend}'`
 
-/** Ends a session that a pooler has taken from this runner. Other clients could keep it, and its locks, for ever. */
+/**
+ * A statement that ends the lock session from another session. It is needed if a pooler has taken the session from this
+ * runner, because other clients could keep it open, with its locks, forever.
+ */
 const terminate = (
   server: string,
   pid: string
@@ -33,7 +39,7 @@ export const make = Effect.fnUntraced(function*(pooled: Connection, times: Advis
   const scope = yield* Effect.scope
   const failure = Deferred.makeUnsafe<never, SqlError>()
   const fail = (reason: string) => Effect.asVoid(Deferred.fail(failure, sessionError(reason)))
-  /** When the last statement that got an answer was sent. */
+  /** The time at which the last answered statement was sent. */
   let aliveAt = now()
   let isInterrupted = false
 
@@ -45,7 +51,7 @@ export const make = Effect.fnUntraced(function*(pooled: Connection, times: Advis
         : Effect.andThen(fail(`the database has not answered for ${times.lockTimeout} ms`), Deferred.await(failure))
     })
 
-  // the statement has its own fiber, because an interruption would close the connection and free the locks
+  // Run the statement in a separate fiber, because interrupting it would close the connection and free the locks.
   const run = Effect.fnUntraced(function*<A>(statement: Effect.Effect<A, SqlError>) {
     if (Deferred.isDoneUnsafe(failure)) return yield* Deferred.await(failure)
     const sentAt = now()
@@ -71,7 +77,8 @@ export const make = Effect.fnUntraced(function*(pooled: Connection, times: Advis
   const backend = yield* readBackend
   const [server = "", pid = ""] = backend.split(" ")
 
-  // after an interruption or a timeout, the client closes the connection instead
+  // Free the locks when the scope closes. If a statement was interrupted or this one times out, the client closes the
+  // connection, which frees them too.
   yield* Effect.addFinalizer(() =>
     isInterrupted ? Effect.void : pooled.executeValuesUnprepared(reset(backend), []).pipe(
       Effect.tap((rows) => rows.length > 0 ? Effect.void : pooled.executeValuesUnprepared(terminate(server, pid), [])),
@@ -110,7 +117,7 @@ export const make = Effect.fnUntraced(function*(pooled: Connection, times: Advis
     forget: (shard: string) => {
       if (shards.delete(shard) && shards.size === 0) isUnused.openUnsafe()
     },
-    /** Waits until the entities have stopped, but no longer than PostgreSQL would wait. */
+    /** Waits until `shards` is empty, but no longer than PostgreSQL would keep the idle session open. */
     awaitUnused: Effect.suspend(() => Effect.timeoutOption(isUnused.await, aliveAt + times.sessionTimeout - now()))
   }
 })

@@ -1,8 +1,10 @@
 /**
- * Replaces a lock session that has failed. The failed one keeps its locks until their entities have stopped.
+ * Manages the PostgreSQL session that holds this runner's advisory locks, and replaces it when it fails. A failed
+ * session keeps its locks until the entities that run under them have stopped.
  *
- * Each session has its own `SqlRunnerStorage`. Effect would free the locks at the first error. After one failed attempt to
- * connect, it would also wait for a third of `shardLockExpiration`.
+ * Each session has its own `SqlRunnerStorage`, because the recovery that is built into that storage does not fit. It
+ * would free the locks at the first error. After one failed attempt to connect, it would also wait for a third of
+ * `shardLockExpiration`.
  */
 import { KernelStatus } from "@effect-gossip/core/internal"
 import { Membership } from "@effect-gossip/core/membership/Membership"
@@ -60,7 +62,10 @@ export const make = Effect.fnUntraced(function*(sql: SqlClient, times: AdvisoryT
 
   const condition = yield* Effect.tap((yield* Readiness).add("shard locks", ""), ({ met }) => met)
 
-  /** Repeats the test of the start, because the pooler or its mode can change. */
+  /**
+   * Fails if a connection pooler shares sessions between its clients. The runner has tested this at its start, but the
+   * pooler or its mode can change later.
+   */
   const refuseIfShared = Effect.fnUntraced(function*(pooled: Connection) {
     const wasShared = isShared
     isShared = yield* SharedSessions.areShared(sql, pooled)

@@ -1,6 +1,7 @@
 /**
- * Effect's health check, with a limit of 10 s for all attempts. A runner that reaches the database but answers no calls
- * keeps its locks. The check marks it as unhealthy in the database, and the runner then releases its shards.
+ * Effect's health check, which pings a runner, with a limit of 10 s for all attempts. Without the check, a runner that
+ * reaches the database but answers no calls would keep its locks. A failed check marks that runner as unhealthy in the
+ * database, and the runner then releases its shards.
  */
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import { RunnerHealth } from "effect/cluster/RunnerHealth"
@@ -17,7 +18,7 @@ export const layer = Layer.effect(
     return RunnerHealth.of({
       isAlive: (address) =>
         address.host === self ? Effect.succeed(true) : runners.ping(address).pipe(
-          // the database can list a new runner before gossip does
+          // Retry, because the database can list a new runner before gossip knows its node.
           Effect.retry(Schedule.spaced("500 millis")),
           Effect.timeout("10 seconds"),
           Effect.isSuccess

@@ -1,9 +1,13 @@
 /**
- * Records the owner of each advisory shard lock in Effect's table of locks.
+ * Records the owner of each advisory shard lock as a row in Effect's table `cluster_locks`.
  *
- * A failover or a restart frees all advisory locks. A runner with a silent connection does not notice that, and runs its
- * entities for up to `lockTimeout`. A row survives. So a runner takes a shard from an owner on a former server only after
- * that owner has deleted its rows, or after its session would have ended. The clocks of the servers play no part.
+ * A failover or a restart of PostgreSQL frees all advisory locks. A runner whose connection hangs does not notice that,
+ * and runs its entities for up to `lockTimeout`. Another runner must not take its shards during this time.
+ *
+ * Unlike the lock, the row survives. It names the server that has granted the lock. If this is a **former server** (the
+ * primary before the failover or restart), a runner takes the shard only after the owner has deleted its rows, or after
+ * the owner's session would have timed out. The runner measures this wait on its own clock, so the clocks of the
+ * servers do not matter.
  */
 import type { LockSession } from "./lockSession.ts"
 import { namespace } from "./postgresUnlocks.ts"
@@ -17,7 +21,7 @@ const isRecord = `cluster_locks.shard_id LIKE '${prefix}%'`
 /** The column `address` contains the server, the owner's `sessionTimeout` and the owner, with spaces between them. */
 const [server, timeout, owner] = [1, 2, 3].map((field) => `split_part(cluster_locks.address, ' ', ${field})`)
 
-/** It skips locked rows, so that it causes no deadlock. */
+/** Returns a statement that deletes the matching rows. It skips locked rows, so that it cannot cause a deadlock. */
 const deleteWhere = (condition: string) => `DELETE FROM cluster_locks WHERE shard_id IN (
     SELECT shard_id FROM cluster_locks WHERE ${condition} FOR UPDATE SKIP LOCKED
   )`
@@ -31,7 +35,10 @@ const deleteWhere = (condition: string) => `DELETE FROM cluster_locks WHERE shar
 export const make = (id: string, sessionTimeout: number, now: () => number) => {
   let primary = { server: "", since: Infinity }
 
-  /** A condition for the rows of former servers: those whose owner must have stopped, or the others. */
+  /**
+   * Returns an SQL condition for rows from a former server. With `hasExpired`, it selects the rows whose owner must
+   * have stopped its entities by now. Without it, it selects those whose owner may still run them.
+   */
   const isFormer = (hasExpired: boolean) => {
     const known = Math.max(0, Math.floor(now() - primary.since))
     const waited = `CASE WHEN ${SharedSessions.server} = '${primary.server}' THEN ${known} ELSE 0 END`
@@ -40,11 +47,17 @@ export const make = (id: string, sessionTimeout: number, now: () => number) => {
   }
 
   return {
-    /** Notes that a server has accepted a write. The owners on former servers have had no confirmation since then. */
+    /**
+     * Records that a server has accepted a write, and so is the primary. From then on, no former server confirms a
+     * lock, so the wait for their owners starts here.
+     */
     notePrimary: (server: string) => {
       if (server !== primary.server) primary = { server, since: now() }
     },
-    /** Records this process as the owner of locks that a session holds. Returns the keys that it may use. */
+    /**
+     * Returns a statement that records this process as the owner of the locks that a session holds. The statement
+     * returns the keys that this process may use.
+     */
     record: (
       session: LockSession,
       keys: ReadonlyArray<number>
@@ -57,7 +70,7 @@ export const make = (id: string, sessionTimeout: number, now: () => number) => {
       RETURNING substr(shard_id, ${prefix.length + 1})`,
     deleteOwn: deleteWhere(`${isRecord} AND ${owner} = '${id}'`),
     deleteExpired: () => deleteWhere(isFormer(true)),
-    /** A condition: no owner on a former server can still run entities. */
+    /** Returns an SQL condition that is true if no owner from a former server can still be running entities. */
     isSettled: () => `NOT EXISTS (SELECT FROM cluster_locks WHERE ${isFormer(false)})`
   }
 }

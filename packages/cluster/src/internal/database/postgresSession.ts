@@ -1,9 +1,10 @@
 /**
- * Effect's `SqlRunnerStorage` for PostgreSQL, in which a runner is listed only while its lock session exists.
+ * Effect's `SqlRunnerStorage` for PostgreSQL, in which a runner is listed only while its **lock session** exists. That
+ * is the database session that holds its advisory shard locks.
  *
- * Each runner holds an advisory lock on its machine id, in the session that has its shard locks. PostgreSQL frees these
- * locks when the process dies, or when the session is idle for too long. The next reader then deletes the runner's row.
- * No runner ends the session of another, and the application's connections are not changed.
+ * In the same session, each runner holds an advisory lock on its machine id. PostgreSQL frees all these locks when the
+ * process dies, or when the session is idle for too long. The next process that reads the list of runners then deletes
+ * the runner's row. No runner ends the session of another, and the application's connections are not changed.
  */
 import { warnOnceOfEffect } from "@effect-gossip/core/internal"
 import { PersistenceError } from "effect/cluster/ClusterError"
@@ -27,7 +28,8 @@ const namespace = 0x676f7370
 /** Added to the JSON of a runner that has taken its lock. Rows of plain Effect runners lack it, and expire as usual. */
 const marker = `'{"hasSessionLock": true}'::jsonb`
 
-// the lock is shared, because a frozen predecessor with the same address may still hold it
+// Takes the lock on a machine id, and sets the idle timeout of the session. The lock is taken in shared mode, because a
+// frozen earlier process with the same address may still hold it.
 const takeLock = (
   machineId: MachineId,
   sessionTimeout: number
@@ -37,7 +39,10 @@ const takeLock = (
 const markRow = (machineId: MachineId) =>
   `UPDATE cluster_runners SET runner = (runner::jsonb || ${marker})::text WHERE machine_id = ${machineId}`
 
-/** After a failover, no runner has its lock. So rows stay until the runners have had the time to take it again. */
+/**
+ * Deletes the rows of runners whose lock is free, but only if the condition `isSettled` holds. After a failover, no
+ * runner has its lock, and this condition gives the runners the time to take it again.
+ */
 const deleteEnded = (isSettled: string) => `DELETE FROM cluster_runners
   WHERE CASE WHEN runner::jsonb @> ${marker} AND ${isSettled} THEN pg_try_advisory_xact_lock(${namespace}, machine_id) END`
 
@@ -49,7 +54,7 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
   const scope = yield* Effect.scope
   yield* Layer.build(SqlRunnerStorage.layerMigrations({}))
   const { now, ...sessions } = yield* LockSessions.make(sql, times)
-  // the methods for the table of runners use the pool, and outlive the session
+  // The methods for the table of runners use the pool, so they still work after this first session has ended.
   const { backend: first, storage: table } = sessions.latest()
   const owners = PostgresOwners.make(first.replace(" ", "/"), times.sessionTimeout, now)
   const keyOf = yield* PostgresUnlocks.keys
@@ -61,7 +66,10 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
   let verifiedAt = -Infinity
   const warn = warnOnceOfEffect("the keys or the session of its advisory locks, so this runner gets no shards")
 
-  /** After a failure, Effect's storage of that session is of no further use. */
+  /**
+   * Runs an operation of a session, and fails the session if the operation fails. Effect's storage of that session
+   * cannot be used after a failure.
+   */
   const within = <A, E>(session: Session, use: Effect.Effect<A, E>) =>
     Effect.raceFirst(use, session.failure).pipe(
       Effect.onError(() => session.fail("an operation on the locks has failed"))
@@ -82,11 +90,13 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
 
   const check: typeof table.refresh = (address, shards) =>
     inSession(Effect.fnUntraced(function*(session) {
-      // without a shard, Effect would use the pool: the lock session would be idle, and would not be replaced if it ends
+      // Always pass `noShard`. With an empty list, Effect would use the pool, so the lock session would be idle, and
+      // would not be replaced if it ends.
       const held = yield* session.storage.refresh(address, [noShard, ...shards])
-      // a former primary must confirm nothing, so each check needs a commit. A stopping runner has no row for its heartbeat.
+      // Each check must commit a write, so that a former primary cannot confirm locks. Usually the heartbeat is that
+      // write. An unregistered runner has no row for its heartbeat, so it records the owner of a lock instead.
       if (hasUnregistered && held.length > 0) yield* session.execute(owners.record(session, [keyOf(held[0]!)]))
-      // each stored reply causes a check, so not every check verifies the session
+      // Verify the session only from time to time, because Effect runs a check for each reply that it stores.
       if (now() - verifiedAt >= times.checkInterval / 2) {
         verifiedAt = now()
         yield* session.verify
@@ -99,7 +109,8 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
     if (![...sessions.open].some((session) => session.hasFailed() && session.shards.size > 0)) {
       return yield* check(address, shards)
     }
-    // report the loss at once, because the next session may need the connection that the failed one keeps until then
+    // A failed session still has shards. Report their loss without waiting for the next session, which may need the
+    // connection that the failed session keeps until these shards are released.
     yield* Effect.forkIn(Effect.ignore(check(address, [])), scope)
     return []
   })
@@ -114,7 +125,7 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
       if (refused.length > 0) {
         yield* session.verify
         const unlocked = yield* Effect.forEach(refused, unlock, { concurrency: "unbounded" })
-        // Effect has just taken these locks, so a working session must have them
+        // Effect has just taken these locks. If a working session lacks them, Effect has changed how it takes locks.
         if (!unlocked.includes(true) && !session.hasFailed()) yield* warn
       }
       const granted = locked.filter((shard) => usable.has(keyOf(shard)))
@@ -125,7 +136,7 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
   const release: typeof table.release = Effect.fnUntraced(function*(address, shard) {
     for (const session of sessions.open) session.forget(String(shard))
     const session = sessions.latest()
-    // a failed session frees its locks when it closes
+    // A failed session needs no release, because it frees its locks when it closes.
     if ((yield* unlock(shard)) || session.hasFailed()) return
     yield* PersistenceError.refail(within(session, session.storage.release(address, shard)))
   })
@@ -133,13 +144,13 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
   const releaseAll: typeof table.releaseAll = Effect.fnUntraced(function*(address) {
     for (const session of sessions.open) session.shards.forEach(session.forget)
     yield* inSession(Effect.fnUntraced(function*(session) {
-      // behind a pooler, the release could free the locks of another runner
+      // Verify the session first. Behind a connection pooler, the release could free the locks of another runner.
       yield* session.verify
-      // Effect releases all locks of the session, this runner's own lock included
+      // Effect releases all locks of the session, including the lock on the machine id. So take that lock again.
       yield* session.storage.releaseAll(address)
       claims.delete(session)
       yield* claim(session)
-      // after a failover, these rows have kept the runner in the list while it had no lock
+      // Delete the rows of `owners` last. After a failover, they can keep this runner in the list while it has no lock.
       yield* session.execute(owners.deleteOwn)
     }))
   })
@@ -151,7 +162,8 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
       SELECT ${SharedSessions.server}, ${SharedSessions.backend}`
     ).valuesUnprepared)[0]!
     owners.notePrimary(String(server))
-    // an idle pooler gives all connections the same session, so the lock session alone would see no change
+    // This query has used the pool, so it can only have run in the lock session if a pooler shares sessions. `verify`
+    // can miss this, because an idle pooler gives all connections the same session.
     if (backend === session.backend) yield* session.failAsShared
   })
 
@@ -161,7 +173,7 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
     refresh,
     release,
     releaseAll,
-    // the list is still of use to a client that may not write
+    // Ignore a failure of the sweep, so that a client without the right to write can still read the list.
     getRunners: sweep.pipe(Effect.ignore, Effect.withTracerEnabled(false), Effect.andThen(table.getRunners)),
     unregister: (address) => Effect.andThen(Effect.sync(() => hasUnregistered = true), table.unregister(address)),
     register: Effect.fnUntraced(function*(runner, isHealthy) {

@@ -1,8 +1,11 @@
 /**
  * Releases many of Effect's advisory shard locks in one statement.
  *
- * Effect sends two statements for each shard, one after the other. A deploy moves hundreds of shards, and their entities
- * would wait for all these round trips. The keys are fixed, because all versions of Effect must use the same locks.
+ * Effect sends two statements for each shard, one after the other. A deploy moves hundreds of shards, and their
+ * entities would wait for all these round trips.
+ *
+ * An advisory lock has two integer keys, which this file computes as Effect does. They cannot change, because all
+ * versions of Effect must use the same locks.
  */
 import type { ShardId } from "effect/cluster/ShardId"
 import { shardGroupConfig, ShardingConfig } from "effect/cluster/ShardingConfig"

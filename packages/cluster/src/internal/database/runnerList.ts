@@ -1,6 +1,6 @@
 /**
- * A copy of the database's list of runners. Effect Cluster cannot be notified of a change, so it reads this copy often.
- * Gossip never changes the list: news of a runner only causes an early query.
+ * A cached copy of the database's list of runners. Effect Cluster cannot be notified of a change, so it reads this copy
+ * often. Gossip never changes the list itself: a membership event about a runner only causes an early query.
  */
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import type { RunnerStorage } from "effect/cluster/RunnerStorage"

@@ -1,8 +1,9 @@
 /**
- * Completes each `resetShards` of a `MessageStorage`, however slow the database is.
+ * Makes each `resetShards` of a `MessageStorage` complete, however slow the database is.
  *
- * The new owner of a shard resets it, so that it gets the messages that the former owner had read. Effect Cluster tries
- * this only once, with a timeout. After a failure, these messages would wait for 10 minutes.
+ * The new owner of a shard resets it, so that it gets the messages that the former owner had read but not finished.
+ * Effect Cluster tries this only once, with a timeout. After a failure, these messages would wait for 10 minutes. So
+ * this layer runs the reset in the background, and repeats it until it succeeds.
  */
 import * as MessageStorage from "effect/cluster/MessageStorage"
 import type { ShardId } from "effect/cluster/ShardId"
@@ -12,12 +13,15 @@ import * as Layer from "effect/Layer"
 import * as Schedule from "effect/Schedule"
 import * as Semaphore from "effect/Semaphore"
 
-/** How long a reset can delay the reading of messages. After a slower reset, the next regular read finds its messages. */
+/**
+ * A read of messages waits at most this long for a reset. If the reset takes longer, the next regular read finds its
+ * messages.
+ */
 const readDelay = "10 seconds"
 
 const make = Effect.gen(function*() {
   const storage = yield* MessageStorage.MessageStorage
-  // Effect Cluster recognizes this storage by its identity
+  // Do not wrap the no-op storage, because Effect Cluster recognizes it by its identity.
   if (storage === MessageStorage.noop) return storage
   const scope = yield* Effect.scope
   const resetting = yield* Semaphore.make(1)
@@ -41,12 +45,12 @@ const make = Effect.gen(function*() {
   return MessageStorage.MessageStorage.of({
     ...storage,
     resetShards,
-    // `shards` is the runner's current set, so a repeated read leaves out the shards that have moved
+    // `shards` is the runner's own mutable set, so a retry leaves out the shards that have moved in the meantime.
     unprocessedMessages: (shards, options) =>
       Effect.suspend(() => Effect.flatMap(awaitResets, () => storage.unprocessedMessages(shards, options))).pipe(
-        // the database may have marked messages as read, and lost the answer
+        // Reset the shards, because the database may have marked messages as read before its answer was lost.
         Effect.tapError(() => resetShards(shards)),
-        // Effect Cluster would read again only after `entityMessagePollInterval`
+        // Retry here, because Effect Cluster would read again only after `entityMessagePollInterval`.
         Effect.retry({ times: 5, schedule: Schedule.spaced("100 millis") })
       )
   })

@@ -1,7 +1,8 @@
 /**
- * Finds a pooler that shares PostgreSQL's sessions between its clients, as PgBouncer does in transaction mode.
+ * Detects a connection pooler that shares PostgreSQL's sessions between its clients, as PgBouncer does in transaction
+ * mode.
  *
- * An advisory lock belongs to a session. Behind such a pooler, each runner can get the same lock.
+ * An advisory lock belongs to a session. Behind such a pooler, two runners can therefore hold the same lock.
  */
 import * as Effect from "effect/Effect"
 import * as Schedule from "effect/Schedule"
@@ -22,8 +23,9 @@ export const remedy = "Connect to PostgreSQL directly, use session pooling, " +
   "or set shardLockDisableAdvisory in the shardingConfig of all runners"
 
 /**
- * An idle pooler fails in the first round: it gives both connections its last session, or it takes its sessions in turn.
- * A busy pooler picks them by chance, so it passes with a probability of less than one in a million.
+ * Number of rounds of the test. An idle pooler is detected in the first round, because it either gives both connections
+ * the same session, or rotates through its sessions. A busy pooler picks sessions by chance, and the probability that
+ * it passes all rounds is less than one in a million.
  */
 const rounds = 6
 
@@ -32,14 +34,18 @@ const warnOfWait = Effect.logWarning(
     "Check the database, and the size of the application's pool and of its pooler"
 ).pipe(Effect.repeat(Schedule.spaced("1 minute")), Effect.delay("5 seconds"))
 
-/** Compares a connection with a second one from the pool. It takes no lock, and changes no setting. */
+/**
+ * Returns whether sessions are shared. It asks `first` and a second connection of the pool repeatedly for their
+ * sessions. Each must always report the same session, and not that of the other. The test takes no lock, and changes no
+ * setting.
+ */
 export const areShared = Effect.fnUntraced(function*(sql: SqlClient, first: Connection) {
   yield* Effect.forkScoped(warnOfWait)
   const second = yield* sql.reserve
   const owners = new Map<unknown, Connection>()
   for (let round = 0; round < rounds; round++) {
     for (const connection of [first, first, second, second]) {
-      // a prepared statement would stay in the session
+      // Do not prepare the statement, because a prepared statement would stay in the session.
       const found = (yield* connection.executeValuesUnprepared(`SELECT ${backend}`, []))[0]![0]
       if (!owners.has(found) && ![...owners.values()].includes(connection)) owners.set(found, connection)
       if (owners.get(found) !== connection) return true

@@ -25,7 +25,7 @@ const minLockTimeout = 1000
 const lockTimeoutOf = (input: Duration.Input | undefined, config: ShardingConfig["Service"]) => {
   if (input === undefined) return Effect.succeed(defaultLockTimeout)
   const millis = Option.match(Duration.fromInput(input), { onNone: () => NaN, onSome: Duration.toMillis })
-  // Effect ends the lock session if a statement takes longer than this
+  // This is the upper limit, because Effect ends the lock session if a statement takes longer.
   const max = Math.floor(lockTimes(config).expiration / 3)
   if (millis >= minLockTimeout && millis <= max) return Effect.succeed(millis)
   const problem = `got ${millis} ms, expected from ${minLockTimeout} ms to a third of shardLockExpiration (${max} ms)`
@@ -46,7 +46,7 @@ const make = Effect.fnUntraced(function*(lockTimeout: Duration.Input | undefined
   }
   const sql = yield* PostgresFailover.make(client, { patience: advisory.checkInterval })
   if (config.shardLockDisableAdvisory) return { sql }
-  // as in Effect's storages, an unreachable database is a defect
+  // An unreachable database is a defect here, as it is in Effect's own storages.
   const areShared = Effect.flatMap(sql.reserve, (first) => SharedSessions.areShared(sql, first))
   if (yield* Effect.orDie(Effect.scoped(areShared))) {
     return yield* refuse(`${SharedSessions.problem}. ${SharedSessions.remedy}`)

@@ -1,4 +1,4 @@
-/** Effect's `SqlMessageStorage`, on the client that survives a failover. */
+/** Effect's `SqlMessageStorage`, on the client of `SqlDatabase`, which survives a failover of PostgreSQL. */
 import * as MessageStorage from "effect/cluster/MessageStorage"
 import * as Snowflake from "effect/cluster/Snowflake"
 import * as SqlMessageStorage from "effect/cluster/SqlMessageStorage"
@@ -14,7 +14,8 @@ const make = Effect.gen(function*() {
   const encoded = yield* Effect.provideService(SqlMessageStorage.makeEncoded(), SqlClient, (yield* SqlDatabase).sql)
   return yield* MessageStorage.makeEncoded({
     ...encoded,
-    // handlers run in this transaction, and can start nested ones with the application's client
+    // Use the application's client, because handlers run in this transaction, and can start nested ones with that
+    // client.
     withTransaction: (effect) => Effect.catchIf(application.withTransaction(effect), isSqlError, Effect.die)
   })
 })

@@ -15,7 +15,7 @@ const make = Effect.fnUntraced(function*(isMixed: boolean) {
   const config = yield* ShardingConfig
   const open = advisory === undefined ? SqlRunnerStorage.make({}) : PostgresSession.make(advisory)
   const database = yield* open.pipe(
-    // the storage uses the interval only as the timeout of its statements, so give it the largest value
+    // Pass the largest possible interval, because the storage uses it only as the timeout of its statements.
     Effect.provideService(ShardingConfig, { ...config, shardLockRefreshInterval: config.shardLockExpiration }),
     Effect.provideService(SqlClient, sql),
     Effect.orDie

@@ -5,7 +5,7 @@ import { lockTimes } from "../locks/locks.ts"
 export interface Times {
   /** Time between two checks of this runner's locks in the database. */
   readonly checkInterval: number
-  /** How long a runner uses a lock, counted from sending the last check that has confirmed it. */
+  /** How long a runner uses a lock after it has sent the last check that the database has confirmed. */
   readonly lockTimeout: number
   /** Time between two reads of the list of runners, if gossip reports no change. */
   readonly listInterval: number

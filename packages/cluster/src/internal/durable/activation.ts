@@ -1,8 +1,19 @@
 /**
- * An entity between the claim of its row and the loss of that claim.
+ * An **activation** is a durable entity in the memory of a runner. It begins when the runner **claims** the entity's
+ * row in the store, and thereby gets the fencing token that each write needs. It ends when the runner loses that claim.
  *
- * A change takes effect in memory at once, so the next handler does not wait for the store. Results wait at the **gate**
- * instead, until all earlier changes are stored.
+ * ```text
+ * runner                                 store
+ *   claim, with a new token         ->
+ *                                   <-   the row
+ *   write, with token and version   ->
+ *                                   <-   applied, or refused because a newer claim exists
+ * ```
+ *
+ * The handlers of the entity run one at a time. The time in which a handler has the entity to itself is its **turn**.
+ *
+ * A change takes effect in memory immediately, so the next handler does not wait for the store. Instead, the result of
+ * a call is held back until all earlier changes are stored. This wait is called the **gate**.
  */
 import type { ActionObserver } from "@effect-gossip/core/internal/testing"
 import * as Cause from "effect/Cause"
@@ -41,7 +52,7 @@ export interface Host<S, T, E> {
   uncommitted: number
 }
 
-/** All that one handler adds to a commit. */
+/** Everything that one handler adds to a commit. A receipt is the stored reply of a call with an idempotency key. */
 export interface Outcome<S> {
   readonly change?: Change<S> | undefined
   readonly call?: { readonly id: CallId; readonly reply: string | null } | undefined
@@ -50,12 +61,12 @@ export interface Outcome<S> {
 
 /** The search for the receipt of one call. */
 export interface Lookup {
-  /** Run this effect in a turn, so that no new receipt can appear meanwhile. */
+  /** The receipt, if there is one. Run this effect in a turn, so that no new receipt can appear meanwhile. */
   readonly value: Effect.Effect<string | undefined, PersistenceError>
   readonly end: Effect.Effect<unknown>
 }
 
-/** The outcomes between two attempts to write. */
+/** The outcomes that were committed in memory between two attempts to write. The same write stores all of them. */
 interface Group {
   readonly isStored: Deferred.Deferred<void, PersistenceError>
   readonly events: Array<StoredEvent>
@@ -66,13 +77,16 @@ interface Group {
 /** Ends a call so that its caller repeats it. */
 export const repeat: Effect.Effect<never> = Effect.failCause(Cause.interrupt(repeatMark))
 
-/** The memory of a waiting call, roughly. */
+/** The approximate number of bytes that a waiting call occupies in memory. */
 const callSize = 1024
 
-/** The keys of timers must outlast the pause of a timer, and a stop of all processes. This time is in milliseconds. */
+/**
+ * The minimum time for which the receipt of a timer's call is kept, in milliseconds. The receipt must outlast the pause
+ * between two attempts of the timer, and also a time in which all processes are stopped.
+ */
 const minTimerRetention = 7 * 24 * 3600 * 1000
 
-/** Claims the row of an entity. The activation ends with the scope. */
+/** Claims the row of an entity, and returns its activation. The activation ends when the scope closes. */
 export const make = Effect.fnUntraced(function*<S, T, E>(
   host: Host<S, T, E>,
   key: string,
@@ -88,7 +102,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
   const askedAt = elapsed(clock)
   const claimed = yield* store.claim({ key, type: typeOf(key), keepFor: Math.ceil(2 * callRetention) }, timeout)
   const answeredAt = elapsed(clock)
-  /** The store's clock lies between these two times. */
+  /** The current time of the store's clock lies between `earliestNow()` and `latestNow()`. */
   const earliestNow = () => claimed.now + elapsed(clock) - answeredAt
   const latestNow = () => claimed.now + elapsed(clock) - askedAt
 
@@ -103,7 +117,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
   let version = claimed.version
   let usedAt = askedAt
   let submittedAt = askedAt
-  /** The newest attempt to write. It contains this number of groups. */
+  /** The row of the newest attempt to write, and the number of entries of `groups` that this attempt contains. */
   let sent = { row: current, groups: 0 }
 
   const isLost = () => Deferred.isDoneUnsafe(lost)
@@ -134,7 +148,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
       value: current.text,
       calls: calls.encode(),
       isEmpty: Row.isEmpty(current),
-      // a value that rarely changes spares the database an update of its index
+      // Round the time up, so that it rarely changes. The database then rarely has to update its index.
       expires: Math.ceil(Math.ceil(expires / callRetention) * callRetention),
       shard,
       wake: Row.earliest(current.timers),
@@ -206,7 +220,10 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
     return isLost() ? repeat : newest === undefined ? Effect.void : Deferred.await(newest.isStored)
   }
 
-  /** Asks the store at once, so that waiting calls share one query. A later commit with this id replaces the answer. */
+  /**
+   * Starts the search for a receipt. The query is submitted immediately, so that the calls that wait for their turn can
+   * share one batch. If the entity later commits a receipt with this id, that receipt replaces the store's answer.
+   */
   const findReceipt = (id: string): Lookup => {
     const waiting = groups.flatMap(({ receipts }) => receipts).findLast((receipt) => receipt.id === id)
     const answer = Deferred.makeUnsafe<string | undefined, PersistenceError>()
@@ -222,7 +239,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
     return { value: Effect.suspend(() => lookup.value), end: Effect.sync(() => lookups.delete(lookup)) }
   }
 
-  /** The stored row, and then each commit. A slow reader skips the older ones. */
+  /** Emits the stored row, and then each commit once it is stored. A slow reader skips the older commits. */
   const commits = (): Stream.Stream<Change<S>> => Stream.unwrap(Effect.gen(function*() {
     const queue = yield* Queue.sliding<Change<S>>(16)
     yield* Effect.acquireRelease(
@@ -243,13 +260,16 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
     commits,
     lose,
     isLost,
-    /** Ends as `repeat` does, when the claim is lost. */
+    /** Waits until the claim is lost, and then ends with the same interruption as `repeat`. */
     awaitLoss: Deferred.await(lost),
-    /** The store's clock shows at most this time. */
+    /** Returns an upper bound for the current time of the store's clock. */
     latestNow,
     current: () => current,
     stored: () => stored,
-    /** Whether the store may soon collect the row. The entity then needs a new claim before its next write. */
+    /**
+     * Whether the store may soon delete the row, because it is empty and has not been written for `callRetention`. The
+     * entity then needs a new claim before its next write.
+     */
     isExpiring: () =>
       Row.isEmpty(current) && !turns.isTaken && groups.length === 0 && elapsed(clock) - usedAt > callRetention
   }

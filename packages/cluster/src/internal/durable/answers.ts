@@ -1,4 +1,4 @@
-/** Tells the answers of handlers from the errors of the cluster. */
+/** Distinguishes the answers of handlers (a reply, or an error of the RPC) from the errors of the cluster. */
 import * as Cause from "effect/Cause"
 import * as ClusterError from "effect/cluster/ClusterError"
 import * as Effect from "effect/Effect"
@@ -24,6 +24,9 @@ export const isAnswer = (exit: Exit.Exit<unknown, unknown>): boolean =>
 export const fail = (reason: Reason): Effect.Effect<never, ClusterError.PersistenceError> =>
   Effect.fail(new ClusterError.PersistenceError({ cause: reason }))
 
-/** Ignores defects, because a handler can die with the error of another entity. */
+/**
+ * Returns the reason of the `PersistenceError` in a cause, if there is one. Defects are ignored, because a handler can
+ * die with the error of another entity.
+ */
 export const reasonIn = (cause: Cause.Cause<unknown>): Reason | undefined =>
   reasonOf(Option.getOrUndefined(Cause.findErrorOption(cause)))

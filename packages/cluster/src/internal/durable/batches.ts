@@ -1,14 +1,18 @@
 /**
- * Group commit: an attempt carries the jobs that were waiting when it began.
+ * Combines the store operations of many entities into batches (group commit). A **job** is one operation for one
+ * entity. An **attempt** sends the jobs that are waiting to the store, as one batch.
  *
- * One locked row blocks its whole batch. So the jobs of a failed attempt leave the way of the others. There are three
- * **lanes**, and each has one attempt in flight at a time:
+ * If one row is locked in the database, its whole batch is blocked. So the jobs of a failed attempt move to a separate
+ * queue, where they do not delay new jobs. There are three queues, called **lanes**. Each lane has at most one attempt
+ * in flight:
  *
  * - `main` gets the new jobs.
- * - `retries` gets the jobs of failed attempts, and has a short timeout. So the search for locked rows is fast.
- * - `blocked` gets the jobs that have failed alone in `retries`, and has a long timeout. So it also finds a slow store.
+ * - `retries` gets the jobs of failed attempts. Its timeout is short, so that it finds the locked rows quickly.
+ * - `blocked` gets the jobs that have failed in `retries` in a batch of their own. Its timeout is long, so that these
+ *   jobs succeed if the store is only slow.
  *
- * After a failure, the last two try one job, and each success doubles their batches.
+ * After a failure, `retries` and `blocked` start again with batches of one job. Each success doubles the size of their
+ * batches, unless the lane is searching for locked rows.
  */
 import * as Cause from "effect/Cause"
 import { Clock } from "effect/Clock"
@@ -23,22 +27,25 @@ export interface Job<I, O> {
   readonly key: string
   /** Milliseconds after which the job gives up. */
   readonly timeout: number
-  /** Runs for each attempt. `undefined` withdraws the job. */
+  /** Returns the input of the job, and is called again for each attempt. It returns `undefined` to cancel the job. */
   readonly input: () => I | undefined
   readonly onResult: (output: O) => void
-  /** Also runs if the store rejects the input. */
+  /** Runs when the job has reached its timeout, and also if the store rejects the input as invalid. */
   readonly onTimeout: () => void
 }
 
 export interface Batches<I, O> {
   readonly submit: (job: Job<I, O>) => void
-  /** Whether the store fails, or a job has waited for longer than a first attempt may take. Blocked jobs do not count. */
+  /**
+   * Returns whether the store is failing, or a job has waited for longer than `mainTimeout`. The jobs in the lane
+   * `blocked` do not count.
+   */
   readonly isBehind: () => boolean
 }
 
 interface Options<I, O> {
   readonly maxJobs: number
-  /** The keys of the rows that are known to block. Operations that need the same locks share this set. */
+  /** The keys of the rows that seem to be locked. Operations that need the same locks share this set. */
   readonly blockedKeys?: Set<string>
   /** Returns the length of the texts in an input. */
   readonly sizeOf?: (input: I) => number
@@ -73,9 +80,15 @@ export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
     open: new Map<Job<I, O>, number>(),
     hasWork: Latch.makeUnsafe(),
     failures: 0,
-    /** Falls while the store rejects batches, until the job with the bad data is alone. */
+    /**
+     * The maximum number of jobs in the next batch. It is halved each time the store rejects a batch as invalid, until
+     * the job with the invalid data is alone.
+     */
     batchLength,
-    /** Whether the lane has met a locked row since it was empty. A failure costs more than many small batches. */
+    /**
+     * Whether the lane has met a locked row since it was last empty. Its batches then stay small, because one failed
+     * batch costs more time than many small batches.
+     */
     isSearching: false
   })
   type Lane = ReturnType<typeof makeLane>
@@ -93,7 +106,7 @@ export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
     lane.hasWork.openUnsafe()
   }
 
-  /** Returns whether the job was still open. */
+  /** Removes a job from a lane. Returns whether the job was still in that lane. */
   const end = ({ hasWork, open }: Lane, job: Job<I, O>): boolean => {
     const wasOpen = open.delete(job)
     if (open.size === 0) hasWork.closeUnsafe()
@@ -118,7 +131,9 @@ export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
     return batch
   }
 
-  /** Each attempt may take a multiple of the last one, so that a slow database gets enough time. */
+  /**
+   * Returns the timeout of a lane's next attempt. It grows with `latency`, so that a slow database gets enough time.
+   */
   const timeoutOf = (lane: Lane) => {
     const least = lane === retries ? 0 : lane === main ? mainTimeout : mainTimeout * 2 ** (lane.failures + 1)
     return Math.min(Math.max(least, retryTimeout + 4 * latency), maxTimeout)
@@ -137,7 +152,7 @@ export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
       blockedKeys.add(key)
       yield* Effect.logWarning(`the entity store works, but not for ${key}. Look for a lock on its row`, cause)
     }
-    // the jobs behind a locked row need no pause
+    // If the store works, a locked row has caused the failure. So try the next jobs without a pause.
     if (lane === retries && isWorking()) return
     if (lane.failures++ === 0 && lane === main) {
       yield* Effect.logWarning("the entity store has failed, so calls wait", cause)
@@ -147,13 +162,14 @@ export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
 
   const attempt = Effect.fnUntraced(function*(lane: Lane) {
     yield* lane.hasWork.await
-    // further jobs of the same tick join the batch
+    // Yield, so that further jobs of the same tick can join the batch.
     yield* Effect.yieldNow
     const batch = nextBatch(lane)
     if (batch.length === 0) return
     const startedAt = elapsed(clock)
     const wasWorking = isWorking()
-    // under load, some job is always near its deadline. If that ended the attempt, an outage would never end.
+    // Limit the attempt by the latest deadline of all jobs, and not by the earliest. Under load, some job is always
+    // near its deadline. If that ended the attempt, no attempt would succeed after an outage.
     const limit = Math.min(timeoutOf(lane), Math.max(lastDeadline - startedAt, checkInterval))
     const exit = yield* Effect.exit(Effect.timeout(Effect.suspend(() => run(batch.map(({ input }) => input))), limit))
     if (Exit.isSuccess(exit)) {
@@ -161,7 +177,7 @@ export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
       latency = elapsed(clock) - startedAt
       for (const each of isWorking() ? [lane] : lanes) {
         each.failures = 0
-        // a slow store has no time for many small batches
+        // If the store is slow, make the batches large enough to empty the lane within `mainTimeout`.
         const needed = Math.ceil(each.open.size * latency / mainTimeout)
         each.batchLength = Math.min(Math.max(each.isSearching ? 1 : 2 * each.batchLength, needed), maxJobs)
       }

@@ -1,8 +1,9 @@
 /**
- * The headers of a call: its idempotency key, and an id that stays the same when the cluster repeats the call.
+ * The headers of a call to an entity: its idempotency key, and an id that stays the same when the cluster repeats the
+ * call. A durable entity uses them to recognize a call that it has already run.
  *
- * A client cannot know whether an entity is durable, so all calls get an id. Effect's request id is not enough, because
- * `repeats.ts` makes a new request.
+ * A client cannot know whether an entity is durable, so the calls to other entities get an id too. Effect's request id
+ * is not enough, because `repeats.ts` makes a new request for each repeat.
  */
 import type * as Headers from "effect/http/Headers"
 import { escape } from "./names.ts"
@@ -10,10 +11,13 @@ import type { Origin } from "./origin.ts"
 
 export const idHeader = "gossip-call"
 export const ageHeader = "gossip-call-age"
-/** A repeat has this header if two runners have died while they had the call. It may kill each runner that starts it. */
+/**
+ * A repeated call has this header if two runners have died while they had the call. A durable entity refuses such a
+ * call, because it may kill each runner that starts it.
+ */
 export const fatalHeader = "gossip-call-fatal"
 export const keyHeader = "gossip-key"
-/** Accompanies a key: the fingerprint of the schema with which the caller has encoded the payload. */
+/** The fingerprint of the schema with which the caller has encoded the payload. It is sent with `keyHeader`. */
 export const schemaHeader = "gossip-key-schema"
 
 export interface CallId {
@@ -23,8 +27,9 @@ export interface CallId {
   /** The number of the caller's oldest open call to the same entity. */
   readonly oldest: number
   /**
-   * Differs among the caller's open calls to the same entity. A later call reuses it, as in the sessions of NFS 4.1
-   * (RFC 8881, section 2.10.6). So the entity can forget replies although an older call stays open.
+   * A number that no other open call of this caller to the same entity has. After the call has ended, a later call
+   * reuses the slot, as in the sessions of NFS 4.1 (RFC 8881, section 2.10.6). The entity keeps only the last reply of
+   * each slot, so it can forget replies even while an older call stays open.
    */
   readonly slot: number
   /** Milliseconds since the start of the call, by the caller's clock. Only a repeat has an age. */
@@ -42,6 +47,9 @@ export const readId = (headers: Headers.Headers): CallId | undefined => {
 
 export const userKey = (key: string) => `key:${escape(key)}`
 
-/** Returns the id of the receipt. Effect's test clients send no header, but their handlers inherit the caller's `origin`. */
+/**
+ * Returns the idempotency key of a call, which is also the id of its stored reply (the receipt). Effect's test clients
+ * send no header. Their handlers inherit the caller's context, so the key then comes from `origin`.
+ */
 export const readKey = (headers: Headers.Headers, origin: Origin): string | undefined =>
   headers[keyHeader] ?? (origin.key === undefined ? undefined : userKey(origin.key))

@@ -1,4 +1,11 @@
-/** Runs the calls of an entity: atomically, once, and with a result that waits at the gate. */
+/**
+ * Runs the calls of a durable entity. Each call is atomic, and changes the state at most once.
+ *
+ * - A handler runs in a **turn**, during which no other handler can change the entity. Its changes go to a draft, which
+ *   is committed only if the handler succeeds.
+ * - A repeated call gets its stored reply. It is recognized by its call id, or by its idempotency key.
+ * - The result then waits until the store has all changes so far. This wait is called the **gate**.
+ */
 import * as Cause from "effect/Cause"
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import * as Deferred from "effect/Deferred"
@@ -19,11 +26,14 @@ import * as Receipts from "./receipts.ts"
 import * as Requests from "./requests.ts"
 import type { Editors } from "./state.ts"
 
-/** The errors of handlers pass unchanged, so only those of this module have a type. */
+/** The result of a call. The type omits the errors of handlers, because this module passes them on unchanged. */
 export type Result = Effect.Effect<unknown, PersistenceError>
 type Ending = Exit.Exit<unknown, PersistenceError>
 
-/** The codecs of one RPC. The layer's type demands their services, and the context of a handler has them. */
+/**
+ * Returns the codecs of one RPC. Their types omit the services that the schemas need. This is safe, because the type of
+ * `toLayer` requires these services, so the context of a handler has them.
+ */
 export const codecsOf = (rpc: Rpc.AnyWithProps) => {
   const jsonOf = <A>(schema: Schema.Top) => Schema.toCodecJson(schema as Schema.Codec<A, unknown>)
   const reply = Schema.fromJsonString(jsonOf<Ending>(Rpc.exitSchema(rpc)))
@@ -46,13 +56,19 @@ export interface Call {
   readonly handler: Result
 }
 
-/** Whether a call has failed because the store is away. Such a result tells nothing about the state, and cannot be stored. */
+/**
+ * Whether a call has failed because the store is unavailable or too slow. Such a result says nothing about the state
+ * and cannot be stored, so it does not wait at the gate.
+ */
 const isOutage = (exit: Ending): boolean => {
   const reason = Exit.isFailure(exit) ? reasonIn(exit.cause) : undefined
   return reason?._tag === "Overloaded" || reason?._tag === "StoreUnavailable"
 }
 
-/** Runs an effect in a turn, and then the effect that it returns. So one commit can carry many calls. */
+/**
+ * Runs `effect` in a turn. The effect returns a second effect, which runs after the turn has ended. So a call can wait
+ * for the store while the next handlers run, and one commit can carry many calls.
+ */
 const inTurn = <S, T, E>(
   { host, key: entity, turns }: Activation<S, T, E>,
   effect: Effect.Effect<Result>,
@@ -67,14 +83,17 @@ const inTurn = <S, T, E>(
 /** Waits until the running handler has ended, and until all changes are stored. */
 const settle = <S, T, E>(activation: Activation<S, T, E>) => inTurn(activation, Effect.sync(activation.gate))
 
-/** Ends a call that may have killed its runners. The entity need not load for this, because its load can be the cause. */
+/**
+ * Fails a call that may have killed its runners. The entity is not loaded for this, because loading it may be what
+ * kills a runner.
+ */
 export const refuseFatal = (entity: string, tag: string): Result =>
   Effect.andThen(
     Effect.logWarning(`two runners have died with a call of ${tag} to ${entity}. It may kill or block its process`),
     fail(new Errors.CallExpired({ entity, kind: "Fatal" }))
   )
 
-/** Runs a handler that takes no turn, and so cannot change the state. */
+/** Runs a handler that uses `Rpc.fork`. It takes no turn, and so cannot change the state. */
 export const runForked = <S, T, E>(activation: Activation<S, T, E>, handler: Result): Result =>
   Effect.flatMap(Effect.exit(handler), (exit) => Effect.andThen(settle(activation), exit))
 
@@ -89,7 +108,8 @@ export const runStream = <S, T, E>(
     Stream.onEnd(settle(activation)),
     Stream.interruptWhen(activation.awaitLoss)
   )
-  // a handler inherits the origin of a caller in this process
+  // Refuse a stream that a call handler opens to its own entity, because it would wait forever for the turn. The stream
+  // inherits `CurrentOrigin` from a caller in this process, and so can recognize this case.
   return Stream.onStart(
     gated,
     CurrentOrigin.use(({ run }) => run?.occupies === activation.key ? selfCall(activation.key) : Effect.void)
@@ -125,7 +145,8 @@ export const make = <S, T, E>(activation: Activation<S, T, E>, editors: Editors<
     }
     if (!draft.isChanged) return { value, change: undefined }
     if (host.uncommitted >= definition.maxUncommitted && store.writes.isBehind()) {
-      // an earlier attempt of a repeated call can still arrive, so its result is unknown
+      // `Overloaded` promises that the call has changed nothing. For a repeat, report an unknown result instead,
+      // because an earlier attempt can still arrive.
       return yield* fail(isRepeat ? new Errors.StoreUnavailable({ entity }) : new Errors.Overloaded({ entity }))
     }
     const change: Change<S> | Errors.TooLarge = draft.finish(definition, entity, store.newId)
@@ -160,7 +181,8 @@ export const make = <S, T, E>(activation: Activation<S, T, E>, editors: Editors<
         yield* Effect.logError(`a call to ${entity} has died`, exit.cause)
       }
       if (Exit.hasInterrupts(exit) || isOutage(exit)) return yield* exit
-      // a call without a change needs a record only if another attempt can exist, which could succeed later
+      // Do not record a call that has changed nothing, unless it is a repeat or has an idempotency key. Only then can
+      // another attempt exist, which could otherwise succeed later.
       if (change === undefined && !isRepeat && key === undefined) return yield* exit
 
       const reply = isAnswer(exit) ? yield* Effect.orDie(call.codecs.encodeReply(exit)) : null

@@ -1,8 +1,10 @@
 /**
- * Finds the timers that may have ended a process, and keeps them apart.
+ * Finds the timers that may have crashed a process, and isolates them from other timers.
  *
- * To count an attempt that never finishes, the runner must store a mark before the start. That costs a commit, so only
- * **suspects** get a mark: timers that a former owner may have started. The first crash of a timer therefore does not count.
+ * To count an attempt that never finishes, the runner must store a **mark** (the flag `isStarted`) before the attempt
+ * starts. If the next owner of the entity finds the mark, the attempt has not finished. The mark costs an additional
+ * commit, so only **suspects** get one: timers that a former owner may have started. The first crash of a timer
+ * therefore does not count.
  */
 import type { Clock } from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -14,12 +16,18 @@ import type { StoredTimer } from "./row.ts"
 /** Number of timers of one type that can run at once after their first unfinished attempt. */
 const groupSize = 16
 
-/** `hasShards` is false under the runners of Effect, where only the start of the process is known. */
+/**
+ * Creates the crash detection of one process. `hasShards` is false under Effect's own runners. There, the time at which
+ * a shard was acquired is unknown, and the start of the process is used instead.
+ */
 export const make = (clock: Clock, hasShards: boolean) => {
-  // both are times of the monotonic clock
+  // `acquiredAt` (by shard) and `interruptedAt` are times of the monotonic clock.
   let acquiredAt = new Map<string, number>()
   let interruptedAt = elapsed(clock)
-  /** Only the first timer of a `queue` waits for `alone`, so the types take turns. */
+  /**
+   * The semaphores of each entity type. `queue` lets only one timer of a type wait for `alone`, so the types take
+   * turns.
+   */
   const types = new Map<string, { readonly group: Semaphore.Semaphore; readonly queue: Semaphore.Semaphore }>()
   const alone = Semaphore.makeUnsafe(1)
 
@@ -30,7 +38,10 @@ export const make = (clock: Clock, hasShards: boolean) => {
       acquiredAt = new Map(shards.map((shard) => [shard, acquiredAt.get(shard) ?? now]))
     },
 
-    /** Records that an attempt has ended without a stored result. Its shard can return before `onShards` misses it. */
+    /**
+     * Records that an attempt has ended without a stored result, so that the timers that are due by now become
+     * suspects. `onShards` is not enough for this, because a shard can leave and return between two of its calls.
+     */
     onInterrupt: (): void => void (interruptedAt = elapsed(clock)),
 
     /** Selects from the timers of a newly claimed row those that were due before this runner got their shard. */
@@ -38,13 +49,17 @@ export const make = (clock: Clock, hasShards: boolean) => {
       const now = clock.currentTimeMillisUnsafe()
       const ownedFor = elapsed(clock) -
         Math.max(interruptedAt, hasShards ? acquiredAt.get(shard) ?? Infinity : -Infinity)
-      // an outbox timer from the future comes from another clock
+      // An outbox timer is due immediately, and its `at` is the time of its creation. If that time is in the future,
+      // another runner's clock has set it, so the timer is a suspect too.
       return timers.filter(({ at, isOutbox }) => at < now - Math.max(ownedFor, 0) || isOutbox && at > now)
     },
 
     /**
-     * Runs an attempt after `crashes` unfinished ones: first in a group, and then alone. So a guilty timer takes few others
-     * with it once more, and none after that. An attempt keeps its place for `limit` milliseconds, because it may hang.
+     * Runs an attempt of a timer that has had `crashes` unfinished attempts in a row. After one such attempt, the timer
+     * runs in a group of at most `groupSize` such timers. After more, only one such timer runs at a time. So a timer
+     * that kills its process interrupts a few of the others once more, and none after that.
+     *
+     * An attempt holds its permit for at most `limit` milliseconds, because it may hang.
      */
     isolate: <E>(type: string, crashes: number, limit: number, attempt: Effect.Effect<void, E>) => {
       if (crashes === 0) return attempt

@@ -1,6 +1,6 @@
 /**
- * Ends calls that find no runner. If the shard locks are in the same database as the entities, an outage leaves all shards
- * without a runner, and Effect Cluster would repeat each call forever.
+ * Ends calls that find no runner. If the shard locks are in the same database as the entities, an outage leaves all
+ * shards without a runner, and Effect Cluster would repeat each call forever.
  */
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import * as Effect from "effect/Effect"
@@ -13,7 +13,10 @@ export const timeouts = new WeakMap<object, number | undefined>()
 /** In milliseconds. */
 const checkInterval = 250
 
-/** A runner that has the call keeps the time limit itself, and its handler may take longer. */
+/**
+ * Fails a call with `StoreUnavailable` if it has no runner after `timeout` milliseconds, or at any later check. A call
+ * that has a runner goes on, because the runner applies the timeout itself, and a handler may take longer.
+ */
 export const withDeadline = <A, E>(
   call: Effect.Effect<A, E>,
   entity: string,

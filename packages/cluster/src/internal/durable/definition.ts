@@ -23,10 +23,13 @@ const Limits = Schema.Struct({
   timerTimeout: OptionSchema.duration("5 minutes", { minimum: "100 millis", maximum: "1 day" })
 })
 
-/** Durations are in milliseconds. */
+/** The limits with their defaults filled in. Durations are in milliseconds. */
 export type Limits = typeof Limits.Type
 
-/** The option `timeout` in milliseconds. A runner refuses an invalid one at its start. */
+/**
+ * Returns the option `timeout` in milliseconds, or `undefined` if it is invalid. A runner reports an invalid value when
+ * it starts.
+ */
 export const timeoutOf = ({ timeout }: Pick<Options<unknown>, "timeout">): number | undefined =>
   Option.getOrUndefined(Schema.decodeUnknownOption(Limits)({ timeout }))?.timeout
 
@@ -62,7 +65,7 @@ const checkVersions = (part: string, { migrations, write = migrations.length + 1
 const checkRpc = (type: string, { _tag, annotations }: Rpc.AnyWithProps) => {
   const isSet = <A>(annotation: Context.Reference<A>) =>
     Context.get(annotations, annotation) !== annotation.defaultValue()
-  // `Dynamic` can set the other two for each request
+  // `Dynamic` is refused too, because it can set the other two annotations for each request.
   const found = { Persisted: isSet(Persisted), WithTransaction: isSet(WithTransaction), Dynamic: isSet(Dynamic) }
   const [name] = Object.entries(found).find(([, has]) => has) ?? []
   if (name === undefined) return Effect.void

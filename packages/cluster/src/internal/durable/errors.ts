@@ -113,7 +113,8 @@ export class StoreUnavailable extends Schema.TaggedError<StoreUnavailable>()("St
 }
 
 /**
- * The store is away or slow, and the changes that wait for it have reached `maxUncommitted`. The call has changed nothing.
+ * The store is unavailable or slow, and the changes that wait for it have reached `maxUncommitted`. The call has
+ * changed nothing.
  *
  * @category errors
  * @since 0.1.0

@@ -1,11 +1,14 @@
-/** The pauses of timers that fail, and the problem that they raise. */
+/**
+ * Tracks the timers that keep failing. Computes the pause before their next attempt, and reports the problem
+ * `TimersFail` in the status of the node.
+ */
 import type { KernelStatus } from "@effect-gossip/core/internal"
 import { Clock } from "effect/Clock"
 import * as Effect from "effect/Effect"
 import { elapsed } from "./elapsed.ts"
 import { typeOf, unescape } from "./names.ts"
 
-/** Milliseconds until the next attempt. */
+/** Returns the milliseconds until the next attempt: 1 s after the first failure, doubling up to 10 minutes. */
 export const pauseAfter = (failures: number): number => Math.min(1000 * 2 ** (failures - 1), 600_000)
 
 /** Number of failures after which the node reports a problem. */
@@ -13,7 +16,10 @@ const patience = 3
 
 const maxEntries = 10_000
 
-/** An entry ends this long after its next attempt was due. Its timer is then cancelled, or on another runner. */
+/**
+ * An entry is dropped this many milliseconds after its next attempt was due. If the timer has not failed again by then,
+ * it is assumed to be cancelled, or to run on another runner.
+ */
 const grace = 30_000
 
 export interface Failure {
@@ -26,7 +32,7 @@ export interface Failure {
 
 export const make = Effect.fnUntraced(function*(node: { id: string; status: KernelStatus } | undefined) {
   const clock = yield* Clock
-  /** The name of an entry is the id of a timer, or the key of an entity that does not load. */
+  /** The failures by name. A name is the id of a timer, or the key of an entity that fails to load. */
   const entries = new Map<string, Failure>()
 
   const prune = () => {

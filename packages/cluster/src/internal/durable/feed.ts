@@ -1,12 +1,27 @@
 /**
- * Follows entities. The followers of an entity in one process share a **feed**: one stream, and a cache of its events.
+ * Implements `follow` and `states`, the streams with which a **follower** reads the events or the states of an entity.
+ * `history.ts` is the entity's side.
  *
- * A follower holds only its cursor, so a slow one delays nobody. If the cache lacks its next event, it reads the history.
- * So the stream may skip events or start again at any time. A follower of the state asks for it after each page.
+ * The followers of an entity in one process share a **feed**: one stream from the entity, and a cache of its events. A
+ * **cursor** names a position in the entity's history of events, and a **page** is a batch of consecutive events.
  *
- * The cache and the history keep the events before a deletion, so that connected followers can finish reading them. A new
- * follower must not see these events, so it always asks the entity where it may start. The feed cannot decide that itself,
- * because its stream may not have delivered the deletion yet.
+ * ```text
+ * feed                             entity
+ *   Watch                     ->
+ *                             <-   a page for each commit
+ *   Snapshot or CheckCursor   ->                                 when a follower starts
+ *                             <-   the state, or yes or no
+ *   Read, after a cursor      ->                                 when the cache lacks an event
+ *                             <-   a page from the history
+ * ```
+ *
+ * A follower holds only its cursor, so a slow one delays nobody. If the cache lacks its next event, it reads the
+ * history. So the stream may skip events or start again at any time. A follower of the state requests a snapshot after
+ * each page.
+ *
+ * The cache and the history keep the events before a deletion, so that connected followers can finish reading them. A
+ * new follower must not see these events, so it always asks the entity where it may start. The feed cannot decide that
+ * itself, because its stream may not have delivered the deletion yet.
  */
 import * as Arr from "effect/Array"
 import * as Cause from "effect/Cause"
@@ -35,7 +50,10 @@ type FollowError = PersistenceError | EntityNotAssignedToRunner
 const maxCached = 1024
 const maxCachedLength = 2_000_000
 
-/** Number of followers of one entity that can ask for their start at once. The others must not fill its mailbox. */
+/**
+ * Number of new followers of one entity that can ask it for their starting point at the same time. The others wait, so
+ * that they do not fill the entity's mailbox.
+ */
 const maxStarting = 16
 
 const retryInterval = "500 millis"
@@ -64,7 +82,10 @@ const makeFeed = <S, T, E>(
   const cache = new Map<string, { cursor: string; length: number; update: Exit.Exit<Update<S, E>, PersistenceError> }>()
   const reading = Semaphore.makeUnsafe(1)
   const starting = Semaphore.makeUnsafe(maxStarting)
-  /** A local entity can answer at once. Without the yield, a crowd of new followers would then block the event loop. */
+  /**
+   * Sends the first request of a follower. It yields first, because a local entity can answer synchronously. Many new
+   * followers would otherwise block the event loop.
+   */
   const askForStart = <A, X, R>(call: Effect.Effect<A, X, R>) =>
     starting.withPermit(Effect.andThen(Effect.yieldNow, call))
   let cachedLength = 0
@@ -72,9 +93,11 @@ const makeFeed = <S, T, E>(
   let failure: Cause.Cause<FollowError> | undefined
   /** Opens at the next page of the stream. */
   let changed = Latch.makeUnsafe()
-  /** Rises with each page, and with each new follower of the state. */
+  /**
+   * A counter that rises with each page, and with each new follower of the state. Each rise makes `newest` outdated.
+   */
   let round = 0
-  /** The last state that was loaded for its followers. It has all changes up to its round. */
+  /** The last state that was loaded. It contains all changes that were stored when `round` had the given value. */
   let newest: { readonly round: number; readonly text: string; readonly state: S } | undefined
 
   const notify = Effect.suspend(() => {
@@ -96,7 +119,8 @@ const makeFeed = <S, T, E>(
   }
 
   const remember = Effect.fnUntraced(function*({ after, events }: Page) {
-    // the entity may have a new row, and the first event of each row follows the cursor 0
+    // Drop the cache entry for the cursor "0". The store may have replaced the entity's row with a new one, and the
+    // first event of every row follows this same cursor.
     if (events.length === 0) forget("0")
     const updates = yield* Effect.forEach(events, (event) => Effect.exit(decodeEvent(event)))
     for (const oldest of cache.keys()) {
@@ -111,7 +135,10 @@ const makeFeed = <S, T, E>(
     }
   })
 
-  /** Returns the cached events after a cursor. An event that does not decode fails after those before it. */
+  /**
+   * Returns the cached events after a cursor, or `undefined` if there are none. The result ends before an event that
+   * does not decode. If that is the first event, the effect fails.
+   */
   const cached = (cursor: string): Effect.Effect<Updates, PersistenceError> | undefined => {
     const updates: Array<Update<S, E>> = []
     let next = cache.get(cursor)
@@ -158,7 +185,7 @@ const makeFeed = <S, T, E>(
       if (failure !== undefined) return yield* Effect.failCause(failure)
       const nextPage = changed.await
       if (cursor !== head) {
-        // most followers miss the same events, so only the first one reads them
+        // Most followers miss the same events. So they read one at a time, and each checks the cache again first.
         const page = yield* reading.withPermit(
           Effect.suspend(() => cache.has(cursor) || cursor === head ? Effect.undefined : read(cursor))
         )
@@ -174,7 +201,7 @@ const makeFeed = <S, T, E>(
     if (cursor !== "") {
       const canStart = yield* askForStart(persist(client[CheckCursor._tag]({ cursor })))
       if (!canStart) return Arr.of(gap)
-      // in the cache, the cursor 0 may still lead to the events of a row that the store has removed
+      // Drop the cache entry for the cursor "0", because it may lead to the events of a row that the store has removed.
       if (cursor === "0") forget(cursor)
     }
     return yield* next(cursor, from)
@@ -191,7 +218,10 @@ const makeFeed = <S, T, E>(
       })
     }))
 
-  /** The loads run one at a time, so that followers share them, and never get an older state after a newer one. */
+  /**
+   * Returns a state from the round `wanted` or later, and loads it if necessary. The loads run one at a time, so that
+   * followers share them, and never get an older state after a newer one.
+   */
   const stateIn = (wanted: number) =>
     reading.withPermit(Effect.gen(function*() {
       if (newest === undefined || newest.round < wanted) newest = { round, ...yield* snapshot }
@@ -219,7 +249,7 @@ const makeFeed = <S, T, E>(
 
 export const makeStreams = <S, T, E>(entity: Internal, formats: Formats<S, T, E>) => {
   type Shared = ReturnType<typeof makeFeed<S, T, E>> & { readonly fiber: Fiber.Fiber<unknown>; followers: number }
-  // a simulation runs several processes, and each has its own `Sharding`
+  // Keep the feeds by `Sharding` service, because a simulation runs several processes, and each has its own.
   const processes = new WeakMap<Sharding["Service"], Map<string, Shared>>()
 
   const join = Effect.fnUntraced(function*(id: string) {
@@ -228,7 +258,7 @@ export const makeStreams = <S, T, E>(entity: Internal, formats: Formats<S, T, E>
     const feeds = processes.get(sharding) ?? new Map<string, Shared>()
     processes.set(sharding, feeds)
 
-    // the stream outlives its first follower, so it must not belong to that follower's trace
+    // Remove the parent span, because the shared stream outlives its first follower and must not be in its trace.
     const context = Context.omit(Tracer.ParentSpan)(yield* Effect.context<never>())
     const acquire = Effect.sync(() => {
       let shared = feeds.get(id)

@@ -19,7 +19,7 @@ export interface Format<A> {
   readonly read: (entity: string, stored: Versioned) => Effect.Effect<{ value: A; json: unknown }, PersistenceError>
 }
 
-/** A migration may modify its argument. */
+/** Returns a deep copy. Migrations get a copy, because they may modify their argument. */
 const copy = (json: unknown): unknown => JSON.parse(JSON.stringify(json))
 
 /** Runs a function that throws if stored data is invalid. */
@@ -29,7 +29,7 @@ export const readPart = <A>(entity: string, part: Unreadable["part"], read: () =
     return fail(new Unreadable({ entity, part, problem }))
   })
 
-/** Leaves the instances of classes alone, because they can have caches. */
+/** Freezes arrays and plain objects deeply. Instances of classes are not frozen, because they can contain caches. */
 const freeze = <A>(value: A): A => {
   const isPlain = Array.isArray(value) || Predicate.isObject(value) && Object.getPrototypeOf(value) === Object.prototype
   if (isPlain) Object.values(Object.freeze(value) as object).forEach(freeze)

@@ -1,4 +1,10 @@
-/** Serves the stored state and the events of an entity to its followers. `feed.ts` is the other side. */
+/**
+ * Serves the stored state and the events of an entity to its followers, which are the readers of `follow` and `states`.
+ * `feed.ts` is the followers' side.
+ *
+ * Events have the positions 1, 2, 3 and so on. A follower names a position with a **cursor**, such as `<epoch>-17`. The
+ * epoch is a unique id of the entity's row, so a cursor never matches a row that was created later.
+ */
 import * as Effect from "effect/Effect"
 import * as Stream from "effect/Stream"
 import type { StoredEvent } from "../../EntityStore.ts"
@@ -11,10 +17,10 @@ const maxEvents = 256
 /** A page takes no further event after this many characters. */
 const maxLength = 128 * 1024
 
-/** The cursor before the first event needs no epoch, because it stands for no event. */
+/** Returns the cursor of a position. The cursor "0" needs no epoch, because it stands for no event. */
 const cursorOf = ({ epoch }: History, position: number): string => position === 0 ? "0" : `${epoch}-${position}`
 
-/** Returns `undefined` if the cursor is invalid, belongs to a former row, or lies outside of the history. */
+/** Returns the position of a cursor, or `undefined` if it is invalid, of a former row, or outside the history. */
 const positionOf = (history: History, cursor: string): number | undefined => {
   const position = Number(cursor.slice(cursor.lastIndexOf("-") + 1))
   const isKept = Number.isInteger(position) && position >= history.trimmed && position <= history.last
@@ -59,7 +65,7 @@ export const read = Effect.fnUntraced(function*<S, T, E>(activation: Activation<
     { key, after, limit: Math.min(maxEvents, history.last - after), maxLength },
     definition.timeout
   )
-  // a newer commit may have trimmed the history meanwhile
+  // Check that the first event is still there, because a newer commit may have trimmed the history during the query.
   if (cursor !== null && events[0]?.position !== after + 1) return null
   return pageOf(history, events.filter(({ position }) => position <= history.last))
 })

@@ -50,7 +50,10 @@ export interface Handlers<T> {
 }
 export type Build<S, T, E> = (state: State<S, T, E>) => Handlers<T> | Effect.Effect<Handlers<T>, never, Scope.Scope>
 
-/** Effect keeps about 30 kB for each called entity during this time. It looks for idle ones at most every 5 s. */
+/**
+ * The default of `maxIdleTime`. It is short, because Effect keeps about 30 kB for each called entity during this time.
+ * Effect looks for idle entities at most every 5 s.
+ */
 const defaultIdleTime = "1 second"
 
 const callHandler = <A extends object>(handlers: object, tag: string, request: Request): Rpc.WrapperOr<A> =>
@@ -64,7 +67,10 @@ class Shared extends Context.Service<Shared, {
   readonly overdue: OverdueTimers.OverdueTimers
 }>()("@effect-gossip/cluster/internal/durable/host/Shared") {}
 
-/** Effect builds a layer once, whatever it is provided with. So each store needs a layer of its own. */
+/**
+ * One layer of `Shared` for each store. Effect builds a layer only once, whatever it is provided with. With a single
+ * layer, all entity types would therefore get the first store.
+ */
 const sharedLayers = new WeakMap<EntityStore["Service"], Layer.Layer<Shared, never, Sharding>>()
 
 const sharedFor = (store: EntityStore["Service"]) => {
@@ -81,7 +87,7 @@ const sharedFor = (store: EntityStore["Service"]) => {
   return layer
 }
 
-/** Claims an entity, and builds its handlers. */
+/** Loads an entity: claims its row in the store, which fences out the former owner, and builds its handlers. */
 const load = Effect.fnUntraced(function*<S, T, E>(
   host: Activation.Host<S, T, E>,
   wakeups: Wakeups.Wakeups,
@@ -93,7 +99,8 @@ const load = Effect.fnUntraced(function*<S, T, E>(
   const shard = { id: shardId.toString(), isHeld: () => holds(shardId) }
   const stored = storedShard(yield* CurrentNode, shardId)
   const activation = yield* Activation.make(host, key, stored, () => timers?.schedule())
-  // a claim without the lock can be newer than that of the real owner, which would then serve an outdated state
+  // Give up if this runner has lost the shard's lock, so that the call is repeated. This runner's claim can be newer
+  // than that of the real owner, which would not see this runner's writes, and would serve an outdated state.
   if (!shard.isHeld()) return yield* Activation.repeat
 
   const editors: States.Editors<S> = new Map()
@@ -132,10 +139,11 @@ const register = Effect.fnUntraced(function*<S, T, E>(
     rpcs.map((rpc) => [rpc, RpcSchema.isStreamSchema(rpc.successSchema) ? undefined : Calls.codecsOf(rpc)])
   )
 
-  /** Holds an entity only while its timers run. */
+  /** Loads an entity if necessary, and runs its due timers. This keeps the entity in memory only while they run. */
   const wake = (key: string, shardId: ShardId.ShardId, context: Context.Context<never>) => {
     const address = EntityAddress.make({ entityType: entity.type, entityId: EntityId.make(idOf(key)), shardId })
-    // each poll sends another wake-up, so one load that hangs would take all places of its type
+    // Limit the time of the load. Each poll of the store sends another wake-up, so one load that hangs would use up all
+    // the concurrent wake-ups that its type may have.
     const limit = Effect.timeoutOrElse({
       duration: definition.timeout + definition.timerTimeout,
       orElse: () => Effect.die(new Error("the build of the handlers has taken longer than timerTimeout"))
@@ -170,7 +178,8 @@ const register = Effect.fnUntraced(function*<S, T, E>(
         const result = callHandler<Calls.Result>(handlers, tag, request)
         const { fork, uninterruptible } = Rpc.wrap({})(result)
         const protect = (effect: Calls.Result) => uninterruptible ? Effect.uninterruptible(effect) : effect
-        // a lost claim closes the scope of the handlers, so they could wait forever
+        // End the handler when the claim is lost. The loss closes the scope of the handlers, so they could otherwise
+        // wait forever.
         const handler = Effect.raceFirst(protect(Rpc.unwrap(result)), activation.awaitLoss)
         const { headers, payload } = request
         const run = fork ? Calls.runForked(activation, handler) : call({ codecs, headers, payload, arrivedAt, handler })
@@ -191,7 +200,8 @@ const register = Effect.fnUntraced(function*<S, T, E>(
     }
   })
 
-  // the handlers also fail with `PersistenceError`, which `remoteErrors.ts` carries past the schemas of the RPCs
+  // The handlers can also fail with `PersistenceError`, which is not in the schemas of the RPCs. `remoteErrors.ts`
+  // carries this error to the caller.
   const extended = Entity.fromRpcGroup(entity.type, entity.protocol.add(...Protocol.rpcs))
   yield* sharding.registerEntity(extended as unknown as Entity.Entity<string, never>, handlers, {
     ...options,

@@ -1,9 +1,10 @@
 /**
- * The operations of one attempt of a timer. Other handlers run while the timer waits, so the journal applies the
- * operations again to each newer row.
+ * Records the operations that one attempt of a timer applies to its entity. Other handlers can change the entity while
+ * the timer waits. The journal then applies the operations again, to a draft of the newer row.
  *
- * That is wrong for an operation that writes a value from an earlier read, such as `update(() => old + 1)`. To find
- * those, the journal compares the result of each operation with its result on the state that the timer has read.
+ * This would lose an update if an operation writes a value from an earlier read. For example, the timer reads `old = 1`
+ * and waits, a call sets the state to 5, and the timer then runs `update(() => old + 1)`. To detect this, the journal
+ * compares the result of each operation with its result on the state that the timer has read.
  */
 import * as Result from "effect/Result"
 import { Draft } from "./draft.ts"
@@ -15,7 +16,7 @@ type Transition<S> = readonly [before: S, after: S]
 
 interface Entry<S> {
   readonly operation: (draft: Draft<S>) => unknown
-  /** The transition from the state that the timer has read. Absent if it has read nothing. */
+  /** What the operation does to the state that the timer has read. It is `undefined` if the timer has read nothing. */
   readonly intended: Transition<S> | undefined
 }
 
@@ -24,7 +25,7 @@ export class Journal<S> {
   #draft: Draft<S> | undefined
   /** The last state that the timer has read, with its own later changes. */
   #known: { readonly value: S } | undefined
-  /** The transitions of the entries in the newest draft. */
+  /** What each entry has done to the state in the newest draft, in the order of `#entries`. */
   #actual: Array<Transition<S>> = []
 
   /** Returns the draft with all operations so far. */
@@ -54,7 +55,7 @@ export class Journal<S> {
     const intended = known && (known.value === before ? actual : this.#tryOn(row, known.value, operation))
     this.#entries.push({ operation, intended })
     this.#actual.push(actual)
-    // `update` returns the state, so it also counts as a read
+    // Remember the result as the state that the timer knows, because `update` returns it and so counts as a read.
     if (intended !== undefined) this.#known = { value: intended[1] }
     else if (draft.value !== before) this.#known = { value: draft.value }
     return result
@@ -62,7 +63,7 @@ export class Journal<S> {
 
   /** Whether the newest draft would undo a change of another handler. */
   isStale(toJson: (value: S) => unknown): boolean {
-    // a state between two operations need not match its schema
+    // Fall back to the value itself if it does not encode. A state between two operations need not match its schema.
     const json = (value: S) => Result.getOrElse(Result.try(() => toJson(value)), () => value)
     return this.#actual.some(([found, written], index) => {
       const [read, intended] = this.#entries[index]?.intended ?? [found, written]

@@ -1,4 +1,4 @@
-/** Lists the entities of a type. It reads the store, so it loads no entity, and claims no row. */
+/** Lists the entities of a type. It only reads the store, so it loads no entity, and takes no row from its owner. */
 import { OptionSchema } from "@effect-gossip/core/internal"
 import { Sharding } from "effect/cluster/Sharding"
 import * as Effect from "effect/Effect"
@@ -14,7 +14,10 @@ import type { ListOptions, Page } from "./models.ts"
 import { escapeType, idOf, keyOf } from "./names.ts"
 import * as Row from "./row.ts"
 
-/** The store of each type that a process hosts. The default store is in no context that the application can reach. */
+/**
+ * The store of each entity type that a process hosts. It is recorded here, because the default store is in no context
+ * in which `list` could find it.
+ */
 const hosted = new WeakMap<Sharding["Service"], Map<string, EntityStore["Service"]>>()
 
 export const register = Effect.fnUntraced(function*(type: string) {
@@ -41,7 +44,8 @@ export const make =
       const entities: Array<Page<S>["entities"][number]> = []
       const unreadable: Array<Page<S>["unreadable"][number]> = []
       let after = options.after === undefined ? undefined : keyOf(type, options.after)
-      // the store also returns the deleted entities that still have timers, so one query may not fill the page
+      // Query until the page is full. One query may not be enough, because the store also returns deleted entities that
+      // still have timers.
       while (true) {
         const query = { type: escapeType(type), after, limit: limit + 1 }
         const rows = yield* Effect.orDie(Effect.retry(Effect.tapError(store.list(query), Effect.logDebug), retries))

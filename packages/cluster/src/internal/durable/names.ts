@@ -1,4 +1,4 @@
-/** Texts that any database accepts: the keys of rows, and ids that are never used twice. */
+/** Builds the keys of rows, such as `Room/lobby`, and unique ids. Both are texts that any database accepts. */
 import * as SecureRandom from "effect/crypto/SecureRandom"
 import * as Effect from "effect/Effect"
 import * as Hex from "effect/encoding/Hex"
@@ -11,15 +11,18 @@ const encoder = new TextEncoder()
 
 export const sizeOf = (text: string): number => encoder.encode(text).length
 
-/** Most texts are far below their limit, and need no encoding. */
+/**
+ * Whether a text has more than `limit` bytes in UTF-8. One unit of `length` takes at most 3 bytes, so most texts pass
+ * without being encoded.
+ */
 export const exceeds = (text: string, limit: number): boolean => text.length * 3 > limit && sizeOf(text) > limit
 
-/** JSON escapes NUL and lone surrogates, which PostgreSQL refuses. */
+/** Escapes a text as in JSON. This also escapes NUL and lone surrogates, which PostgreSQL refuses. */
 export const escape = (text: string): string => JSON.stringify(text).slice(1, -1)
 
 export const unescape = (text: string): string => String(JSON.parse(`"${text}"`))
 
-/** The result contains no slash, so the first slash of a key ends the type. */
+/** Escapes an entity type, including its slashes. So the first slash of a key always ends the type. */
 export const escapeType = (type: string): string => escape(type).replaceAll("/", "\\u002f")
 
 export const keyOf = (type: string, id: string): string => `${escapeType(type)}/${escape(id)}`

@@ -1,10 +1,14 @@
+/**
+ * The origin of a fiber says on whose behalf it runs: for which run of a handler, for which timer, and with which
+ * idempotency key.
+ */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import type { TimerCalls } from "./timerCalls.ts"
 
-/** One run of a handler. The object is also its identity. */
+/** One run of a handler. Runs are compared by the identity of this object. */
 export interface Run {
-  /** The key of the entity, while this run is a call that holds the turn. */
+  /** The key of the entity, while this run is a call that has exclusive access to it. Otherwise `undefined`. */
   occupies: string | undefined
 }
 
@@ -17,11 +21,11 @@ export interface Origin {
 
 export const noOrigin: Origin = {}
 
-/** Tells the state and the clients of entities on whose behalf a fiber runs. */
+/** The origin of the current fiber. The `State` of an entity and the clients of entities read it. */
 export const CurrentOrigin = Context.Reference<Origin>("@effect-gossip/cluster/CurrentOrigin", {
   defaultValue: () => noOrigin
 })
 
-/** Ends a call that would wait for the turn of its own caller. */
+/** Dies for a call from a handler to its own entity. The call and the handler would wait for each other forever. */
 export const selfCall = (entity: string): Effect.Effect<never> =>
   Effect.die(new Error(`a handler of ${entity} calls its own entity, and would wait forever: use a timer`))

@@ -1,7 +1,8 @@
 /**
- * Finds out whether an operation of a timer undoes a change that the timer has not seen.
+ * Detects a lost update: an operation of a timer that undoes a change which another handler has made while the timer
+ * was waiting.
  *
- * It compares four versions of each part of the state. They are JSON, so a map is a list of pairs.
+ * The check compares four versions of each part of the state. The versions are JSON, so a map is a list of pairs.
  */
 import * as Arr from "effect/Array"
 import * as Equal from "effect/Equal"
@@ -9,7 +10,16 @@ import { formatJson } from "effect/Formatter"
 import * as Predicate from "effect/Predicate"
 import { isList, type List, matchElements } from "./unknownFields.ts"
 
-/** The operation turns the version that the timer has `read` into `intended`, and the one that it has `found` into `written`. */
+/**
+ * The four versions of a part of the state:
+ *
+ * - `read` is the version that the timer has read.
+ * - `intended` is the result of the operation on `read`.
+ * - `found` is the current version, with the changes of other handlers.
+ * - `written` is the result of the operation on `found`.
+ *
+ * For example, `[1, 2, 5, 6]` is an increment that keeps the other change, and `[1, 2, 5, 2]` is a lost update.
+ */
 type Versions<A = unknown> = readonly [read: A, intended: A, found: A, written: A]
 
 const each = <A, B>([a, b, c, d]: Versions<A>, f: (version: A) => B): Versions<B> => [f(a), f(b), f(c), f(d)]
@@ -17,20 +27,27 @@ const each = <A, B>([a, b, c, d]: Versions<A>, f: (version: A) => B): Versions<B
 const all = <A>(versions: Versions, is: (version: unknown) => version is A): versions is Versions<A> =>
   versions.every(is)
 
-/** Returns the key of an entry of a map, or the `id` of an object, or else its first field if that is a text. */
+/**
+ * Returns the key that identifies an element of a list. This is the key of a map entry, or the `id` of an object. For
+ * an object without an `id`, it is the value of the first field, if that is a string.
+ */
 const keyOf = (element: unknown): string | undefined => {
   if (isList(element)) return element.length === 2 ? formatJson(element[0]) : undefined
   if (!Predicate.isObject(element)) return undefined
   return element.id !== undefined ? formatJson(element.id) : Object.values(element).slice(0, 1).find(Predicate.isString)
 }
 
-/** Returns `undefined` unless each element has a key of its own. */
+/** Returns the elements of a list by their keys, or `undefined` if a key is missing or occurs twice. */
 const byKey = (list: List) => {
   const elements = new Map(list.map((element) => [keyOf(element), element]))
   return elements.size === list.length && !elements.has(undefined) ? elements : undefined
 }
 
-/** An operation may drop some new elements, as a list with a fixed length does. But it may not drop all of them. */
+/**
+ * Checks lists whose elements have keys. The operation may drop some of the elements that other handlers have added, as
+ * it does if it limits the length of the list. Dropping all of them without any effect on the result counts as an
+ * overwrite.
+ */
 const overwritesByKey = (maps: Versions<Map<unknown, unknown>>): boolean => {
   const [read, intended, found, written] = maps
   const added = [...found.keys()].filter((key) => !read.has(key))
@@ -40,7 +57,10 @@ const overwritesByKey = (maps: Versions<Map<unknown, unknown>>): boolean => {
   return [...keys].some((key) => overwrites(each(maps, (map) => map.get(key))))
 }
 
-/** Elements without a key count as the same if they are equal, or else if they have the same index. */
+/**
+ * Returns for each element of `after` its index in `before`. Two elements match if they are equal, or else if they have
+ * the same index.
+ */
 const match = (before: List, after: List) =>
   matchElements(before, after, [
     (element, index) => `${index} ${formatJson(element)}`,
@@ -52,7 +72,10 @@ const match = (before: List, after: List) =>
 const stepsOf = (before: List, after: List) =>
   match(before, after).map((index, place) => [before[index ?? -1], after[place]] as const)
 
-/** Pairs the elements that the operation changes in both lists. If their numbers differ, equal values must decide. */
+/**
+ * Checks lists whose elements have no keys. If the operation changes the same number of elements in `read` and in
+ * `found`, these changes are paired in order. Otherwise, `match` pairs the elements of the two results.
+ */
 const overwritesByPlace = ([read, intended, found, written]: Versions<List>): boolean => {
   const [planned, done] = [stepsOf(read, intended), stepsOf(found, written)]
   const changed = (steps: typeof done) => steps.filter(([before, after]) => !Equal.equals(before, after))

@@ -1,4 +1,7 @@
-/** Tells durable entities about the runner that hosts them, and sends wake-ups to that runner. */
+/**
+ * Tells durable entities about the runner that hosts them, and sends wake-ups to that runner. A wake-up is an internal
+ * call that makes an entity run its due timers.
+ */
 import { KernelStatus, LocalMachine } from "@effect-gossip/core/internal"
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import type { PersistenceError } from "effect/cluster/ClusterError"
@@ -28,17 +31,20 @@ export interface Node {
   readonly shardsPerGroup: number
 }
 
-/** Returns the name of a shard in the store. It includes the number of shards, because a deploy can change this. */
+/**
+ * Returns the name of a shard in the store, such as `default:17/300`. The name includes the number of shards in a
+ * group, because a deploy can change that number.
+ */
 export const storedShard = (node: Node | undefined, shard: ShardId): string => `${shard}/${node?.shardsPerGroup ?? 1}`
 
 /**
- * Returns the stored names of the shards that this runner does not host. The poll reads all other rows, so it also finds
- * those that were written with another number of shards.
+ * Returns the stored names of the shards that this runner does not host. The poll for due timers excludes these shards,
+ * instead of selecting the hosted ones. So it also finds rows that were written with another number of shards.
  */
 export const otherShards = (node: Node | undefined, hosted: ReadonlySet<string>): ReadonlyArray<string> =>
   node?.allShards.filter((shard) => !hosted.has(String(shard))).map((shard) => storedShard(node, shard)) ?? []
 
-/** Absent under the test runners of Effect. */
+/** The runner of this process. It is `undefined` under Effect's test runners. */
 export const CurrentNode = Context.Reference<Node | undefined>("@effect-gossip/cluster/CurrentNode", {
   defaultValue: () => undefined
 })
@@ -60,10 +66,13 @@ export const layerNode = Layer.effect(
   })
 )
 
-/** The `Sharding` of `Entity.makeTestClient` or `EntityTest` has no shards. */
+/** Whether this is the `Sharding` of `Entity.makeTestClient` or `EntityTest`, which has no shards. */
 export const isTestClient = (sharding: Sharding["Service"]): boolean => !Object.hasOwn(sharding, "hasShardId")
 
-/** A move waits this long for running timers, and then interrupts them. All entities of the shard wait with it. */
+/**
+ * When a shard moves, its running timers get this long to finish, and are then interrupted. All entities of the shard
+ * are delayed by this wait.
+ */
 const timerGracePeriod = "2 seconds"
 
 /** Runs the due timers of an entity. If this loads the entity, its handlers get the given context. */
@@ -72,9 +81,10 @@ type RunTimers = (key: string, shard: ShardId, context: Context.Context<never>) 
 /**
  * Returns a function that wakes an entity, if this runner has its shard.
  *
- * A wake-up is a call, so it obeys the shard's lock, and a move waits for running timers. It goes to a **receiver**: an
- * entity of a separate type, of which each shard has one. So it takes no place in a mailbox of the application, and Effect
- * does not keep the woken entity for `maxIdleTime`.
+ * A wake-up is sent as a call, so that it runs only under the shard's lock, and a move of the shard waits for running
+ * timers. The call does not go to the entity itself, but to a **receiver**: an entity of a separate type, of which each
+ * shard has one. So a wake-up takes no room in a mailbox of the application, and Effect does not keep the woken entity
+ * in memory for `maxIdleTime`.
  */
 export const makeWake = Effect.fnUntraced(function*(
   sharding: Sharding["Service"],
@@ -94,7 +104,8 @@ export const makeWake = Effect.fnUntraced(function*(
         Effect.raceFirst(runTimers(payload.key, shardId, context), endOfGrace)
     }
   })
-  // the handler also fails with `PersistenceError`. `wakeups.ts` limits the number of calls.
+  // The cast is needed because the handler can also fail with `PersistenceError`. The receiver needs no limits, because
+  // `wakeups.ts` limits the number of calls.
   yield* sharding.registerEntity(entity as unknown as Entity.Entity<string, never>, handlers, {
     concurrency: "unbounded",
     mailboxCapacity: "unbounded",

@@ -1,10 +1,16 @@
-/** The RPCs that each durable entity has in addition to its own. Stored data travels as JSON, and its receiver decodes it. */
+/**
+ * The internal RPCs that each durable entity has in addition to its own. Stored data is sent as JSON text, and the
+ * receiving process decodes it.
+ *
+ * `Wake` runs timers. The other RPCs serve **followers**, which read the events or the states of an entity. A
+ * **cursor** names a position in the entity's history of events. `feed.ts` shows the exchange.
+ */
 import * as Entity from "effect/cluster/Entity"
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
 
-/** The value of the event that marks a deletion. Each other event is a `Versioned`. */
+/** The stored value of the event that marks a deletion. Every other event is the JSON of a `Versioned`. */
 export const deletion = "null"
 
 export const Page = Schema.Struct({
@@ -24,7 +30,7 @@ export const Snapshot = Rpc.make("effect-gossip/Snapshot", {
   success: Schema.Struct({ cursor: Schema.String, state: Schema.String })
 })
 
-/** Returns whether a new follower may start after this cursor. If it may not, the follower gets a gap. */
+/** Returns whether a new follower may start after this cursor. If it may not, the follower gets a `Gap` update. */
 export const CheckCursor = Rpc.make("effect-gossip/CheckCursor", {
   payload: { cursor: Schema.String },
   success: Schema.Boolean
@@ -41,7 +47,10 @@ export const Read = Rpc.make("effect-gossip/Read", {
   success: Schema.NullOr(Page)
 })
 
-/** Sends an empty page at once, and then one for each commit of events or of a state. A slow receiver skips pages. */
+/**
+ * Sends an empty page immediately, and then one page for each commit that adds events or changes the state. A slow
+ * reader skips pages.
+ */
 export const Watch = Rpc.make("effect-gossip/Watch", { success: Page, stream: true })
 
 export const rpcs = [Snapshot, CheckCursor, Read, Watch] as const

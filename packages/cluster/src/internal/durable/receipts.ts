@@ -1,4 +1,7 @@
-/** Decides whether a call with an idempotency key has run before. */
+/**
+ * Decides whether a call with an idempotency key has run before. Such a call leaves a **receipt** in the store, with
+ * its reply and a fingerprint of its request. The id of the receipt is the key.
+ */
 import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import type { Activation, Lookup } from "./activation.ts"
@@ -21,13 +24,15 @@ export const make = (id: string, request: string, reply: string) => ({
   value: JSON.stringify({ reply, request } satisfies typeof Value.Type)
 })
 
-/** Starts the search for a receipt. Call this function before the call waits for its turn. */
+/** Starts the search for a receipt. Call this function before the call waits for other handlers of its entity. */
 export const lookUp = <S, T, E>({ findReceipt, key: entity }: Activation<S, T, E>, id: string): Lookup =>
   exceeds(id, maxIdSize)
     ? { value: fail(new TooLarge({ entity, part: "id", size: sizeOf(id), limit: maxIdSize })), end: Effect.void }
     : findReceipt(id)
 
-/** Returns the reply of the earlier call, if there was one. Run it in a turn. */
+/**
+ * Returns the reply of the earlier call, if there was one. Run it while the call has exclusive access to the entity.
+ */
 export const findReply = Effect.fnUntraced(function*<S, T, E>(
   activation: Activation<S, T, E>,
   id: string,
@@ -42,11 +47,12 @@ export const findReply = Effect.fnUntraced(function*<S, T, E>(
     const isSame = Requests.isSame(receipt.request, request)
     return isSame ? receipt.reply : yield* fail(new KeyReused({ entity, key: id.slice(id.indexOf(":") + 1) }))
   }
-  // an error would stop the timer forever, even if only a time in the payload differs
+  // If a timer sends another payload, only warn. `KeyReused` would fail the timer forever, even if only a timestamp in
+  // the payload differs.
   if (!Requests.isSame(receipt.request, request)) {
     yield* Effect.logWarning(`a timer has repeated its call to ${entity} with another payload, which has no effect`)
   }
-  // a timer can fail for longer than the retention, so each attempt renews the receipt
+  // Renew the receipt in each attempt, because a timer can keep failing for longer than a receipt is retained.
   activation.commit({ receipt: { id, value } })
   return receipt.reply
 })

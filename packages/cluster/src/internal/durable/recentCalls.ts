@@ -1,4 +1,9 @@
-/** The calls that an entity must not run again, with their replies. They are stored in the column `calls` of its row. */
+/**
+ * The calls that an entity must not run again, with their replies. They are stored in the column `calls` of its row.
+ *
+ * A calling process numbers its calls, and gives each open call a **slot**. It reuses a slot only after the call in it
+ * has ended, so the entity has to keep only the last call of each slot.
+ */
 import { StoredRecords } from "@effect-gossip/core/internal"
 import * as Result from "effect/Result"
 import * as Schema from "effect/Schema"
@@ -24,7 +29,7 @@ const Stored = Schema.Array(Schema.Tuple([Schema.String, Schema.Int, Schema.Int,
 const parse = StoredRecords.parseKeepingUnknownFields(Stored)
 
 export class RecentCalls {
-  /** In the order of their last calls. */
+  /** The callers by name. The one that has called most recently comes last. */
   readonly #callers = new Map<string, Caller>()
 
   /** Throws if the text is invalid. */
@@ -34,7 +39,10 @@ export class RecentCalls {
     }
   }
 
-  /** Returns `undefined` for a new call, and `null` for an old one without a reply. */
+  /**
+   * Returns the stored reply of a call. Returns `undefined` for a new call, and `null` for an old call whose reply is
+   * not kept.
+   */
   find({ caller: name, number, slot }: CallId): string | null | undefined {
     const caller = this.#callers.get(name)
     if (caller === undefined) return undefined

@@ -1,7 +1,8 @@
 /**
  * Carries the `PersistenceError` of a durable entity to a caller in another process.
  *
- * Each client has this error in its type, but the schema of the RPC does not. So it travels as a defect with a prefix.
+ * The type of each client includes this error, but the schema of the RPC does not, so the error cannot be encoded. The
+ * runner therefore sends it as a defect: a string with a prefix. The caller converts the string back to the error.
  */
 import * as Cause from "effect/Cause"
 import { PersistenceError } from "effect/cluster/ClusterError"
@@ -26,7 +27,7 @@ const toDefect = (cause: Cause.Cause<unknown>) => {
 const fromDefect = (received: Cause.Cause<unknown>) => {
   const defect = Cause.squash(received)
   if (typeof defect !== "string" || !defect.startsWith(prefix)) return undefined
-  // a newer runner can send a reason that this process does not know
+  // Keep the raw text if it does not decode, because a newer runner can send a reason that this process does not know.
   const cause = Option.getOrElse(decode(defect.slice(prefix.length)), () => defect)
   return Cause.fail(new PersistenceError({ cause }))
 }
@@ -38,7 +39,7 @@ const convert = <R extends Rpc.Any>(
   if (reply._tag !== "WithExit" || Exit.isSuccess(reply.exit)) return reply
   const cause = f(reply.exit.cause)
   if (cause === undefined) return reply
-  // the cause has only errors of the RPC, or of the cluster
+  // The cast is safe, because the cause has only errors of the RPC or of the cluster.
   // @effect-diagnostics-next-line unsafeEffectTypeAssertion:off
   return new Reply.WithExit<R>({ id: reply.id, requestId: reply.requestId, exit: Exit.failCause(cause) as Rpc.Exit<R> })
 }

@@ -1,8 +1,9 @@
 /**
  * Decides whether two calls with one idempotency key are the same request.
  *
- * A caller and a runner both drop the fields that they do not know. So the whole payload counts only if both calls have
- * passed the same schemas. After a deploy has changed one of these, only the required fields count.
+ * A caller and a runner both drop the fields that their schemas do not know. So the whole payloads are compared only if
+ * both calls have used the same schemas. If a deploy has changed one of the schemas between the calls, only the
+ * required fields are compared.
  */
 import * as Predicate from "effect/Predicate"
 import * as Result from "effect/Result"
@@ -13,7 +14,10 @@ import * as SchemaAST from "effect/SchemaAST"
 const sortFields = (_: string, json: unknown) =>
   Predicate.isObject(json) ? Object.fromEntries(Object.entries(json).sort(([a], [b]) => a < b ? -1 : 1)) : json
 
-/** Two lanes of FNV-1a. The result is stored, so it must never change. It only detects mistakes, and protects nothing. */
+/**
+ * Hashes JSON with FNV-1a, twice with different multipliers. The result is stored, so this function must never change.
+ * The hash only detects mistakes, and is no protection against an attacker.
+ */
 const fingerprint = (json: unknown): string => {
   const text = JSON.stringify(json, sortFields)
   return [0x01000193, 0x5bd1e995].map((prime) => {
@@ -54,7 +58,11 @@ export const describe = (rpc: Rpc.Any): string => {
   return description
 }
 
-/** Returns a function from a payload as JSON, and the result of `describe` at its caller, to the text in a receipt. */
+/**
+ * Returns a function that computes the text by which a request is recognized later. That function takes the payload as
+ * JSON, and the caller's result of `describe`. The text has three fingerprints: of the whole payload, of its required
+ * fields, and of both schemas.
+ */
 export const make = (rpc: Rpc.Any) => {
   const ast = SchemaAST.toEncoded(payloadOf(rpc).ast)
   return (json: unknown, atCaller = describe(rpc)): string =>

@@ -1,6 +1,9 @@
 /**
- * Keeps each entity of a type in memory while Effect Cluster or a wake-up holds it. Above the bound, the entity that has
- * been idle for the longest time gives up its claim. After a lost claim, the next use loads an entity again.
+ * Keeps the loaded entities of one type, the **residents**, in memory while Effect Cluster or a timer's wake-up holds
+ * them.
+ *
+ * If more than `limit` entities are loaded, the one that has been idle for the longest time is unloaded, and gives up
+ * its claim (the right to write its row). If an entity has lost its claim for any reason, its next use loads it again.
  */
 import type { PersistenceError } from "effect/cluster/ClusterError"
 import type * as Context from "effect/Context"
@@ -20,14 +23,17 @@ interface Slot<A> {
   holders: number
   /** The open calls, streams and wake-ups. */
   users: number
-  /** Owns the scope of the resident. */
+  /** The fiber that loads the entity, and keeps its scope open until the claim is lost. */
   fiber?: Fiber.Fiber<unknown, unknown>
   loading?: Deferred.Deferred<A, PersistenceError> | undefined
   resident?: A | undefined
 }
 
 export interface Hold<A> {
-  /** The entity is in use until the scope closes. Each request has a scope of its own. */
+  /**
+   * Returns the entity, and loads it if necessary. The entity counts as in use until the scope closes. Each request has
+   * a scope of its own.
+   */
   readonly get: Effect.Effect<A, PersistenceError, Scope>
   readonly release: Effect.Effect<void>
 }
@@ -48,7 +54,10 @@ export const make = <A extends Resident, R>(
     slot.resident = undefined
   }
 
-  /** Call this function after each change of a slot. An entity in use stays, so the bound refuses no call. */
+  /**
+   * Updates `loaded` and `idle`, and unloads idle entities above the limit. Call it after each change of a slot. An
+   * entity that is in use is never unloaded, so the limit makes no call fail.
+   */
   const update = (slot: Slot<A>) => {
     if (slot.holders === 0) return
     idle.delete(slot)
@@ -68,7 +77,7 @@ export const make = <A extends Resident, R>(
         slot.users += change
         update(slot)
       })
-    // `acquireRelease` would copy the context for each call
+    // This avoids `acquireRelease`, which would copy the context for each call.
     return Effect.uninterruptible(Effect.andThen(count(1), Scope.use((scope) => addFinalizer(scope, count(-1)))))
   }
 
@@ -80,7 +89,7 @@ export const make = <A extends Resident, R>(
       update(slot)
       return Deferred.done(loading, exit)
     }
-    // the finalizers of the former handlers run before the new ones are built
+    // Wait for the former fiber, so that the finalizers of its handlers run before the new handlers are built.
     const former = slot.fiber === undefined ? Effect.void : Fiber.await(slot.fiber)
     const live = Effect.andThen(former, load(key)).pipe(
       Effect.onExit(finish),

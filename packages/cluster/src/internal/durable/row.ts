@@ -1,8 +1,8 @@
 /**
- * The data of one entity: its state, its timers, and the bounds of its history.
+ * The data of one durable entity: its state, its timers, and the bounds of its history of events.
  *
- * Each stored object can have further fields, which a later release has added. They must survive a rollback, so always
- * change such an object by spreading it.
+ * Each stored object can have further fields, which a later release has added. These fields must survive a rollback to
+ * this release. So always change such an object by spreading it, as in `{ ...timer, failures }`.
  */
 import { StoredRecords } from "@effect-gossip/core/internal"
 import * as Effect from "effect/Effect"
@@ -15,29 +15,35 @@ const StoredTimer = Schema.Struct({
   id: Schema.String,
   name: Schema.optional(Schema.String),
   at: Schema.Int,
-  /** The timer was set without a time, and has not failed. It is due on any clock, and `at` is the time of its creation. */
+  /**
+   * The timer was set without a time, and has not failed. Such an **outbox** timer is due immediately, whatever the
+   * clock shows. Its `at` is the time of its creation.
+   */
   isOutbox: Schema.optional(Schema.Literal(true)),
   failures: Schema.Int,
-  /** Number of the latest failures in a row that were unfinished attempts. */
+  /** How many of the latest attempts in a row have started but never finished, for example because of a crash. */
   crashes: Schema.optional(Schema.Int),
-  /** The mark of an attempt that has started: see `crashes.ts`. */
+  /** Set before an attempt starts, so that the next owner can see that it has not finished. See `crashes.ts`. */
   isStarted: Schema.optional(Schema.Literal(true)),
   /** How often each call of the timer has got a new idempotency key: see `timerCalls.ts`. */
   retries: Schema.optional(Schema.Record(Schema.String, Schema.Int)),
-  /** Whether the timer belongs to a deletion, so that it does not make the entity exist. */
+  /** Set on the outbox timers that remain after a deletion. With only such timers, the entity counts as deleted. */
   isAfterDeletion: Schema.optional(Schema.Boolean),
   payload: Versioned
 })
 export type StoredTimer = typeof StoredTimer.Type
 
-/** The numbers are positions of events. */
+/** The bounds of the history. The numbers are positions of events, and the first event has the position 1. */
 const History = Schema.Struct({
-  /** A new id for each row, from its first event on. It is a part of each cursor, so cursors are never reused. */
+  /**
+   * A unique id, which the row gets with its first event. It is part of each cursor (the text with which a reader
+   * resumes after an event), so cursors are never reused.
+   */
   epoch: Schema.String,
   last: Schema.Int,
-  /** The last event that is gone. */
+  /** The events up to and including this position have been removed. */
   trimmed: Schema.Int,
-  /** The last deletion of the entity, which counts as an event. */
+  /** The position of the entity's last deletion, which counts as an event. It is 0 if there was none. */
   deleted: Schema.Int
 })
 export type History = typeof History.Type
@@ -54,7 +60,7 @@ export type Value = typeof Value.Type
 export interface State<S> {
   readonly value: S
   readonly stored: Versioned | null
-  /** The state as JSON, with and without its unknown fields. Absent if there are none. */
+  /** The state as JSON, with and without the fields that its schema does not know. Absent if it has no such fields. */
   readonly fields?: { readonly all: unknown; readonly known: unknown } | undefined
 }
 

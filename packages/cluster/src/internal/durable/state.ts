@@ -1,4 +1,7 @@
-/** The `State` that handlers use. Each operation goes to the draft of the handler in whose fiber it runs. */
+/**
+ * Implements the `State` that the handlers of a durable entity use. Each running handler has its own draft, which
+ * collects its uncommitted changes. An operation goes to the draft of the handler in whose fiber it runs.
+ */
 import * as DateTime from "effect/DateTime"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"

@@ -1,11 +1,14 @@
-/** Describes commits and timers for the timeline of a simulation. In production there is no observer, so nothing runs. */
+/**
+ * Reports commits and timers to the timeline of a simulation. In production there is no observer, so nothing is
+ * reported.
+ */
 import type { ActionObserver } from "@effect-gossip/core/internal/testing"
 import type * as Effect from "effect/Effect"
 import type { Scope } from "effect/Scope"
 import type { Change } from "./draft.ts"
 import type { Timer } from "./models.ts"
 
-/** The errors of the handler only reach the log, so their type does not matter. */
+/** The handler of timers. The type omits its errors, because they are only logged. */
 export type OnTimer<T> = (timer: Timer<T>) => Effect.Effect<unknown, never, Scope>
 
 const count = (items: ReadonlyArray<unknown>, noun: string) =>

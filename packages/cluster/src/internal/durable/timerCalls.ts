@@ -1,8 +1,9 @@
 /**
- * The calls to entities in one attempt of a timer.
+ * Gives idempotency keys to the calls that one attempt of a timer makes to entities.
  *
- * Each attempt gives its calls the same idempotency keys, so it gets the same answers and takes the same branches. If a
- * refused call could succeed in a later attempt, the timer would have both paid and refunded.
+ * Each attempt gives its calls the same keys, so it gets the same answers and takes the same branches. An answer is a
+ * reply, or an error of the handler (a **refusal**). For example, a timer asks for a payment, is refused, refunds the
+ * buyer, and then fails. If the payment could succeed in the next attempt, the timer would have both paid and refunded.
  */
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
@@ -21,23 +22,24 @@ export class TimerCalls {
   readonly #counts = new Map<string, number>()
   /** The targets with a call that has ended without an answer. */
   readonly #unanswered = new Set<string>()
-  /** The errors that have arrived since the last call began, by the name of their call. */
+  /** The refusals that have arrived since the last call began, by the name of their call: its target and its number. */
   readonly #lastErrors = new Map<string, unknown>()
 
   constructor(timer: StoredTimer) {
     this.#timer = timer
   }
 
-  /** Makes a call. An error of the cluster becomes a defect, so that the handler cannot take it for a refusal. */
+  /** Makes a call. An error of the cluster becomes a defect, so that the handler cannot mistake it for a refusal. */
   run<A, E>(call: Effect.Effect<A, E>): Effect.Effect<A, E> {
     this.#lastErrors.clear()
     return Effect.catchIf(call, (error) => !isAnswer(Exit.fail(error)), Effect.die)
   }
 
-  /** Makes a call with an automatic key. */
+  /** Makes a call whose key is derived from the timer's id, the RPC, and the number of earlier calls to this target. */
   runWithKey<A, E>(entity: string, tag: string, send: (key: string) => Effect.Effect<A, E>): Effect.Effect<A, E> {
     const target = `${entity} ${tag}`
-    // the call can be a retry or a new one, so neither the old key nor the next one is safe
+    // Fail the attempt if an earlier call to this target has an unknown result. This call can be a retry of that one or
+    // a new call, so neither the old key nor the next one is safe.
     if (this.#unanswered.has(target)) {
       return Effect.die(new Error(`an earlier call of ${tag} to ${entity} has no result, so the timer must run again`))
     }
@@ -53,7 +55,11 @@ export class TimerCalls {
       }))
   }
 
-  /** Returns the field `retries` after a failure. A refused call gets a new key if the timer has only passed on its error. */
+  /**
+   * Returns the timer's field `retries` after the attempt has failed with `cause`. If the timer has failed with the
+   * very error that its last call has returned, the count of that call rises. The call then gets a new key in the next
+   * attempt, and so runs again.
+   */
   retriesAfter(cause: Cause.Cause<unknown>): StoredTimer["retries"] {
     const retries = { ...this.#timer.retries }
     for (const [name, error] of this.#lastErrors) {

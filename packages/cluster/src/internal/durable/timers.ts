@@ -1,8 +1,11 @@
 /**
- * Runs the due timers of an entity.
+ * Runs the due timers of one durable entity.
  *
- * A timer holds the turn only from a use of the state until its fiber waits. `journal.ts` keeps its changes in
- * between.
+ * A handler needs the entity's **turn** (exclusive access) to use the state. A timer takes the turn when it uses the
+ * state, and gives it up as soon as its fiber waits, so that a slow timer does not block the entity. `journal.ts` keeps
+ * the timer's changes until they are committed together at the end.
+ *
+ * A timer that may have crashed a process stores a **mark** (the flag `isStarted`) before it runs: see `crashes.ts`.
  */
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
@@ -26,7 +29,10 @@ import type { Wakeups } from "./wakeups.ts"
 /** Number of timers of one entity that can run at once. */
 const maxRunning = 64
 
-/** An interrupted attempt waits this long until the store has removed its mark. The move of the shard waits with it. */
+/**
+ * An interrupted attempt waits at most this long until the store has removed its mark. This wait also delays the move
+ * of the shard.
+ */
 const withdrawalTimeout = "2 seconds"
 
 class StaleRead extends Error {
@@ -46,7 +52,10 @@ export const make = <S, T, E>(
   const marks = new Set<Row.StoredTimer>()
   const suspects = new WeakSet(wakeups.crashes?.suspectsOf(shard.id, activation.stored().timers))
   const gate = Effect.suspend(activation.gate)
-  /** Timers with a stale read try again one at a time, so that they do not disturb each other again. */
+  /**
+   * A timer that would have overwritten a newer change (`StaleRead`) gets a second try without a pause. These tries run
+   * one at a time, so that they do not conflict with each other again.
+   */
   const secondTries = Semaphore.makeUnsafe(1)
   const isSet = (timer: Row.StoredTimer) => !activation.isLost() && activation.current().timers.includes(timer)
 
@@ -56,7 +65,7 @@ export const make = <S, T, E>(
     journal.apply(activation.current(), (draft) => draft.removeTimer((other) => other === timer))
     let held: Ticket | undefined
 
-    /** `before` runs in the turn, unless the timer already has it. */
+    /** Runs `use` in the turn. If the timer has to take the turn first, `before` runs between taking it and `use`. */
     const inTurn = <A, X>(before: Effect.Effect<void>, use: () => Effect.Effect<A, X>) =>
       Effect.suspend(() =>
         held !== undefined ? use() : Effect.acquireUseRelease(
@@ -67,7 +76,8 @@ export const make = <S, T, E>(
               held = ticket
               return use()
             }),
-          // the new fiber starts when this one waits
+          // Give up the turn in a new fiber. That fiber starts only when the timer's fiber waits, so the timer keeps
+          // the turn until then.
           (ticket) =>
             Effect.forkDetach(Effect.suspend(() => {
               if (held === ticket) held = undefined
@@ -76,7 +86,8 @@ export const make = <S, T, E>(
         )
       )
 
-    // the timer can pass the state to other systems, so it may only see stored state
+    // Wait until all changes are stored before the timer sees the state, because it can pass the state to other
+    // systems.
     const awaitStored = Effect.catch(gate, () => Effect.interrupt)
     const withRow = <A>(use: (row: Row.Row<S>) => A) =>
       inTurn(awaitStored, () => Effect.sync(() => use(activation.current())))
@@ -101,11 +112,14 @@ export const make = <S, T, E>(
     wakeups.failing.delete(id)
   }, Effect.provideService(PreventSchedulerYield, true))
 
-  /** A pause counts by the slower of two clocks. So it does not grow if one of them was ahead at its start. */
+  /**
+   * Returns how many milliseconds this runner's clock is ahead of the store's clock, or 0. The pause after a failure is
+   * measured on whichever clock is behind, so it does not grow if one clock was ahead at its start.
+   */
   const lead = () => Math.max(0, Math.floor(clock.currentTimeMillisUnsafe() - activation.latestNow()))
   const dueAt = (timer: Row.StoredTimer) => Row.dueAt(timer) + (timer.failures > 0 ? lead() : 0)
 
-  /** Returns whether the timer was still set. */
+  /** Replaces a timer in the row, and commits that change. Returns whether the timer was still set. */
   const replace = (timer: Row.StoredTimer, next: Row.StoredTimer) =>
     turns.run(Effect.sync(() => {
       if (!isSet(timer)) return false
@@ -135,7 +149,11 @@ export const make = <S, T, E>(
     return postpone(timer, pause, { crashes: undefined, retries: calls.retriesAfter(cause) }, log)
   }
 
-  /** A crash hurts other entities, so this pause grows faster. Its random part separates the timers of one crash. */
+  /**
+   * Postpones a timer whose last attempt has not finished. The pause grows faster than after an ordinary failure,
+   * because a crash also hurts other entities. It is partly random, so that the timers of one crash do not run together
+   * again.
+   */
   const onCrash = Effect.fnUntraced(function*(timer: Row.StoredTimer) {
     const crashes = (timer.crashes ?? 0) + 1
     const longest = pauseAfter(timer.failures + 1 + crashes)
@@ -176,7 +194,10 @@ export const make = <S, T, E>(
       )
     })
 
-  /** Stores a mark before the attempt. An orderly move takes it back, so that the attempt does not count. */
+  /**
+   * Stores a mark, and then runs the attempt. If the attempt is interrupted while this runner still has the shard's
+   * lock, as in an orderly move, the mark is removed. The attempt then does not count as a crash.
+   */
   const runWithMark = (timer: Row.StoredTimer) => {
     const marked: Row.StoredTimer = { ...timer, isStarted: true }
     const withdraw = Effect.ignore(Effect.timeout(Effect.andThen(replace(marked, timer), gate), withdrawalTimeout))

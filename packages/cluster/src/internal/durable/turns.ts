@@ -1,5 +1,6 @@
 /**
- * Lets the handlers of an entity run one at a time, strictly in the order of their arrival.
+ * Lets the handlers of an entity run one at a time, strictly in the order of their arrival. A handler joins the queue
+ * and gets a **ticket**. Its **turn** begins when all earlier tickets have left the queue.
  *
  * Unlike a permit of a `Semaphore`, a ticket can be given up from any fiber, and before or after its turn has come.
  */
@@ -32,8 +33,8 @@ export class Turns {
   }
 
   /**
-   * Lets the waiting handlers run in this tick, so that they share a commit even if the store is synchronous. Handlers
-   * that arrive meanwhile wait for the next tick.
+   * Passes the turn on. The handlers that are already waiting run in this tick, so that they share a commit even if the
+   * store is synchronous. Handlers that arrive meanwhile wait for the next tick.
    */
   #pass(): Effect.Effect<unknown> {
     const first = () => this.#queue.values().next().value
@@ -44,7 +45,7 @@ export class Turns {
     return first()?.open ?? Effect.void
   }
 
-  /** Runs an effect in a turn. `limit` can bound the wait for it. */
+  /** Runs an effect in a turn. `limit` wraps the wait for the turn, for example to add a timeout. */
   run<A, E, R, E2 = never>(
     effect: Effect.Effect<A, E, R>,
     limit: (wait: Effect.Effect<void>) => Effect.Effect<void, E2> = (wait) => wait

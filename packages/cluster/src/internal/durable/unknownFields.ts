@@ -10,13 +10,19 @@ export type List = ReadonlyArray<unknown>
 
 export const isList = (json: unknown): json is List => Array.isArray(json)
 
-/** A map is a list of pairs in JSON, so the first item of an inner list also counts as an id. */
+/**
+ * Returns the `id` of an object, or the first item of a list. The latter is the key of an entry, because a map is a
+ * list of pairs in JSON.
+ */
 const idOf = (element: unknown): string | undefined =>
   JSON.stringify(isList(element) ? element[0] : Predicate.isObject(element) ? element.id : undefined)
 
 type Identify = (element: unknown, index: number) => string | undefined
 
-/** Returns for each element of `next` the index of the same element in `known`. Each rule matches some of the rest. */
+/**
+ * Returns for each element of `next` the index of the same element in `known`, if there is one. The rules apply in
+ * order. Each rule matches the elements that are still unmatched, and for which it returns the same identity.
+ */
 export const matchElements = (
   known: List,
   next: List,

@@ -1,7 +1,9 @@
 /**
- * Wakes entities at the times of their timers. Each type has its own schedule and limits, so its backlog delays no other type.
+ * Wakes durable entities when their timers are due. A **wake-up** loads an entity, and runs its due timers.
  *
- * The schedule holds only the near future. Commits add to it at once, so the poll can be rare.
+ * The runner keeps a schedule of the next few seconds in memory, and fills it by polling the store. A commit adds its
+ * timers to the schedule directly, so the poll can be rare. Each entity type has its own schedule and limits, so that
+ * its backlog delays no other type.
  */
 import * as Cause from "effect/Cause"
 import { Clock } from "effect/Clock"
@@ -22,20 +24,32 @@ import { CurrentNode, isTestClient, otherShards } from "./placement.ts"
 const pollInterval = 5000
 /** A runner polls as soon as it has new shards. It looks for them at this interval, without a query. */
 const shardCheckInterval = 500
-/** The interval of the collection, and of the search for rows whose group of shards has changed. */
+/**
+ * The time between two sweeps. A sweep cleans expired records in the store. It also looks for overdue timers in all
+ * shards, which finds the rows of entities whose shard group has changed.
+ */
 const sweepInterval = 60_000
 const queryTimeout = 10_000
-/** The poll rounds times up to this step, so that entities which wake together share their claim and their commit. */
+/**
+ * The poll rounds times up to a multiple of this step. Entities then wake together, and share the batches in which they
+ * are loaded and written.
+ */
 const wakeStep = 50
-/** A sleep does not notice a step of the wall clock. So it reads this clock again after this time. */
+/** The longest single sleep. A sleep does not notice a jump of the wall clock, so the clock is read again after it. */
 const maxSleep = 1000
 
 const pageSize = 1000
-/** The poll of a type pauses while its schedule has this many entities. Commits stop adding to it at twice this number. */
+/**
+ * The poll of a type pauses while its schedule has this many entities. Commits stop adding to the schedule at twice
+ * this number.
+ */
 const maxScheduled = 10_000
-/** Number of open wake-ups of one type. Each of them runs the timers that were due in one entity at its start. */
+/** Maximum number of running wake-ups of one type. Each runs the timers of one entity that were due when it began. */
 const maxAwake = 2048
-/** Number of wake-ups in one turn of the event loop. A backlog must not block the loop, or the runner loses its locks. */
+/**
+ * Maximum number of wake-ups that start in one turn of the event loop. Without this limit, a backlog could block the
+ * loop until the runner loses its shard locks.
+ */
 const maxPerTurn = 32
 
 type Wake = (key: string) => Effect.Effect<void, { readonly _tag: string }>
@@ -44,7 +58,7 @@ interface Type {
   readonly wake: Wake
   readonly awake: Semaphore.Semaphore
   readonly scheduled: Map<string, { readonly at: number; readonly fiber: Fiber.Fiber<void> }>
-  /** Whether the type reads a backlog from the store. Other polls leave it out meanwhile. */
+  /** Whether this type is reading a backlog from the store, page by page. The regular poll skips the type meanwhile. */
   isBehind: boolean
 }
 
@@ -64,7 +78,8 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
   const awaitTurn = Semaphore.makeUnsafe(maxPerTurn).withPermit(Effect.yieldNow)
   const types = new Map<string, Type>()
   const now = () => clock.currentTimeMillisUnsafe()
-  // a test can skip years, so it has no loops. Its process is the only writer, and knows all timers.
+  // Under a test client, no polling loops run, because a test can advance its clock by years. The schedule holds all
+  // timers instead. This works because the process of the test is the only writer.
   const isAlone = isTestClient(sharding)
   const horizon = isAlone ? Number.MAX_SAFE_INTEGER : 2 * pollInterval
   const capacity = isAlone ? Infinity : maxScheduled
@@ -77,7 +92,8 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
     return Effect.logWarning(`could not load ${key} for its timers`, cause)
   }
 
-  // after any other failure, the next poll finds the entity again
+  // Wakes an entity, and retries after a growing pause if it cannot load until its row or the code changes. Other
+  // failures need no handling, because the next poll finds the entity again.
   const wake = ({ scheduled }: Type, key: string) =>
     Effect.suspend(() => {
       scheduled.delete(key)
@@ -93,7 +109,10 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
       return rest <= 0 ? Effect.void : Effect.andThen(Effect.sleep(rest), sleepUntil(at))
     })
 
-  /** Keeps the earliest time for each entity. A needless wake-up is harmless, and schedules the next one. */
+  /**
+   * Schedules a wake-up. Only the earliest time of each entity is kept. A needless wake-up is harmless, and each
+   * wake-up schedules the next one.
+   */
   const schedule = (key: string, time: number): void => {
     const type = types.get(typeOf(key))
     if (type === undefined) return
@@ -110,7 +129,7 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
     scheduled.set(key, { at, fiber: runFork(run) })
   }
 
-  /** Schedules one page. Returns its last row if more can follow. */
+  /** Reads one page of due rows, and schedules their wake-ups. Returns the last row if more pages can follow. */
   const readPage = Effect.fnUntraced(function*(query: DueQuery) {
     const page = yield* Effect.timeout(store.due(query), queryTimeout)
     for (const { key, wake } of page) schedule(key, isAlone || wake < 0 ? wake : Math.ceil(wake / wakeStep) * wakeStep)
@@ -123,7 +142,10 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
     }
   })
 
-  /** All types share the first page. If it is full, each type goes on at its own pace. */
+  /**
+   * Reads the timers that are due up to `until`. One query reads the first page for all types. If that page is full,
+   * each type reads its further pages in a fiber of its own.
+   */
   const poll = Effect.fnUntraced(function*(shards: ReadonlyArray<string> | undefined, until: number) {
     const current = [...types].filter(([, { isBehind }]) => !isBehind)
     if (shards?.length === 0 || current.length === 0) return

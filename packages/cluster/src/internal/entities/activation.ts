@@ -1,8 +1,10 @@
 /**
- * One run of an entity on this runner, from its first call until it stops. A restart after a defect only builds new handlers.
+ * An **activation** is one run of an entity on this runner, from its first call until it stops. A restart after a
+ * defect only builds new handlers, and belongs to the same activation.
  *
- * An entity **retires** when its shard moves, its runner stops or its layer closes. It then takes no new call, and Effect
- * Cluster waits up to `entityTerminationTimeout` for its open calls. Effect has no event for this, so the runner polls.
+ * An entity **retires** when its shard moves, its runner stops or its layer closes. It then takes no new call, and
+ * Effect Cluster waits up to `entityTerminationTimeout` for its open calls. Effect has no event for this, so the runner
+ * polls.
  */
 import { CurrentAddress, KeepAliveLatch } from "effect/cluster/Entity"
 import type { EntityAddress } from "effect/cluster/EntityAddress"
@@ -37,7 +39,10 @@ export interface Activations {
   readonly retireAll: Effect.Effect<void>
 }
 
-/** A shard returns only after its entities have stopped, so no entity misses a move between two checks. */
+/**
+ * The time between two checks for shards that have left this runner. Polling misses no move, because a shard can only
+ * return after its entities have stopped.
+ */
 const checkInterval = "50 millis"
 
 /** Starts the one fiber that watches the shards of a runner. Returns a constructor for each layer of entities. */
@@ -48,9 +53,14 @@ export const watch = Effect.fnUntraced(function*({ hasShardId }: Sharding["Servi
   yield* Effect.forkScoped(Effect.forever(isNeeded.whenOpen(Effect.delay(checkAll, checkInterval))))
 
   return (): Activations => {
-    /** Effect makes one `KeepAliveLatch` for each activation, and keeps it through restarts. */
+    /**
+     * The activations by their `KeepAliveLatch`. Effect makes one such latch for each, and keeps it through restarts.
+     */
     const activations = new WeakMap<Latch.Latch, Activation>()
-    /** The entities of a shard share one latch, so the cost of a check does not grow with their number. */
+    /**
+     * A latch for each shard, which opens when the shard leaves this runner. The entities of a shard share it, so the
+     * cost of a check does not grow with their number.
+     */
     const moves = new Map<string, { readonly shard: ShardId; readonly latch: Latch.Latch }>()
     let isClosed = false
     const hasLeft = (shard: ShardId) => isClosed || !hasShardId(shard)

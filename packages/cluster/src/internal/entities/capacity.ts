@@ -1,8 +1,10 @@
 /**
  * Applies the option `maxResidentEntities` in place of Effect Cluster.
  *
- * Effect counts all entities together, and frees idle ones only every 5 s. So many ids of one durable type would stop all
- * other entities. Here, only plain entities take a **place**. `../durable/residents.ts` bounds the durable ones.
+ * Effect counts all entities together, and frees idle ones only every 5 s. So calls to many ids of one durable type
+ * would keep all other entities from starting. Here, the limit applies only to **plain** entities, which are those that
+ * are not durable. Each of them occupies one **place** while it runs. `../durable/residents.ts` limits the durable
+ * ones.
  */
 import { KernelStatus } from "@effect-gossip/core/internal"
 import { Membership } from "@effect-gossip/core/membership/Membership"
@@ -19,10 +21,10 @@ import * as Layer from "effect/Layer"
 import { elapsed } from "../durable/elapsed.ts"
 import { keyOf } from "./openCalls.ts"
 
-/** A reached bound is a problem for this many milliseconds. */
+/** After the limit was reached, the node reports the problem `TooManyEntities` for this many milliseconds. */
 const problemTime = 60_000
 
-/** Returns the bound, and a function that reports that it is reached. */
+/** Returns the limit, and the function `onReached`, which reports that the limit is reached. */
 export const makeBound = Effect.fnUntraced(function*(
   { id, maxResidentEntities, status }: { id: string; status: KernelStatus; maxResidentEntities: number | "unbounded" },
   about: string,
@@ -58,7 +60,7 @@ export class Places extends Context.Service<Places>()("@effect-gossip/cluster/in
     const places = new Map<string, { readonly address: EntityAddress; holders: number }>()
     const shouldRead = Latch.makeUnsafe()
 
-    /** Returns the effect that gives the place back. */
+    /** Takes the place of an entity, or shares it if it is taken. Returns the effect that gives the place back. */
     const take = (address: EntityAddress) => {
       const key = keyOf(address)
       const place = places.get(key) ?? { address, holders: 0 }
@@ -92,7 +94,10 @@ export class Places extends Context.Service<Places>()("@effect-gossip/cluster/in
           (end) => end
         ),
 
-      /** Leaves the persisted messages without a place in the storage. Each message can start one entity. */
+      /**
+       * Wraps a message storage, so that a read returns no more messages than there are free places, because each
+       * message can start one entity. If no place is free, it returns only messages for entities that have a place.
+       */
       limitReads: (storage: MessageStorage.MessageStorage["Service"]): typeof storage => ({
         ...storage,
         unprocessedMessages: Effect.fnUntraced(function*(shards, options) {
@@ -114,10 +119,10 @@ export class Places extends Context.Service<Places>()("@effect-gossip/cluster/in
   static readonly layer = Layer.effect(Places, Places.make)
 }
 
-/** Provide this layer to `Sharding.layer`. It lifts Effect's own bound. */
+/** Turns off Effect's own limit, and applies `limitReads` to the storage. Provide this layer to `Sharding.layer`. */
 export const layerUnbounded = Layer.effectContext(Effect.gen(function*() {
   const storage = yield* MessageStorage.MessageStorage
-  // Effect Cluster recognizes this storage by its identity
+  // Do not wrap the no-op storage, because Effect Cluster recognizes it by its identity.
   const limited = storage === MessageStorage.noop ? storage : (yield* Places).limitReads(storage)
   const config = Context.make(ShardingConfig, { ...(yield* ShardingConfig), maxResidentEntities: "unbounded" })
   return Context.add(config, MessageStorage.MessageStorage, limited)

@@ -1,4 +1,7 @@
-/** Wraps the build of an entity and its handlers, for the lock, for restarts and for the end of streams. */
+/**
+ * Wraps the effect that builds the handlers of an entity, and the handlers themselves. The wrappers start a handler
+ * only under the shard's lock, record defects for `restarts.ts`, and end open streams when the entity has to stop.
+ */
 import * as Cause from "effect/Cause"
 import type { Request } from "effect/cluster/Entity"
 import type { ShardId } from "effect/cluster/ShardId"
@@ -31,7 +34,10 @@ interface Options {
   readonly areDefectsFatal: boolean
 }
 
-/** Stands in for a defect that this module cannot see, such as that of a middleware. */
+/**
+ * The cause that is recorded if an entity gets a call again before its handler has started. The entity has then
+ * restarted after a defect that this module cannot see, such as that of a middleware.
+ */
 const notStarted = Cause.die(
   new Error("the entity keeps restarting before it starts this call. The log of its runner has the defect")
 )
@@ -55,7 +61,10 @@ const make = Effect.fnUntraced(function*<R>(build: Effect.Effect<unknown, never,
   const built = yield* restarts.build(activation, Effect.provideService(build, CurrentActivation, activation))
   const limit = [...rpcs.values()].some(isStream) ? yield* OpenStreams.make(activation) : undefined
 
-  /** A queued handler starts only while the runner holds the lock. If the lock is gone for good, the entity stops. */
+  /**
+   * Waits until the runner holds the shard's lock, so that no queued handler starts without it. If the lock does not
+   * return, the entity stops, which interrupts the wait.
+   */
   const awaitLock: Effect.Effect<void> = Effect.suspend(() =>
     holds(activation.address.shardId)
       ? Effect.void
@@ -69,7 +78,7 @@ const make = Effect.fnUntraced(function*<R>(build: Effect.Effect<unknown, never,
     return limit && isStream(rpc) ? (...args) => limit(guarded(...args)) : guarded
   }
 
-  /** Tells an open call which entity has got it, and records its defects. */
+  /** Wraps a handler, so that it records in `OpenCalls` which activation has got the call, and the call's defects. */
   const observe = (rpc: Rpc.AnyWithProps, handle: Handler): Handler => (request, ...rest) => {
     const call = calls.get(request)
     if (call === undefined) return handle(request, ...rest)
@@ -92,6 +101,6 @@ const make = Effect.fnUntraced(function*<R>(build: Effect.Effect<unknown, never,
   return Object.fromEntries(Array.from(rpcs, ([tag, rpc]) => [tag, observe(rpc, throwAsDefect(handlerOf(rpc)))]))
 })
 
-/** The handlers keep their types. The entity manager provides the scope. */
+/** Wraps a build. The cast is safe, because the handlers keep their types, and Effect provides the scope. */
 export const wrap = <Handlers, R>(build: Effect.Effect<Handlers, never, R>, options: Options) =>
   make(build, options) as unknown as typeof build

@@ -1,8 +1,9 @@
 /**
  * Makes `Entity.keepAlive` and `EntityResource` work without a message storage.
  *
- * Effect sends a persisted message to the entity itself, which is a defect without a storage. This module sends it in
- * memory. The entity then does not stop while it is idle, but only a call starts it again after a move.
+ * Effect keeps an entity alive by sending it a persisted message, which is a defect without a storage. This module
+ * sends the message in memory instead. The entity then does not stop while it is idle. But after its shard has moved,
+ * it starts again only when it gets a call.
  */
 import { Persisted } from "effect/cluster/ClusterSchema"
 import { KeepAliveRpc } from "effect/cluster/Entity"
@@ -23,7 +24,8 @@ export const make = Effect.gen(function*() {
     if (message._tag !== "OutgoingRequest" || message.rpc !== KeepAliveRpc) return yield* sendOutgoing(message, discard)
     if (!hasShardId(message.envelope.address.shardId)) return
     const inMemory = new Message.OutgoingRequest({ ...message, rpc, annotations: rpc.annotations })
-    // an entity takes the message only after its build, and the build may be the sender
+    // Send in a separate fiber to avoid a deadlock. An entity takes the message only after its handlers are built, and
+    // the code that builds them may be the sender.
     yield* Effect.forkIn(Effect.ignoreCause(sendOutgoing(inMemory, discard)), scope, { startImmediately: true })
   })
   return send

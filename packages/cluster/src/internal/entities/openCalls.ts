@@ -48,9 +48,9 @@ export class Call {
     this.#holdsLock = holdsLock
   }
 
-  /** Passes the call to its entity. This waits for the handlers, but not beyond `end`. */
+  /** Passes the call to its entity, which can involve waiting until its handlers are built. `end` stops this wait. */
   deliver<E>(send: Effect.Effect<void, E>): Effect.Effect<void, E> {
-    // a race would cost each call a second fiber
+    // `end` interrupts this fiber. A race against the end would cost each call a second fiber.
     const start = Effect.forkChild(Effect.onError(send, () => this.forget), { startImmediately: true })
     return Effect.flatMap(start, (delivery) => {
       this.#delivery = delivery
@@ -59,9 +59,12 @@ export class Call {
   }
 
   /**
-   * Passes on a reply of the entity. The caller repeats each call that is interrupted after the loss of the lock. If a
-   * retiring entity interrupts a stream or a durable call, the caller repeats it too. It repeats another call only in
-   * place of a restart, which would have done the same.
+   * Passes on a reply of the entity. If the call was interrupted, the reply is marked so that the caller repeats the
+   * call, in these cases:
+   *
+   * - The runner has lost the shard's lock.
+   * - The entity is retiring (its shard moves or its runner stops), and the call is a stream or the entity is durable.
+   * - The entity is retiring during a restart after a defect. The restart would have repeated the call too.
    */
   reply<R extends Rpc.Any, E>(reply: Reply.Reply<R>, respond: (reply: Reply.Reply<R>) => Effect.Effect<void, E>) {
     if (reply._tag === "Chunk") return respond(reply)
@@ -94,7 +97,7 @@ export class OpenCalls extends Context.Service<OpenCalls>()("@effect-gossip/clus
         const key = keyOf(request.address)
         const calls = entities.get(key) ?? new Map<Snowflake, Call>()
         const call: Call = new Call(request.requestId, respond, () => holds(request.address.shardId), () => {
-          // after a connection error, a request arrives again with the same id
+          // Do not remove a newer entry. After a connection error, a request arrives again with the same id.
           if (calls.get(request.requestId) !== call) return
           calls.delete(request.requestId)
           if (calls.size === 0) entities.delete(key)

@@ -1,7 +1,9 @@
 /**
- * Ends the streams of a retiring entity after a grace period. Their callers start them again at the next owner.
+ * Ends the open streams of an entity that is retiring, which means that it must stop, for example because its shard
+ * moves. The streams get a grace period, and their callers then start them again at the next owner.
  *
- * Effect Cluster would keep the lock of the shard until `entityTerminationTimeout`, so all its entities would stall.
+ * Otherwise, Effect Cluster would keep the shard's lock until `entityTerminationTimeout`, and all entities of the shard
+ * would stall.
  */
 import { Abandon } from "effect/cluster/ClusterSchema"
 import * as Effect from "effect/Effect"
@@ -11,7 +13,7 @@ import * as Stream from "effect/Stream"
 import type { Activation } from "./activation.ts"
 import { type Call, leaveToNextOwner, repeatMark, startWith } from "./repeats.ts"
 
-/** A short stream can finish in this time. All entities of the shard wait for it. */
+/** The time in which a short stream can still finish. It delays the move of all entities of the shard. */
 const gracePeriod = "500 millis"
 
 /** Returns a function that wraps the result of a stream's handler. */
@@ -19,8 +21,8 @@ export const make = Effect.fnUntraced(function*({ awaitRetirement }: Activation)
   const isOver = Latch.makeUnsafe()
   yield* Effect.forkScoped(Effect.andThen(awaitRetirement, Effect.delay(isOver.open, gracePeriod)))
 
-  // The server's fiber also waits for slow consumers, so it is not enough to end the stream itself.
-  // With `Abandon`, a persisted stream stays in the storage for the next owner.
+  // Interrupt the fiber that serves the request. Ending the stream is not enough, because this fiber also waits for
+  // slow consumers. With `Abandon`, a persisted stream stays in the storage for the next owner.
   const watch = Effect.withFiber((server) => {
     const interrupt = Effect.sync(() => server.interruptUnsafe(repeatMark, Abandon.annotation))
     return Effect.forkChild(isOver.whenOpen(interrupt), { startImmediately: true })
@@ -29,7 +31,10 @@ export const make = Effect.fnUntraced(function*({ awaitRetirement }: Activation)
 
   const ended = isOver.whenOpen(leaveToNextOwner)
   const shieldStep = <A, E>(step: Effect.Effect<A, E>) => Effect.uninterruptible(Effect.raceFirst(step, ended))
-  /** Replaces `Rpc.uninterruptible`: a caller cannot interrupt the work on an element, but the end of the period does. */
+  /**
+   * Replaces `Rpc.uninterruptible`. A caller still cannot interrupt the work on an element, but the end of the grace
+   * period does.
+   */
   const shield = (call: Call): Call =>
     Effect.isEffect(call) ? shieldStep(call) : Stream.transformPull(call, (pull) => Effect.succeed(shieldStep(pull)))
 

@@ -1,4 +1,14 @@
-/** A runner marks the calls that it cannot finish, and their callers repeat them. */
+/**
+ * Repeats the calls that a runner cannot finish, for example because their shard moves. The runner **marks** such a
+ * call: it replies with an interruption that has a special fiber id. The client recognizes this id.
+ *
+ * ```text
+ * client                 runner
+ *   call            ->
+ *                   <-   interrupted by fiber -1, or by fiber -2 after the loss of the lock
+ *   the same call   ->   the current owner of the shard
+ * ```
+ */
 import * as Cause from "effect/Cause"
 import { Abandon } from "effect/cluster/ClusterSchema"
 import * as Reply from "effect/cluster/Reply"
@@ -9,7 +19,7 @@ import type * as Queue from "effect/Queue"
 import type * as Rpc from "effect/rpc/Rpc"
 import * as Stream from "effect/Stream"
 
-/** The result of a handler, or of a client's method. Errors pass unchanged, so their types do not matter. */
+/** The result of a handler, or of a client's method. The type omits errors, because they are passed on unchanged. */
 export type Call = Effect.Effect<unknown> | Stream.Stream<unknown>
 
 /** Runs an effect before a call, in the same fiber. */
@@ -19,10 +29,15 @@ export const startWith = (first: Effect.Effect<unknown>, call: Call): Call =>
 /** The fiber id in the interrupt of a marked call. No real fiber has this id. */
 export const repeatMark = -1
 
-/** Ends a handler of a retiring entity. A caller repeats its call, and a persisted call stays in the storage. */
+/**
+ * Ends a handler of an entity that must stop. The caller repeats the call, and a persisted call stays in the storage.
+ */
 export const leaveToNextOwner = Effect.failCause(Cause.annotate(Cause.interrupt(repeatMark), Abandon.annotation))
 
-/** Replaces `repeatMark` if the runner has lost its lock while it had the call. The call may have blocked that process. */
+/**
+ * Used instead of `repeatMark` if the runner has lost its lock while it had the call. The caller needs to know this,
+ * because the call itself may have blocked the runner's process.
+ */
 const lostLockMark = -2
 
 export const mark = <R extends Rpc.Any>({ id, requestId }: Reply.WithExit<R>, holdsLock: boolean): Reply.Reply<R> =>
@@ -42,7 +57,10 @@ export const repeatIf = (shouldRepeat: (cause: Cause.Cause<never>) => boolean, m
 /** Effect's default for `streamBufferSize`. */
 const defaultBufferSize = 16
 
-/** Returns one queue for all attempts. As without this function, the first request leaves before the queue is returned. */
+/**
+ * Repeats a stream that was requested with `asQueue`, and returns one queue for all attempts. As with Effect's own
+ * client, the first request is sent before the queue is returned.
+ */
 const repeatQueue = (open: () => Effect.Effect<Queue.Dequeue<unknown>>, capacity: number) => {
   const again = () =>
     repeatIf(isMarked, () => Stream.unwrap(Effect.map(open(), Stream.fromQueue))) as Stream.Stream<unknown>
@@ -57,6 +75,6 @@ export const repeat = (makeCall: () => Call, options: unknown): Call => {
   if (!Predicate.hasProperty(options, "asQueue") || options.asQueue !== true) return repeatIf(isMarked, makeCall)
   const size = Predicate.hasProperty(options, "streamBufferSize") ? options.streamBufferSize : undefined
   const open = makeCall as () => Effect.Effect<Queue.Dequeue<unknown>>
-  // the caller provides the scope, as the type of the client's method demands
+  // The cast hides the need for a `Scope`. The type of the client's method already makes the caller provide one.
   return repeatQueue(open, Predicate.isNumber(size) ? size : defaultBufferSize) as Call
 }

@@ -1,8 +1,12 @@
 /**
- * Makes each call end, although its entity has defects.
+ * Makes sure that each call ends, even if its entity keeps having defects.
  *
- * After a defect, Effect Cluster pauses, builds new handlers and repeats the open calls, without a limit. If the entity
- * retires in between, it keeps its shard until the end of the pause, and then drops the calls without a reply.
+ * After a defect, Effect Cluster pauses, builds new handlers and repeats the open calls, without a limit. This module
+ * fails a call whose defects go on for `retryTime`.
+ *
+ * An entity can also **retire** during the pause: it must stop, for example because its shard moves. Effect Cluster
+ * would keep the shard until the end of the pause, and then drop the calls without a reply. This module ends the pause
+ * early, and makes the callers repeat the dropped calls.
  */
 import * as Cause from "effect/Cause"
 import { Clock } from "effect/Clock"
@@ -28,7 +32,10 @@ const retryTime = 30_000
 /** Effect's own policy, which it does not export. */
 const defaultPolicy = Schedule.min([Schedule.exponential(500, 1.5), Schedule.spaced("10 seconds")])
 
-/** A restart waits for the former handlers. An uninterruptible stream among them ends only after the layer has closed. */
+/**
+ * The time limit of `finish`. It is needed because a restart waits for the former handlers, and an uninterruptible
+ * stream among them ends only after the layer has closed.
+ */
 const finishTimeout = "1 second"
 
 /** Returns the functions for one type of entity. `ownPolicy` is its option `defectRetryPolicy`. */
@@ -66,7 +73,10 @@ export const make = Effect.fnUntraced(function*(
       return Effect.forEach(dropped, (call) => call.end(Cause.interrupt(repeatMark)))
     })
 
-  /** A restart must end before `finish`, and so before the entities of a closing layer retire. */
+  /**
+   * Waits until the entity retires. During a restart, the wait also ends when `finish` begins, because `finish` waits
+   * for the restarts, and the entities of a closing layer retire only after that.
+   */
   const awaitMove = ({ awaitRetirement, hasStarted }: Activation) =>
     hasStarted ? Effect.raceFirst(awaitRetirement, isClosing.await) : awaitRetirement
 
@@ -83,10 +93,15 @@ export const make = Effect.fnUntraced(function*(
   return {
     recordDefect,
 
-    /** The policy for Effect's restarts. It makes each pause itself, so that a move can end the pause. */
+    /**
+     * The policy for Effect's restarts. It pauses by itself and then returns a delay of zero, so that a move of the
+     * shard can end the pause early.
+     */
     policy: Schedule.modifyDelay(policy, ({ duration }) => Effect.as(pause(duration), Duration.zero)),
 
-    /** Repeats a build until it succeeds. Returns `None` if the entity must move before. */
+    /**
+     * Builds the handlers, and retries after each defect. Returns `None` if the entity must move before that succeeds.
+     */
     build: Effect.fnUntraced(function*<A, R>(activation: Activation, build: Effect.Effect<A, never, R>) {
       yield* Effect.addFinalizer(() => repeatDroppedCalls(activation))
 
@@ -97,7 +112,7 @@ export const make = Effect.fnUntraced(function*(
       })
       const attempts = Effect.sandbox(build).pipe(Effect.tapError(onDefect), Effect.retry(policy), Effect.orDie)
       const race = Effect.raceFirst(Effect.as(awaitMove(activation), Option.none()), Effect.asSome(attempts))
-      // the shard can return before the interrupted first build has ended
+      // Start again if the shard has returned to this runner while the interrupted first build was still ending.
       const isStaying = () => !activation.hasStarted && !activation.isRetired()
       let built = yield* race
       while (Option.isNone(built) && isStaying()) built = yield* race
@@ -107,8 +122,8 @@ export const make = Effect.fnUntraced(function*(
     }),
 
     /**
-     * Completes the restarts before the layer of the entities closes. Effect Cluster would interrupt them, and then wait
-     * for their handlers until its timeout.
+     * Completes the restarts before the layer of the entities closes. Effect Cluster would otherwise interrupt them,
+     * and then wait for their handlers until its timeout.
      */
     finish: isClosing.open.pipe(
       Effect.andThen(() => Fiber.awaitAll([...restarts])),

@@ -1,15 +1,17 @@
 /**
- * Decides whether a process may be a runner. A process that reaches the lease store but not the other runners must host
- * no shards, because their calls would not arrive. All times are numbers of checks.
+ * Decides whether a process may be a runner, which means that it may hold a lease on a machine id. A process that
+ * reaches the lease store but not the other runners must host no shards, because their calls would not arrive.
+ *
+ * The process checks regularly whether it reaches most runners. This file measures time by counting these checks.
  */
 
-/** The holders of machine ids, apart from this process. */
+/** The other processes that hold a lease on a machine id, split by whether this process can reach them. */
 export interface Runners {
   readonly reached: ReadonlyArray<string>
   readonly missing: ReadonlyArray<string>
 }
 
-/** In a tie, the side with the lowest name wins. */
+/** Whether most runners are reached. In a tie, the result is true if the runner with the lowest name is reached. */
 const reachesMost = ({ missing, reached }: Runners): boolean =>
   reached.length === missing.length
     ? !missing.includes([...reached, ...missing].sort()[0]!)
@@ -27,7 +29,10 @@ export class Admission {
     this.#duration = duration
   }
 
-  /** Whether the missing runners are alive. The leases of crashed runners would have ended by now. */
+  /**
+   * Whether this process has failed all checks for two lease durations. The leases of crashed runners would have ended
+   * by now, so the missing runners are alive, and this process is cut off from them.
+   */
   get isCutOff(): boolean {
     return this.#refusals >= 2 * this.#duration
   }
@@ -39,8 +44,10 @@ export class Admission {
   }
 
   /**
-   * Returns whether this process may take a lease. An outage of the store ends all leases. A process that is cut off
-   * must not take the cluster over then, and keep the former runners out.
+   * Returns whether this process may take a lease.
+   *
+   * If a process is cut off and finds no runner at all, it first waits for one lease duration. An outage of the store
+   * ends all leases, and the process could otherwise take the cluster over, and keep the former runners out.
    *
    * @param formerRunners the number of reachable processes that are or were runners
    */

@@ -1,4 +1,14 @@
-/** Finds the runners that gossip reaches, but calls do not. A firewall can block connections, and let datagrams pass. */
+/**
+ * Finds the runners that gossip reaches, but calls do not. A firewall can block connections, and let datagrams pass.
+ *
+ * ```text
+ * this runner         other runner
+ *   CallBack     ->
+ *                <-   Ping
+ *   reply        ->
+ *                <-   whether the Ping has succeeded
+ * ```
+ */
 import * as MemberRpc from "@effect-gossip/core/rpc/MemberRpc"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -14,7 +24,10 @@ const timeout = "5 seconds"
 /** The receiver of `CallBack` pings the caller, because a firewall can block one direction. */
 class Requests extends RpcGroup.make(Rpc.make("Ping"), Rpc.make("CallBack", { success: Schema.Boolean })) {}
 
-/** Returns a function that takes the other live runners, and leaves out those whose last check has failed. */
+/**
+ * Starts the checks. Returns a function that takes the names of the other live runners, and returns them without those
+ * whose last check has failed.
+ */
 export const make = Effect.fnUntraced(function*(self: string) {
   const { to } = yield* MemberRpc.client(Requests, { endpoint })
   const handlers = Requests.toLayer({
@@ -31,7 +44,8 @@ export const make = Effect.fnUntraced(function*(self: string) {
     else failed.add(name)
   })
 
-  // one check is enough until it fails, so an idle runner keeps only the connections to its neighbours
+  // Check only the runner with the next name, and check all runners only after a failure. So an idle runner keeps only
+  // the connections to its neighbours.
   const round = Effect.suspend(() => {
     const sorted = runners.toSorted()
     const neighbour = [...sorted.filter((name) => name > self), ...sorted].slice(0, 1)

@@ -1,4 +1,7 @@
-/** `RunnerStorage` on leases. The lease store determines the runners and their shards. */
+/**
+ * A `RunnerStorage` whose locks are leases. A process is a runner while it holds a lease on a machine id, and it hosts
+ * a shard while it holds the lease with the name of that shard.
+ */
 import { InvalidOption } from "@effect-gossip/core/Gossip"
 import { fail } from "@effect-gossip/core/internal"
 import { Lease } from "@effect-gossip/core/lease/Lease"
@@ -28,7 +31,7 @@ const make = Effect.gen(function*() {
     const problem = `got ${expiration} ms, expected the duration of the leases (${lease.duration} ms)`
     return yield* fail(new InvalidOption({ option: "shardLockExpiration", problem }))
   }
-  // the status document lists the shards instead
+  // Hide these leases from the status of the node, which lists the shards instead.
   yield* lease.hide(RunnerLease.machinePrefix)
   yield* lease.hide(markPrefix)
   for (const group of (yield* ShardingConfig).availableShardGroups) yield* lease.hide(`${group}:`)
@@ -47,15 +50,16 @@ const make = Effect.gen(function*() {
   const getRunners = Effect.gen(function*() {
     const isHealthy = yield* health.read
     const runners = (yield* others.list).map((runner) => [runner, isHealthy(runner.address)] as const)
-    // Effect Cluster registers a missing runner again, and so learns its new machine id
+    // Omit this runner if its machine id has changed. Effect Cluster then registers it again, and learns the new id.
     if (registered?.machineId !== own.machineId()) return runners
-    // Effect Cluster logs ten warnings a second if no runner is healthy
+    // Without its lease, this runner reports itself as unhealthy, so that it gets no shards. But it does not if it is
+    // alone, because Effect Cluster logs ten warnings a second if no runner is healthy.
     const wantsShards = own.isHeld.isOpen() || runners.length === 0
     return [...runners, [registered.runner, wantsShards && isHealthy(registered.runner.address)] as const]
   })
 
   const storage = RunnerStorage.of({
-    // This call does not wait for the lease. While it runs, Effect Cluster can neither route calls nor shut down.
+    // `register` does not wait for the lease, because Effect Cluster can neither route calls nor shut down meanwhile.
     register: Effect.fnUntraced(function*(runner, isHealthy) {
       yield* health.set(runner.address, isHealthy)
       yield* isUnregistered.close

@@ -16,10 +16,11 @@ export const make = Effect.gen(function*() {
   const info = yield* RunnerInfo
   const scope = yield* Effect.scope
   const { id: self } = yield* membership.self
-  /** `undefined` while the store does not answer. */
+  /** The members that hold a lease on a machine id. It is `undefined` while the store does not answer. */
   let holders: ReadonlySet<string> | undefined
 
-  // A short outage must move no shard. After `duration` this node has no shards, and needs the list only for its calls.
+  // If a read fails, keep the old list and retry for one lease duration, so that a short outage moves no shard. After
+  // that time, this node has no shards. It then needs the list only for its calls, and uses gossip instead.
   const read = lease.holders(machinePrefix)
   const readAgain = Effect.timeout(Effect.retry(read, Schedule.spaced(patience)), lease.duration)
   const update = Effect.match(Effect.catch(read, () => readAgain), {
@@ -27,7 +28,8 @@ export const make = Effect.gen(function*() {
     onFailure: () => holders = undefined
   })
 
-  // the lease service usually answers from its memory, so most calls need no timer
+  // Start the timeout only if the update has not finished immediately. The lease service usually answers from its
+  // memory, so most calls need no timer.
   let updating: Fiber.Fiber<void> | undefined
   const isUpdating = () => updating !== undefined && updating.pollUnsafe() === undefined
   const refresh = Effect.gen(function*() {

@@ -1,4 +1,7 @@
-/** The results of Effect's health check. A runner with its own port fails the check if that port is blocked. */
+/**
+ * Shares the results of Effect's health check between all nodes, in a replicated map. For example, a runner with its
+ * own port fails the check if that port is blocked.
+ */
 import * as ReplicatedMap from "@effect-gossip/core/replication/ReplicatedMap"
 import { PersistenceError } from "effect/cluster/ClusterError"
 import type { RunnerAddress } from "effect/cluster/RunnerAddress"
@@ -10,7 +13,7 @@ export class Unhealthy extends ReplicatedMap.Service<Unhealthy>()("@effect-gossi
   key: Schema.String,
   value: Schema.Struct({}),
   timeToLive: "1 hour",
-  // Effect Cluster reads the runners again and again
+  // Reads need not wait for the first sync, because Effect Cluster reads the runners again and again.
   waitForSync: false
 }) {}
 
@@ -19,11 +22,11 @@ export const make = Effect.map(Unhealthy, (unhealthy) => {
     const marked = entries.filter(ReplicatedMap.isReadable)
     return (address: RunnerAddress) => !marked.some(([key]) => key === String(address))
   })
-  // Effect Cluster reads the marks ten times per second, and usually there are none
+  // A shortcut for an empty map, which is the usual case. Effect Cluster reads the map ten times per second.
   const allHealthy = Effect.succeed((_: RunnerAddress) => true)
   const read = PersistenceError.refail(Effect.flatMap(unhealthy.size, (size) => size === 0 ? allHealthy : readMarks))
   const set = Effect.fnUntraced(function*(address: RunnerAddress, isHealthy: boolean) {
-    // each start calls this function, and must not depend on a write to the disk
+    // Skip a write that changes nothing. Each start calls this function, and must not depend on a write to the disk.
     if ((yield* read)(address) === isHealthy) return
     yield* PersistenceError.refail(isHealthy ? unhealthy.delete(String(address)) : unhealthy.set(String(address), {}))
   })

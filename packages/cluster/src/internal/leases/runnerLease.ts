@@ -1,4 +1,9 @@
-/** The lease on a machine id. A process is a runner while it holds such a lease. */
+/**
+ * Acquires and keeps the lease on a machine id. A process is a runner while it holds such a lease.
+ *
+ * The runner also holds a second lease, its **mark**, whose name contains its number of shards. With the marks, runners
+ * notice that their numbers differ: see `shardCount.ts`.
+ */
 import { Lease } from "@effect-gossip/core/lease/Lease"
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import type { Runner } from "effect/cluster/Runner"
@@ -49,7 +54,10 @@ export const make = Effect.gen(function*() {
 
   const readMarks = lease.holders(ShardCount.markPrefix)
 
-  /** Whether this process holds both leases, and no rival has written its mark before. Otherwise it releases them. */
+  /**
+   * Returns whether this process holds both leases, and no runner has another number of shards. If the result is false,
+   * it releases both leases.
+   */
   const confirm = Effect.gen(function*() {
     const marks = yield* readMarks
     const isConfirmed = (yield* count.admits(marks)) && marks.has(mark()) && names().every(lease.holds)
@@ -63,7 +71,10 @@ export const make = Effect.gen(function*() {
     Effect.forkScoped
   )
 
-  /** Returns whether this process reaches all runners. */
+  /**
+   * Acquires the leases if this process may become a runner, and releases them if it may not remain one. Returns
+   * whether this process reaches all runners.
+   */
   const acquireOrResign = Effect.gen(function*() {
     const holders = yield* readHolders
     const alive = (yield* membership.members).filter(({ status }) => status === "Alive")
@@ -104,7 +115,7 @@ export const make = Effect.gen(function*() {
   return {
     /** Open while this process is a runner. */
     isHeld,
-    /** Returns the machine id. It changes if another runner has it. */
+    /** Returns the machine id. It changes if the lease on the id cannot be acquired, as when another runner has it. */
     machineId: () => machineId,
     /** Returns the leases that the runner must extend. */
     names: () => names().filter(lease.holds),

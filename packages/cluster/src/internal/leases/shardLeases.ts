@@ -1,8 +1,11 @@
 /**
  * Shard locks as leases.
  *
- * The runner extends the leases in the background. This module answers Effect Cluster's frequent lock checks locally, by
- * comparing expiry times with the clock. A lease therefore survives lost messages for nearly its whole duration.
+ * The runner extends the leases in the background. This module answers Effect Cluster's frequent lock checks locally,
+ * by comparing expiry times with the clock. A lease therefore survives lost messages for nearly its whole duration.
+ *
+ * A slow store can grant a lease after Effect Cluster's call to `acquire` has timed out. Such a **late grant** is
+ * returned by the next call, or released if Effect Cluster no longer asks for the shard.
  */
 import { Lease } from "@effect-gossip/core/lease/Lease"
 import * as Clock from "effect/Clock"
@@ -26,7 +29,7 @@ export const make = Effect.fnUntraced(function*(interval: number) {
   const margin = interval + stopTime
   /** The shards that Effect Cluster has got, and has not released. */
   const hosted = new Set<string>()
-  /** The shards that Effect Cluster has asked for in vain. Their leases can still arrive after its timeout. */
+  /** The shards that Effect Cluster has asked for, but has not got. Their leases can still arrive as late grants. */
   const requested = new Set<string>()
   /** The shards that Effect Cluster has asked for since the last call of `releaseUnwanted`. */
   const wanted = new Set<string>()
@@ -50,8 +53,9 @@ export const make = Effect.fnUntraced(function*(interval: number) {
     Effect.map(lasting(millis), (names) => [...hosted].every((name) => names.has(name)))
 
   /**
-   * Waits until all leases last beyond the next check by Effect Cluster. A slow store extends them only shortly before
-   * their end. The failure is a defect, because Effect Cluster would retry an error until after that end.
+   * Waits until all leases last beyond the next check by Effect Cluster. The wait is needed because a slow store
+   * extends them only shortly before they expire. If a lease is about to expire, this effect dies. It does not fail,
+   * because Effect Cluster would retry after an error until the lease has expired.
    */
   const awaitExtension = Effect.gen(function*() {
     while (!(yield* allLast(margin))) {
@@ -86,7 +90,8 @@ export const make = Effect.fnUntraced(function*(interval: number) {
       if (!hosted.has(name)) requested.add(name)
     }
     hasRequested.openUnsafe()
-    // each call names all missing shards. With a slow store, `releaseUnwanted` rarely finds a time without a request.
+    // Each call names all shards that are missing, so late grants for other shards can be released. Do it here too,
+    // because `releaseUnwanted` only runs between requests, which is rare with a slow store.
     if (!isRequesting()) yield* Effect.forkIn(releaseOthers(new Set(names)), scope, { startImmediately: true })
     if (hasLateGrant) return
     if (!isRequesting()) request = yield* Effect.forkIn(Effect.ignore(lease.acquire(names)), scope)
@@ -121,7 +126,10 @@ export const make = Effect.fnUntraced(function*(interval: number) {
       return acquired
     }),
 
-    /** Fails if a lease is about to end. If the result only left out the shard, its entities could run for 15 s more. */
+    /**
+     * Dies if a lease is about to end. If the result only left out the shard, its entities could run for 15 more
+     * seconds.
+     */
     refresh: Effect.fnUntraced(function*(shards: ReadonlyArray<ShardId>) {
       if (shards.length === 0) return []
       yield* awaitExtension

@@ -1,8 +1,9 @@
 /**
  * Shortens the pause of one second that `Sharding` makes after each acquisition of shards.
  *
- * During this pause a runner neither takes nor releases a shard, and a deploy adds up several pauses. Effect has no option
- * for it, so this module recognizes the pause by its length and by an annotation of the loop.
+ * During this pause a runner neither takes nor releases a shard, and a deploy adds up several pauses. Effect has no
+ * option for it. So this module gives `Sharding` a `Clock` that recognizes the pause by its length and by a log
+ * annotation of the acquisition loop, and sleeps for a shorter time.
  */
 import { warnOnceOfEffect } from "@effect-gossip/core/internal"
 import { Clock } from "effect/Clock"
@@ -16,10 +17,16 @@ import { CurrentLogAnnotations } from "effect/References"
 const effectsPause = 1000
 const pause = Duration.millis(100)
 
-/** One acquisition can lack its pause, if it ends at the same time as its timeout. */
+/**
+ * After this many acquisitions in a row without a pause, the runner warns that Effect has changed. A single missing
+ * pause is normal if an acquisition ends at the same time as its timeout.
+ */
 const maxMissedPauses = 2
 
-/** Entities also get this clock, so it must keep all members of a `TestClock`. */
+/**
+ * Returns the clock with another `sleep`. It is a proxy, because entities also get this clock, and may need the
+ * additional members of a `TestClock`.
+ */
 const withSleep = (clock: Clock, sleep: Clock["sleep"]): Clock => {
   const methods = new Map<PropertyKey, unknown>([["sleep", sleep]])
   return new Proxy(clock, {
@@ -36,7 +43,8 @@ const withSleep = (clock: Clock, sleep: Clock["sleep"]): Clock => {
 export const layer = Layer.effectContext(Effect.gen(function*() {
   const clock = yield* Clock
   const storage = yield* RunnerStorage
-  // The fibers that stop entities inherit the loop's annotation. Only the first sleep after an acquisition is the pause.
+  // Only the first sleep after an acquisition is the pause. The annotation alone does not identify it, because the
+  // fibers that stop entities inherit the annotation from the loop.
   let isPauseNext = false
   let missedPauses = 0
   const warn = warnOnceOfEffect("its loop for the acquisition of shards, so calls can wait 3 s in a deploy")

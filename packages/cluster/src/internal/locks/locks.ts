@@ -10,7 +10,9 @@ export const lockTimes = (config: ShardingConfig["Service"]) => {
   return { expiration, interval: Math.min(Duration.toMillis(config.shardLockRefreshInterval), expiration / 3) }
 }
 
-/** How long a runner uses a lock that it cannot extend, in milliseconds. `undefined` stands for the lifetime of a lock. */
+/**
+ * How long a runner uses a lock that it cannot extend, in milliseconds. `undefined` stands for the lifetime of a lock.
+ */
 export const LockTimeout = Context.Reference<number | undefined>("@effect-gossip/cluster/LockTimeout", {
   defaultValue: () => undefined
 })

@@ -1,8 +1,19 @@
 /**
- * Finds out whether a runner has died while it had a call. A process that has stalled for long counts as dead too.
+ * Finds out whether a runner has died while it had a call. A process that has stalled for a long time counts as dead
+ * too.
  *
- * A lost connection or a lost lock does not tell this, because an outage of the store causes both at a healthy runner.
- * Gossip does not tell it either, because a restart can be faster. So the caller asks the runner.
+ * A lost connection or a lost lock is no proof, because an outage of the store causes both at a healthy runner. Gossip
+ * does not tell it either, because a runner can restart before its failure is detected. So the caller asks the runner:
+ *
+ * ```text
+ * caller             runner
+ *   call        ->
+ *   (the connection or the lock is lost)
+ *   Uptime      ->
+ *               <-   milliseconds since its start or its last long stall
+ * ```
+ *
+ * The runner counts as dead if its uptime began after the call was sent, or if it does not answer.
  */
 import * as MemberRpc from "@effect-gossip/core/rpc/MemberRpc"
 import { Clock } from "effect/Clock"
@@ -22,7 +33,10 @@ const endpoint = "@effect-gossip/cluster/Deaths"
 /** `Uptime` returns the milliseconds since the start of the runner, or since its last long stall. */
 class Requests extends RpcGroup.make(Rpc.make("Uptime", { success: Schema.Finite })) {}
 
-/** All times are in milliseconds. A runner extends its locks within half of their time, so a shorter stall loses none. */
+/**
+ * The length from which a stall counts as long, and the interval of the checks, in milliseconds. A runner extends its
+ * locks within half of their lifetime, so a stall that is shorter than the other half loses no lock.
+ */
 const times = Effect.gen(function*() {
   const lockTimeout = (yield* LockTimeout) ?? lockTimes(yield* ShardingConfig).expiration
   return { longStall: lockTimeout / 2, interval: lockTimeout / 10 }
@@ -35,11 +49,12 @@ const handlers = Requests.toLayer(Effect.gen(function*() {
   let checkedAt = upSince
   let punctualAt = upSince
 
-  /** Late checks in a row are one stall. */
+  /** Checks for a stall, and returns the uptime. Several late checks in a row count as one stall. */
   const uptime = Effect.sync(() => {
     const now = elapsed(clock)
     if (now - checkedAt < 2 * interval) punctualAt = now
-    // this time lies well inside the stall, so latency does not put it before the call, or after the repeat
+    // Restart the uptime at a moment well inside the stall. Latency then cannot make it seem to begin before the call
+    // that has stalled, or after the repeat of that call.
     else if (now - punctualAt > longStall) upSince = now - longStall / 2
     checkedAt = now
     return now - upSince
@@ -48,7 +63,7 @@ const handlers = Requests.toLayer(Effect.gen(function*() {
   return { Uptime: () => uptime }
 }))
 
-/** Answers the questions of callers. */
+/** Answers the `Uptime` requests of callers. */
 export const layerServer = Layer.provide(MemberRpc.layerServer(Requests, { endpoint }), handlers)
 
 export interface Verdict {
@@ -62,7 +77,7 @@ export const make = Effect.gen(function*() {
   const scope = yield* Effect.scope
   const { interval, longStall } = yield* times
   const { to } = yield* MemberRpc.client(Requests, { endpoint })
-  /** All calls that a runner has lost share one open question. */
+  /** The open `Uptime` request to each runner. All calls that this runner has lost share it. */
   const questions = new Map<string, Fiber.Fiber<number>>()
 
   const askUpSince = (host: string) =>

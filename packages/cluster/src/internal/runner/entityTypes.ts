@@ -1,8 +1,9 @@
 /**
  * Records the types of entities that this process hosts or calls, for three purposes.
  *
- * - `effect-gossip where` needs the shard of an entity. Only the code of its type knows the group of an id.
- * - A deploy can add a type. Its calls wait until their shard has a runner with this type.
+ * - The command `effect-gossip where` shows the shard of an entity. It needs the entity's type, which computes the
+ *   shard group of an id.
+ * - A deploy can add a type. Calls to that type must wait until their shard is on a runner that has the type.
  * - A runner warns if it makes or gets a call, but lacks the layer of its type. The compiler cannot see this mistake.
  */
 import { Status } from "@effect-gossip/core/node/Status"
@@ -20,7 +21,10 @@ interface EntityType {
   getShardGroup(id: EntityId.EntityId): string
 }
 
-/** The layers of an application start in any order, so a call can come before the layer of its entity. */
+/**
+ * The delay of the warning about a missing type. The layers of an application start in any order, so a call can come
+ * before the layer of its entity.
+ */
 const grace = "5 seconds"
 
 const makeHosted = Effect.gen(function*() {
@@ -65,14 +69,14 @@ const make = Effect.fnUntraced(function*(isClientOnly: boolean) {
 
   const locate = (key: string) => {
     const types = [...known.keys()].filter((type) => !isReceiver(type))
-    // both a type and an id can contain a slash
+    // Take the longest type that matches, because both a type and an id can contain a slash.
     const [type] = types.filter((type) => key.startsWith(`${type}/`)).sort((a, b) => b.length - a.length)
     if (type === undefined) return { types }
     const entityId = EntityId.make(key.slice(type.length + 1))
     const { group, id } = sharding.getShardId(entityId, known.get(type)!.getShardGroup(entityId))
     return { type, group, shard: id }
   }
-  // the function of the application may throw for an id that it does not expect
+  // Catch exceptions, because the application's `getShardGroup` may throw for an id that it does not expect.
   yield* (yield* Status).addLookup(
     "entity",
     (key) => Effect.orElseSucceed(Effect.try(() => locate(key)), () => undefined)

@@ -1,8 +1,10 @@
 /**
- * The way of a call into an entity of this runner, and of its reply. `Runners` gets the calls of this process, and
- * `Sharding` those of other processes. Both check the lock of the shard, and list the call in `OpenCalls`.
+ * Passes calls to the entities of this runner, and their replies back. It wraps two services of Effect Cluster:
+ * `Runners` gets the calls of this process, and `Sharding` those of other processes.
  *
- * Effect Cluster notices a lost lock only at its next refresh. A process that was frozen would first run all waiting calls.
+ * Both wrappers check that the runner still holds the lock of the shard, and record the call in `OpenCalls`. The check
+ * is needed because Effect Cluster notices a lost lock only at its next refresh. A process that resumes after a freeze
+ * would otherwise first run all waiting calls.
  */
 import { makeWarn } from "@effect-gossip/core/internal"
 import * as Cause from "effect/Cause"
@@ -31,14 +33,17 @@ import * as Restarts from "../entities/restarts.ts"
 import { HoldsLock } from "../locks/holdsLock.ts"
 import { Hosted } from "./entityTypes.ts"
 
-/** With this error, the sender tries the next owner. */
+/** Refuses a call with the error that makes the sender try again, at the shard's next owner. */
 const refuse = (address: EntityAddress) => Effect.fail(new EntityNotAssignedToRunner({ address }))
 
-/** An entity that stops interrupts the messages that wait for its handlers. */
+/** Turns an interruption into a refusal. An entity that stops interrupts the messages that wait for its handlers. */
 const orRefuse = <E>(send: Effect.Effect<void, E>, address: EntityAddress) =>
   Effect.catchCauseIf(send, Cause.hasInterruptsOnly, () => refuse(address))
 
-/** A local caller passes its services on to the handler. Those of a calling entity would replace the handler's own. */
+/**
+ * Removes the address and the latch of a calling entity from the context. A local caller passes its services on to the
+ * handler, where these two would replace those of the called entity.
+ */
 const withoutCaller = <A, E>(send: Effect.Effect<A, E>) =>
   Effect.updateContext(
     send,
@@ -65,7 +70,7 @@ export const layerRunners = Layer.effect(
             const { address } = message.envelope
             if (message._tag === "IncomingEnvelope") return orRefuse(options.send(message), address)
             if (!holds(address.shardId)) return refuse(address)
-            // no handler gets the message of `keepAlive`, and no caller waits for its reply
+            // Do not record the message of `keepAlive`, because no handler gets it, and no caller waits for its reply.
             if (message.envelope.tag === KeepAliveRpc._tag) return orRefuse(options.send(message), address)
             const call = calls.add(message.envelope, (reply) => Effect.ignore(message.respond(reply)))
             const respond: typeof message.respond = (reply) => call.reply(reply, message.respond)
@@ -91,7 +96,10 @@ export const layerSharding = Layer.effect(
     const hosted = yield* Hosted
     const warn = yield* makeWarn({})
 
-    /** With another number of shards, a caller names a shard whose lock does not protect the entity. */
+    /**
+     * Whether the caller has computed another shard for the entity than this runner does. This happens if it has
+     * another number of shards. The lock of that shard does not protect the entity.
+     */
     const hasWrongShard = ({ entityId, shardId }: EntityAddress) => {
       const isWrong = sharding.getShardId(entityId, shardId.group).id !== shardId.id
       if (isWrong) warn("shards", "this runner refuses the calls of a process with another value of shardsPerGroup")
@@ -101,7 +109,8 @@ export const layerSharding = Layer.effect(
     const receive = Effect.fnUntraced(function*(message: Message.IncomingRequest<Rpc.Any>) {
       const { callerScope, envelope } = message
       const { address } = envelope
-      // Effect Cluster lets a call wait for a lock that is on its way. In a shutdown, all entities have retired.
+      // If the runner has the shard, check its lock. If it does not, Effect Cluster lets the call wait for a lock that
+      // is being acquired. So refuse such a call only during a shutdown, in which no entity takes new calls.
       const isGone = sharding.hasShardId(address.shardId) ? !holds(address.shardId) : yield* sharding.isShutdown
       if (isGone || hasWrongShard(address) || !hosted.check(address.entityType)) return yield* refuse(address)
       const call = calls.add(envelope, (reply) => {
@@ -130,7 +139,8 @@ export const layerSharding = Layer.effect(
             : Effect.void,
           message.envelope.address
         ),
-      // Effect's server forks the reader of a persisted stream. A storage in memory could reply before this fiber starts.
+      // Yield first, because Effect's server reads a persisted stream in a forked fiber. A storage in memory could
+      // otherwise reply before that fiber has started.
       notify: (message, options) => Effect.andThen(Effect.yieldNow, sharding.notify(message, options)),
       registerEntity: Effect.fnUntraced(function*(entity, build, options) {
         const rpcs = entity.protocol.requests as unknown as Handlers.Rpcs
@@ -142,7 +152,7 @@ export const layerSharding = Layer.effect(
         const restarts = yield* Restarts.make(sharding, calls, activations, options?.defectRetryPolicy)
         const areDefectsFatal = options?.disableFatalDefects !== true
         const wrapped = Handlers.wrap(build, { activations, areDefectsFatal, calls, holds, restarts, rpcs, track })
-        // with a scope of its own, the entity manager closes after the finalizer below
+        // Give Effect's entity manager a scope of its own, so that it closes after the finalizer below has run.
         const scope = yield* Scope.fork(yield* Effect.scope)
         const settings = { ...options, defectRetryPolicy: restarts.policy }
         yield* Scope.provide(sharding.registerEntity(entity, wrapped, settings), scope)

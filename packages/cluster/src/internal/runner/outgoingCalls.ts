@@ -1,8 +1,9 @@
 /**
- * The way of a call from a client to the runner of its entity.
+ * Sends calls from a client to the runner of their entity. It wraps two services of Effect Cluster.
  *
- * `Sharding` makes the clients. They give each call its headers and its deadline, and repeat it if its reply is marked.
- * Effect Cluster also repeats calls by itself, so only `Runners` sees each attempt.
+ * - `Sharding` makes the clients. They give each call its headers and its deadline. They also repeat a call if the
+ *   runner has marked its reply to say that it could not finish the call: see `repeats.ts`.
+ * - `Runners` sends each attempt. Effect Cluster also repeats calls by itself, so only this service sees all attempts.
  */
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import * as Cause from "effect/Cause"
@@ -41,45 +42,56 @@ import { OnSent } from "./runnerClients.ts"
 
 interface OpenCall {
   readonly age: () => number
-  /** The attempts so far, and those of them that wait for another runner. */
+  /** `count` is the number of attempts so far. `remote` is the number of those that still wait for another runner. */
   count: number
   remote: number
-  /** Asks the runner of the last attempt whether it has died since that attempt has left. */
+  /** Asks the runner of the last attempt whether it has died since that attempt was sent. */
   askRunner?: Effect.Effect<Deaths.Verdict> | undefined
-  /** The runners that have died with the call. Below `maxDeaths`, a verdict can still be open or negative. */
+  /**
+   * One verdict for each runner that may have died with the call. While there are fewer than `maxDeaths`, a verdict can
+   * still be pending, or say that its runner has not died.
+   */
   deaths: ReadonlyArray<Deaths.Verdict>
 }
 
 /** A durable entity refuses a call after this many runners have died with it. */
 const maxDeaths = 2
 
-/** Run this effect if an attempt has lost its connection or its lock. Only a repeat that could be refused waits for verdicts. */
+/**
+ * Counts the runner of the last attempt if it has died. Run this effect when an attempt has lost its connection or its
+ * lock. It waits for the verdicts only if there are `maxDeaths` of them, because only then could the repeat be refused.
+ */
 const countIfDead = Effect.fnUntraced(function*(call: OpenCall | undefined) {
   if (call?.askRunner === undefined || call.deaths.length >= maxDeaths) return
   const deaths = [...call.deaths, yield* call.askRunner]
   call.deaths = deaths.length < maxDeaths ? deaths : yield* Effect.filter(deaths, ({ hasDied }) => hasDied)
 })
 
-/** The calls of this process that have not ended, by their header. */
+/** The calls of this process that have not ended, by the value of their `idHeader`. */
 class Attempts extends Context.Service<Attempts, Map<string, OpenCall>>()(
   "@effect-gossip/cluster/internal/runner/outgoingCalls/Attempts"
 ) {
   static readonly layer = Layer.sync(Attempts, () => new Map())
 }
 
-/** The longest pause after a runner has refused a call, in milliseconds. Effect Cluster adds its `sendRetryInterval`. */
+/**
+ * The longest pause after a runner has refused a call, in milliseconds. Effect Cluster adds its `sendRetryInterval`.
+ */
 const maxPause = 1000
 
 /** The time between two checks of a call whose type this runner lacks. */
 const typeCheckInterval = "100 millis"
 
-/** The wall clock can jump back, and the monotonic clock stops while the machine sleeps. So the longer time counts. */
+/**
+ * Returns a function that reads the milliseconds since this call. It takes the larger result of two clocks, because the
+ * wall clock can jump back, and the monotonic clock stops while the machine sleeps.
+ */
 const stopwatch = (clock: Clock) => {
   const [wall, monotonic] = [clock.currentTimeMillisUnsafe(), elapsed(clock)]
   return () => Math.max(clock.currentTimeMillisUnsafe() - wall, elapsed(clock) - monotonic)
 }
 
-/** Errors pass unchanged, so their types do not matter. */
+/** The type omits the errors of handlers, because this module passes them on unchanged. */
 type Call = Effect.Effect<unknown, PersistenceError>
 type Limit = (id: string, call: Call) => Call
 type Send = (headers: Record<string, string>) => Call
@@ -92,16 +104,19 @@ const fromOrigin = ({ key, run, timer }: Origin, entity: string, rpc: Rpc.Any, o
   const call = key === undefined
     ? timer?.runWithKey(entity, rpc._tag, sendWith) ?? send({})
     : timer?.run(sendWith(userKey(key))) ?? sendWith(userKey(key))
-  // a handler in this process inherits the context of its caller
+  // Reset these services, because a handler in this process inherits the context of its caller.
   return call.pipe(Effect.provideService(CurrentOrigin, noOrigin), Effect.provideService(PreventSchedulerYield, false))
 }
 
-/** A second wake-up is harmless, so it needs no id. */
+/**
+ * Whether the calls of an RPC get an id. Streams and persisted calls get none. Neither does `Wake`, which runs the due
+ * timers of an entity, because running it twice is harmless.
+ */
 const hasId = (rpc: Rpc.Any): boolean =>
   rpc._tag !== Wake._tag && !Context.get(rpc.annotations, Persisted) &&
   !RpcSchema.isStreamSchema((rpc as Rpc.AnyWithProps).successSchema)
 
-/** All repeats of a call have the same id. */
+/** Wraps the clients of entities. A client gives a call an id, which stays the same in all repeats of the call. */
 export const layerSharding = Layer.effect(
   Sharding,
   Effect.gen(function*() {
@@ -110,7 +125,10 @@ export const layerSharding = Layer.effect(
     const clock = yield* Clock
     const hosted = Option.getOrUndefined(yield* Effect.serviceOption(Hosted))
     const caller = (yield* makeIds)()
-    /** The numbers of the open calls to each entity, in rising order, and the slots that ended calls have left. */
+    /**
+     * The open calls to each entity. `numbers` has their sequence numbers in rising order. Each open call also has a
+     * slot (see `callIds.ts`), and `free` has the slots of ended calls, which later calls reuse.
+     */
     const open = new Map<string, { readonly numbers: Set<number>; readonly free: Array<number> }>()
     let count = 0
 
@@ -140,7 +158,7 @@ export const layerSharding = Layer.effect(
           Effect.acquireUseRelease(
             Effect.sync(() => begin(entity)),
             ({ id }) => {
-              // a handler may pass on the headers of its own request
+              // Remove our own headers, because a handler may pass on the headers of the request that it has received.
               const given = Headers.removeMany(Headers.fromInput(options.headers), [ageHeader, fatalHeader, keyHeader])
               const all = { ...given, ...headers, [idHeader]: id }
               const attempt = () =>
@@ -159,7 +177,8 @@ export const layerSharding = Layer.effect(
       ...sharding,
       makeClient: (entity) =>
         Effect.map(sharding.makeClient(entity), (clientOf) => (given) => {
-          // the wire replaces lone surrogates, so a local and a remote call would otherwise reach different entities
+          // Replace lone surrogates, as the encoding for the network does. A local and a remote call would otherwise
+          // reach different entities.
           const id = given.replace(/\p{Surrogate}/gu, "\ufffd")
           const key = keyOf(entity.type, id)
           const timeout = timeouts.get(entity)
@@ -167,7 +186,8 @@ export const layerSharding = Layer.effect(
           const isLocal = () =>
             isTestClient(sharding) || sharding.hasShardId(sharding.getShardId(entityId, entity.getShardGroup(entityId)))
           const lacksType = () => hosted?.has(entity.type) === false
-          // Effect Cluster ends such a call with a defect. It also does so if the shard moves here during the call.
+          // A call must wait while its shard is on this runner and its type is missing, because Effect Cluster would
+          // end it with a defect. That also happens if the shard moves here during the call.
           const mustWait = () => lacksType() && isLocal()
           const awaitType = Effect.whileLoop({
             while: mustWait,
@@ -178,7 +198,7 @@ export const layerSharding = Layer.effect(
             timeout === undefined
               ? call
               : withDeadline(call, key, timeout, () => attempts.get(callId)?.remote !== 0 || isLocal() && !lacksType())
-          // a client makes its methods on demand, so this needs a proxy
+          // Use a proxy, because Effect's client creates its methods on demand.
           return new Proxy(clientOf(id), {
             get: (client, tag) => {
               const rpc = entity.protocol.requests.get(String(tag))
@@ -200,7 +220,10 @@ export const layerSharding = Layer.effect(
   })
 ).pipe(Layer.provide(Attempts.layer))
 
-/** Explains a reply that does not decode. The defect of a remote handler arrives as a plain `Error`, and stays as it is. */
+/**
+ * If a reply has failed to decode, replaces the `SchemaError` with a helpful message. A defect of the remote handler is
+ * not affected, because it arrives as a plain `Error`.
+ */
 const explain = <R extends Rpc.Any>(reply: Reply.Reply<R>, { address, tag }: Envelope.Request<R>, node: string) => {
   const cause = reply._tag === "WithExit" && Exit.isFailure(reply.exit) && Cause.hasDies(reply.exit.cause)
     ? Cause.squash(reply.exit.cause)
@@ -218,7 +241,10 @@ const unpacking = <R extends Rpc.Any>(message: Message.Outgoing<R>, node: string
     respond: (reply) => message.respond(explain(RemoteErrors.unpack(reply), message.envelope, node))
   })
 
-/** Adds the age to each repeat, and restores the errors of durable entities in other processes. */
+/**
+ * Adds the age of the call to the headers of each repeat. Also restores the `PersistenceError` of a durable entity in
+ * another process, which arrives as a defect.
+ */
 export const layerRunners = Layer.effect(
   Runners,
   Effect.gen(function*() {
@@ -227,7 +253,10 @@ export const layerRunners = Layer.effect(
     const clock = yield* Clock
     const refusedAt = new WeakMap<object, number>()
 
-    /** Refusals can last for a whole deploy. So the pause grows with the time since the first one, and adds a tenth to it. */
+    /**
+     * Pauses after a runner has refused a message. Refusals can last for a whole deploy, so the pause is a tenth of the
+     * time since the first refusal, up to `maxPause`. For example, it is 300 ms after 3 s.
+     */
     const pauseIfRefused = <E extends { readonly _tag: string }>(message: object, sent: Effect.Effect<void, E>) =>
       Effect.tapError(sent, ({ _tag }) => {
         if (_tag !== "EntityNotAssignedToRunner") return Effect.void
@@ -256,7 +285,7 @@ export const layerRunners = Layer.effect(
       const aged = Headers.set(first.headers, ageHeader, String(Math.ceil(call.age())))
       const headers = call.deaths.length < maxDeaths ? aged : Headers.set(aged, fatalHeader, "true")
       const envelope = Envelope.makeRequest<R>({ ...first, headers })
-      // a copy of all fields would include the cached encoding
+      // List the fields, because a spread would also copy the cached encoding, which has the old headers.
       return new Message.OutgoingRequest({ annotations, context, envelope, lastReceivedReply, respond, rpc })
     }
 

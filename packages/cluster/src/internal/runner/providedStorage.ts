@@ -8,7 +8,7 @@ import * as Option from "effect/Option"
 
 /** Fails if the application provides a storage that the option `storage` would replace. */
 export const refuseIgnored = Effect.fnUntraced(function*(storage: string) {
-  // a storage beside a `Sharding` belongs to another runner
+  // If the context also has a `Sharding`, the storage belongs to that other runner, and is no mistake.
   if (storage === "byo" || Option.isSome(yield* Effect.serviceOption(Sharding))) return
   const hasMessages = Option.isSome(yield* Effect.serviceOption(MessageStorage))
   if (!hasMessages && Option.isNone(yield* Effect.serviceOption(RunnerStorage))) return

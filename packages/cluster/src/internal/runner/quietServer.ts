@@ -1,9 +1,12 @@
 /**
  * `RunnerServer.layer`, but a runner that stops does not interrupt its callers.
  *
- * Effect's server answers open calls with an interruption, which ends the fiber of the caller. With an error or a closed
- * connection instead, the caller reads its reply from the storage, or calls the next owner. If an entity interrupts a
- * handler, for example after `entityTerminationTimeout`, that is the reply, and the caller gets it.
+ * When Effect's server stops, it answers open calls with an interruption, which ends the fiber of the caller. With this
+ * layer, the caller gets an error or a closed connection instead. It then reads its reply from the storage, or calls
+ * the next owner.
+ *
+ * If the entity itself interrupts a handler, for example after `entityTerminationTimeout`, the caller still gets that
+ * interruption as its reply.
  */
 import { EntityNotAssignedToRunner } from "effect/cluster/ClusterError"
 import { MessageStorage } from "effect/cluster/MessageStorage"
@@ -14,7 +17,10 @@ import * as Fiber from "effect/Fiber"
 import * as Layer from "effect/Layer"
 import { Protocol } from "effect/rpc/RpcServer"
 
-/** A runner that releases a shard during its shutdown interrupts the fibers that wait for replies of this shard. */
+/**
+ * Turns an interrupted wait for a persisted reply into `EntityNotAssignedToRunner`. A runner interrupts these waits
+ * when it releases their shard during its shutdown.
+ */
 const layerStorage = Layer.effect(
   MessageStorage,
   MessageStorage.useSync((storage) =>

@@ -1,4 +1,6 @@
-/** Effect Cluster on the services of a gossip node. `GossipCluster` and `ClusterTest` choose its storage. */
+/**
+ * Assembles the layers that run Effect Cluster on a gossip node. `GossipCluster` and `ClusterTest` choose the storage.
+ */
 import { Variables } from "@effect-gossip/core/internal"
 import * as Lease from "@effect-gossip/core/lease/Lease"
 import { Membership } from "@effect-gossip/core/membership/Membership"
@@ -78,7 +80,7 @@ export const runner = <E, R>(
   const observed = Layer.provideMerge(ClusterStatus.layer, storage)
   const runners = Layer.provide(OutgoingCalls.layerRunners, Runners.layerRpc)
   const sharding = clientOnly
-    // as `RunnerServer.layerClientOnly`, but with these `runners`
+    // This is the same as `RunnerServer.layerClientOnly`, but with our `runners`.
     ? Sharding.layer.pipe(
       Layer.provideMerge(runners),
       Layer.provide(RunnerHealth.layerNoop),
@@ -111,7 +113,8 @@ export const layerDatabase = <E, R, A, E2, R2>(
   storage: Layer.Layer<RunnerStorage, E, R>,
   messages: Layer.Layer<A, E2, R2>
 ) => {
-  // a refresh only reads the clock. The interval is also Effect's timeout for a reset, so it needs `ShardResets`.
+  // Refreshes can be frequent, because they only read the clock. But Effect also uses this interval as the timeout of
+  // `resetShards`, so `ShardResets` has to complete slow resets.
   const shardingConfig = { shardLockRefreshInterval: 500, ...options.shardingConfig }
   return runner(options, storage, PingHealth.layer).pipe(
     Layer.provide(ShardResets.layer),
@@ -123,15 +126,15 @@ export const layerDatabase = <E, R, A, E2, R2>(
 /** The Effect Cluster options for a runner whose shard locks are leases. */
 export const leaseConfig = (options: Options) =>
   Layer.unwrap(Effect.map(Lease.Lease, ({ duration }) => {
-    // a refresh only reads the clock of this node
+    // Refreshes can be frequent, because they only read the clock of this node.
     const times = { shardLockExpiration: duration, shardLockRefreshInterval: Math.min(duration / 10, 300) }
     return config({ ...options, shardingConfig: { ...times, ...options.shardingConfig } })
   }))
 
 /** A runner whose shard locks are leases of the node's `Lease` service. */
 export const layerLeases = <E, R>(options: Options, messages: Layer.Layer<MessageStorage.MessageStorage, E, R>) => {
-  // if a shard returns while its entities stop, Effect Cluster takes it only at its next poll for messages.
-  // Without a storage, these polls cost nothing.
+  // Poll for messages often if there is no message storage, because the polls then cost nothing. If a shard is assigned
+  // to this runner again while its entities stop, Effect Cluster takes it only at the next such poll.
   const polls = messages === MessageStorage.layerNoop ? { entityMessagePollInterval: 500 } : {}
   return runner(options, GossipRunnerStorage.layerLeases).pipe(
     Layer.provideMerge(messages),

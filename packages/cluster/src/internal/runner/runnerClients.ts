@@ -16,7 +16,10 @@ import { ClusterStatus } from "../../ClusterStatus.ts"
 
 export const endpoint = "effect-cluster"
 
-/** Runs when a message has left on an open connection. Effect's error `RunnerUnavailable` does not tell this. */
+/**
+ * A callback that runs when a message has been sent on an open connection. Effect's error `RunnerUnavailable` does not
+ * tell whether a message was sent before the failure.
+ */
 export const OnSent = Context.Reference<() => void>("@effect-gossip/cluster/OnSent", { defaultValue: () => () => {} })
 
 const reportSent = OnSent.useSync((onSent) => onSent())

@@ -12,7 +12,7 @@ export class RunnerInfo extends Metadata.Service<RunnerInfo>()("@effect-gossip/c
     port: Schema.Int,
     groups: Schema.Array(Schema.String),
     weight: Schema.Finite,
-    /** The option `shardsPerGroup`, while the member may run entities. */
+    /** The option `shardsPerGroup`. It is present as long as the member may run entities. */
     shards: Schema.optionalKey(Schema.Int)
   })
 }) {}

@@ -1,9 +1,12 @@
 /**
- * Keeps runners with different values of `shardsPerGroup` apart. An entity would otherwise have two shards, and two locks.
+ * Prevents runners with different values of `shardsPerGroup` from hosting shards at the same time. An entity would
+ * otherwise belong to two shards with two locks, and could run twice.
  *
- * A runner writes a **mark** with its number to the storage of the locks, and then reads the marks of the others. So of
- * two rivals, at least one sees the other. The number is also in the runner's metadata. That lasts longer than the mark:
- * while the entities of a stopping runner finish, and during an outage of the storage.
+ * A runner writes a **mark** with its number, such as `shard-count:300`, to the storage of the locks. It then reads the
+ * marks of the others. So of two **rivals** (runners with different numbers), at least one sees the other.
+ *
+ * The runner also announces the number in its gossip metadata. The metadata remains when the mark is gone: while the
+ * entities of a stopping runner finish, and during an outage of the storage.
  */
 import { KernelStatus } from "@effect-gossip/core/internal"
 import { Membership } from "@effect-gossip/core/membership/Membership"
@@ -54,11 +57,17 @@ export const make = Effect.gen(function*() {
     mark: `${markPrefix}${shards}`,
     isRival: (name: string) => isMark(name) && countOf(name) !== shards,
     isBlocked: () => obstacle !== undefined,
-    /** Keeps the node unready until `announce`. A process that only calls entities never runs it. */
+    /**
+     * Makes the node report that it is not ready, until `announce` runs. A process that only calls entities never runs
+     * this effect.
+     */
     start: Effect.gen(function*() {
       condition ??= yield* Scope.provide(readiness.add("runner", "this process is not yet a runner"), scope)
     }),
-    /** Takes the stored marks with the names of their runners. Returns whether no runner has another number. */
+    /**
+     * Returns whether this runner may host shards, because there is no rival. `marks` are the stored marks, each with
+     * the name of its runner.
+     */
     admits: Effect.fnUntraced(function*(marks: Iterable<readonly [mark: string, runner: string]>) {
       const rival = [...marks, ...yield* announced].find(([mark]) => countOf(mark) !== shards)
       if (rival === undefined) return true

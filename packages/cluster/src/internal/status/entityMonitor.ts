@@ -13,10 +13,16 @@ import type { StoredTimer } from "../durable/row.ts"
 import type { OverdueTimers } from "./overdueTimers.ts"
 import type { WatchedStore } from "./watchedStore.ts"
 
-/** A row that does not decode is a problem for this many milliseconds. The node logs one such row in this time. */
+/**
+ * After a row has failed to decode, the node reports the problem `UnreadableEntities` for this many milliseconds. It
+ * logs at most one such row in this time.
+ */
 const problemTime = 60_000
 
-/** Answers `effect-gossip where`, which waits for 5 s. The query neither claims nor creates a row. */
+/**
+ * Describes the row of an entity for the command `effect-gossip where`. The timeout is below the 5 s for which that
+ * command waits. The query neither creates a row, nor takes it from its owner.
+ */
 const inspect = Effect.fnUntraced(
   function*(store: WatchedStore, key: string) {
     const row = yield* Effect.timeout(store.inspect(key), "2 seconds")

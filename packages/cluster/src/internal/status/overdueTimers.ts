@@ -1,6 +1,6 @@
 /**
- * Counts the entities whose timers are late. It asks the store, so the count does not depend on the code that wakes them.
- * The query also shows an idle runner that its store is away.
+ * Counts the durable entities whose timers are late. It queries the store, so the count does not depend on the code
+ * that runs the timers. Through this query, an idle runner also notices that its store is unavailable.
  */
 import { Clock } from "effect/Clock"
 import { Sharding } from "effect/cluster/Sharding"
@@ -11,11 +11,14 @@ import { CurrentNode, storedShard } from "../durable/placement.ts"
 import { atOnce, dueAt, type StoredTimer } from "../durable/row.ts"
 import type { WatchedStore } from "./watchedStore.ts"
 
-/** Milliseconds between two counts, and the lateness from which a timer counts. */
+/** Milliseconds between two counts. A timer counts as late if it is overdue by the same time. */
 const interval = 5000
 const limit = 1000
 
-/** Number of successive counts after which late timers are a problem. After a restart, they are late for a moment. */
+/**
+ * Number of successive counts with late timers after which the node reports a problem. One count is not enough, because
+ * timers are late for a moment after a restart.
+ */
 const patience = 3
 
 export const make = Effect.fnUntraced(function*(store: WatchedStore, failing: FailingTimers) {
@@ -23,10 +26,16 @@ export const make = Effect.fnUntraced(function*(store: WatchedStore, failing: Fa
   const sharding = yield* Sharding
   const node = yield* CurrentNode
   const types = new Map<string, { readonly type: string; count: number; streak: number }>()
-  /** The running timers that have started in time. Their rows keep the old time until they commit. */
+  /**
+   * The running timers that have started in time. They must not count as late, although their rows keep the old due
+   * time until they commit.
+   */
   const punctual = new Set<{ readonly key: string; readonly at: number }>()
 
-  /** A row with an outbox timer has no real time. It is late if the previous count has found it too. */
+  /**
+   * The rows in which the previous count has found an outbox timer, which is a timer without a due time. Such a row is
+   * late if two counts in a row find it.
+   */
   let outboxes = new Set<string>()
 
   const count = Effect.gen(function*() {
@@ -41,7 +50,7 @@ export const make = Effect.fnUntraced(function*(store: WatchedStore, failing: Fa
     for (const [name, entry] of types) {
       const own = late.filter(({ key }) => typeOf(key) === name)
       entry.count = own.length
-      // an entity that does not load has a problem of its own
+      // Ignore entities that fail to load, because they are reported as another problem.
       entry.streak = own.some(({ key }) => failing.get(key) === undefined) ? entry.streak + 1 : 0
     }
   })

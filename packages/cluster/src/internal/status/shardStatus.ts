@@ -1,4 +1,4 @@
-/** The shards of this runner in the status document of its node, and in its log. */
+/** Shows the shards of this runner in the status document of its node, and in its log. */
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import { Status } from "@effect-gossip/core/node/Status"
 import * as Cause from "effect/Cause"
@@ -15,7 +15,10 @@ const reasonOf = (cause: Cause.Cause<unknown>): string => {
   return error instanceof Error ? (error.cause instanceof Error ? error.cause : error).message : String(error)
 }
 
-/** `recordMoves` records an event if the ids in `hosted` have changed since its last run. */
+/**
+ * Adds the shards in `hosted` to the status. The returned effect `recordMoves` records an event if that set has changed
+ * since its last run.
+ */
 export const make = Effect.fnUntraced(function*(hosted: ReadonlySet<string>) {
   const status = yield* Status
   const holds = yield* HoldsLock
@@ -23,7 +26,7 @@ export const make = Effect.fnUntraced(function*(hosted: ReadonlySet<string>) {
   const { id: node } = yield* (yield* Membership).self
 
   yield* status.add(Effect.sync(() => {
-    // a runner that was frozen still lists the shards whose locks it has lost
+    // Check the locks, because after a freeze `hosted` still contains shards whose locks are lost.
     const held = Array.from(hosted, ShardId.fromString).filter(holds).sort((a, b) => a.id - b.id)
     const idsOf = (group: string) => held.filter((shard) => shard.group === group).map(({ id }) => id)
     return { shards: groups.map((group) => ({ group, total, hosted: idsOf(group) })) }
@@ -43,14 +46,19 @@ export const make = Effect.fnUntraced(function*(hosted: ReadonlySet<string>) {
   let hasLost = false
   return {
     recordMoves,
-    /** Logs the first failed refresh of an outage. Our storages fail only if the locks are lost. */
+    /**
+     * Logs the first failed refresh of an outage. In the storages of this package, that means that the locks are lost.
+     */
     logLoss: (cause: Cause.Cause<unknown>) =>
       Effect.suspend(() => {
         if (hasLost || hosted.size === 0 || Cause.hasInterruptsOnly(cause)) return Effect.void
         hasLost = true
         return Effect.logWarning(`this runner stops its entities: ${reasonOf(cause)}. ${remedy}`)
       }),
-    /** Logs the first acquisition after a loss. Effect's own line about a recovery can come in the middle of an outage. */
+    /**
+     * Logs the first acquisition after a loss. Effect's own log line about a recovery is not reliable, because it can
+     * appear in the middle of an outage.
+     */
     logReturn: Effect.suspend(() => {
       if (!hasLost) return Effect.void
       hasLost = false

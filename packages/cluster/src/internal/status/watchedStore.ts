@@ -9,7 +9,7 @@ import { CurrentNode } from "../durable/placement.ts"
 /** Milliseconds for which an operation must fail or hang until the node reports it. */
 const patience = 4000
 
-/** An operation that is not repeated within this many milliseconds no longer counts as failing. */
+/** A failed operation no longer counts as failing if it is not tried again within this many milliseconds. */
 const memory = 10_000
 
 export const make = Effect.fnUntraced(function*(store: EntityStore["Service"]) {
@@ -17,7 +17,10 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"]) {
   const node = yield* CurrentNode
   const checks: Array<() => boolean> = []
 
-  /** Each operation has its own record, because a full disk or a standby still answers reads. */
+  /**
+   * Wraps one operation, and tracks its failures. Each operation is tracked separately, because a database with a full
+   * disk, or a standby, still answers reads while writes fail.
+   */
   const watch = <Args extends ReadonlyArray<unknown>, A, E>(operation: (...args: Args) => Effect.Effect<A, E>) => {
     let running = 0
     let failedAt = -Infinity
@@ -42,7 +45,7 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"]) {
   if (node !== undefined) {
     const problem = {
       nodes: [node.id],
-      // the error can contain data of the application
+      // The message omits the error, because that can contain data of the application.
       message: "The entity store fails or does not answer, so durable entities cannot load, commit or run timers.",
       remedy: "Check that the database runs, can be reached, and accepts writes."
     }

@@ -1,4 +1,7 @@
-/** Notices a store that the application builds, but does not give to its durable entities. */
+/**
+ * Detects a mistake in the layers of an application: it builds an `EntityStore`, but does not provide it to a durable
+ * entity, which would then use the default store.
+ */
 import { InvalidOption } from "@effect-gossip/core/Gossip"
 import { fail } from "@effect-gossip/core/internal"
 import * as Context from "effect/Context"
@@ -9,14 +12,14 @@ type Choice = "provided" | "default"
 
 class Choices extends Context.Service<Choices, Set<Choice>>()("@effect-gossip/cluster/internal/store/choice/Choices") {}
 
-/** Effect builds this layer once, so all stores of an application meet in it. */
+/** Effect builds this layer only once, so all stores of an application record their choice in the same set. */
 const layerChoices = Layer.sync(Choices, () => new Set<Choice>())
 
 const problem =
   "the application has a layer of EntityStore, but a durable entity does not get it, and would use a local "
   + "file. Give the store to the layers of all durable entities with Layer.provide"
 
-/** Fails if the application has made the other choice too. */
+/** Records that a provided store or the default store is in use. Fails if the application uses both kinds. */
 export const layer = (choice: Choice) =>
   Layer.effectDiscard(
     Choices.use((choices) =>

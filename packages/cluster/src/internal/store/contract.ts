@@ -1,4 +1,7 @@
-/** The contract of a store. `EntityStore` exports it, and states the rules for all operations. */
+/**
+ * The interface that a store of durable entities implements. `EntityStore.ts` exports it, and states the rules that
+ * hold for all operations.
+ */
 import type * as Effect from "effect/Effect"
 import * as Predicate from "effect/Predicate"
 import * as Schema from "effect/Schema"
@@ -93,7 +96,10 @@ export interface Write {
   readonly events: ReadonlyArray<StoredEvent>
   /** The write deletes the entity's events with a position above `trimmed`, up to and including this one. */
   readonly trim: number
-  /** The `trim` of a write that has succeeded, or 0. So the cost does not grow with the events that are gone. */
+  /**
+   * The `trim` of an earlier write that has succeeded, or 0. The events up to this position are already deleted, so the
+   * store can skip them, and the cost of a write does not grow with their number.
+   */
   readonly trimmed: number
   /** New receipts, with distinct ids. Each replaces a stored receipt with the same id. */
   readonly receipts: ReadonlyArray<Receipt>
@@ -117,9 +123,9 @@ export interface Due {
  * @since 0.1.0
  */
 export interface DueQuery {
-  /** Not empty. */
+  /** The entity types to select. The list is not empty. */
   readonly types: ReadonlyArray<string>
-  /** Not empty. `undefined` selects all shards. */
+  /** The shards to select. The list is not empty. `undefined` selects all shards. */
   readonly shards: ReadonlyArray<string> | undefined
   /** Leaves out the rows of these shards. The list can be empty. */
   readonly except?: ReadonlyArray<string> | undefined

@@ -1,4 +1,7 @@
-/** The store of a durable entity to which the application has given none. */
+/**
+ * The store that a durable entity uses if the application provides none. It is a SQLite file, and exists only with
+ * local discovery.
+ */
 import { InvalidOption } from "@effect-gossip/core/Gossip"
 import { fail } from "@effect-gossip/core/internal"
 import * as Effect from "effect/Effect"
@@ -20,7 +23,7 @@ const open = Effect.gen(function*() {
     )
   }
   const { filename, sql } = yield* openDatabase("entities")
-  // each cluster has its own file
+  // Use the default table names, because each cluster has its own file.
   const store = yield* Effect.catch(SqlStore.make(sql, "default"), ({ message }) => invalid(`${filename}: ${message}`))
   yield* Effect.logInfo(`durable entities are stored in ${filename}`)
   return store
@@ -29,7 +32,10 @@ const open = Effect.gen(function*() {
 /** One layer for all types of entities, so that a process opens the file once. */
 const layerLocal = Layer.provide(Layer.effect(EntityStore, open), Choice.layer("default"))
 
-/** Passes on the store in the context, or else opens the default. Each call returns a layer that looks for itself. */
+/**
+ * Returns a layer with the `EntityStore` in its context, or else with the default store. Each call returns a new layer,
+ * so that each entity type checks its own context.
+ */
 export const orProvided = () =>
   Layer.unwrap(Effect.map(
     Effect.serviceOption(EntityStore),

@@ -5,7 +5,7 @@ import type { SqlClient } from "effect/sql/SqlClient"
 import type { SqlError } from "effect/sql/SqlError"
 import type { Fragment, Statement } from "effect/sql/Statement"
 
-/** Each row is a list of values. */
+/** The result of a statement. Each row is a list of values. */
 export type Result = Effect.Effect<ReadonlyArray<ReadonlyArray<unknown>>, SqlError>
 
 /** The names and types of the columns of a batch. */
@@ -20,7 +20,7 @@ export interface Dialect {
   readonly elements: (json: string) => Fragment
   /** Locks the rows of the entities in a batch in its order, so that two batches cannot deadlock. Returns the batch. */
   readonly lockInOrder: (batch: Fragment) => Fragment
-  /** Ends a `SELECT`, so that it locks its rows, and waits for no other statement. */
+  /** A clause for the end of a `SELECT`. It locks the selected rows, and skips those that are already locked. */
   readonly skipLocked: Fragment
   /** Deletes the events of each `key` in `bounds`, with positions above `trimmed` and up to `trim`. */
   readonly deleteEvents: (bounds: Fragment) => Statement<unknown>
@@ -29,11 +29,11 @@ export interface Dialect {
   readonly create: (statements: ReadonlyArray<Statement<unknown>>) => Result
   /** Runs a query whose result is neither outdated, nor lost in a failover. */
   readonly read: (query: Statement<unknown>) => Result
-  /** Runs a query without these guarantees. */
+  /** Runs a query without the guarantees of `read`. */
   readonly peek: (query: Statement<unknown>) => Result
   /**
-   * Runs a statement whose result starts with the column `key`. The statements of `followUps` are part of the same
-   * commit, and get a query for these keys.
+   * Runs a statement that changes rows, and whose result starts with the column `key`. `followUps` gets a subquery that
+   * selects these keys, and returns further statements, which become part of the same commit.
    */
   readonly change: (
     statement: Statement<unknown>,
@@ -41,7 +41,10 @@ export interface Dialect {
   ) => Result
 }
 
-/** The names of the tables and indexes of a cluster. With the longest cluster name, each still has under 64 characters. */
+/**
+ * Returns the names of the tables and indexes of a cluster. Even with the longest cluster name, each has fewer than 64
+ * characters.
+ */
 export const namesOf = (sql: SqlClient, cluster: string) => {
   const name = (stem: string) => sql(Names.table(`gossip_${stem}`, cluster))
   return {

@@ -1,4 +1,4 @@
-/** The entity store in memory. It is also the shortest statement of the contract in `EntityStore.ts`. */
+/** The entity store in memory. As the simplest implementation, it also illustrates the contract in `EntityStore.ts`. */
 import * as Effect from "effect/Effect"
 import type { Claim, Due, DueQuery, ListQuery, Operations, Receipt, Write } from "./contract.ts"
 
@@ -15,14 +15,14 @@ interface Row {
 
 const byWake = (a: Due, b: Due) => a.wake - b.wake || (a.key < b.key ? -1 : a.key > b.key ? 1 : 0)
 
-/** A key contains no NUL. */
+/** Joins an entity's key and a receipt's id. NUL is a safe separator, because a key never contains it. */
 const receiptKey = (key: string, id: string) => `${key}\0${id}`
 
 export const make = (now: () => number): Operations => {
   const rows = new Map<string, Row>()
   const receipts = new Map<string, Receipt>()
   const timers = new Map<string, Due & { readonly type: string; readonly shard: string }>()
-  /** The keys in their order, until a new row appears. */
+  /** A cache of the sorted keys. It is cleared when a row is added. */
   let sorted: ReadonlyArray<string> | undefined
 
   const claim = ({ keepFor, key, type }: Claim, owner: string) => {

@@ -1,4 +1,4 @@
-/** The operations of the entity store as SQL statements. A batch is one JSON parameter, whatever its size is. */
+/** The operations of the entity store as SQL statements. A batch of any size is passed as one JSON parameter. */
 import * as Effect from "effect/Effect"
 import type { SqlClient } from "effect/sql/SqlClient"
 import type { Fragment } from "effect/sql/Statement"
@@ -12,10 +12,14 @@ const mapRows = <A>(result: Result, convert: (row: ReadonlyArray<unknown>) => A)
 
 export const make = (sql: SqlClient, { entities, events, receipts }: Names, dialect: Dialect) => {
   const { change, now, read, skipLocked } = dialect
-  // a driver may send a number as a float, which no index on integers can find
+  // Cast each number, because a driver may send it as a float, and the database would then not use an index on
+  // integers.
   const integer = (value: number) => sql`CAST(${value} AS BIGINT)`
 
-  /** With two bounds, PostgreSQL also chooses the index before it has statistics. */
+  /**
+   * The condition "at most `time`". It has a needless lower bound, because PostgreSQL then chooses the index even
+   * before it has statistics.
+   */
   const upTo = (time: Fragment) => sql`BETWEEN ${integer(Number.MIN_SAFE_INTEGER)} AND ${time}`
 
   /** Returns a function that turns objects with these fields into a table. */
@@ -24,7 +28,7 @@ export const make = (sql: SqlClient, { entities, events, receipts }: Names, dial
     const list = names.map((name, index) => `CAST(item.value ->> ${index} AS ${columns[name]}) AS "${name}"`).join()
     return (rows: ReadonlyArray<{ readonly [Name in keyof C]: string | number | boolean | null }>): Fragment => {
       const json = JSON.stringify(rows.map((row) => names.map((name) => row[name])))
-      // the limit tells the planner the size of the batch
+      // The `LIMIT` removes no row. It only tells the query planner the size of the batch.
       return sql`(SELECT ${sql.literal(list)} FROM ${dialect.elements(json)} AS item LIMIT ${integer(rows.length)})`
     }
   }
@@ -95,7 +99,10 @@ export const make = (sql: SqlClient, { entities, events, receipts }: Names, dial
       WHERE ${entities}.key = batch.key AND ${entities}.owner = batch.owner AND ${entities}.version <= batch.version
       RETURNING ${entities}.key`
 
-  /** PostgreSQL plans each statement anew. For one row, the plan of a batch would cost more than the update. */
+  /**
+   * A simpler statement for a batch of one write. PostgreSQL plans each statement anew, and for one row, planning the
+   * statement of `updateAll` would cost more than the update.
+   */
   const updateOne = (
     { calls, expires, isEmpty, key, owner, shard, value, version, wake }: Write
   ) => sql`UPDATE ${entities} SET version = ${integer(version)}, value = ${value}, calls = ${calls},
@@ -117,7 +124,10 @@ export const make = (sql: SqlClient, { entities, events, receipts }: Names, dial
       ([key, id, value]) => ({ key: String(key), id: String(id), value: String(value) })
     )
 
-  /** Both databases know the size of a value without reading it. */
+  /**
+   * Reads events until their total size reaches `maxLength`. Adding up the sizes is cheap, because both databases know
+   * the size of a value without reading it.
+   */
   const findEvents = (
     { after, key, limit, maxLength = Number.MAX_SAFE_INTEGER }: Parameters<Operations["events"]>[0]
   ) => {
@@ -132,7 +142,7 @@ export const make = (sql: SqlClient, { entities, events, receipts }: Names, dial
   }
 
   const due = ({ after, except = [], limit, shards, types, until }: DueQuery) => {
-    // with a second lower bound, SQLite would start each page at the first row
+    // Later pages do not use `upTo`. With its additional lower bound, SQLite would start each page at the first row.
     const times = after === undefined
       ? sql`wake ${upTo(integer(until))}`
       : sql`(wake, key) > (${integer(after.wake)}, ${after.key}) AND wake <= ${integer(until)}`
@@ -146,7 +156,10 @@ export const make = (sql: SqlClient, { entities, events, receipts }: Names, dial
     )
   }
 
-  /** The character `0` follows the slash, so the range of the primary key selects the type. */
+  /**
+   * Selects the rows of a type by a range of the primary key. For example, the keys of `Room` lie between `Room/` and
+   * `Room0`, because the character `0` follows the slash in ASCII.
+   */
   const list = ({ after, limit, type }: ListQuery) =>
     mapRows(
       read(sql`SELECT key, value FROM ${entities}

@@ -1,10 +1,13 @@
 /**
- * The entity store on PostgreSQL. Each commit is one statement without a name, so it works through every pooler, and a
- * frozen runner holds no lock.
+ * The entity store on PostgreSQL. Each commit is a single, unnamed statement. So it works through every connection
+ * pooler, and a frozen runner holds no lock.
  *
- * With a synchronous standby, a cancelled commit becomes visible before the standby has it. A former primary also answers
- * with old data. But a commit that writes something waits until the standby has all earlier commits. So no result is
- * used without such a commit: claims and repeated writes change their rows again, and queries contain a **barrier**.
+ * A result must not be lost in a failover to a synchronous standby. Two things endanger this. A commit whose wait for
+ * the standby is cancelled becomes visible before the standby has it. And a former primary answers with old data.
+ *
+ * But a commit that writes something waits until the standby has all earlier commits. So each operation whose result is
+ * used writes something. Claims and repeated writes change their rows again, and queries contain a **barrier**: a dummy
+ * write that only causes this wait.
  */
 import { SqlConnections } from "@effect-gossip/core/internal"
 import * as Duration from "effect/Duration"
@@ -13,21 +16,27 @@ import type { SqlClient } from "effect/sql/SqlClient"
 import type { Statement } from "effect/sql/Statement"
 import type { Dialect, Names } from "./dialect.ts"
 
-/** Connections that the store leaves to the shard locks, the lease store and the application. */
+/** Number of connections of the pool that are left for the shard locks, the lease store and the application. */
 const spare = 4
 
-/** After this many milliseconds, somebody may have seen the statement wait, and cancelled it. */
+/** If a statement takes more milliseconds than this, an administrator may have cancelled its wait for the standby. */
 const slowStatement = 50
 
 export const make = Effect.fnUntraced(function*(sql: SqlClient, { entities, events, receipts }: Names) {
   const { kept, pooled } = yield* SqlConnections.postgres(sql, { spare })
 
-  /** Writes an expired receipt if the server has a synchronous standby. A read-only server always refuses it. */
+  /**
+   * The barrier. It writes a dummy receipt that has already expired, if the server has a synchronous standby. A
+   * read-only server refuses the statement in any case.
+   */
   const barrier = sql`INSERT INTO ${receipts} (key, id, value, expires)
     SELECT '', pg_backend_pid(), '', 0 WHERE current_setting('synchronous_standby_names') <> ''
     ON CONFLICT (key, id) DO UPDATE SET expires = 0`
 
-  /** A commit reports success if an administrator cancels its wait for the standby. So a barrier follows a slow one. */
+  /**
+   * Runs a statement, and then a barrier if the statement was slow. This is needed because PostgreSQL reports success
+   * even if an administrator has cancelled the wait for the standby.
+   */
   const commit = (statement: Statement<unknown>) =>
     kept(Effect.fnUntraced(function*(connection) {
       const [duration, rows] = yield* Effect.timed(connection.executeValuesUnprepared(...statement.compile()))
@@ -42,7 +51,7 @@ export const make = Effect.fnUntraced(function*(sql: SqlClient, { entities, even
     keyType: `TEXT COLLATE "C"`,
     now: sql`CAST(extract(epoch FROM statement_timestamp()) * 1000 AS BIGINT)`,
     elements: (json) => sql`jsonb_array_elements(CAST(CAST(${json} AS TEXT) AS JSONB))`,
-    // `LATERAL` and `OFFSET 0` fix the plan: one lookup in the index for each key
+    // `LATERAL` and `OFFSET 0` force a query plan with one index lookup for each key.
     lockInOrder: (batch) => sql`(SELECT batch.* FROM ${batch} AS batch,
         LATERAL (SELECT FROM ${entities} WHERE key = batch.key FOR NO KEY UPDATE) AS locked OFFSET 0)`,
     skipLocked: sql`FOR UPDATE SKIP LOCKED`,

@@ -1,4 +1,7 @@
-/** The entity store of a simulated process: one store in memory for all nodes, behind latency and outages. */
+/**
+ * The entity store of a simulated process. All nodes share one store in memory, and reach it through a simulated link
+ * that adds latency and outages.
+ */
 import { EntityStoreLink } from "@effect-gossip/testkit/SimulatedLeaseStore"
 import * as Simulation from "@effect-gossip/testkit/Simulation"
 import * as Effect from "effect/Effect"

@@ -11,7 +11,7 @@ import * as Postgres from "./postgres.ts"
 import * as Sqlite from "./sqlite.ts"
 import * as Tables from "./tables.ts"
 
-/** The classes of PostgreSQL's errors for invalid data, exceeded limits and triggers. */
+/** Matches PostgreSQL's error codes for invalid data (22), exceeded limits (54), and errors from triggers (P0). */
 const dataErrors = /^(22|54|P0)/
 
 const isRejected = ({ reason: { _tag, cause } }: SqlError): boolean =>

@@ -11,7 +11,10 @@ const run = (connection: Connection, statement: Statement<unknown>) => connectio
 const runAll = (connection: Connection, statements: ReadonlyArray<Statement<unknown>>) =>
   Effect.forEach(statements, (statement) => run(connection, statement), { discard: true })
 
-/** SQLite reports a busy file at the start of this transaction, so a further attempt repeats nothing. */
+/**
+ * Runs statements in a transaction. With `BEGIN IMMEDIATE`, SQLite reports a busy file before any statement has run, so
+ * a retry runs no statement twice.
+ */
 const inTransaction = (connection: Connection, statements: Result) =>
   connection.executeValues("BEGIN IMMEDIATE", []).pipe(
     Effect.andThen(statements.pipe(
@@ -34,7 +37,7 @@ export const make = (sql: SqlClient, { events }: Names): Dialect => {
     elements: (json) => sql`json_each(${json})`,
     lockInOrder: (batch) => batch,
     skipLocked: sql``,
-    // `CROSS JOIN` fixes the order of the loops
+    // `CROSS JOIN` forces SQLite to use `bounds` as the outer loop of the join.
     deleteEvents: (bounds) => sql`DELETE FROM ${events} WHERE rowid IN (
         SELECT old.rowid FROM ${bounds} AS bound
         CROSS JOIN ${events} AS old ON old.key = bound.key AND old.position > bound.trimmed AND old.position <= bound.trim

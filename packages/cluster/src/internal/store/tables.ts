@@ -55,16 +55,19 @@ const createMissing = (sql: SqlClient, names: Names, dialect: Dialect) => {
     sql`CREATE INDEX IF NOT EXISTS ${names.byExpiry} ON ${entities} (expires) WHERE expires IS NOT NULL`,
     sql`CREATE INDEX IF NOT EXISTS ${names.receiptsByExpiry} ON ${receipts} (expires)`
   ])
-  // in PostgreSQL, all but one of several concurrent creations fail
+  // If the creation fails, check again whether the tables exist. In PostgreSQL, all but one of several concurrent
+  // creations fail.
   return Effect.catch(check, () => Effect.catch(createAll, (error) => Effect.mapError(check, () => error)))
 }
 
 /**
- * Fails if this release cannot read the rows. If it writes a newer version than the tables have, it raises their version,
- * so that releases which cannot read the new rows no longer start.
+ * Checks the format version of the tables, and fails if this release cannot read the rows. If this release writes a
+ * newer version than the tables have, it raises their version, so that releases which cannot read the new rows no
+ * longer start.
  *
- * The format record is a receipt that never expires. Its key is empty, so it belongs to no entity. A table of its own
- * would need further rights, and could be missing from a backup. Every release looks for this row, so it must never move.
+ * The version is stored as a row in the table of receipts. This row never expires, and its key is empty, so it belongs
+ * to no entity. A separate table would need further privileges, and could be missing from a backup. Every release looks
+ * for this row, so it must never move.
  */
 const ensureFormat = Effect.fnUntraced(
   function*(sql: SqlClient, names: Names, dialect: Dialect, format: FormatVersion) {
@@ -82,7 +85,10 @@ const ensureFormat = Effect.fnUntraced(
   }
 )
 
-/** Makes sure that the tables exist, and that this release can use them. Existing tables need no right to create tables. */
+/**
+ * Makes sure that the tables exist, and that this release can use them. If they exist, the database user needs no
+ * privilege to create tables.
+ */
 export const ensure = Effect.fnUntraced(
   function*(sql: SqlClient, names: Names, dialect: Dialect, format: FormatVersion) {
     yield* checkColumns(sql, names, dialect)

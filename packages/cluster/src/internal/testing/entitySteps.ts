@@ -61,7 +61,7 @@ export const layer = Layer.effect(
     return Sharding.of({
       ...sharding,
       registerEntity: (entity, build, options) =>
-        // the entity manager provides the address and the scope
+        // The cast is safe, because Effect's entity manager provides the address and the scope.
         // @effect-diagnostics-next-line unsafeEffectTypeAssertion:off
         sharding.registerEntity(entity, Effect.andThen(track, build) as typeof build, options),
       makeClient: (entity) =>

@@ -1,7 +1,8 @@
 /**
- * The `Sharding` of `EntityTest`. It hosts each type with `Entity.makeTestClient`.
+ * The `Sharding` of `EntityTest`. It hosts each entity type with `Entity.makeTestClient`.
  *
- * Effect's own `TestRunner` has loops, so each skipped day would cost many thousands of steps.
+ * It does not use Effect's own `TestRunner`, which has polling loops. With those, advancing the test clock by one day
+ * would cost many thousands of steps.
  */
 import * as Cause from "effect/Cause"
 import * as Entity from "effect/cluster/Entity"
@@ -34,7 +35,7 @@ export const make = Effect.gen(function*() {
 
   const registerEntity = Effect.fnUntraced(function*(...args: Parameters<Register>) {
     const [entity] = args
-    // the handlers must get this `Sharding`, and not that of the test client, which cannot make calls
+    // Give the handlers our own `Sharding`, because that of the test client cannot make calls.
     const register = Sharding.use((test) =>
       Effect.provideService((test.registerEntity as Register)(...args), Sharding, inside)
     )
@@ -42,7 +43,10 @@ export const make = Effect.gen(function*() {
     yield* Effect.addFinalizer(() => Effect.sync(() => types.delete(entity.type)))
   }, Effect.provideService(ShardingConfig.ShardingConfig, ShardingConfig.defaults))
 
-  /** Makes one attempt. If the entity stops meanwhile, the call ends with the mark for a repeat. */
+  /**
+   * Makes one attempt of a call. If the entity stops meanwhile, the call ends with `repeatMark`, so that the client
+   * repeats it.
+   */
   const attempt = Effect.fnUntraced(function*(type: string, id: string, send: (client: Client) => Call) {
     if (!types.has(type)) yield* isUp.await
     const clientOf = types.get(type)
@@ -64,7 +68,8 @@ export const make = Effect.gen(function*() {
         return Stream.unwrap(call as Effect.Effect<Stream.Stream<unknown>>)
       }
       const result = Effect.flatten(call as Effect.Effect<Effect.Effect<unknown>>)
-      // a follower must catch up while the call of the test settles
+      // Skip `after` for internal calls. Readers of an entity's events make these calls, and must be able to catch up
+      // while a call of the test runs `settle`.
       return isInternal(rpc._tag) ? result : Effect.ensuring(result, after)
     }
 
@@ -82,11 +87,11 @@ export const make = Effect.gen(function*() {
   const inside: Sharding["Service"] = yield* shardingWith(Effect.void)
 
   return {
-    /** For the entities. */
+    /** The `Sharding` that the entities use. */
     inside,
-    /** For the test, which may advance the clock right after a call. */
+    /** The `Sharding` that the test uses. Each call ends with `settle`, because the test may advance the clock next. */
     outside: yield* shardingWith(settle),
-    /** Makes calls to missing types wait during an effect that starts the entities. */
+    /** Runs an effect that starts the entities. Meanwhile, calls to a type without a layer wait instead of failing. */
     whileDown: <A, E>(start: Effect.Effect<A, E>) =>
       isUp.close.pipe(Effect.andThen(start), Effect.ensuring(isUp.open), Effect.andThen(settle), Effect.asVoid)
   }

@@ -61,7 +61,8 @@ export const run = Effect.fnUntraced(function*<A, E, R, R2>(
   for (let index = 0; index < count; index++) {
     yield* waitUntil(() => sim.running().length > 0, atMost)
     const nodes = sim.running()
-    // the extra step keeps `index % 3` from choosing both the node and the entity
+    // Skip a node after every seven calls. Otherwise, with three nodes and a test that picks its entity by `index % 3`,
+    // each entity would always be called from the same node.
     const node = nodes[(index + Math.floor(index / 7)) % nodes.length]!
     const start = sim.now()
     const outcome = Effect.map(

@@ -1,3 +1,19 @@
+/**
+ * Anti-entropy for rumors: two nodes compare the ids of their recent rumors, and repair the differences. In the default
+ * mode `pushPull`, a comparison looks like this:
+ *
+ * ```text
+ * this node                                            peer
+ *   RumorDigest: a count and a hash               ->   (no answer if they match)
+ *                                                 <-   RumorDigest: the hashes of 16 ranges of its ids
+ *   RumorDigest: its ids in the differing ranges  ->
+ *                                                 <-   Rumor, for each one that this node lacks
+ *                                                 <-   IWant, for the ones that the peer lacks
+ *   Rumor                                         ->
+ * ```
+ *
+ * A _range_ is a part of the set of ids. A range with many ids is split again (see `reconciliation/ranges.ts`).
+ */
 import type { Address } from "../../Address.ts"
 import { keyOf } from "../../internal/idMap.ts"
 import type { ItemIndex } from "../../reconciliation/itemIndex.ts"
@@ -33,10 +49,13 @@ const maxAnswersPerPeer = 64
  */
 const maxRanges = 64
 
-/** Maximum number of additional comparisons in an interval: see `compareNow`. */
+/** Maximum number of comparisons that `compareNow` starts in one interval. */
 const maxExtraComparisons = 4
 
-/** The clock of a peer can run faster than that of this node by this factor, which makes its rumors seem older. */
+/**
+ * The clock of a peer can run faster than the clock of this node by this factor. The rumors of that peer then seem
+ * older than they are.
+ */
 const maxClockRatio = 1.01
 
 /** Two nodes can disagree about the age of a rumor by up to this many milliseconds. */
@@ -56,6 +75,7 @@ const maxAgeDifference = 500
  */
 export class AntiEntropy {
   readonly #environment: Environment
+  /** Whether the node starts comparisons even while it has no rumors. */
   readonly #isConstant: boolean
   readonly #requests: PendingRequests
   readonly #counts: Counts
@@ -96,8 +116,9 @@ export class AntiEntropy {
   }
 
   /**
-   * Compares rumors with a member at once, instead of waiting for its turn. The node does so when the member returns after
-   * a partition, and when the member has more missing rumors than this node could request at once.
+   * Compares rumors with a member immediately, instead of waiting until an interval chooses that member. The node does
+   * so when the member returns after a partition, and when the member has announced more rumors than this node could
+   * request at once.
    */
   compareNow(member: Address): void {
     this.#countInterval()
@@ -133,13 +154,18 @@ export class AntiEntropy {
   // digests
   // ---------------------------------------------------------------------------
 
-  /** The age above which a rumor is from before the start of this node. Undefined once no peer stores such a rumor. */
+  /**
+   * The maximum age of the rumors that this node wants, in milliseconds. An older rumor was published before this node
+   * started. Undefined if there is no limit: `skipsOlderRumors` is off, or the node has run for so long that no peer
+   * stores such a rumor.
+   */
   get maxAge(): number | undefined {
     const { clock, options } = this.#environment
     const maxAge = Math.ceil((clock.now - this.#startedAt) * maxClockRatio) + maxAgeDifference
     return options.skipsOlderRumors === true && maxAge < options.retention ? maxAge : undefined
   }
 
+  /** Returns the index of the rumors that a comparison covers, whose age is between `settling` and the retention. */
   #settled(): ItemIndex<number> {
     const { clock, options, store } = this.#environment
     return store.settled(options.antiEntropy.settling, clock.now)
@@ -215,9 +241,9 @@ export class AntiEntropy {
   }
 
   /**
-   * Asks a peer for the rumors that this new node lacks in some ranges. An id does not show the age of a rumor, so the node
-   * cannot request the rumors by id. Instead it lists what it has in these ranges, and the peer sends the young ones among
-   * the rest.
+   * Asks a peer for the rumors that this new node lacks in some ranges. The node wants only rumors up to `maxAge`, but
+   * an id does not show the age, so it cannot request them by id. Instead it lists the rumors that it has in these
+   * ranges. The peer sends its other rumors, unless they are too old.
    */
   #askByAge(peer: Address, settled: ItemIndex<number>, paths: ReadonlyArray<Path>): void {
     if (paths.length === 0) return
@@ -225,7 +251,10 @@ export class AntiEntropy {
     this.#sendDigest(peer, settled, ranges, { wants: true, offers: false })
   }
 
-  /** Chooses at most `maxRanges` ranges. The start is random, because under load the first ranges always differ. */
+  /**
+   * Chooses at most `maxRanges` consecutive ranges, beginning at a random one. Under load, the first ranges always
+   * differ, so a fixed start would never reach the later ones.
+   */
   #choose(paths: ReadonlyArray<Path>): ReadonlyArray<Path> {
     if (paths.length <= maxRanges) return paths
     const start = Math.floor(this.#environment.context.random.nextDoubleUnsafe() * paths.length)

@@ -11,8 +11,8 @@
  *                            <-   HandoffResponse, lacking nothing
  * ```
  *
- * A node is responsible for its own rumors, for those that it has got in a handoff, and for those of a publisher that has
- * died. New nodes do not fetch old rumors, so a rolling restart would otherwise remove the last copy.
+ * A node is responsible for its own rumors, for those that it has got in a handoff, and for those of a publisher that
+ * has died. New nodes do not fetch old rumors, so a rolling restart would otherwise remove the last copy.
  *
  * This file handles the messages, and `handoffCargo.ts` repeats the request until the member lacks nothing.
  */
@@ -52,13 +52,19 @@ export class Handoff {
     for (const held of this.#environment.store.held()) if (held.rumor.origin === origin) held.isAdopted = true
   }
 
-  /** Publishes the open batches, and returns the ids of all rumors that this node must hand off. */
+  /**
+   * Publishes the topic messages that still wait in an open batch. Returns the ids of all rumors that this node must
+   * hand off.
+   */
   begin(): Array<number> {
     this.#environment.upperLayer.flush()
     return this.#ids()
   }
 
-  /** Leaves out the rumors of maps and presence (see `oneShot.ts`), because these features hand their data off themselves. */
+  /**
+   * Returns the ids of the rumors for which this node is responsible. It leaves out the rumors of maps and presence
+   * (see `oneShot.ts`), because these features hand their data off themselves.
+   */
   #ids(): Array<number> {
     const { store, upperLayer } = this.#environment
     const ids = new IdSet()

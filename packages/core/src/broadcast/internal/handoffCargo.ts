@@ -1,4 +1,7 @@
-/** Offers the rumors of a leaving node to `Lifecycle`, which chooses the members that get them. See `handoff.ts`. */
+/**
+ * Connects the handoff of rumors (see `handoff.ts`) to `Lifecycle`. A `Cargo` is data that a node must pass on before
+ * it leaves. `Lifecycle` chooses the members that get the rumors, and calls `give` for each of them.
+ */
 import * as Effect from "effect/Effect"
 import { pause } from "../../internal/pause.ts"
 import type { Cargo } from "../../lifecycle/Lifecycle.ts"
@@ -20,6 +23,10 @@ export const handoffCargo = ({ machine, run }: Attached<BroadcastMachine>): Carg
       Effect.tap(Effect.yieldNow)
     )
 
+  /**
+   * Repeats the handoff request until the member has all rumors. Returns `false` if the member does not answer, is
+   * leaving too, or makes no progress.
+   */
   const give = Effect.fnUntraced(function*(peer: Peer) {
     const remaining = yield* run<Array<number>>(({ handoff }, complete) => complete(handoff.begin()))
     let pollsWithoutProgress = 0

@@ -1,7 +1,10 @@
 import * as Context from "effect/Context"
 import type { Options } from "./environment.ts"
 
-/** Lets the playground set the pacing of whole nodes. */
+/**
+ * Overrides the timing of the broadcast protocol's rounds for a whole node (see `Pacing` in `environment.ts`). The
+ * playground provides it.
+ */
 export const Pacing = Context.Reference<Options["pacing"]>(
   "@effect-gossip/core/broadcast/internal/pacing/Pacing",
   {

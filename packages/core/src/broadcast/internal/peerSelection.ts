@@ -1,5 +1,6 @@
 /**
- * The selectors of `PeerSelection` that have a state.
+ * The algorithms with which a node chooses peers to contact. This file has those selectors of `PeerSelection` that keep
+ * a state.
  *
  * @pure
  */
@@ -40,7 +41,10 @@ export class Uniform {
   }
 }
 
-/** Leaves a zone of `n` nodes with the probability `1 / n`. */
+/**
+ * Prefers peers in the zone of this node. If that zone has `n` nodes, a choice goes to a random other zone with the
+ * probability `1 / n`.
+ */
 export class Spatial extends Uniform {
   readonly #one: () => Peer
 
@@ -55,12 +59,15 @@ export class Spatial extends Uniform {
   }
 
   override next(count: number): ReadonlyArray<Peer> {
-    // a uniform choice replaces the peers that are drawn twice
+    // `#one` can draw the same peer twice. Remove such duplicates, and fill the result up with uniformly chosen peers.
     const spare = super.next(count)
     return [...new Set([...spare.map(this.#one), ...spare])].slice(0, spare.length)
   }
 }
 
+/**
+ * Chooses each peer once in a random order, which is one _pass_. It then starts the next pass in a new random order.
+ */
 export class ShuffledRoundRobin {
   readonly #members: LiveMembers
   readonly #random: RandomSource

@@ -16,7 +16,10 @@ const maxTransit = 2000
 export class SeenRumors {
   readonly #window: number
   #ids: DuplicateFilter
-  /** The time at which the newer generation of ids began. */
+  /**
+   * The filter holds two generations of ids, and forgets the older one when it starts a new one. This is the time at
+   * which the newer generation began.
+   */
   #since: number
   /** The filter may have forgotten rumors that were published before this time. */
   #forgottenUntil = -Infinity

@@ -1,10 +1,14 @@
 /**
- * Counters. The state holds one total per replica, stored under the dot of that replica's last change. A new total
- * replaces the previous one.
+ * Implements `GCounter` and `PNCounter`. The state holds a running total for each replica, stored under the dot (the
+ * id) of that replica's last write. A new total replaces the previous one.
  *
- * The first entry of each replica, its anchor, stays until the counter is removed. A retirement stores the sum of the
- * retired totals under the oldest anchor. Two retirements therefore use the same dot, and a merge keeps the larger sum.
- * Any other dot would be unsafe: a late write of its replica would replace it, and so remove the whole sum.
+ * The first entry of each replica is the exception. It is called the anchor, and stays until the counter is removed.
+ * For example, after increments of 5, 1 and 2, a replica has the anchor 5 under dot 1, and the total 8 under dot 3.
+ *
+ * Anchors are needed for retirement, which replaces the totals of old replicas with their sum. The sum is stored under
+ * the anchor of the oldest of these replicas. Two concurrent retirements therefore use the same dot, and a merge keeps
+ * the larger sum. Any other dot would be unsafe: a late write of its replica would replace that dot, and so remove the
+ * whole sum.
  *
  * @pure
  */

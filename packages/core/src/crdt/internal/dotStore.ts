@@ -41,6 +41,7 @@ export interface Dots {
 
 /** The operations on the dot stores of one kind of CRDT. */
 export interface DotStore<S> {
+  /** The empty store. */
   readonly bottom: S
   readonly isBottom: (store: S) => boolean
   /** Joins two stores. `seenByA` and `seenByB` are their causal contexts. Returns `a` itself if `b` changes nothing. */
@@ -54,8 +55,8 @@ export interface DotStore<S> {
   /** Number of counters whose sum is above 2^53 - 1. */
   readonly countOverflows: (store: S) => number
   /**
-   * Returns the data of all incarnations lower than `incarnation`. The entries are combined if the
-   * CRDT supports that.
+   * Returns the data to keep when all incarnations lower than `incarnation` are retired. The result contains only the
+   * data of these incarnations. A counter combines their entries into one sum, and other CRDTs keep them unchanged.
    */
   readonly fold: (store: S, incarnation: number) => S
   /** Whether the store consists of counters. */

@@ -1,5 +1,6 @@
 /**
- * Registers. The state holds every value that has not been overwritten, stored under the dot of its write.
+ * Implements the parts that `MVRegister` and `LWWRegister` share. The state holds every value that has not been
+ * overwritten, stored under the dot (the id) of its write.
  *
  * @pure
  */

@@ -14,7 +14,7 @@ interface Shared {
   readonly service: Effect.Effect<Lease["Service"], GossipError<InvalidOption>>
   readonly scope: Scope.Closeable
   readonly closed: Latch.Latch
-  /** The service is closing if this is 0. */
+  /** The number of layers that use the service. If it is 0, the service is closing. */
   users: number
 }
 
@@ -30,7 +30,10 @@ const describe = ({ duration, lastToken }: Settings, store: string): string =>
   `leases of ${duration} ms from ${store}` +
   (lastToken === 0 ? "" : ` with tokens above ${lastToken}`)
 
-/** Runs `make` unless the node has a service with these settings. The service ends with the scope of its last user. */
+/**
+ * Returns the lease service of the node, and runs `make` if there is none yet. Fails with `LeaseLayerConflict` if the
+ * existing service has other settings. The service closes when the scope of its last user closes.
+ */
 export const oneLeaseService = Effect.fnUntraced(function*<R>(
   settings: Settings,
   make: Effect.Effect<Lease["Service"], GossipError<InvalidOption>, R>

@@ -1,8 +1,20 @@
 /**
- * Gives one cargo to a member that stays.
+ * Hands off one piece of a leaving node's data, called a cargo, to a member that stays in the cluster.
  *
- * A node first reports itself as leaving, then gives its data, and then checks that the receiver still stays. So if the
- * receiver leaves later, its own hand-over includes the data.
+ * ```text
+ * leaving node                               member
+ *   standingOf: "can you take it?"     ->
+ *                                      <-    Staying
+ *   give: the data                     ->
+ *   standingOf, a second time          ->
+ *                                      <-    Staying
+ * ```
+ *
+ * The answer of a member is called its standing: `Staying`, `Leaving`, `Unable` (it does not run the feature that owns
+ * the data) or `Silent` (no answer).
+ *
+ * A node reports itself as leaving before it gives its data away. So if the receiver still answers `Staying` the second
+ * time, its own handoff has not begun yet, and will include the data.
  */
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
@@ -12,6 +24,7 @@ import type { Kernel } from "../../node/kernel.ts"
 import type { Peer } from "../../node/Protocol.ts"
 import type { Cargo, Standing } from "../Lifecycle.ts"
 
+/** The pause between two attempts starts at 25 ms, and doubles up to this many milliseconds. */
 const maxRetryDelay = 400
 
 /** A zone counts as unreachable if none of its members answers within this many milliseconds. */
@@ -20,19 +33,28 @@ const zoneTimeout = 1000
 /** Maximum number of zones to which a node gives a cargo at the same time. */
 const maxConcurrentZones = 16
 
-/** `Last`: no member stays. `Unwanted`: no member can take the cargo. `Unreachable`: the members have died. */
+/**
+ * The result of a handoff.
+ *
+ * - `Delivered`: a member has the data, and stays.
+ * - `Last`: this node is the last one, because all other members leave or have left.
+ * - `Unwanted`: no member that stays runs the feature that owns the data.
+ * - `Unreachable`: the members that could take the data have died, or the transport of this node has closed.
+ */
 export type Delivery = "Delivered" | "Last" | "Unwanted" | "Unreachable"
 
-/** Tries as long as a live member may still take the cargo. */
+/** Hands off a cargo. Retries as long as a live member may still take it, so the caller must set a time limit. */
 export const deliver = Effect.fnUntraced(
   function*(cargo: Cargo, node: Kernel, hasLeft: (id: string) => boolean): Effect.fn.Return<Delivery> {
     const failed = new Set<string>()
+    // The latest answer of each member. It also covers the members that die while this function runs.
     const last = new Map<string, Standing>()
     const ask = (peer: Peer) => Effect.map(cargo.standingOf(peer), (standing) => ({ peer, standing }))
     const endsSurvey = ({ peer, standing }: { readonly peer: Peer; readonly standing: Standing }) =>
       standing === "Staying" && !failed.has(peer.id) || node.directory.isCutOff()
     for (let delay = 25; !node.directory.isCutOff(); delay = Math.min(maxRetryDelay, 2 * delay)) {
       const peers = yield* shuffled(node.members)
+      // Ask more and more members, until one stays to which no handoff has failed yet.
       const answers = yield* survey(peers, ask, endsSurvey)
       for (const { peer, standing } of answers) last.set(peer.id, standing)
       const staying = answers.filter(({ standing }) => standing === "Staying").map(({ peer }) => peer)

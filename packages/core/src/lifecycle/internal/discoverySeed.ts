@@ -1,4 +1,10 @@
-/** Presents `Discovery` to a node as one more host name among its seeds. Joining, healing and leaving then use it. */
+/**
+ * Connects the service `Discovery`, which lists the addresses of other nodes, to the membership protocol.
+ *
+ * The seeds of the node contain a reserved host name, `discoverySeed`. This file wraps the transport, so that a lookup
+ * of that name returns the discovered addresses. The code that joins, heals a partition or leaves can then treat the
+ * discovery like any other seed.
+ */
 import * as Array from "effect/Array"
 import * as Cause from "effect/Cause"
 import * as Context from "effect/Context"
@@ -31,7 +37,8 @@ const make = Effect.fnUntraced(function*(discovery: Discovery["Service"], name: 
     const address = Option.getOrUndefined(fromStringOption(seed))
     if (address === undefined) return Effect.fail(new InvalidSeed({ seed }))
     if (isNumeric(address)) return Effect.succeed([address])
-    // an unknown name stays in the list as an unreachable node, because an empty list would start a new cluster
+    // If the lookup fails, keep the host name in the list, where it counts as an unreachable node. With an empty list,
+    // this node would start a new cluster.
     return transport.resolve(address).pipe(Effect.timeout(nameTimeout), Effect.orElseSucceed(() => [address]))
   }
 

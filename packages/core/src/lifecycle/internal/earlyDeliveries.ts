@@ -1,9 +1,14 @@
 /**
- * Lets the cargoes of a chain of layers share their round trips. The layers close one after another, so a cargo that
- * closes also starts the deliveries of those that probably close next.
+ * Speeds up a shutdown by running the handoffs of several layers in parallel.
  *
- * The owner of such a cargo does not report itself as leaving yet, so another node may hand over to it in the
- * meantime. Its `revision` then changes, and it delivers again when it closes.
+ * A cargo is the data that one layer hands off to another member when the layer closes. Layers close one after another,
+ * so each handoff would wait for the round trips of the previous one. When two handoffs follow each other closely, this
+ * module therefore also starts the handoffs of the layers that will probably close next. These are the early
+ * deliveries.
+ *
+ * A layer that is still open does not report itself as leaving, so it can get more data after its early delivery, for
+ * example from another leaving node. The `revision` of its cargo then changes, and the layer delivers the cargo again
+ * when it closes.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -16,19 +21,28 @@ import type { Delivery } from "./delivery.ts"
 /** Maximum number of early deliveries that one hand-over starts. */
 const maxEarly = 64
 
-/** Two hand-overs belong to a chain if the second starts within this many milliseconds after the first. */
+/**
+ * A hand-over starts early deliveries only if the previous hand-over has ended less than this many milliseconds ago.
+ */
 const maxGap = 100
 
-/** An early delivery counts for this many milliseconds, because its receiver can crash. It is not repeated sooner. */
+/**
+ * The result of an early delivery expires after this many milliseconds, because its receiver can crash. Until then, no
+ * second early delivery of the same cargo starts.
+ */
 const lifetime = 1000
 
+/** An early delivery, with the revision that the cargo had when the delivery started. */
 interface Early {
   readonly revision: string
   readonly fiber: Fiber.Fiber<Delivery | undefined>
   readonly expiresAt: () => number
 }
 
-/** Returns a function that runs `attempt`, unless an early delivery has made it unnecessary. */
+/**
+ * Returns a function that hands off a cargo by running `attempt`. The function skips `attempt` if an early delivery of
+ * the same revision has succeeded.
+ */
 export const makeSharing = Effect.fnUntraced(
   function*(cargoes: ReadonlySet<Cargo>, deliver: (cargo: Cargo) => Effect.Effect<Delivery | undefined>) {
     const clock = yield* Clock.Clock
@@ -49,7 +63,10 @@ export const makeSharing = Effect.fnUntraced(
       started.set(cargo, { revision, fiber: yield* Effect.forkIn(delivery, scope), expiresAt: () => expiresAt })
     })
 
-    /** Layers close in the reverse order of their start. */
+    /**
+     * Returns the cargoes to deliver early, in the order in which their layers will probably close. These were added
+     * before `cargo`, because layers close in the reverse order of their start.
+     */
     const closingAfter = (cargo: Cargo) => {
       const all = [...cargoes]
       return all.slice(0, Math.max(0, all.indexOf(cargo)))
@@ -64,7 +81,8 @@ export const makeSharing = Effect.fnUntraced(
       const exit = early && (yield* Fiber.await(early.fiber))
       const isDelivered = exit !== undefined && Exit.isSuccess(exit) && exit.value === "Delivered"
       if (isDelivered && early?.revision === cargo.revision?.()) return "Delivered" as const
-      // a defect in another cargo must not stop this one. The hand-over of that cargo reports it
+      // Ignore a defect in another cargo, so that it does not stop this hand-over. The hand-over of that cargo reports
+      // the defect later.
       if (isInChain) yield* Effect.exit(Effect.suspend(() => Effect.forEach(closingAfter(cargo), start)))
       return yield* attempt
     }, Effect.ensuring(Effect.sync(() => lastEnd = now())))

@@ -1,4 +1,10 @@
-/** Gives the data and the messages of a leaving node to a member that stays. */
+/**
+ * Hands off the data and the messages of a leaving node to a member that stays, and then announces the leave.
+ *
+ * Each feature registers its data as a `Cargo`. `delivery.ts` hands off one cargo to the current members. This file
+ * adds the steps around that: it waits for the join, looks for further members if none takes the cargo, applies
+ * `leaveTimeout`, and logs a failure.
+ */
 import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -22,7 +28,10 @@ const maxMembershipWait = 5000
 /** Time that the seeds have to answer a leaving node, in milliseconds. */
 const seedTimeout = 500
 
-/** Time between two questions to members that have yet to open their data, in milliseconds. */
+/**
+ * Time between two attempts to deliver a cargo to starting members that have not opened their data yet, in
+ * milliseconds.
+ */
 const startPollInterval = 200
 
 export interface Options {
@@ -46,7 +55,10 @@ const describeLoss = ({ name }: Cargo, problem: keyof typeof problems): string =
 const hasLeft = (membership: Membership["Service"], id: string): boolean =>
   (membership.getUnsafe(id)?.status ?? "Left") === "Left"
 
-/** Returns a function that delivers a cargo, also to a cluster that this node has yet to meet. */
+/**
+ * Returns a function that delivers a cargo. If this node has not joined yet, or finds no member that stays, the
+ * function first tries to reach the rest of the cluster.
+ */
 const makeAttempt = Effect.fnUntraced(function*(
   seeds: Options["seeds"],
   { isRefused, service: startup }: Startup,
@@ -56,7 +68,7 @@ const makeAttempt = Effect.fnUntraced(function*(
   const membership = yield* Membership
   const transport = yield* Transport
   const isIsolated = () => !startup.hasJoined() && node.members.size === 0
-  // all cargoes of one leave share these waits
+  // Cache the results of the following effects, so that a leave waits for each of them once, and not once per cargo.
   const joined = yield* Effect.cachedWithTTL(within(maxMembershipWait, startup.joined), maxMembershipWait)
   const lookUps = seeds.map((seed) => Effect.catchCause(transport.resolve(seed), () => Effect.succeed([])))
   const findSeeds = yield* Effect.cachedWithTTL(
@@ -80,7 +92,8 @@ const makeAttempt = Effect.fnUntraced(function*(
   return Effect.fnUntraced(function*(cargo: Cargo) {
     if (!isRefused() && isIsolated()) yield* Effect.exit(joined)
     if (isRefused() || isIsolated()) return "NotJoined" as const
-    // A restarted seed can be ready and empty before the others have found it. New nodes would find only that seed.
+    // If no seed is a member, join the seeds first. A restarted seed can be ready without any data before the other
+    // nodes have found it, and new nodes would find only that seed.
     const atSeeds = yield* Effect.catchCause(findSeeds, () => Effect.succeed([]))
     if (!atSeeds.some((address) => node.members.hasAddress(address))) yield* Effect.exit(meetSeeds)
     const delivery = deliverToMembers(cargo)
@@ -89,17 +102,24 @@ const makeAttempt = Effect.fnUntraced(function*(
       result = yield* Effect.andThen(pause(startPollInterval), delivery)
     }
     if (result !== "Last") return result
+    // This node seems to be the last one. Contact the dead members and the seeds, and try once more. If a dead member
+    // does not answer, it may still run behind a partition, so the result is `Unreachable` instead of `Last`.
     const [isCutOff] = yield* Effect.all([Effect.exit(meetOthers), Effect.exit(meetSeeds)], { concurrency: 2 })
     result = yield* delivery
     return result === "Last" && Exit.isSuccess(isCutOff) && isCutOff.value ? "Unreachable" : result
   }, Effect.raceFirst(Effect.orElseSucceed(node.failure, () => "Ended" as const)))
 })
 
+/**
+ * Returns the hand-over functions of `Lifecycle`, and a `Membership` whose `leave` hands off all cargoes first. The
+ * effect `depart` hands off and leaves when the node shuts down.
+ */
 export const make = Effect.fnUntraced(function*({ leaveTimeout, seeds }: Options, startup: Startup) {
   const node = yield* Kernel
   const membership = yield* Membership
   const clock = yield* Clock.Clock
   const context = yield* Effect.context<never>()
+  // This condition of `Readiness` starts as met. It makes the node unready as soon as the node begins to leave.
   const staying = yield* Effect.tap(startup.readiness.add("joined", ""), ({ met }) => met)
   const deliverToMembers = (cargo: Cargo) => deliver(cargo, node, (id) => hasLeft(membership, id))
   const attempt = yield* makeAttempt(seeds, startup, deliverToMembers)

@@ -1,7 +1,17 @@
 /**
- * Decides whether a starting node has found its cluster. Having members is not enough: two new nodes with the same
- * wrong key join each other. So the node asks all seed addresses, until a ready node accepts it.
- * It goes on without one only if no proof exists that the cluster runs: see `readyNodes.ts`.
+ * Decides whether a starting node has found its cluster.
+ *
+ * Having members is not enough, because two new nodes with the same wrong key would join each other. So the node asks
+ * all seed addresses in rounds, until a ready node accepts it. Each question (`Kernel.inquire`) has one of four
+ * answers:
+ *
+ * - `Accepted`: a compatible node runs at the address. The answer says whether that node is ready.
+ * - `Refused`: the node at the address has another key, cluster name, membership protocol or version.
+ * - `Absent`: the connection has failed, so probably no node runs at the address.
+ * - `Silent`: the question has timed out, so a partition may hide a node.
+ *
+ * The node may also go on without a ready node, for example as the first node of a new cluster. It never does so while
+ * `Discovery` lists ready nodes that still run: see `readyNodes.ts`.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -27,9 +37,13 @@ const answerTimeout = 5000
 /** The time between two rounds of questions grows to this many milliseconds. */
 const maxInterval = 5000
 
-/** With `Discovery`, the time does not grow for this many rounds, because crashed nodes soon drop out of its list. */
+/**
+ * With `Discovery`, the time between rounds stays at 1 s for this many rounds. Crashed nodes soon drop out of the
+ * discovery's list, and the node should notice that quickly.
+ */
 const discoveryRounds = 8
 
+/** Maximum number of seed addresses that one round asks. */
 const maxAddresses = 256
 
 /** Number of members that a round asks in addition to the seeds. */
@@ -58,9 +72,11 @@ const askAround = Effect.fnUntraced(function*(seeds: ReadonlyArray<Address>, rea
   const running = new Set(discovery?.listsOnlyRunningNodes === true ? discovered : [])
   const ask = (address: Address) =>
     node.inquire(address).pipe(
-      // a firewall can refuse connections to a running node
+      // If the discovery says that the node runs, treat a failed connection like a timeout, because a firewall can
+      // refuse connections to a running node.
       Effect.map((answer) => answer._tag === "Absent" && running.has(address) ? noAnswer : answer),
-      // a node that has been ready has the data, even if it lacks a condition now
+      // Treat a node that has been ready before as ready. It has the data, even if one of its conditions of `Readiness`
+      // is missing now.
       Effect.map((answer) =>
         answer._tag === "Accepted" && readyNodes.includes(answer) ? { ...answer, isReady: true } : answer
       ),
@@ -81,7 +97,10 @@ const askAround = Effect.fnUntraced(function*(seeds: ReadonlyArray<Address>, rea
   }
 })
 
-/** Joins a seed that has started after this node. The membership protocol would wait for its next retry. */
+/**
+ * Joins a seed that answers but is not a member, for example because it has started after this node. The membership
+ * protocol would join it only at its next retry.
+ */
 const joinLateSeed = Effect.fnUntraced(function*(answers: ReadonlyArray<Answer>) {
   const { members } = yield* Kernel
   const membership = yield* Membership
@@ -90,17 +109,23 @@ const joinLateSeed = Effect.fnUntraced(function*(answers: ReadonlyArray<Answer>)
   yield* Effect.forkScoped(Effect.ignore(membership.join([seed.address])), { startImmediately: true })
 })
 
-/** The decision. `source` is the name of a ready member. */
+/**
+ * The decision that the node may go on. `isAlone` means that it has given up waiting for a ready node. `source` is the
+ * name of the ready member that has accepted this node, if there is one.
+ */
 interface Verdict {
   readonly isAlone: boolean
   readonly source?: string
 }
 
-/** Draws conclusions from the rounds of answers. */
+/** Collects the answers of each round, and decides from them whether the node may go on. */
 class Evidence {
   /** A sentence about the ready node that refuses this node. */
   refusal: string | undefined
-  /** The time at which silence means that no cluster exists. Each refusal postpones it. */
+  /**
+   * If no ready node has answered by this time, the node assumes that no cluster exists. Each refusal by a ready node
+   * postpones the deadline.
+   */
   deadline: number
   readonly #timeout: number
   readonly #isMember: (id: string) => boolean
@@ -131,7 +156,10 @@ class Evidence {
     }
   }
 
-  /** Without a list of nodes, silence does not mean that no cluster exists. Returns a problem that has lasted. */
+  /**
+   * Records whether the discovery has failed in this round. A failure postpones the deadline, because the node has not
+   * been able to ask the other nodes. Returns a problem once the failures have lasted for the whole timeout.
+   */
   recordDiscovery(hasFailed: boolean, now: number): string | undefined {
     this.#failingSince = hasFailed ? this.#failingSince ?? now : undefined
     if (this.#failingSince === undefined) return undefined
@@ -139,6 +167,7 @@ class Evidence {
     return now - this.#failingSince < this.#timeout ? undefined : "its discovery fails, so the other nodes are unknown"
   }
 
+  /** Returns the decision, or `undefined` if the node must keep asking. */
   judge(now: number): Verdict | undefined {
     const accepting = this.#answers.filter((answer) => answer._tag === "Accepted")
     const ready = accepting.find(({ isReady }) => isReady)
@@ -151,11 +180,13 @@ class Evidence {
     if (this.#failingSince !== undefined || this.#readyNodes.mayRun) return undefined
     if (this.#isRefusedNow || this.refusal !== undefined && !isLate) return undefined
     const hasMet = this.#answers.length === 0 || accepting.some(({ id }) => this.#isMember(id))
-    // starting nodes must not form an empty cluster while a partition hides the ready ones
+    // No ready node has answered. Go on before the deadline only if no question has timed out. Otherwise starting nodes
+    // could form an empty cluster while a partition hides the ready ones.
     if (hasMet && this.#answers.every(({ _tag }) => _tag !== "Silent")) return { isAlone: false }
     return isLate ? { isAlone: true } : undefined
   }
 
+  /** Records as a refusal that a ready node accepts the question, but has not become a member by the deadline. */
   #refuseBy(id: string, now: number): void {
     this.refusal = `the ready node ${id} answers, but the join fails. Check the names and clocks of both nodes`
     this.deadline = now + this.#timeout
@@ -188,7 +219,8 @@ export const checkJoin = Effect.fnUntraced(function*(options: Options, readyNode
     if (round > steadyRounds) interval = Math.min(maxInterval, 2 * interval)
     const { version } = members
     const asked = askAround(options.seeds, readyNodes, Math.max(1000, limited(answerTimeout)))
-    // the questions to nodes that have stopped need no answer
+    // Abandon this round if the last of the ready nodes stops, because the questions to those nodes need no answer any
+    // more.
     const result = yield* Effect.raceFirst(asked, Effect.as(readyNodes.emptied, undefined))
     if (result === undefined) continue
     const { answers, hasDiscoveryFailed } = result
@@ -202,6 +234,7 @@ export const checkJoin = Effect.fnUntraced(function*(options: Options, readyNode
     if (refusal !== undefined) reporter.onRefusal(refusal)
     else if (unreachable !== undefined) reporter.onWait(unreachable)
     if (round > 0) yield* joinLateSeed(answers)
+    // Wait for the next round. The wait ends early if the members change, or if the last of the ready nodes stops.
     const newMembers = Effect.whileLoop({
       while: () => members.version === version,
       body: () => changed.await,

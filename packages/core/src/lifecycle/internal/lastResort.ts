@@ -6,14 +6,17 @@ import { within } from "../../internal/pause.ts"
 import { isLive, type Member, type Membership } from "../../membership/Membership.ts"
 import { type Kernel, noAnswer } from "../../node/kernel.ts"
 
+/** Maximum number of dead members that a leaving node contacts. */
 const maxDead = 16
 
 /** Time that a new process has to build its layers, in milliseconds. */
 const startTime = 10_000
 
 /**
- * Joins the dead members that answer again, because a partition may just have healed. Each step has `timeout`
- * milliseconds. Returns whether a member is silent, and so may still be running.
+ * Contacts the dead members, and joins those that answer, because a partition may just have healed. The question and
+ * the join each have `timeout` milliseconds.
+ *
+ * Returns true if a question has timed out. That member may still run behind a partition.
  */
 export const meetDead = Effect.fnUntraced(
   function*(node: Kernel, membership: Membership["Service"], timeout: number) {
@@ -22,7 +25,7 @@ export const meetDead = Effect.fnUntraced(
     const dead = (yield* Random.shuffle((yield* membership.members).filter(isMissing))).slice(0, maxDead)
     const meet = Effect.fnUntraced(function*({ address, id }: Member) {
       const answer = (yield* within(timeout, node.inquire(address))) ?? noAnswer
-      // a node with another name may belong to another cluster
+      // Join only if the name matches, because another node at this address may belong to another cluster.
       const hasReturned = answer._tag === "Accepted" && answer.id === id
       if (hasReturned) yield* within(timeout, Effect.ignore(membership.join([address])))
       return answer._tag === "Silent"
@@ -31,7 +34,10 @@ export const meetDead = Effect.fnUntraced(
   }
 )
 
-/** Returns whether a member has just started, after this node. An incarnation begins as the time of the start. */
+/**
+ * Returns whether a live member has started after this node, and within the last `startTime` milliseconds. The
+ * incarnation number shows this, because its first value is the Unix time at which the member has started.
+ */
 export const hasStartingMember = Effect.fnUntraced(function*(membership: Membership["Service"]) {
   const now = yield* Clock.currentTimeMillis
   const self = yield* membership.self

@@ -1,4 +1,4 @@
-/** Builds `Lifecycle` from the start and the hand-over of a node. */
+/** Builds the service `Lifecycle` from its two halves: `startup.ts` for the join, and `handOver.ts` for the leave. */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
@@ -9,12 +9,15 @@ import * as HandOver from "./handOver.ts"
 import type * as JoinCheck from "./joinCheck.ts"
 import * as Startup from "./startup.ts"
 
-/** Hands over all cargoes and leaves the cluster, within the time limit. */
+/** The effect that hands off the node's data to other members and then leaves the cluster, within `leaveTimeout`. */
 class Departure extends Context.Service<Departure, Effect.Effect<void>>()(
   "@effect-gossip/core/lifecycle/internal/layers/Departure"
 ) {}
 
-/** Also provides `Readiness`, and replaces `Membership` with a service whose `leave` hands over first. */
+/**
+ * Provides `Lifecycle` and `Readiness`. Also replaces `Membership` with a service whose `leave` first hands off the
+ * node's data.
+ */
 export const layer = (options: JoinCheck.Options & HandOver.Options) =>
   Layer.effectContext(Effect.gen(function*() {
     const startup = yield* Startup.make(options)

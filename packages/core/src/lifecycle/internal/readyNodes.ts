@@ -1,6 +1,11 @@
 /**
- * The proof that a cluster runs without a starting node: other nodes that have been ready, and that still renew their
- * records. The starting node must reach one of them, however long that takes.
+ * Tells a starting node whether its cluster is already running.
+ *
+ * Some kinds of `Discovery` keep a record for each node, which that node renews while it runs. This class polls the
+ * list of the other nodes that have been ready. If the list is not empty, the cluster runs and has data. The starting
+ * node must then reach one of the listed nodes, however long that takes.
+ *
+ * The list matters until this node has been ready itself. After that, the class polls it only during `consult`.
  */
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
@@ -13,16 +18,19 @@ import type * as Lifecycle from "../Lifecycle.ts"
 /** Time between two readings of the list, in milliseconds. */
 const interval = 1000
 
-/** Time that one reading has, in milliseconds. */
+/** Timeout for one reading of the list, in milliseconds. */
 const timeout = 10_000
 
-/** Number of nodes that a problem names. */
+/** Maximum number of nodes that the text from `describe` names. */
 const maxNamed = 4
 
 export class ReadyNodes implements Lifecycle.ReadyNodes {
-  /** Whether this node has been ready. The proof then applies only during {@link consult}. */
+  /** Returns whether this node has been ready. From then on, the list matters only during `consult`. */
   hasBeenReady: () => boolean = constFalse
-  /** A node that has left answers no first sync, so it is no proof for others. Its process may run on. */
+  /**
+   * Returns whether this node has left the cluster. It must then stop appearing in the lists of other nodes, because it
+   * no longer gives them data, even if its process still runs.
+   */
   hasLeft: () => boolean = constFalse
   /** The latest list. It is undefined until the discovery has answered once. */
   #nodes: ReadonlyArray<ReadyNode> | undefined = []
@@ -30,10 +38,13 @@ export class ReadyNodes implements Lifecycle.ReadyNodes {
   readonly #emptied = Latch.makeUnsafe()
   /** The number of open scopes of {@link consult}. */
   #consulters = 0
-  /** Starts the readings, unless they run. */
+  /** Starts to poll the list, unless the polling already runs. */
   #start: Effect.Effect<unknown> = Effect.void
 
-  /** Repeats `list` while the proof applies. The lookups of the discovery report its failures. */
+  /**
+   * Polls `list` for as long as the list matters. Ignores failures, because the discovery already reports them when it
+   * looks up addresses.
+   */
   watch(list: NonNullable<Registration["readyNodes"]>) {
     const update = (nodes: ReadonlyArray<ReadyNode>) => {
       const hasEmptied = nodes.length === 0 && this.#nodes !== undefined && this.#nodes.length > 0
@@ -76,7 +87,10 @@ export class ReadyNodes implements Lifecycle.ReadyNodes {
   /** Waits until the last of the listed nodes has stopped. */
   readonly emptied = this.#emptied.await
 
-  /** A restarted process can have the name and the address of a crashed one, so only a renewed record counts. */
+  /**
+   * Returns whether a peer is one of the listed nodes. Only a record that this node has seen renewed counts, because a
+   * restarted process can have the name and the address of a crashed one.
+   */
   includes({ address, id }: { readonly address: Address; readonly id: string }): boolean {
     return this.#renewed().some((node) => node.name === id && node.address === address)
   }
@@ -97,6 +111,7 @@ export class ReadyNodes implements Lifecycle.ReadyNodes {
         + "Repair the link to one of these nodes, or stop them all"
   }
 
+  /** Returns whether the list matters now. */
   #applies(): boolean {
     return this.#consulters > 0 || !this.hasBeenReady()
   }

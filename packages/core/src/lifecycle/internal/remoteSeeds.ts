@@ -1,10 +1,10 @@
-/** Checks that a node is not hidden from its seeds. */
+/** Detects a wrong setting: a node on a loopback address cannot work with seeds on other machines. */
 import * as Effect from "effect/Effect"
 import { type Address, isLoopback } from "../../Address.ts"
 import { LocalNode } from "../../node/LocalNode.ts"
 import { Transport } from "../../transport/Transport.ts"
 
-/** Warns if the node is on loopback, and one of these numeric addresses of seeds is not. */
+/** Warns if the node uses a loopback address, but a seed does not. `seeds` must be IP addresses, not host names. */
 export const warnOfRemoteSeeds = Effect.fnUntraced(function*(seeds: ReadonlyArray<Address>) {
   const node = yield* LocalNode
   const isBound = (yield* Transport).reach === "loopback"

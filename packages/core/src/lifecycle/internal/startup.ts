@@ -1,4 +1,7 @@
-/** The start of a node: its `Readiness`, and the decision that it has joined or goes on alone. */
+/**
+ * Runs the start of a node. Creates its `Readiness`, and keeps the node unready until `joinCheck.ts` decides that the
+ * node has joined its cluster, or may go on alone.
+ */
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import { addUntilClosed } from "../../internal/addUntilClosed.ts"
@@ -22,6 +25,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   const condition = yield* readiness.add("joined", "no seed has answered yet")
   const builds = yield* currentBuilds
   for (const build of builds) yield* build.hold(readiness)
+  // A node is "plain" if the application has provided it without `Gossip.provideNode`. Such a node cannot tell when the
+  // application has built its layers.
   const isPlain = builds.length === 0
   node.directory.setReadiness(readiness.isReadyUnsafe)
   const readyNodes = (yield* CurrentReadyNodes) ?? new ReadyNodes()
@@ -32,6 +37,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   let hasJoined = false
   let refusal: string | undefined
   let source: string | undefined
+  // `Ready` means that `/ready` has answered 200. It becomes `TooEarly` if data begins to load after that answer.
   let report: "None" | "Ready" | "TooEarly" = "None"
 
   const notify = (listener: Listener) => {

@@ -5,8 +5,12 @@ import { monotonicMillis } from "../../internal/monotonicTime.ts"
 import { within } from "../../internal/pause.ts"
 
 /**
- * Returns a function that runs an effect within a shared time limit. The layers of a node close one after another, and
- * must not wait for the whole limit each. The used time returns while no effect runs.
+ * Returns a function that runs an effect within a shared time budget, and gives `undefined` if the time runs out. The
+ * budget is shared because the layers of a node close one after another, and each would otherwise wait for the whole
+ * limit.
+ *
+ * The budget shrinks while an effect runs, and refills at the same rate while none runs. For example, with a limit of
+ * 10 s, an effect that takes 7 s leaves 3 s for the next one. After a pause of 2 s, the next one has 5 s.
  */
 export const makeBudget = (clock: Clock.Clock, limit: number) => {
   let left = limit

@@ -2,6 +2,9 @@
  * The code that all membership protocols share: the member table, joining, leaving and removing members.
  *
  * `detectorMachine.ts` extends it for Swim and Heartbeat, and `bus/busMachine.ts` for ClusterBus.
+ *
+ * A protocol is a state machine that runs in steps. A step handles one message, timer or command. If a step throws (a
+ * "defect"), the node replaces the state machine with a new one.
  */
 import type { Address } from "../../Address.ts"
 import type { Directory, DirectoryContext, DirectoryMachine } from "../../node/directory.ts"
@@ -27,13 +30,17 @@ export interface NodeOptions {
   readonly metadata: Uint8Array
   /** A random text from which the node derives unpredictable nonces. */
   readonly secret: string
-  /** Called with each event, after the step in which it happened. */
+  /** Receives each membership event, after the step that has produced the event. */
   readonly onEvent: (event: MembershipEvent) => void
 }
 
 /** A running membership protocol, as `Membership` uses it. */
 export interface MembershipMachine extends DirectoryMachine<Message> {
   readonly self: Member
+  /**
+   * Returns the state that survives a restart of the state machine after a defect. `isRepeated` is true if the defect
+   * has followed soon after another one.
+   */
   readonly keep: (isRepeated: boolean) => Kept
   /** Returns all members, this node included. Each name occurs only once. */
   readonly members: () => Array<Member>
@@ -71,6 +78,7 @@ export abstract class BaseMachine implements MembershipMachine, Directory, Handl
   protected readonly joinAndLeave: JoinAndLeave
   protected readonly probeResults = new ProbeResults()
   readonly #forgetting: Forgetting
+  /** The member table from before a restart of the state machine. Undefined at the first start. */
   readonly #known: ReadonlyArray<MemberUpdate> | undefined
 
   constructor(
@@ -161,8 +169,8 @@ export abstract class BaseMachine implements MembershipMachine, Directory, Handl
   }
 
   onClockSet(): void {
-    // on some systems the monotonic clock stops while the computer sleeps, so only the wall clock shows how long it
-    // slept
+    // Treat a forward jump of the wall clock as a sleep of the computer. On some systems the monotonic clock stops
+    // during a sleep, so only the wall clock shows how long the sleep was.
     this.state.detectSleep(this.rules.clock.onClockSet())
   }
 
@@ -203,8 +211,8 @@ export abstract class BaseMachine implements MembershipMachine, Directory, Handl
 
   members(): Array<Member> {
     const { self, table } = this.state
-    // another process may also claim this node's name, but for the local application the name always refers to this
-    // node
+    // Leave out any other process that claims this node's name. For the local application, the name always refers to
+    // this node.
     return [self.member!, ...table.members().filter(({ id }) => id !== self.state.id)]
   }
 
@@ -265,8 +273,8 @@ export abstract class BaseMachine implements MembershipMachine, Directory, Handl
   // ---------------------------------------------------------------------------
 
   /**
-   * Returns the table as updates, up to `room` bytes. If not all updates fit, the list starts at a random entry, so
-   * that each entry is sent in one of the next syncs.
+   * Returns the member table as a list of updates with a total size of at most `room` bytes. The list starts at a
+   * random entry. So if not all updates fit, later syncs send the entries that this one has left out.
    */
   updates(room = this.context.maxRequestSize, isIncluded?: (entry: Entry) => boolean): Array<MemberUpdate> {
     const { context, now, settings, table } = this.state

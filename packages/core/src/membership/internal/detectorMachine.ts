@@ -1,6 +1,18 @@
 /**
- * A membership protocol that spreads updates by gossip and compares tables by push-pull sync. Swim and Heartbeat differ
- * only in their failure detector.
+ * The membership protocol behind both Swim and Heartbeat, which differ only in their failure detector. It spreads
+ * updates about members by gossip, and repairs member tables by push-pull sync.
+ *
+ * ```text
+ * this node                                     other members
+ *   Suspect n3, incarnation 7   -- gossip -->   when the failure detector reports that n3 has failed
+ * then either
+ *                               <-- gossip --   Alive n3, incarnation 8: n3 refutes the suspicion
+ * or
+ *   Dead n3, incarnation 7      -- gossip -->   when the suspicion times out, and n3 does not answer this node
+ * ```
+ *
+ * This class connects the parts: `spreading/updateGossip.ts`, `spreading/tableSync.ts`, `detection/suspicion.ts` and
+ * the failure detector.
  */
 import type { Address } from "../../Address.ts"
 import type { DirectoryContext } from "../../node/directory.ts"
@@ -33,7 +45,10 @@ export class DetectorMachine<D extends FailureDetector = FailureDetector> extend
   readonly #gossip: UpdateGossip
   readonly #sync: TableSync
   readonly #suspicions: Suspicions
-  /** Whether any member has answered since the last long sleep of the computer. */
+  /**
+   * Whether any member has answered since the last long sleep of the computer. A sleep is long if it lasts at least
+   * half of `deadRetention`. After it, each member is "unconfirmed" until this node has evidence that it still runs.
+   */
   #isAwake = true
 
   constructor(
@@ -78,8 +93,8 @@ export class DetectorMachine<D extends FailureDetector = FailureDetector> extend
       case "Dead": {
         this.admission.receive(from, message, "gossip", encoded)
         const entry = this.#suspectOf(message)
-        // another node has declared the suspect dead, but this node accepts the death only if it gets no response from
-        // the suspect either
+        // Another node has declared the suspect dead. This node accepts the death only if the suspect does not answer
+        // this node either.
         if (entry !== undefined) this.#suspicions.reportedDead(entry)
         return
       }
@@ -95,7 +110,7 @@ export class DetectorMachine<D extends FailureDetector = FailureDetector> extend
     }
   }
 
-  /** Returns the member of an update, if it is suspected in the incarnation of the update. */
+  /** Returns the member that an update describes, if that member is suspected in the same incarnation. */
   #suspectOf(update: MemberUpdate): Entry | undefined {
     const entry = this.state.table.get(keyOf(update))
     return entry?.state.status === "Suspect" && entry.state.incarnation === update.incarnation ? entry : undefined
@@ -120,7 +135,7 @@ export class DetectorMachine<D extends FailureDetector = FailureDetector> extend
   // ---------------------------------------------------------------------------
 
   participate(isRejoining: boolean): void {
-    // start the timers again, because they may have expired while this node was not a member
+    // Start the suspicion timers again, because they may have expired while this node was not a member.
     if (isRejoining) {
       for (const entry of this.state.table.live) if (entry.state.status === "Suspect") this.#suspicions.start(entry)
     }
@@ -142,9 +157,11 @@ export class DetectorMachine<D extends FailureDetector = FailureDetector> extend
   // ---------------------------------------------------------------------------
 
   spread(entry: Entry, update: MemberUpdate, encoded?: Uint8Array): void {
-    // the table from before a restart is no news to other members
+    // After a restart, this node reloads its old table. Do not gossip these entries, because other members know them.
     if (this.state.isQuiet && entry !== this.state.self) return
-    // A joining node learns of all members that departed before it came. The nodes that knew them have spread this.
+    // Do not gossip the departure of a member that this node has never seen alive, unless the update has arrived as
+    // gossip. A joining node gets all earlier departures in its first sync, and the nodes that knew these members have
+    // already spread them.
     if (entry.isGone && entry.state.profile === undefined && encoded === undefined) return
     this.#gossip.add(entry, update, encoded)
   }
@@ -199,7 +216,7 @@ export class DetectorMachine<D extends FailureDetector = FailureDetector> extend
   }
 
   override onSleep(millis: number): void {
-    // the queued updates became outdated while the computer was asleep
+    // Drop the queued updates about other members, because they became outdated while the computer was asleep.
     this.#gossip.clear(this.state.self)
     this.#isAwake = false
     this.detector.onSleep(millis)
@@ -246,7 +263,7 @@ export class DetectorMachine<D extends FailureDetector = FailureDetector> extend
     this.rules.onAnswer(entry)
     this.probeResults.complete(entry, true)
     if (this.#isAwake) return
-    // the first answer after a long sleep shows that the network works again
+    // This is the first answer after a long sleep, so the network works again. Check which members still run.
     this.#isAwake = true
     const unconfirmed = this.state.table.live.filter((other) => this.state.isUnconfirmed(other))
     for (const other of unconfirmed.slice(0, maxChecks)) this.detector.check(other)
@@ -261,7 +278,8 @@ export class DetectorMachine<D extends FailureDetector = FailureDetector> extend
     this.rules.names.silent(entry)
     this.probeResults.complete(entry, false)
     if (!this.#isAwake || entry.isGone || !this.state.isUnconfirmed(entry)) return
-    // other nodes have forgotten the member while this computer was asleep, so none of them can confirm a suspicion
+    // Declare the member dead without waiting for the suspicion timeout. The other nodes have removed it from their
+    // tables while this computer was asleep, so none of them can confirm a suspicion.
     this.rules.declareDead(entry)
   }
 

@@ -1,4 +1,10 @@
-/** State and operations that the parts of a membership protocol share. */
+/**
+ * State and operations that the parts of a membership protocol share: the member table, the phase of this node, the
+ * detection of pauses, and random choices.
+ *
+ * The protocol is a state machine that runs in steps. A step handles one message, timer or command. If a step throws (a
+ * "defect"), the node restarts the state machine.
+ */
 import { wireVersion } from "../../internal/formatVersion.ts"
 import { PauseDetector } from "../../internal/pauseDetector.ts"
 import type { DirectoryContext } from "../../node/directory.ts"
@@ -33,7 +39,10 @@ export interface Handlers {
   readonly onGone: (entry: Entry) => void
   /** Called when a member was removed from the table. */
   readonly onForgotten: (entry: Entry) => void
-  /** Called when a member's `isDoubted` flag has changed. */
+  /**
+   * Called when a member's `isDoubted` flag has changed, which says that the member does not answer this node. Also
+   * called when a departed member has lost the reservation of its name (see `table/nameConflicts.ts`).
+   */
   readonly onDoubt: () => void
   /** Called when an update arrived that does not change the table. Such an update can confirm a suspicion. */
   readonly onKnown: (update: MemberUpdate, encoded?: Uint8Array) => void
@@ -60,7 +69,10 @@ export interface Kept {
   readonly hasLeft: boolean
   /** The live members, through which the node joins again. */
   readonly peers: ReadonlyArray<Member>
-  /** The member table. It is empty after a repeated defect, because an entry may be its cause. */
+  /**
+   * The member table. It is empty if a defect has followed soon after another one, because an entry of the table may
+   * cause the defects.
+   */
   readonly updates: ReadonlyArray<MemberUpdate>
 }
 
@@ -75,7 +87,10 @@ export interface StateOptions {
   readonly kept: Kept | undefined
 }
 
-/** Above this number of live members, nodes avoid work that all of them would repeat. */
+/**
+ * A cluster with more live members than this is large. There a node saves work that every node would otherwise repeat.
+ * For example, it sends a single ping to a suspect instead of a full probe.
+ */
 const largeCluster = 128
 
 export class MembershipState {
@@ -121,7 +136,8 @@ export class MembershipState {
     this.#handlers = handlers
     this.#lastStepAt = context.now
     this.table = new MemberTable(settings.maxMembers, evict)
-    // under `TestClock` the time starts at 0, which is not a valid incarnation
+    // The first incarnation is the Unix time, but it is higher than the incarnation before a restart. It is also at
+    // least 1, because under `TestClock` the time starts at 0, which is not a valid incarnation.
     const incarnation = Math.max(Math.floor(context.wallClock), (kept?.self.incarnation ?? 0) + 1)
     const change = this.table.apply(this.alive(incarnation), context.now)
     if (change === undefined || typeof change === "string") {
@@ -160,7 +176,7 @@ export class MembershipState {
   // steps
   // ---------------------------------------------------------------------------
 
-  /** Reacts if the process was paused since the last step. */
+  /** Checks whether the process was paused or the computer slept since the last step, and tells the protocol. */
   detectPause(): void {
     const { now } = this.context
     const idle = now - this.#lastStepAt
@@ -171,8 +187,9 @@ export class MembershipState {
   }
 
   /**
-   * Reacts if the computer of this node slept for at least half of `deadRetention`. After `deadRetention`, other nodes
-   * forget the members that left while the computer was asleep.
+   * Marks all other live members as unconfirmed, if the computer of this node slept for at least half of
+   * `deadRetention`. After `deadRetention`, other nodes forget the members that left during the sleep, and so can no
+   * longer tell this node about them.
    */
   detectSleep(millis: number): void {
     if (millis < this.settings.deadRetention / 2) return
@@ -202,6 +219,7 @@ export class MembershipState {
     return this.#unconfirmed.has(entry)
   }
 
+  /** Removes a member from the unconfirmed members. */
   confirm(entry: Entry): void {
     this.#unconfirmed.delete(entry)
   }

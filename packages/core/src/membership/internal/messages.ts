@@ -1,4 +1,7 @@
-/** Updates about members, and the push-pull sync. An update can be a separate message, or a part of another one. */
+/**
+ * The schemas of the updates about members, and of the messages of the push-pull sync. An update travels either as a
+ * separate message, or inside another message.
+ */
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
 import { Address } from "../../Address.ts"
@@ -67,7 +70,12 @@ export const MemberUpdate = Schema.Union([Alive, Suspect, Dead, Left])
 /** @since 0.1.0 */
 export type MemberUpdate = typeof MemberUpdate.Type
 
-/** Hash of the sender's member table. If the hashes of two nodes stay different for some time, the nodes sync. */
+/**
+ * Hash of the sender's member table. If the hashes of two nodes stay different for some time, the nodes sync.
+ *
+ * The table is also divided into 64 buckets by member, each with its own hash. The bucket hashes show which parts of
+ * two tables differ.
+ */
 export const TableHash = Uint32
 
 /** Size of the `buckets` field in {@link SyncRequest}, in bytes. The field holds 64 hashes of 32 bits each. */

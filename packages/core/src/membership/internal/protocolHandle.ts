@@ -11,7 +11,7 @@ export class ProtocolHandle<M> {
   current: M | undefined
   readonly #failure = Deferred.makeUnsafe<Effect.Effect<never, GossipError<Ended>>>()
 
-  /** Completes when the node is closed, and fails when the node gives up. */
+  /** Completes when the node is closed. Fails when the node gives up, which means that it no longer restarts. */
   readonly ended: Effect.Effect<void, GossipError<GaveUp>> = Deferred.await(this.#failure).pipe(
     Effect.flatten,
     Effect.catch(({ reason }) => reason._tag === "Stopped" ? Effect.void : fail(reason))

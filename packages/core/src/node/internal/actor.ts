@@ -1,6 +1,9 @@
 /**
- * The synchronous part of a node. The actor passes each input to the slot of its protocol, one step at a time. The link
- * layer handles the messages. The fiber in `node.ts` calls the actor.
+ * The synchronous part of a node. The actor passes each input, such as a message, a command or a timer, to the protocol
+ * that handles it. The fiber in `node.ts` calls the actor, and the link layer decodes and sends the messages.
+ *
+ * Each protocol is a state machine. It runs in a `Slot`, which catches its exceptions. One call of a state machine is a
+ * step, and steps run one at a time. A turn is one iteration of the loop in `node.ts`, and can contain many steps.
  */
 import type { Address } from "../../Address.ts"
 import type { Ended, GossipError } from "../../internal/errors.ts"
@@ -61,7 +64,10 @@ const clockTolerance = 60_000
 /** Maximum number of timers in one turn. A timer that sets itself again without a delay would block the node. */
 const timersPerTurn = 4096
 
-/** The number of messages that a protocol with a full backlog may send in each turn: a part of `sendsPerTurn`. */
+/**
+ * While the send queue is not empty, the `backlog` of each protocol shrinks by this many messages per turn. So a
+ * protocol that has reached its limit may still send this many. That is a part of `sendsPerTurn` in `sendQueue.ts`.
+ */
 const sharePerTurn = 4
 
 export class Actor implements Host {
@@ -180,7 +186,8 @@ export class Actor implements Host {
   /** Tells all protocols that a member has changed. Call it only within a step. */
   updateMember(change: MemberChange): void {
     const { address, id, status } = change
-    // a membership protocol that restarts without its state forgets live members
+    // If a live member is forgotten, report it as dead first. This happens when the membership protocol restarts
+    // without its state.
     if (status === "Forgotten" && this.liveMembers.has(id)) this.updateMember({ ...change, status: "Dead" })
     if (status === "Forgotten") this.link.forgetContact(id)
     if (status === "Alive") {
@@ -201,7 +208,10 @@ export class Actor implements Host {
     this.#deferred.push(action)
   }
 
-  /** Runs the deferred actions. An action can add further ones, and can call this function by ending a protocol. */
+  /**
+   * Runs the deferred actions. An action can defer further ones. An action that ends a protocol calls this function
+   * again, so the position in the list is a field.
+   */
   endStep(): void {
     if (this.#deferred.length === 0) return
     while (this.#nextDeferred < this.#deferred.length) this.#deferred[this.#nextDeferred++]!()
@@ -218,7 +228,8 @@ export class Actor implements Host {
   }
 
   readonly piggyback = (room: number, to: Address): ReadonlyArray<Uint8Array> => {
-    // a stranger may have forged its address, and must not get more bytes than it has sent
+    // Add only the membership protocol's updates for an address without a known member. Such an address may be forged,
+    // and must not get more bytes than it has sent.
     if (this.link.isStranger(to)) return this.membership?.piggyback(room, to) ?? none
     let messages: ReadonlyArray<Uint8Array> | undefined
     let left = room

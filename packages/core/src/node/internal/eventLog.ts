@@ -1,4 +1,7 @@
-/** The latest events of a node. Frequent events of one kind do not displace those of other kinds. */
+/**
+ * Keeps the latest events of a node for its status document. Each kind of event has its own list, so that frequent
+ * events of one kind do not displace those of other kinds.
+ */
 import { RecentMap } from "../../internal/recentMap.ts"
 import type { Event } from "../Status.ts"
 

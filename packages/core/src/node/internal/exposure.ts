@@ -11,10 +11,16 @@ const keyVariables = ["GOSSIP_KEYS", "GOSSIP_KEY"]
 export const reachOf = ({ address, reach }: Transport["Service"]) =>
   reach ?? (isLoopback(address) ? "loopback" : "network")
 
-/** Fails if strangers could control the node. Warns if the node is safe, but the operator probably meant to set a key. */
+/**
+ * Fails if anyone on the network could control the node, because it has neither a cluster key nor TLS. Only warns if
+ * the node may start without them, but the operator probably meant to set a key.
+ */
 export const checkProtection = Effect.fnUntraced(function*(options: {
   readonly insecure: boolean
-  /** `Config` reads an empty secret as a missing one. */
+  /**
+   * Whether the options come from `Config`. It reads an empty secret as a missing one, so the key may be missing by
+   * accident.
+   */
   readonly isFromConfig: boolean
 }) {
   const transport = yield* Transport

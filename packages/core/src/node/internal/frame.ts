@@ -9,13 +9,13 @@
  *    magic  protocol  hash          hash         length and SchemaBinary, each
  * ```
  *
- * The destination covers the cluster and the recipient. The recipient is a member's name, or any node. If another node
- * now has the address of that member, it drops the frame. This check keeps two clusters with the same name from merging
- * when an address moves from one cluster to the other. An answer to a member names its address instead, because the
- * name may be outdated.
+ * The destination is a hash of the cluster's name and the recipient. The recipient is a member's name, or any node. If
+ * another node now has the address of that member, it drops the frame. This check keeps two clusters with the same name
+ * from merging when an address moves from one cluster to the other. In an answer to a member, the recipient is the
+ * member's address instead, because the known name may be outdated.
  *
- * The sender covers the name and the advertised address of the node that has sent a datagram. A seal protects it, unlike
- * the source address.
+ * The sender is a hash of the name and the advertised address of the node that has sent a datagram. If the cluster has
+ * a key, this field is authenticated with the rest of the frame, whereas the source address of a datagram is not.
  *
  * A frame travels in a datagram or over a connection. A node drops the whole frame if it has another destination or
  * another protocol version. If a node cannot decode a message, it drops only this message.
@@ -68,7 +68,10 @@ export const clusterHash = (cluster: string): number => fnv1a(cluster)
 /** Returns the destination for the node with a name. */
 export const toName = (cluster: number, name: string): number => mixWords(cluster, 0, fnv1a(name))
 
-/** Returns the destination for the node that advertises an address. The space keeps the text apart from all names. */
+/**
+ * Returns the destination for the node that advertises an address. The hashed text contains a space, so it cannot equal
+ * the name of a node.
+ */
 export const toAddress = (cluster: number, address: string): number => toName(cluster, `at ${address}`)
 
 /** Returns all destinations that a node accepts. */
@@ -78,10 +81,13 @@ export const destinationsOf = (cluster: number, { address, id }: Peer): Readonly
   cluster
 ]
 
-/** The sender of a frame on a connection, where the handshake has named both ends. */
+/** The sender field of a frame on a connection. It is 0, because the handshake has already identified both ends. */
 const unnamed = 0
 
-/** Returns the sender for the datagrams of a node. The address keeps two nodes with the same name apart. */
+/**
+ * Returns the sender field for the datagrams of a node. It includes the address, so that two nodes with the same name
+ * get different values.
+ */
 export const senderHash = ({ address, id }: Peer): number => fnv1a(`${id} ${address}`) || 1
 
 /** Returns a frame that consists of a header and the given encoded messages. */

@@ -1,4 +1,7 @@
-/** Notices a changed layout of `SchemaBinary`, because `codec.ts` and the fast codecs read and write its bytes. */
+/**
+ * Warns if the installed version of Effect has changed the byte layout of `SchemaBinary`. `codec.ts` and the
+ * hand-written codecs read and write those bytes directly, so they depend on the layout.
+ */
 import * as Effect from "effect/Effect"
 import * as Hex from "effect/encoding/Hex"
 import { fieldId } from "effect/encoding/SchemaBinary"
@@ -16,7 +19,7 @@ export const Sample = Schema.Union([
 
 const expected = "0d200a42483e3809d8041001611c"
 
-/** A test passes another `encode`. */
+/** Encodes a sample, and warns if the bytes differ from the expected ones. The parameter exists for tests. */
 export const warnIfChanged = (encode = codecOf(Sample).encode): Effect.Effect<void> =>
   Hex.encode(encode({ _tag: "Sample", number: 300, text: "a", flag: true })) === expected
     ? Effect.void

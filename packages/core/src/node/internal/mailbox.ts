@@ -12,7 +12,10 @@ export class Mailbox {
   readonly #commands = new RingBuffer<Mail>()
   /** Commands that wait because the queue is full. Their callers can still withdraw them. */
   readonly #waiting = new Set<Mail>()
-  /** Continues at the oldest waiting command. A new iterator would first have to skip all deleted ones. */
+  /**
+   * An iterator over `#waiting` whose next value is the oldest command. It is reused, because a new iterator would
+   * first have to skip all deleted entries.
+   */
   #oldest: Iterator<Mail> | undefined
   readonly #capacity: number
   readonly #dispatcher: Scheduler.SchedulerDispatcher
@@ -62,7 +65,7 @@ export class Mailbox {
     if (this.#commands.size >= this.#capacity) {
       this.#waiting.add(mail)
       return Effect.sync(() => {
-        // a resting iterator keeps deleted commands in memory
+        // Drop the iterator, because an iterator that does not advance keeps deleted commands in memory.
         if (this.#waiting.delete(mail)) this.#oldest = undefined
       })
     }

@@ -1,4 +1,8 @@
-/** The parts of a node that wait for the network: connections, requests and lookups. Their results go to the mailbox. */
+/**
+ * The parts of a node that wait for the network: connections, requests and lookups of host names. They put their
+ * results into the node's mailbox. The node's fiber later handles each result in a step, which is one synchronous call
+ * of a protocol.
+ */
 import * as Cause from "effect/Cause"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
@@ -16,8 +20,9 @@ import type { Mailbox } from "./mailbox.ts"
 const lookupTimeout = "10 seconds"
 
 /**
- * While this many inputs wait in the mailbox, a connection reads only one streamed message at a time. So a flood slows
- * down its senders, and a probe waits behind only a few messages.
+ * While this many inputs wait in the mailbox, a connection reads its next streamed message only when the node has
+ * reached the previous one. This back-pressure slows down the senders of a flood, so that a probe waits behind only a
+ * few messages.
  */
 const maxReadAhead = 32
 
@@ -104,7 +109,7 @@ export const make = Effect.fnUntraced(function*(
     /** Sends a request, and runs its callback in a later step. */
     request: ({ body, kind, onOutcome, target }: Request): Effect.Effect<void> =>
       Effect.callback<Outcome>((resume) =>
-        // the peer would reset the connection, which all protocols share
+        // Fail an oversized request here. The peer would otherwise reset the connection, which all protocols share.
         body.length > options.maxRequestSize
           ? resume(Effect.succeed({ problem: "the request is too large" }))
           : protocols.request(target, body, (outcome) => resume(Effect.succeed(outcome)))

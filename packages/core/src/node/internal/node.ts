@@ -4,6 +4,9 @@
  * The fiber waits for an input in its mailbox, or for its next timer. It passes each input to the protocol that handles
  * it, one input at a time. Separate fibers, which end with the node, send requests to peers, write log lines, and
  * restart protocols after a defect.
+ *
+ * One iteration of the fiber's loop is a turn. In a turn, the fiber handles some commands from the application, some
+ * other inputs and the due timers, and then sends the resulting messages.
  */
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
@@ -91,18 +94,24 @@ const logCapacity = 256
 const mailPerTurn = 32
 
 /**
- * After this many milliseconds of commands, or of other inputs, the remaining ones wait for the next turn. A caller
- * resumes within the turn, and may compute for a long time. And a peer can work on a response only after the turn.
+ * The time limit for the commands of one turn, in milliseconds. The other inputs have the same limit, and whatever
+ * remains waits for the next turn.
+ *
+ * There are two reasons for the limit. The caller of a command resumes within the turn, and may compute for a long
+ * time. Also, responses leave only after the turn, so a long turn keeps peers waiting.
  */
 const timePerTurn = 4
 
 /**
- * Datagrams and records end a turn only after this many bytes. A process that lacks CPU time would otherwise read one in
- * each turn, answer probes too late, and never catch up.
+ * `timePerTurn` does not apply to the first this many bytes of messages from datagrams and connections. A process that
+ * lacks CPU time would otherwise handle only one datagram per turn, answer probes too late, and never catch up.
  */
 const bytesPerTurn = 64 * 1024
 
-/** The pause of the node after a defect outside of all protocols, so that a lasting defect leaves time for other work. */
+/**
+ * The node pauses for this time after a defect outside of all protocols, so that a defect that recurs in each turn
+ * leaves CPU time for other work.
+ */
 const defectPause = "100 millis"
 
 /** Runs a node until the scope closes. */
@@ -238,6 +247,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   // the loop
   // ---------------------------------------------------------------------------
 
+  // `sleeper` is the fiber that wakes the loop for its next timer, and `armed` is the time at which it does so.
   let armed = Infinity
   let sleeper: Fiber.Fiber<void> | undefined
 
@@ -288,7 +298,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
       for (const { problem, to } of unreachable.splice(0)) if (!link.isStranger(to)) link.paths.refused(to, problem)
       handleSome(takeCommand)
       handleSome(takeMail)
-      // a command can resume the application, which may block within this turn
+      // Check for a stall of the event loop again. A command can resume application code, which may have blocked within
+      // this turn.
       const firedAt = now()
       stalls.check(firedAt, actor.timers.next)
       actor.fire(firedAt)
@@ -317,7 +328,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   }
 
   yield* run(writeLogs)
-  // send the last messages of the node
+  // When the scope closes, end the protocols, and then send the datagrams that are still queued.
   yield* Effect.addFinalizer(() => {
     end(new GossipError({ reason: new Stopped() }))
     return Effect.whileLoop({
@@ -334,7 +345,9 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     if (!mailbox.offer({ _tag: "Datagram", from, payload })) counters.drop("MailboxFull")
   }, (reason, text, unsureFrom) => {
     counters.drop(reason)
-    // a real peer with a wrong setting also opens a connection, and the first bytes identify it
+    // The transport passes `unsureFrom` if the bytes may come from a port scan. Do not warn then, unless a member has
+    // that address. A real peer with a wrong setting still causes a warning, because it also opens a connection, whose
+    // first bytes identify it.
     if (unsureFrom !== undefined && actor.directory?.nameAt(unsureFrom, false) === undefined) return
     warn(reason, text, refusalDiagnoses.get(reason))
   })

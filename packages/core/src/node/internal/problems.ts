@@ -1,5 +1,6 @@
 /**
- * The current problems of a node. A problem is a warning whose cause still lasts, so both have the same text.
+ * Tracks the active problems of a node, for its status document. A problem is a logged warning whose cause still
+ * exists, so both have the same text.
  *
  * The text of a warning states the cause in its first sentence, and the remedy in the rest.
  */
@@ -7,11 +8,15 @@ import { RecentMap } from "../../internal/recentMap.ts"
 import type { ProblemType } from "../kernel.ts"
 import type { Diagnosis, Problem } from "../Status.ts"
 
-/** A warning has stopped recurring after 2.5 times its longest pause, within these bounds in milliseconds. */
+/**
+ * A problem without its own `lasts` function ends when its warning stops recurring. The node waits 2.5 times the
+ * longest pause between two warnings, within these bounds in milliseconds. For example, a warning that has come every
+ * 10 s ends 25 s after the last one.
+ */
 const minSilence = 15_000
 const maxSilence = 60_000
 
-/** Each kind has its own limit, so that a flood of one kind hides no other. */
+/** Maximum number of problems of one kind. The limit is per kind, so that a flood of one kind hides no other. */
 const maxPerKind = 16
 
 interface Entry {
@@ -43,6 +48,7 @@ export const toProblem = (self: string, warning: string, diagnosis: Diagnosis): 
   }
 }
 
+/** Returns whether a problem is active: it has recurred for at least `patience` milliseconds, and has not ended. */
 const isCurrent = ({ diagnosis: { lasts, patience = 0 }, firstAt, lastAt, longestPause }: Entry, now: number) =>
   lastAt - firstAt >= patience &&
   (lasts?.() ?? now - lastAt < Math.min(maxSilence, Math.max(minSilence, 2.5 * longestPause)))
@@ -61,6 +67,7 @@ export class Problems {
     this.#onFirst = onFirst
   }
 
+  /** Reports a problem, or records that it has occurred again. */
   raise(text: string, diagnosis: Diagnosis, now: number): void {
     const { about = "", kind, nodes = [], severity = "Warning" } = diagnosis
     if (!this.#reported.has(`${kind} ${severity}`)) this.#onFirst?.({ kind, severity })
@@ -69,7 +76,8 @@ export class Problems {
     if (entries === undefined) this.#kinds.set(kind, entries = new RecentMap(maxPerKind))
     const key = `${about} ${nodes.join(" ")}`
     const before = entries.get(key)
-    // two unrelated failures must not use up the patience
+    // A warning after a long pause starts a new problem. If the problem must recur for some time (`patience`), a
+    // shorter pause is enough, so that two unrelated failures do not count as one long failure.
     const maxPause = diagnosis.patience === undefined ? maxSilence : minSilence
     const times = before === undefined || now - before.lastAt >= maxPause
       ? { firstAt: now, longestPause: 0 }

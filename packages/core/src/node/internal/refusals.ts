@@ -1,4 +1,9 @@
-/** The refusals of a transport that an operator must correct. Other refusals, such as a replay, also occur in a deploy. */
+/**
+ * Maps the reason why the transport has refused a peer's traffic to a problem in the status document. It lists only the
+ * reasons that an operator must correct. Others, such as a replayed datagram, also occur in a normal deploy.
+ *
+ * A reason with `patience` becomes a problem only after it has recurred for that many milliseconds.
+ */
 import type { Diagnosis } from "../Status.ts"
 
 const wrongKey = { kind: "WrongKey" }

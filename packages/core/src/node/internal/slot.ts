@@ -1,6 +1,9 @@
 /**
- * A protocol in a node, with its current state machine. All code of the protocol runs through its slot. The slot catches
- * each defect, so that no other protocol notices it.
+ * Runs one protocol of a node, and isolates its failures.
+ *
+ * A protocol is a state machine, and one call of it is a step. All code of the protocol runs through its slot. The slot
+ * catches each exception (a defect), so that no other protocol notices it. The supervisor later restarts the protocol
+ * with a new state machine.
  */
 import * as Effect from "effect/Effect"
 import type { Address } from "../../Address.ts"
@@ -23,7 +26,10 @@ export interface Command {
   readonly resume: (result: Effect.Effect<unknown, GossipError<Ended | Broken>>) => void
 }
 
-/** A defect is the first one in a row if the state machine has run for this many steps, or this many milliseconds. */
+/**
+ * A state machine counts as stable after this many steps, or this many milliseconds. A defect in a stable state machine
+ * sets `defectsInRow` back to 1.
+ */
 const stableAfter = { steps: 100, millis: 60_000 }
 
 const none: ReadonlyArray<never> = []
@@ -48,7 +54,10 @@ export class Slot implements Endpoint {
   readonly #options: AttachOptions<KernelMachine>
   /** Commands that have no result yet. After a restart, the new state machine runs them again. */
   readonly #commands = new Set<Command>()
-  /** The members that have departed since the defect. State that survives the restart must learn of them. */
+  /**
+   * The members that have died, left or been forgotten since the defect. The next state machine is told about them,
+   * because it may take over state that still contains them.
+   */
   readonly #departures = new Map<string, MemberChange>()
   /** The command of the current step. */
   #command: Command | undefined
@@ -71,7 +80,10 @@ export class Slot implements Endpoint {
   // steps
   // ---------------------------------------------------------------------------
 
-  /** Runs code of the state machine with this context, unless that state machine has had a defect or has ended. */
+  /**
+   * Runs an action, and treats an exception as a defect of the protocol. Does nothing if `context` is no longer the
+   * current one, because its state machine has had a defect or has ended.
+   */
   guard<A>(context: MachineContext | undefined, action: () => A): A | undefined {
     if (context === undefined || context !== this.context) return undefined
     try {
@@ -123,7 +135,10 @@ export class Slot implements Endpoint {
     this.#actor.endStep()
   }
 
-  /** Checks the messages, because a wrong length would destroy the messages of other protocols in the datagram. */
+  /**
+   * Returns the messages that the protocol wants to add to a datagram. Checks their lengths, because a wrong length
+   * would destroy the messages of other protocols in the datagram.
+   */
   piggyback(room: number, to: Address): ReadonlyArray<Uint8Array> {
     if (this.machine?.piggyback === undefined || !this.isRunning) return none
     try {
@@ -166,7 +181,10 @@ export class Slot implements Endpoint {
   // the life of the protocol
   // ---------------------------------------------------------------------------
 
-  /** Makes the next state machine. If the kept state causes a defect, it tries again as after a repeated defect. */
+  /**
+   * Makes the next state machine, and passes it the state that `keep` of the old one returns. If that throws after a
+   * first defect, tries again with `keep(true)`, which returns only the state that must survive.
+   */
   make(): void {
     const { machine, protocol } = this
     const make = (isRepeated: boolean) =>

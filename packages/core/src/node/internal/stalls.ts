@@ -1,23 +1,23 @@
 /**
- * Detects stalls of the event loop: the node's next timer is late. The node sets no timer for this, so a stall can be
- * longer than measured, by at most the time between two timers.
+ * Detects stalls of the event loop by measuring how late the node's next timer fires. It uses only the timers that the
+ * node sets anyway. So a stall can be longer than measured, by at most the time between two timers.
  */
 import { PauseDetector } from "../../internal/pauseDetector.ts"
 import type { Status, Warn } from "../Status.ts"
 
 // All times are in milliseconds.
 
-/** A shorter delay is no stall. */
+/** A timer must be later than this to count as a stall. */
 const tolerance = 250
 
 /** A stall of this length gets a log line and an event. */
 const longStall = 1000
 
-/** Stalls are a problem while those of the last `period` add up to `maxTotal`. */
+/** The node reports a problem while the stalls within the last `period` add up to at least `maxTotal`. */
 const period = 30_000
 const maxTotal = 2000
 
-/** Shorter stalls do not count for the problem, because peers wait that long for an answer. */
+/** Stalls shorter than this do not count towards `maxTotal`, because peers wait this long for the answer to a probe. */
 const probeTimeout = 500
 
 const maxStalls = 64
@@ -70,7 +70,8 @@ export class Stalls {
       ? `${seconds(total)} s`
       : `${seconds(total)} s in ${count} stalls within ${period / 1000} s`
     warn(
-      // a short stall must not suppress the line about a much longer one
+      // Warnings are rate-limited by this subject. It changes each time the total doubles, so that the warning about a
+      // short stall does not suppress the warning about a much longer one.
       `stall ${Math.clz32(total)}`,
       `this process stood still for ${time}: its event loop has stalled, so members may declare it dead. ${remedy}`,
       { kind: "Stalled", lasts: () => this.#recent().total >= maxTotal }

@@ -1,4 +1,7 @@
-/** Collects the status document of a node from its parts. */
+/**
+ * Builds the status document of a node. Each feature registers a function that reads its part of the document, and this
+ * module merges the parts.
+ */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -16,12 +19,15 @@ import { type Document, type Event, maxRows, type Problem } from "./statusDocume
 /** The name of a list in the document. */
 type List = keyof typeof maxRows
 
-/** Time that a part has, in milliseconds. */
+/** Timeout for reading one part, in milliseconds. */
 const partTimeout = 1000
 
 const readProblems = (sources: Iterable<() => ReadonlyArray<Problem>>) => [...sources].flatMap((read) => read())
 
-/** Does not wait for the interruption of a slow effect, because it may be uninterruptible. */
+/**
+ * Runs an effect for at most `partTimeout`. After the timeout, it interrupts the effect without waiting for its end,
+ * because the effect may be uninterruptible.
+ */
 const runInTime = <A, E>(effect: Effect.Effect<A, E>) =>
   Effect.acquireUseRelease(
     Effect.forkDetach(effect, { startImmediately: true }),
@@ -46,7 +52,7 @@ export const make: (
     const exit = yield* Effect.exit(runInTime(read))
     if (Exit.isSuccess(exit)) return exit.value
     const text = `the status of this node lacks ${name}, which has failed or has taken over ${partTimeout} ms`
-    // only the log gets the cause, because it can contain data of the application
+    // Put the cause only into the log and not into the document, because it can contain data of the application.
     warn(name, `${text}: ${String(exit.cause)}`)
     return { problems: [toProblem(node.name, text, { kind: "StatusIncomplete", about: name })] }
   })
@@ -77,7 +83,7 @@ export const make: (
       problems: problems.sort(errorsFirst),
       events: events.latest()
     }
-    // the sections have their own limit
+    // Add the sections after the limits have been applied, because `Status.addSection` already limits their size.
     return { ...clip(limitRows(document, maxRows)), sections: Object.assign({}, ...all.map((part) => part.sections)) }
   }
 

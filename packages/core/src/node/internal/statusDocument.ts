@@ -54,7 +54,7 @@ export const Event = Schema.Struct({
 export type Event = typeof Event.Type
 
 /**
- * The time that a canary message has needed to reach the members.
+ * The time that a test message (a canary) has needed to reach the members.
  *
  * @category models
  * @since 0.1.0
@@ -155,7 +155,7 @@ export const Document = Schema.Struct({
   cluster: Schema.String,
   /** The address that the node advertises. */
   address: Schema.String,
-  /** If the clock is set, this time moves with it. */
+  /** The time at which the node has started. If the system clock is changed, this time shifts by the same amount. */
   startedAt: Millis,
   /** The time at which the node has written this document. */
   writtenAt: Millis,

@@ -1,4 +1,7 @@
-/** Reports the defects of protocols, and decides when each protocol restarts or ends. */
+/**
+ * Handles the defects of protocols. A defect is an exception in the code of a protocol. The supervisor logs it, and
+ * restarts the protocol after the delay from `defectRetryPolicy`. When that policy ends, the protocol ends.
+ */
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
 import * as Schedule from "effect/Schedule"
@@ -22,9 +25,9 @@ interface Options {
 
 const remedy = "Read the stack trace in the log of this node"
 
-/** Returns the effect that follows a defect. */
+/** Returns the function that the node runs after each defect. A `Slot` is a protocol that runs in the node. */
 export const make = ({ counters, defectRetryPolicy, giveUp, id, inStep, raise, status }: Options) => {
-  /** The policy applies to the defects in a row of one protocol. */
+  /** The position of each protocol in the retry policy. The policy starts again with each new series of defects. */
   const delays = new WeakMap<Slot, (cause: unknown) => Effect.Effect<unknown, Cause.Done<unknown>>>()
   // this metric starts at 0, because an alert on its increase would otherwise miss the first restart
   const restarts = counters.cell(GossipMetrics.restarts, {})

@@ -74,7 +74,10 @@ const readToken = Effect.fnUntraced(function*(options: GuardOptions) {
   return token
 })
 
-/** Compares hashes, so that the time depends neither on the content of the token nor on its length. */
+/**
+ * Returns a function that checks a secret against the token. It compares hashes, so that its running time reveals
+ * neither the content nor the length of the token.
+ */
 const matcher = (token: string) => {
   const expected = sha256(toUtf8(token))
   return (shown: string): boolean =>
@@ -88,13 +91,19 @@ const credentialsOf = ({ authorization = "" }: Headers) => {
   return { isBearer: false, secret: login.slice(login.indexOf(":") + 1) }
 }
 
-/** A page that has rebound its DNS name to loopback still sends this name. */
+/**
+ * Returns whether the header `Host` names a loopback address. This check stops DNS rebinding: if an attacker points a
+ * domain at 127.0.0.1, the browser still sends that domain in `Host`.
+ */
 const namesLoopback = ({ host = "" }: Headers): boolean => /^(localhost|127(\.\d{1,3}){3}|\[::1\])(:\d+)?$/i.test(host)
 
 const isForwarded = (headers: Headers): boolean =>
   Object.keys(headers).some((name) => /^(forwarded|via|x-real-ip|x-forwarded-.+)$/.test(name))
 
-/** A link from another site may open the page, because that site cannot read it. */
+/**
+ * Returns whether a browser has sent the request for a page of another site. Following a link from another site does
+ * not count, because that site cannot read the response.
+ */
 const isCrossSite = ({ headers, method }: HttpServerRequest): boolean => {
   const site = headers["sec-fetch-site"]
   if (site === undefined) return headers.origin !== undefined && headers.origin.split("://")[1] !== headers.host
@@ -145,7 +154,8 @@ export const makeGuard = Effect.fnUntraced(
       if (isPrivate) return undefined
       const { isBearer, secret } = credentialsOf(request.headers)
       const hasToken = isToken?.(secret)
-      // a browser repeats a login by itself, but not a bearer token
+      // A bearer token needs no cross-site check, because a browser never adds it by itself. A browser does repeat a
+      // Basic login, even in a request from another site.
       if (hasToken === true && isBearer) return undefined
       if (isCrossSite(request)) return forbidden("The page of another site may not send this request.")
       if (hasToken !== undefined) return isWrite ? unauthorized("Bearer") : hasToken ? undefined : unauthorized("Basic")

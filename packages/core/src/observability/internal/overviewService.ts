@@ -1,4 +1,7 @@
-/** Provides the service `Overview`. */
+/**
+ * Provides the service `Overview`. It fetches the status document of each live member, and compares the documents. A
+ * member that sends no valid document in time is listed as `silent`.
+ */
 import * as Cache from "effect/Cache"
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -42,7 +45,8 @@ const collect = Effect.fn("Overview.get")(
     const document = yield* own
     reports.push({ document, askedAt: document.writtenAt, receivedAt: document.writtenAt })
     yield* Effect.forEach(peers, (peer) => ask(peer).pipe(orSilent(peer.id)), { concurrency, discard: true })
-    // decode afterwards and one by one, so that this delays neither the answers nor the probes of this node
+    // Decode the documents only after all answers have arrived, and yield before each one. Decoding would otherwise
+    // delay the remaining answers, and the failure detector's probes on this node.
     for (const { bytes, name, ...times } of answers) {
       yield* Effect.yieldNow
       yield* StatusExchange.read(name, bytes).pipe(
@@ -60,6 +64,7 @@ export const layer = Layer.effect(
     const node = yield* Kernel
     const status = yield* Status.Status
     yield* StatusExchange.serve(node, status.get)
+    // This cache keeps no result. It only lets overlapping calls share one run.
     const running = yield* Cache.make({ capacity: 1, timeToLive: 0, lookup: () => collect(node, status.get) })
     return { get: Cache.get(running, "overview") }
   })

@@ -1,6 +1,11 @@
 /**
- * Carries a status document from one member to another. The opener of the connection sends any byte, and the acceptor
- * answers with one line of JSON.
+ * Fetches the status document of a member over a separate connection.
+ *
+ * ```text
+ * opener                acceptor
+ *   any byte      ->
+ *                 <-    its status document, as one line of JSON
+ * ```
  *
  * This does not use `MemberRpc`, because each node would then load Effect's RPC modules at its start.
  */
@@ -23,7 +28,7 @@ const lineFeed = 10
 /** Maximum size of a document, in bytes. */
 const maxSize = 1024 * 1024
 
-/** Maximum number of connections from one member. Each one can hold an unsent document. */
+/** Maximum number of connections from one member. This limits memory, because each one can hold an unsent document. */
 const maxPerMember = 4
 
 const decode = Schema.decodeOption(Schema.fromJsonString(Status.Document))
@@ -43,7 +48,7 @@ export const serve = (node: Kernel, document: Effect.Effect<Status.Document>) =>
   return Effect.orDie(node.serve(purpose, accept, { maxPerMember, memberTimeout: 0 }))
 }
 
-/** Returns the bytes of a member's document. Fails with a clause about the member. */
+/** Returns the bytes of a member's document. Fails with a reason such as "its status is larger than 1 MiB". */
 export const request = Effect.fnUntraced(function*(node: Kernel, member: Peer) {
   const received = new ByteQueue()
   const document = Deferred.makeUnsafe<Uint8Array, string>()
@@ -63,7 +68,7 @@ export const request = Effect.fnUntraced(function*(node: Kernel, member: Peer) {
   return yield* Deferred.await(document)
 }, Effect.scoped)
 
-/** Decodes the document of a member, which may describe only itself. */
+/** Decodes the document of a member. Fails if the document is invalid, or has the name of another node. */
 export const read = (member: string, bytes: Uint8Array): Effect.Effect<Status.Document, string> => {
   const document = Option.getOrUndefined(decode(fromUtf8(bytes) ?? ""))
   if (document === undefined) return Effect.fail("its status is invalid, or comes from another release")

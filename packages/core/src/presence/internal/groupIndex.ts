@@ -1,5 +1,6 @@
 /**
- * Sorts the entries of one presence service into groups.
+ * Sorts the entries of one presence service into groups, such as the users in each room. A `Slot` holds one entry, and
+ * its _owner_ is the node that has published it.
  *
  * A group shows each key once. If several owners have the key, it shows the entry of the owner with the lowest name, so
  * that all nodes show the same entry.
@@ -15,7 +16,9 @@ const byOwner = (a: Slot, b: Slot): number => a.owner < b.owner ? -1 : 1
 export class GroupIndex<G> {
   /** The slots of each group by key, sorted by owner. Neither a group nor a key is ever empty. */
   readonly #groups = new Map<G, Map<string, ReadonlyArray<Slot>>>()
-  /** The group of each entry. With it, an entry leaves its group without a second call of `groupOf`. */
+  /**
+   * The group of each entry, by `entryId`. It lets `apply` find the former group without a second call of `groupOf`.
+   */
   readonly #placed = new Map<string, G>()
   readonly #groupOf: (slot: Slot) => G | undefined
   readonly #onChange: OnGroupChange<G>

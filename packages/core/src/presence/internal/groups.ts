@@ -1,8 +1,10 @@
 /**
- * The groups of one presence service, and their followers. A change reaches only the followers of its own group.
+ * The groups of one presence service, such as the users in each room, and their followers. A _follower_ is a running
+ * stream of one group: `changes`, `liveEntries` or `liveCount`. A change reaches only the followers of its own group.
  *
- * The schemas and the group function are application code, which must not run in a step of the node. So changes wait in a
- * buffer, until a fiber or the next read puts them into the index.
+ * To find the group of an entry, the node must run the schemas and the group function. These are application code,
+ * which must not run in a _step_, in which the node's main loop handles one event. So changes wait in a buffer, until a
+ * fiber or the next read puts them into the index.
  */
 import * as Effect from "effect/Effect"
 import * as Predicate from "effect/Predicate"
@@ -15,10 +17,10 @@ import { LiveValue } from "./liveValue.ts"
 import { ChangedEntries, type SlotChange } from "./presenceChanges.ts"
 import type { Slot } from "./slot.ts"
 
-/** A follower handles this many entries of a list in about the time that it needs to wake up. */
+/** Handling this many entries of `liveEntries` costs a follower about as much time as waking up once. */
 const entriesPerWakeUp = 100
 
-/** Converts slots to the values of the application. */
+/** Converts slots, which hold encoded entries, to the values of the application. */
 export interface Readers<G, Entry, Change> {
   readonly groupOf: (slot: Slot) => G | undefined
   readonly readable: (slot: Slot) => Entry | undefined
@@ -44,7 +46,7 @@ export class Groups<G, Entry, Change> {
   readonly #pending = new ChangedEntries([])
   readonly #hasPending = new Subscriptions<void>()
   readonly #followers = new Map<G, Followers<Entry>>()
-  /** The values that the present batch has changed. */
+  /** The live values that the current batch of changes has affected. Their followers are updated after the batch. */
   readonly #changed = new Set<LiveValue<unknown>>()
   #end: { readonly reason: Ended | undefined } | undefined
 
@@ -96,10 +98,14 @@ export class Groups<G, Entry, Change> {
     return this.#index.slots(group).map(this.#readers.readable).filter(Predicate.isNotUndefined)
   }
 
-  /** Applies the changes that wait now. It leaves later ones, so that constant writes cannot starve a read. */
+  /**
+   * Applies as many changes as are in the buffer when the effect starts. It does not wait for the buffer to become
+   * empty, because constant writes could then delay a read for ever.
+   */
   readonly #catchUp: Effect.Effect<void> = Effect.gen({ self: this }, function*() {
     for (let left = this.#pending.size; left > 0 && this.#pending.size > 0; left -= batchSize) {
-      // an interrupted read must not leave the followers of other groups without their update
+      // A batch is uninterruptible, because it can contain changes of any group. Otherwise an interrupted read could
+      // leave the followers of other groups without their update.
       yield* Effect.uninterruptible(Effect.suspend(() => this.#applyBatch()))
       if (left > batchSize) yield* Effect.yieldNow
     }

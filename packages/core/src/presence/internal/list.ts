@@ -1,11 +1,23 @@
 /**
- * The entries of one process, for all its presence services. Only the owner changes its list. Other nodes hold copies.
+ * A presence _list_ holds the entries that one process has published, for all its presence services. That process is
+ * the _owner_. Only the owner changes its list, and other nodes hold copies.
  *
- * Each entry occupies a slot. A delete frees the slot, and a later entry uses it again. A list therefore needs no
- * garbage collection, and a copy of any age can be updated: the slot with the higher revision wins.
+ * Each entry occupies a numbered _slot_. A delete frees the slot, and a later entry uses it again, so a list needs no
+ * garbage collection. The _revision_ of a slot counts its changes. A copy of any age can be updated, because the slot
+ * with the higher revision wins.
  *
- * Each change raises the version of the list and the revision of one slot by one. So a copy has no gap exactly if the
- * sum of its revisions equals its highest version.
+ * The _version_ of the list counts the changes of all slots, and each slot records the version of its last change. So a
+ * copy has missed no change up to its highest version exactly if the sum of its revisions equals that version. For
+ * example:
+ *
+ * ```text
+ * change         slot  revision  version
+ * set alice      0     1         1
+ * set bob        1     1         2
+ * delete alice   0     2         3
+ * ```
+ *
+ * A copy that has missed the second change has the highest version 3, but its revisions add up to 2. It has a _gap_.
  */
 import { fnv1a, mix } from "../../internal/hash.ts"
 import { IdMap } from "../../internal/idMap.ts"
@@ -15,7 +27,7 @@ import { type Content, free, type Slot } from "./slot.ts"
 /** Called after an entry was added, replaced or removed. */
 export type OnEntry = (before: Slot | undefined, after: Slot | undefined) => void
 
-/** The bytes that a slot counts in addition to its content. */
+/** Number of bytes that each slot counts towards the memory limit, in addition to its content. */
 export const slotOverhead = 256
 
 const sizeOf = (slot: Slot | undefined): number =>
@@ -24,6 +36,7 @@ const sizeOf = (slot: Slot | undefined): number =>
 export class List {
   readonly owner: string
   readonly id: number
+  /** A 32-bit hash of `owner` and `id`, which identifies the list when nodes compare their copies. */
   readonly fingerprint: number
   /** The number of changes that this copy contains: the sum of its revisions. */
   count = 0
@@ -32,7 +45,10 @@ export class List {
   bytes = 0
   /** Whether this node has received the whole list once. */
   isLoaded = false
-  /** Whether the list does not fit, or its owner or a synced peer has answered without it. */
+  /**
+   * Whether this node cannot expect to load the list. Either the list exceeds the memory limit, or a pull has not
+   * brought it from a peer that should have it: the owner, or a peer that has completed its first sync.
+   */
   isUnavailable = false
   #version = 0
   readonly #slots = new IdMap<Slot>()
@@ -60,7 +76,10 @@ export class List {
     return [...this.#slots.values()].filter((slot) => slot.version > version).sort((a, b) => a.version - b.version)
   }
 
-  /** Keeps a slot if it is new. Returns `false` if the list would grow by more than `room` bytes. */
+  /**
+   * Stores a slot if its revision is higher than the stored one. Returns `false`, and changes nothing, if the list
+   * would grow by more than `room` bytes.
+   */
   merge(slot: Slot, room: number): boolean {
     const held = this.#slots.get(slot.index)
     const changes = slot.revision - (held?.revision ?? 0)
@@ -85,7 +104,8 @@ export class List {
   #addEntry(slot: Slot): void {
     const entries = this.#entries.get(slot.service) ?? new Map<string, Slot>()
     const before = entries.get(slot.key)
-    // a copy with a gap can have one key in two slots
+    // Keep the newer slot if two slots have the same key. This happens if the owner has deleted the key and has set it
+    // again in another slot, and this copy has missed the delete.
     if (before !== undefined && before.version > slot.version) return
     this.#entries.set(slot.service, entries.set(slot.key, slot))
     this.#onEntry(before, slot)
@@ -103,7 +123,7 @@ export class List {
 /** The list of this node. */
 export class OwnList extends List {
   override isLoaded = true
-  /** The slots that wait for the next rumor, by index. */
+  /** The changed slots that this node has not broadcast yet, by index. */
   readonly unpublished = new Map<number, Slot>()
   readonly #free: Array<Slot> = []
   #length = 0

@@ -1,8 +1,9 @@
 /**
- * A value that many followers share, such as the number of users in a room.
+ * A value that changes over time, such as the number of users in a room. Many _followers_ subscribe to it as a stream.
  *
- * If each of n users joins and follows the value, and each join wakes all followers, the room costs n² steps. So an
- * update with much work starts a pause, and all changes in the pause lead to one further update.
+ * The updates are throttled. Otherwise, if each of n users joins and follows the value, and each join wakes all
+ * followers, the room would cost n² wake-ups. So an update that causes much work starts a _pause_, and all changes
+ * during the pause lead to one further update at its end.
  */
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
@@ -10,10 +11,13 @@ import type * as Stream from "effect/Stream"
 import type { GaveUp, GossipError } from "../../internal/errors.ts"
 import { KeepNewest, Subscriptions } from "../../internal/subscription.ts"
 
-/** An update with less work starts no pause, so small groups need no clock. Waking one follower is one unit of work. */
+/**
+ * An update starts a pause only if it causes at least this many units of work. Waking one follower is one unit. So a
+ * value with few followers is updated without any timer.
+ */
 const minWork = 100
 
-/** The units of work that lead to the longest pause. */
+/** The pause grows in proportion to the work, and reaches `maxPause` at this many units. 100 units give 20 ms. */
 const maxWork = 5000
 
 /** The longest pause, in milliseconds. */
@@ -21,9 +25,12 @@ const maxPause = 1000
 
 export interface Source<A> {
   readonly read: () => A
-  /** The units of work for one follower of the present value. */
+  /** Returns the units of work that an update with the current value causes for each follower. */
   readonly weight: () => number
-  /** Whether a new follower reads the value again during a pause. Otherwise it gets the value of the last update. */
+  /**
+   * Whether `read` is so cheap that each follower calls it. Otherwise the followers share one result for each update,
+   * and a follower that starts during a pause gets the value of the last update.
+   */
   readonly isCheap: boolean
 }
 

@@ -1,6 +1,19 @@
 /**
- * The presence protocol. An owner publishes each change of its list as a rumor. Anti-entropy repairs lost rumors, as in
- * Scuttlebutt (van Renesse et al. 2008): a node sends a digest, gets the peer's counts, and pulls the newer slots.
+ * The presence protocol, as a state machine without I/O.
+ *
+ * Each process is the _owner_ of one _list_ of entries, and the other nodes hold copies of it. Each entry occupies a
+ * _slot_ of the list. The _count_ of a copy is the number of changes that it contains (see `list.ts`).
+ *
+ * An owner broadcasts each changed slot as a rumor. Anti-entropy repairs lost rumors, as in Scuttlebutt (van Renesse et
+ * al. 2008):
+ *
+ * ```text
+ * this node                                        peer
+ *   PresenceDigest: a hash of all counts      ->
+ *                                             <-   PresenceVersions: the count of each list, if the hash differs
+ *   PresencePull: the lists that are behind   ->
+ *                                             <-   PresenceDelta: their newer slots
+ * ```
  */
 import type { PeerSelection } from "../../broadcast/PeerSelection.ts"
 import { attempt, toUtf8, Writer } from "../../internal/bytes.ts"
@@ -16,16 +29,28 @@ import type { PresenceTable } from "./table.ts"
 /** Milliseconds between two digests while lists change or differ. */
 const digestInterval = 1000
 
-/** Milliseconds between two digests of an idle node. A node is idle after the same time without a difference. */
+/**
+ * Milliseconds between two digests of an idle node. A node is idle if it has seen no rumor, no change of a member and
+ * no differing digest for this same time.
+ */
 const idleInterval = 5000
 
 /** Minimum time between two batches of rumors, in milliseconds. */
 const batchInterval = 20
 
-/** A node waits this many milliseconds for rumors in transit before it pulls their slots. */
+/**
+ * If a peer reports changes that this node lacks, the node waits this many milliseconds before it pulls them, because
+ * their rumors may still be in transit.
+ */
 const rumorTime = 250
 
-/** Upper bounds in bytes: a message or part without its content, a rumor without slots and origin, and a count. */
+/**
+ * Upper bounds for sizes, in bytes:
+ *
+ * - `messageOverhead`: a message, or one `Part` of a response, without its content.
+ * - `rumorOverhead`: a rumor without its slots and without the name of its origin.
+ * - `countSize`: the fingerprint and the count of one list in `PresenceVersions`.
+ */
 const messageOverhead = 32
 const rumorOverhead = 112
 const countSize = 11
@@ -161,7 +186,8 @@ export class PresenceMachine implements KernelMachine<Message> {
     for (const list of lists.values()) {
       const count = counts.get(list.fingerprint)
       if (count === undefined || list === own) continue
-      // later changes raise the count of a copy, but do not close its gap
+      // Compare with `completeUpTo`, and not with the count of the copy. A copy that has missed one change can still
+      // reach the peer's count through later changes.
       if (count > list.completeUpTo || !list.isLoaded) this.pulls.add(list, peer.id, count, rumorTime)
     }
     this.pulls.advance()
@@ -177,7 +203,7 @@ export class PresenceMachine implements KernelMachine<Message> {
     const seen = new Set<string>()
     let room = Math.min(chunkSize, this.#context.maxRequestSize) - messageOverhead
     for (const { after, id, owner } of lists) {
-      // each list costs a scan, so a request must not repeat one
+      // Stop if the request names a list twice, because answering costs a scan of the whole list each time.
       if (seen.has(owner)) break
       seen.add(owner)
       const list = this.#options.table.lists.get(owner)

@@ -1,4 +1,9 @@
-/** The messages with which nodes compare and repair their copies of presence lists. */
+/**
+ * The messages with which nodes compare and repair their copies of presence lists. `machine.ts` shows the exchange.
+ *
+ * A _list_ holds the entries that one process, its _owner_, has published. Each entry occupies a _slot_. The changes of
+ * a list are numbered, and the _version_ of a slot is the number of its last change (see `list.ts`).
+ */
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
 import { NodeId, Uint32 } from "../../internal/fields.ts"
@@ -14,7 +19,10 @@ const Whole = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: maxNumber
 /** A hash of the sender's lists. A receiver with another hash answers with `PresenceVersions`. */
 const PresenceDigest = Schema.TaggedStruct("PresenceDigest", { hash: Uint32.pipe(fieldId(1)) })
 
-/** For some lists: the fingerprint in 4 bytes, and the number of changes that the sender has in LEB128. */
+/**
+ * Tells how many changes the sender has of each list. `counts` holds as many lists as fit into a datagram. For each of
+ * them, it has a hash that identifies the list (4 bytes), and then the number of changes (a LEB128 integer).
+ */
 const PresenceVersions = Schema.TaggedStruct("PresenceVersions", { counts: Schema.Uint8Array.pipe(fieldId(1)) })
 
 const Wanted = Schema.Struct({
@@ -28,6 +36,7 @@ export const PresencePull = Schema.TaggedStruct("PresencePull", {
   lists: Schema.Array(Wanted).check(Schema.isMaxLength(maxLists)).pipe(fieldId(1))
 })
 
+/** The answer for one requested list. `hasMore` is true if further slots did not fit into the response. */
 export const Part = Schema.Struct({
   /** The number of changes that the sender has. Absent if the sender has not loaded the list. */
   count: Schema.optionalKey(Whole).pipe(fieldId(1)),
@@ -39,7 +48,7 @@ export const Part = Schema.Struct({
 /** One part for each requested list, in the same order. A full response leaves out the last lists. */
 const PresenceDelta = Schema.TaggedStruct("PresenceDelta", {
   parts: Schema.Array(Part).check(Schema.isMaxLength(maxLists)).pipe(fieldId(1)),
-  /** Whether the first sync of the sender has ended. */
+  /** Whether the sender has ended its first sync, in which a new node loads the lists of all members. */
   isSynced: Schema.Boolean.pipe(fieldId(2))
 })
 

@@ -1,5 +1,9 @@
 /**
- * Writes this node's entries of one service, and counts the holders of tracked entries.
+ * Writes the entries that this node publishes in one presence service.
+ *
+ * `track` publishes an entry until its scope closes. Each call whose scope is still open is a _holder_ of the entry.
+ * The entry has the value of its newest holder, and is deleted when its last holder is released. For example, after
+ * `track(key, "a")` and `track(key, "b")`, the value is "b". If the second scope closes, the value is "a" again.
  *
  * @pure
  */
@@ -12,11 +16,15 @@ interface Holder {
   newer: Holder | undefined
 }
 
+/** The holders of one key. `count` is their number. */
 interface Tracked {
   count: number
-  /** The last of the holders that came after the last `set`. */
+  /** The newest holder. Undefined if no holder is newer than the last `set`. */
   newest: Holder | undefined
-  /** The value of the last `set`, which replaces the values of all earlier holders. */
+  /**
+   * The value of the entry while `newest` is undefined. `set` stores its value here, which replaces the values of all
+   * earlier holders.
+   */
   base: string
 }
 
@@ -32,7 +40,10 @@ export class OwnEntries {
     this.#limits = limits
   }
 
-  /** Returns the limit that these entries would exceed. Entries that need no more room always fit. */
+  /**
+   * Returns the limit that the service would exceed if this node wrote these entries, or `undefined` if they fit. A
+   * write that adds neither keys nor bytes always fits, even if the service is already above a limit.
+   */
   overflow(wanted: ReadonlyMap<string, string>): { what: "keys" | "bytes"; limit: number } | undefined {
     const { maxBytes, maxEntries } = this.#limits
     const size = this.#table.size(this.#service)

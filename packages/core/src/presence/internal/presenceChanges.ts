@@ -2,7 +2,10 @@
 import { batchSize, type Buffer } from "../../internal/subscription.ts"
 import type { Slot } from "./slot.ts"
 
-/** The change of one entry. At least one of the slots is defined. */
+/**
+ * The change of one entry. A `Slot` holds the entry in its encoded form. `before` is undefined for a new entry, and
+ * `after` is undefined for a deleted one. At least one of them is defined.
+ */
 export interface SlotChange {
   readonly before: Slot | undefined
   readonly after: Slot | undefined

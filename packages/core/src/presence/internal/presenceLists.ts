@@ -1,6 +1,9 @@
 /**
- * Runs the presence protocol while a node has at least one presence service. All these services share one list, and one
- * section of the metadata, which holds the id of the list. So the membership decides which lists exist.
+ * Runs the presence protocol while a node has at least one presence service.
+ *
+ * All these services store their entries in one _list_, of which the other nodes hold copies. The node announces the id
+ * of its list in a section of its membership metadata. So the membership decides which lists exist: a node holds a copy
+ * for each live member that announces an id, and drops the copy when the member dies, leaves or announces another id.
  */
 import * as Clock from "effect/Clock"
 import * as Context from "effect/Context"
@@ -40,8 +43,8 @@ export interface Running {
 }
 
 /**
- * The presence lists of a node. The layer of each presence service requires them, and the layer of the node provides them.
- * The node sends nothing for them while no presence service is open.
+ * The presence lists of a node. The layer of each presence service requires them, and the layer of the node provides
+ * them. The node sends nothing for them while no presence service is open.
  *
  * @category services
  * @since 0.1.0
@@ -57,7 +60,10 @@ export class PresenceLists extends Context.Service<PresenceLists, {
 
 const section = "@presence"
 
-/** No collection has the empty name, and no `Topic` has the prefix. */
+/**
+ * The broadcast topic for the changes of the lists. It cannot collide with another topic: a replicated collection uses
+ * the prefix followed by its name, which is never empty, and `Topic` refuses all names with this prefix.
+ */
 const topic = oneShotPrefix
 
 const listIdOf = (member: Member): number | undefined => {
@@ -65,7 +71,7 @@ const listIdOf = (member: Member): number | undefined => {
   return bytes && attempt(bytes, (reader) => reader.number() % maxNumber)
 }
 
-/** The time makes the ids differ even if each process has the same random seed. */
+/** Draws a random list id. The current time is added, so that the ids differ even if processes share a random seed. */
 const newListId = Effect.zipWith(
   Clock.currentTimeMillis,
   Random.next,
@@ -82,7 +88,7 @@ const start = Effect.fnUntraced(function*(table: PresenceTable) {
     publish: (rumor) => broadcast.publishInStep(topic, rumor)
   }))
   const { machine, run, tell } = attached
-  // the topic is reserved, so it cannot be taken
+  // `TopicTaken` would be a defect here, because no other feature can use this topic.
   yield* broadcast.subscribe(topic, {
     onRumor: ({ origin, payload }) => tell((machine) => machine.receiveRumor(origin, payload))
   }).pipe(Effect.orDie)

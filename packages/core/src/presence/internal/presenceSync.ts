@@ -1,4 +1,7 @@
-/** The first sync of presence: the node loads the list of each owner that it knows after its join. */
+/**
+ * The first sync of presence. Each member that uses presence is the _owner_ of one _list_ of entries. After a node has
+ * joined, it loads the list of each owner that it knows at that time.
+ */
 import * as Effect from "effect/Effect"
 import { Lifecycle } from "../../lifecycle/Lifecycle.ts"
 import { Membership } from "../../membership/Membership.ts"
@@ -25,6 +28,10 @@ export const syncPresence = Effect.fnUntraced(
       while (missing().some((list) => !list.isUnavailable)) yield* Effect.delay(pull, "1 second")
     })
 
+    /**
+     * Returns whether a missing list is worth waiting for: transfers still make progress, or its owner is the member
+     * that has accepted this node into the cluster, and is alive.
+     */
     const isExpected = ({ isUnavailable, owner }: List) =>
       !isUnavailable &&
       (hasProgressed(sourceGrace) || owner === source && membership.getUnsafe(owner)?.status === "Alive")

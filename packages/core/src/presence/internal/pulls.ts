@@ -1,6 +1,19 @@
 /**
- * Fetches the slots that this node lacks. Any node with a copy can answer, so a missing link to the owner does no harm.
- * One request covers many lists, so a new node gets all lists from one peer.
+ * Fetches the presence entries that this node lacks.
+ *
+ * Each process is the _owner_ of one _list_, whose _slots_ hold its entries. The other nodes hold copies (see
+ * `list.ts`). A _pull_ is the attempt to bring the copy of one list up to date. It asks one peer after another:
+ *
+ * ```text
+ * this node                                              peer
+ *   PresencePull: the list of n1 after version 40   ->
+ *                                                   <-   PresenceDelta: the slots up to version 90, `hasMore`
+ *   PresencePull: the list of n1 after version 90   ->
+ *                                                   <-   PresenceDelta: the remaining slots
+ * ```
+ *
+ * Any node with a copy can answer, so a missing link to the owner does no harm. One request covers many lists, so a new
+ * node gets all lists from one peer.
  */
 import type { KernelContext } from "../../node/kernel.ts"
 import type { Peer } from "../../node/Protocol.ts"
@@ -15,13 +28,19 @@ const wantedSize = 192
 /** Maximum number of open requests. Each peer has at most one. */
 const maxRequests = 8
 
-/** After this many peers, a pull starts a request only to the owner. If all fail, a later digest starts a new pull. */
+/**
+ * Once a pull has asked this many peers, it starts a request only to the owner of the list. If all requests fail, the
+ * pull ends, and anti-entropy starts a new one when it finds the difference again.
+ */
 const maxAsked = 4
 
-/** The node waits this many milliseconds for each peer that it has asked, and then also asks the next one. */
+/**
+ * A pull also asks the next peer if it has not finished after this many milliseconds, multiplied by the number of peers
+ * that it has asked. So it waits 500 ms for the first peer, and 1000 ms for the second one.
+ */
 const patience = 500
 
-/** A node without room for a list requests it again after this many milliseconds. */
+/** If a list exceeds the memory limit, the node waits this many milliseconds before it requests the list again. */
 const fullPause = 60_000
 
 interface Pull {
@@ -31,18 +50,19 @@ interface Pull {
   /** The number of changes that the source has reported. */
   readonly count: number
   readonly asked: Set<string>
+  /** The time from which the pull may ask its next peer. */
   dueAt: number
   /** Number of open requests. */
   requests: number
 }
 
-/** A pull within a request. */
+/** The position of a pull in one request, which asks for the slots whose version is above `after`. */
 interface Cursor {
   readonly pull: Pull
   readonly after: number
 }
 
-/** Returns a random live member that has a list, and passes a test. */
+/** Returns a random live member that owns a list, and for whose name `accepts` returns true. */
 export const randomOwner = (
   { members, random }: KernelContext<Message>,
   { lists }: PresenceTable,
@@ -86,10 +106,11 @@ export class Pulls {
     this.advance()
   }
 
-  /** Returns whether the loading of lists has advanced in the last milliseconds. */
+  /** Returns whether the first loading of any list has made progress in the last `millis` milliseconds. */
   hasProgressed(millis: number): boolean {
     const since = this.#context.now - millis
-    // on a slow link, one response can take minutes
+    // It also counts as progress if bytes still arrive from a peer with an older open request, because one response can
+    // take minutes on a slow link.
     return this.#progressAt > since
       || [...this.#busy.values()].some(({ peer, sentAt }) => sentAt < since && this.#context.isHeardSince(peer, since))
   }
@@ -104,10 +125,11 @@ export class Pulls {
     }
     const { members } = this.#context
     const isFar = ({ source }: Pull) => members.zone === undefined || members.get(source)?.zone === members.zone ? 0 : 1
-    // nodes that start together collect all lists sooner if they ask different owners
+    // Begin at a random pull, so that nodes that start together ask different owners. They then collect all lists
+    // sooner.
     const pulls = [...this.#pulls.values()]
     const start = pulls.length > 1 ? Math.floor(this.#context.random.nextDoubleUnsafe() * pulls.length) : 0
-    // the first request covers all due lists, so it should go to a near peer
+    // Begin with the pulls whose source is in the zone of this node, because the first request covers all due lists.
     for (const pull of [...pulls.slice(start), ...pulls.slice(0, start)].sort((a, b) => isFar(a) - isFar(b))) {
       if (this.#busy.size < maxRequests && pull.dueAt <= this.#context.now) this.#askNext(pull)
     }
@@ -148,7 +170,8 @@ export class Pulls {
       if (!canGoOn) this.#pulls.delete(pull.list)
       return
     }
-    // `maxAsked` does not apply to the other lists, or nodes that start together would each connect to every owner
+    // Add all other due pulls to the request, even those that have reached `maxAsked`. Otherwise, nodes that start
+    // together would each connect to every owner.
     const due = [...this.#pulls.values()].filter(({ asked, dueAt }) => dueAt <= now && !asked.has(peer.id))
     const chosen = due.slice(0, Math.min(maxLists, Math.floor(maxRequestSize / wantedSize)))
     this.#request(peer, chosen.map((pull) => ({ pull, after: pull.list.completeUpTo })))
@@ -158,7 +181,8 @@ export class Pulls {
     this.#busy.set(peer.id, { peer, sentAt: this.#context.now })
     for (const { pull } of cursors) {
       pull.requests++
-      // later requests do not extend the wait, so that a peer cannot hold a pull with endless responses
+      // Only the first request to a peer postpones `dueAt`. Otherwise a peer could keep the pull from asking other
+      // peers, by reporting `hasMore` in each response.
       if (pull.asked.has(peer.id)) continue
       pull.dueAt = this.#context.now + patience * Math.min(maxAsked, pull.asked.add(peer.id).size)
     }
@@ -182,7 +206,9 @@ export class Pulls {
     })
   }
 
-  /** Returns the cursor for the next request if the peer has more slots. */
+  /**
+   * Merges the slots of one list from a response. Returns the cursor for the next request if the peer has more slots.
+   */
   #receive(peer: Peer, cursor: Cursor, part: typeof Part.Type | undefined): Cursor | undefined {
     const { list } = cursor.pull
     if (part?.count === undefined) return undefined

@@ -1,12 +1,16 @@
 /**
- * A slot of a presence list, and its encoding.
+ * A slot of a presence list, and its encoding. A _list_ holds the entries that one process, its _owner_, has published.
+ * Each entry occupies one _slot_, which is _free_ after the entry was deleted. The owner broadcasts changed slots as
+ * rumors.
+ *
+ * The encodings have these fields:
  *
  * ```text
  *  slot:  index · revision · version · service (empty for a free slot) · key · value
  *  rumor: list id · slots
  * ```
  *
- * In memory, bytes are strings with one character for each byte.
+ * In memory, `service`, `key` and `value` are binary strings, with one character for each byte.
  */
 import { sha256 } from "@noble/hashes/sha2.js"
 import { attempt, type Reader, toText, toUtf8, Writer } from "../../internal/bytes.ts"
@@ -44,7 +48,7 @@ const writeSlot = (writer: Writer, { index, key, revision, service, value, versi
   return writer
 }
 
-/** Returns `known` if it is equal to `text`, so that slots share the string. */
+/** Returns `known` if it is equal to `text`. Slots then share one string in memory, instead of holding a copy each. */
 const shared = (text: string, known: string | undefined): string => text === known ? known : text
 
 const readSlot = (reader: Reader, owner: string, before: Slot | undefined): Slot => ({
@@ -91,6 +95,9 @@ export function* packRumors(list: ListName, slots: ReadonlyArray<Slot>, maxSize:
   }
 }
 
-/** Returns no slots for a rumor of another process, and `undefined` for a malformed rumor. */
+/**
+ * Reads the slots of a rumor. Returns an empty array if the rumor has another list id, for example because it comes
+ * from an earlier process of the owner. Returns `undefined` for a malformed rumor.
+ */
 export const unpackRumor = (list: ListName, bytes: Uint8Array): Array<Slot> | undefined =>
   attempt(bytes, (reader) => reader.number() === list.id ? unpackSlots(list, reader.rest()) : [])

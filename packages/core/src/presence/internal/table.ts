@@ -1,4 +1,8 @@
-/** The presence lists at a node: its own, and one for each live owner. The table survives a restart of the node. */
+/**
+ * The presence lists at a node. A _list_ holds the entries that one process, its _owner_, has published, and each entry
+ * occupies a _slot_ (see `list.ts`). The table has the node's own list, and a copy of the list of each live owner. The
+ * table survives a restart of the node.
+ */
 import { List, type OnEntry, OwnList, slotOverhead } from "./list.ts"
 import type { Slot } from "./slot.ts"
 
@@ -30,11 +34,14 @@ export class PresenceTable {
   readonly added = new Set<List>()
   /** Number of entries in all lists. */
   entries = 0
-  /** Whether the first sync has ended. */
+  /** Whether the first sync has ended, in which a new node loads the lists of all members. */
   isSynced = false
   readonly #services = new Map<string, OpenService>()
   readonly #sizes = new Map<string, Size>()
-  /** The bytes that are left for copies. The initial share is for services that only other nodes have. */
+  /**
+   * Number of bytes by which the copies may still grow. Each open service adds its own limits. The initial amount is
+   * for the entries of services that only other nodes have opened.
+   */
   #room = capacityOf(defaultLimits)
 
   constructor(self: string, id: number) {
@@ -78,7 +85,10 @@ export class PresenceTable {
     this.#services.delete(service)
   }
 
-  /** Sets the list that a member announces, and drops its former list. `undefined` if it has none, or is not live. */
+  /**
+   * Records the id of the list that a member announces. If the id has changed, the function drops the copy of the
+   * former list, and starts an empty copy of the new one. `id` is undefined if the member has no list, or is not live.
+   */
   setOwner(owner: string, id: number | undefined): void {
     const before = this.lists.get(owner)
     if (before === this.own || before?.id === id) return

@@ -1,6 +1,9 @@
 /**
- * A numbered list of the latest changes to a set of items. The `rateless` strategy uses this list to correct coded
- * symbols that were received before a change.
+ * A numbered list of the latest changes to a set of items. An _item_ is a 64-bit hash of an entry's key and version, so
+ * an update of an entry removes one item and adds another.
+ *
+ * The `rateless` strategy compares two sets by _coded symbols_, which are XOR sums of subsets of the items. It uses
+ * this list to correct the symbols that were received before a change.
  */
 import { keyOf } from "../../internal/idMap.ts"
 

@@ -1,10 +1,13 @@
 /**
  * A hash tree in which each node has 16 children. The first bits of an item's position (a hash of its key) select the
- * path to its leaf. The hash of a node is the XOR of all items below it, so a write changes only one node on
- * each level.
+ * path to its leaf. The hash of a node is the XOR of all items below it, so a write changes only one node on each
+ * level.
  *
  * The top levels of the tree are stored in arrays. The leaves on the last stored level hold 1 to 16 items on average.
  * Deeper nodes are calculated from the items of their leaf.
+ *
+ * An _item_ is a 64-bit hash of an entry. A _range_ consists of the items below one node of the tree, and a `Path`
+ * identifies it.
  */
 import { children, empty, type Hashes, nibble, type Path, several, single } from "../messages.ts"
 
@@ -51,7 +54,7 @@ export class HashTree {
   /** The first slot of each leaf, or -1. */
   #heads = new Int32Array(1).fill(none)
 
-  /** @param slots returns the current columns */
+  /** @param slots returns the arrays of the items. It is a function, because their owner replaces them to grow them */
   constructor(slots: () => Slots) {
     this.#slots = slots
   }
@@ -147,6 +150,7 @@ export class HashTree {
     }
   }
 
+  /** Updates the count and the hash of each tree node above an item that was added (1) or removed (-1). */
   #toggle(slot: number, change: number): void {
     const { highs, lows, positions } = this.#slots()
     const [position, high, low] = [positions[slot]!, highs[slot]!, lows[slot]!]

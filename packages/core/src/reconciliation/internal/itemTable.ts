@@ -1,4 +1,6 @@
-/** A hash table that finds the slot of an item. */
+/**
+ * A hash table that finds the slot of an item. An _item_ is a 64-bit hash of an entry, in the halves `high` and `low`.
+ */
 import { mixWords } from "../../internal/hash.ts"
 
 const none = -1
@@ -12,8 +14,9 @@ export interface Slots {
 const minBits = 4
 
 /**
- * The table uses open addressing with linear probing: a salted hash of an item selects its bucket. If that bucket is
- * taken, the item goes into the next free one. Peers can choose items, but they do not know the salt.
+ * The table uses open addressing with linear probing: a salted hash of an item selects its _home_ bucket. If that
+ * bucket is taken, the item goes into the next free one. Peers can choose items, but they cannot make them collide on
+ * purpose, because they do not know the salt.
  */
 export class ItemTable {
   readonly #slots: () => Slots
@@ -22,7 +25,7 @@ export class ItemTable {
   #table = new Int32Array(1 << minBits).fill(none)
   #size = 0
 
-  /** @param slots returns the current columns */
+  /** @param slots returns the arrays of the items. It is a function, because their owner replaces them to grow them */
   constructor(slots: () => Slots, salt: number) {
     this.#salt = salt
     this.#slots = slots
@@ -50,6 +53,8 @@ export class ItemTable {
     const distance = (from: number, to: number) => (to - from) & (table.length - 1)
     let gap = this.#homeOf(slot)
     while (table[gap] !== slot) gap = this.#after(gap)
+    // Move later items back into the gap, because `find` stops at the first free bucket. An item stays where it is if
+    // its home bucket comes after the gap.
     for (let place = this.#after(gap); table[place] !== none; place = this.#after(place)) {
       const home = this.#homeOf(table[place]!)
       if (distance(home, place) < distance(gap, place)) continue

@@ -1,9 +1,21 @@
 /**
- * Rateless reconciliation (Yang et al. 2024). The peer sends coded symbols of its set until this node can decode the
- * differences. The peer must send about 1.35 symbols of 14 bytes for each difference, however large the sets are.
+ * Rateless reconciliation (Yang et al. 2024) finds the differences between the sets of two nodes. A set consists of
+ * _items_, which are 64-bit hashes of entries. A _coded symbol_ is the XOR of a subset of the items (see `symbols.ts`).
+ *
+ * The peer sends coded symbols of its set until this node can decode the differences. The peer must send about 1.35
+ * symbols of 14 bytes for each difference, however large the sets are.
+ *
+ * ```text
+ * this node                           peer
+ *   CompareSets: a checksum      ->
+ *                                <-   CodedSymbols 0 to 8
+ *   GetSymbols from 9            ->   (repeated until the differences are decoded)
+ *                                <-   CodedSymbols from 9, and the changes since the last response
+ * ```
  *
  * Both sets may change between two responses. Each response contains the latest changes to the peer's set. This node
- * can then correct the symbols that it received before these changes, because symbols are linear.
+ * can then correct the symbols that it received before these changes, because it can add an item to a symbol, or remove
+ * it, with one XOR.
  */
 import { type ItemIndex, logCapacity } from "../itemIndex.ts"
 import { forEachItem } from "../items.ts"
@@ -26,9 +38,12 @@ import { SymbolDecoder } from "./symbolDecoder.ts"
 const symbolsPerItem = 1.2
 
 /**
- * The size of the next batch. `found` is the fraction of the differences decoded so far. `share` is the batch size
- * relative to the number of symbols received. At first many symbols are missing, so batches are large. Near the end
- * batches are small, so that the peer sends few unnecessary symbols.
+ * Chooses how many symbols the next request asks for. The first row applies whose `found` is above the fraction of the
+ * differences that are decoded so far. Its `share` is the batch size relative to the number of symbols received. For
+ * example, with 1000 symbols received and 20% of the differences decoded, the next batch has at least 60 symbols.
+ *
+ * At first many symbols are missing, so batches are large. Near the end batches are small, so that the peer sends few
+ * unnecessary symbols.
  */
 const batches = [
   { found: 0.15, share: 0.1 },
@@ -132,7 +147,7 @@ export class Rateless<Key> implements Comparison {
   #wanted(): number {
     const { estimate, found, size } = this.#decoder
     const { share } = batches.find((batch) => found.size < batch.found * estimate) ?? batches[3]
-    // the standard deviation of the estimate is √(2/size)
+    // Aim a little below the estimate, because it is imprecise: its relative standard deviation is √(2/size).
     const expected = symbolsPerItem * estimate * (1 - 0.7 / Math.sqrt(size))
     return Math.floor(Math.min(Math.max(size + Math.max(minBatch, size * share), expected), maxGrowth * size))
   }

@@ -1,7 +1,11 @@
 /**
- * The peeling decoder of Rateless IBLT (Yang et al. 2024, §3 and §4). The decoder subtracts the coded symbols of this
- * node's set from the symbols of the peer's set. From the result the decoder calculates the items that only one of the
- * two sets has.
+ * The peeling decoder of Rateless IBLT (invertible Bloom lookup table; Yang et al. 2024, §3 and §4). It calculates the
+ * items that only one of two sets has. An _item_ is a 64-bit hash of an entry, and a _coded symbol_ is the XOR of a
+ * subset of the items (see `symbols.ts`).
+ *
+ * The decoder subtracts the symbols of this node's set from the symbols of the peer's set, so that the common items
+ * cancel out. A symbol in which one item remains is _pure_, and reveals that item. The decoder removes the item from
+ * all symbols, which can make further symbols pure. This is called _peeling_.
  *
  * An attacker cannot make the decoder run for a long time, because each symbol and each change can yield at most one
  * item.
@@ -38,8 +42,10 @@ export class SymbolDecoder {
   #checks = new Uint32Array(32)
   #counts = new Int32Array(32)
   #changes = 0
+  /** The inputs of `estimate`: the count in the first symbol, and the sum of the squared deviations of the others. */
   #first = 0
   #squares = 0
+  /** The indices of the symbols that may be pure, because their count is 1 or -1. */
   readonly #pure: Array<number> = []
 
   /**

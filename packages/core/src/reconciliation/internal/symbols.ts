@@ -1,10 +1,10 @@
 /**
- * Coded symbols of Rateless IBLT (Yang, Gilad, Alizadeh 2024, "Practical Rateless Set Reconciliation", arXiv
- * 2402.02668).
+ * Coded symbols of Rateless IBLT (invertible Bloom lookup table; Yang, Gilad, Alizadeh 2024, "Practical Rateless Set
+ * Reconciliation", arXiv 2402.02668).
  *
- * A set has an infinite list of symbols. Each symbol is the sum of some items of the set. Subtracting one set's symbols
- * from another's gives the symbols that encode the differences between the sets. About 1.35 symbols for each difference
- * are enough to decode all differences (§4.2).
+ * A set consists of _items_, which are 64-bit hashes of entries. It has an infinite list of symbols, and each symbol is
+ * the sum (XOR) of some of its items. Subtracting one set's symbols from another's gives the symbols that encode the
+ * differences between the sets. About 1.35 symbols for each difference are enough to decode all differences (§4.2).
  *
  * Each item belongs to the first symbol, and to the symbol at index i with a probability of 1 / (1 + i/2) (§4.1).
  */

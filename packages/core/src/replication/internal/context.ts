@@ -21,11 +21,17 @@ export interface Options extends Settings {
   readonly incarnation: () => number
   /** Returns the state of this node's copy of a collection. Default: synced. */
   readonly stateOf?: ((name: string) => CopyState) | undefined
-  /** Returns whether a first sync opens the sessions of a collection, so that anti-entropy must not. */
+  /**
+   * Returns whether a collection is in its first sync, which loads the data of the cluster. The first sync opens its
+   * own sessions, so anti-entropy must not open any.
+   */
   readonly isReserved?: ((name: string) => boolean) | undefined
   /** Maximum size of the payload of a rumor, in bytes. Default: no limit. */
   readonly maxPayloadSize?: number | undefined
-  /** Called with each event, after the step in which it happened. */
+  /**
+   * Called with each event, after the state machine has finished the step (one message, timer or command) that caused
+   * it.
+   */
   readonly onEvent: (event: ReplicaEvent) => void
 }
 
@@ -57,7 +63,7 @@ export class ReplicaContext {
     this.clock = new ReplicaClock(node, this.members, options.maxClockSkew, kept?.clock ?? zero)
     this.selector = options.selector(node)
     this.isReserved = options.isReserved
-    // a rumor must fit into a response, together with its envelope
+    // Limit the payload to half the size of a request, because a rumor and its envelope must fit into a response.
     this.maxPayloadSize = Math.min(options.maxPayloadSize ?? Infinity, node.maxRequestSize / 2)
     this.#onEvent = options.onEvent
   }

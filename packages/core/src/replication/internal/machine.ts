@@ -1,4 +1,22 @@
-/** The replication protocol of a node: one state machine for all of its replicated collections. */
+/**
+ * The replication protocol of a node: one state machine for all of its *collections*, which are replicated maps and
+ * CRDTs.
+ *
+ * ```text
+ * this node                              peer                                    described in
+ *   rumor with new writes           ->                                           collection/writeBatch.ts
+ *   ReplicaSummary, each interval   ->                                           antiEntropy/antiEntropy.ts
+ *                                  <->   a session, if the summary differs       antiEntropy/session.ts
+ *   ReplicaStateQuery               ->                                           sync/copyStates.ts
+ *                                  <-    ReplicaStateReply
+ *   StabilityRequest                ->                                           stability/stability.ts
+ *                                  <-    StabilityResponse
+ * ```
+ *
+ * A *summary* contains checksums of the sender's collections, and the time of its clock. A *session* transfers the
+ * entries in which two copies differ. The machine works in *steps*: each step handles one message, timer or command.
+ * After a defect, the node *restarts* the protocol with a new state machine.
+ */
 import type { Address } from "../../Address.ts"
 import { fnv1a } from "../../internal/hash.ts"
 import type { KernelContext, KernelMachine, KernelProtocol } from "../../node/kernel.ts"
@@ -46,7 +64,9 @@ export interface Kept {
   readonly members: Members
   /** The handle that was last opened under each name. Closed handles are included. */
   readonly handles: ReadonlyMap<string, CollectionHandle>
-  /** Whether the handles keep their entries. After a repeated defect they do not, because an entry may be its cause. */
+  /**
+   * Whether the handles keep their entries. They lose them after a repeated defect, because an entry may be its cause.
+   */
   readonly hasEntries: boolean
 }
 
@@ -142,7 +162,7 @@ export class ReplicaMachine implements KernelMachine<Message> {
       this.#collections.set(name, open.collection)
       this.#handles.set(name, handle)
       handle.attach(open)
-      // other nodes may already have entries of the collection
+      // Send a summary to one peer now, because other nodes may already have entries of the collection.
       this.#antiEntropy.greet(1)
     }
     return result
@@ -191,7 +211,7 @@ export class ReplicaMachine implements KernelMachine<Message> {
     const summary = this.#antiEntropy.piggyback(room, to)
     if (summary === undefined) return none
     this.#nextInterval()
-    // the node is packing messages now, so changes must wait until the next step
+    // Defer the maintenance, because the state must not change while the node is packing a datagram.
     node.defer(() => {
       this.#maintain()
       this.onStepEnd()
@@ -228,7 +248,8 @@ export class ReplicaMachine implements KernelMachine<Message> {
   onClockSet(): void {
     this.#context.clock.members.set(this.#context.node.wallClock - this.#context.now)
     this.#settleClock()
-    // the members answer with their own times, which show whether the local clock is now correct
+    // Send summaries to some members. They answer with their own times, which show whether the local clock is now
+    // correct.
     this.#antiEntropy.greet()
   }
 
@@ -323,6 +344,7 @@ export class ReplicaMachine implements KernelMachine<Message> {
     else if (isMoved(latest, clocks.latest)) this.#antiEntropy.greet()
   }
 
+  /** Writes this node's entries again with corrected times, after its clock was found to be wrong. */
   #restamp(): void {
     const { clock, clock: { members: { latest, own, setBack }, now } } = this.#context
     // The clock may have been corrected in the meantime. If it is unknown how far off the clock was, assume that the

@@ -14,7 +14,7 @@ export interface Member {
   readonly deadSince: number | undefined
 }
 
-/** The times of a live member are values of {@link Members.changes}. */
+/** A live member. Its times are logical: they are values of the counter `Members.changes`, not clock readings. */
 interface LiveMember extends Member {
   /** The time at which this node has learned of the member's incarnation. */
   readonly knownAt: number
@@ -71,9 +71,11 @@ export class Members {
   }
 
   /**
-   * Returns whether two members can confirm each other's claims. Two names are not enough: a member can restart
-   * under a new name, with the same store and the same wrong clock. After a crash, its former name even stays live for
-   * some time. So each member must have sent a message after the other one has appeared.
+   * Returns whether two live members are really different processes, so that one can confirm what the other reports.
+   *
+   * Two different names do not prove that. A member can restart under a new name, with the same store and the same
+   * wrong clock, and after a crash its former name stays live for some time. So each of the two members must have sent
+   * a message after the other one has appeared.
    */
   areIndependent(first: string, second: string): boolean {
     const a = this.#live.get(first)

@@ -1,7 +1,11 @@
 /**
  * The messages of replication, which compare and transfer replicated collections, and find out which writes are stable.
  *
- * A responder stores nothing between two requests. `collection/encoding.ts` and `versions/versionVector.ts` define the packed lists.
+ * A *collection* is a replicated map or CRDT. Two nodes compare a collection in a *session*. The node that answers in a
+ * session is the *responder*, and it stores nothing between two requests. A node runs a *first sync* to load a
+ * collection that it has just opened, and a *hand-over* to give its data to another member before it leaves.
+ *
+ * `collection/encoding.ts` and `versions/versionVector.ts` define the formats of the fields that contain packed bytes.
  *
  * @since 0.1.0
  */
@@ -139,9 +143,15 @@ export const CopyState = Schema.Struct({
   copy: Schema.Literals(["Absent", "Syncing", "Synced"]).pipe(fieldId(1)),
   /** Whether the node is leaving, or is closing or has closed the collection. */
   isLeaving: Schema.Boolean.pipe(fieldId(2)),
-  /** Whether the node cannot tell when its application has started. It may open the collection later. */
+  /**
+   * Whether the node runs without `Gossip.provideNode`. Such a node cannot tell when its application has finished
+   * starting, so it may still open an absent collection later.
+   */
   isPlain: Schema.optionalKey(Schema.Boolean).pipe(fieldId(3)),
-  /** Equal for copies that need no merge. Absent while the node loads the copy from its store or from a member. */
+  /**
+   * A digest of the copy. Two copies with equal digests need no merge. The field is absent while the node loads the
+   * copy from its store or from a member.
+   */
   digest: Schema.optionalKey(Schema.Uint8Array).pipe(fieldId(4))
 })
 
@@ -193,7 +203,7 @@ export const StabilityResponse = Schema.TaggedStruct("StabilityResponse", {
   ...stabilityFields,
   /** The member's incarnation in the membership protocol. */
   incarnation: Incarnation.pipe(fieldId(4)),
-  /** The reason why later writes may not arrive. */
+  /** The reason why later writes may not arrive: the member has not opened the collection, or it refuses entries. */
   lag: Schema.optionalKey(Schema.Literals(["NotHeld", "Refusing"])).pipe(fieldId(5))
 })
 

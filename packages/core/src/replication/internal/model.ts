@@ -1,4 +1,9 @@
-/** Types that the state machine, `Replica`, and the typed maps and CRDTs share. */
+/**
+ * Types that the state machine, `Replica`, and the typed maps and CRDTs share.
+ *
+ * A *collection* is a replicated map or CRDT. A *step* is the handling of one event by the state machine, such as a
+ * message, a timer or a write.
+ */
 import type { States } from "../../crdt/states.ts"
 import type { Timestamp } from "../../internal/hybridLogicalClock.ts"
 import type { LaggingMember } from "../errors.ts"
@@ -70,7 +75,7 @@ const kibibyte = 1024
 
 export const defaultLimits: CollectionLimits = {
   maxKeySize: kibibyte,
-  // a message must have space for two values, so that large entries do not each need a separate request
+  // Leave space for two values in a message, so that large entries do not each need a separate request.
   maxValueSize: 256 * kibibyte,
   maxKeys: 1_000_000,
   maxBytes: 256 * kibibyte * kibibyte
@@ -121,7 +126,7 @@ export type OpenResult =
     readonly damaged: number
   }
   | { readonly _tag: "Refused"; readonly problem: string }
-  /** More stored entries wait for the next step. */
+  /** Not all stored entries are restored yet. Call `open` again in the next step. */
   | { readonly _tag: "Restoring" }
   /** The collection was closed in the meantime. */
   | { readonly _tag: "NotOpen" }
@@ -137,8 +142,8 @@ export interface Write {
   /** Time in milliseconds after which the value expires at all nodes. If absent, the value does not expire. */
   readonly timeToLive?: number | undefined
   /**
-   * The version of the value that the writer has read, or `"None"`. If the key has changed since then, the result is
-   * `Outdated`. If absent, the write replaces any value.
+   * The version of the value that the writer has read, or `"None"` if the key had no value. If the key has changed
+   * since then, the result is `Outdated`. If absent, the write replaces any value.
    */
   readonly expects?: Version | "None" | undefined
 }

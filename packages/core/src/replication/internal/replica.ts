@@ -2,6 +2,10 @@
  * The replicated collections of a node, with keys and values as bytes. `ReplicatedMap` and `ReplicatedCrdt` add types
  * to these collections.
  *
+ * This module connects the replication state machine (`machine.ts`) to the stores, to broadcast and to the metrics. The
+ * machine works in *steps*: each step handles one message, timer or command. After a defect, the node *restarts* with a
+ * new machine, and this module opens the collections again.
+ *
  * @since 0.1.0
  */
 import * as Clock from "effect/Clock"
@@ -109,7 +113,9 @@ export interface CollectionOptions {
  * @since 0.1.0
  */
 export interface Collection {
-  /** Tells whether the first sync is complete. The reads below do not wait for it. */
+  /**
+   * Tells whether the first sync, which loads the data of the cluster, is complete. The reads below do not wait for it.
+   */
   readonly gate: SyncGate
   /** Returns the entry for a key, or its tombstone. */
   readonly read: (key: Uint8Array) => Entry | undefined
@@ -294,14 +300,21 @@ export const make: (settings: Settings) => Effect.Effect<
 
   const open = Effect.fn("Replica.open")(function*(given: string, options: CollectionOptions) {
     const { name } = yield* decode(Names, { name: given })
-    // replicas compare their entries themselves, so with repair a new replica would get each recent write twice
+    // Use a best-effort ("one-shot") topic, for which broadcast repairs no losses. Replicas compare their entries
+    // themselves, so with both kinds of repair a new replica would get each recent write twice.
     const topic = `${oneShotPrefix}${name}`
     const store = options.store ?? nodeStore
     const isReady = yield* Latch.make(false)
     const closed = Deferred.makeUnsafe<never, ReplicationError<CollectionClosed>>()
-    /** Whether the hand-over has begun. It could miss a later write. */
+    /**
+     * Whether the node has begun to hand its data over to another member. Writes then fail, because the hand-over could
+     * miss them.
+     */
     let isClosing = false
-    /** Whether a rumor may still wait for the end of the node's turn. */
+    /**
+     * Whether a published rumor may still be unsent. The node sends it at the end of its current turn of the event
+     * loop.
+     */
     let hasPublished = false
     let changes = 0
     const handle = new CollectionHandle(name)
@@ -314,7 +327,7 @@ export const make: (settings: Settings) => Effect.Effect<
         if (collections.has(name)) return fail(new CollectionTaken({ collection: name }))
         collections.set(name, () => {
           isReady.closeUnsafe()
-          // the restart has discarded the entries of an open collection
+          // Repeat the first sync if the restart has discarded the entries, and no store has them.
           if (!store.isDurable && handle.collection !== handle.inherited) fork(copy.syncAgain)
           fork(reopen)
         })
@@ -374,9 +387,9 @@ export const make: (settings: Settings) => Effect.Effect<
         }))
       )
       let result = yield* step
-      // a timer between the steps would never fire under `TestClock`
+      // Yield between the steps instead of sleeping, because a timer would never fire under `TestClock`.
       while (result._tag === "Restoring") result = yield* Effect.andThen(Effect.yieldNow, step)
-      // the callbacks above share this variable, and would keep the stored entries in memory
+      // Release the stored entries. The callbacks above capture this variable, and would otherwise keep them in memory.
       recovered = undefined
       if (result._tag === "NotOpen") return yield* Deferred.await(closed)
       if (result._tag === "Refused") {
@@ -436,8 +449,9 @@ export const make: (settings: Settings) => Effect.Effect<
     ): Effect.fn.Return<Version | "Outdated" | undefined, E | WriteError> {
       if (isClosing) return yield* fail(new CollectionClosed({ collection: name }))
       const result = yield* run<WriteResult>((_, complete) => action(complete))
-      // This fiber resumes within the node's turn, so its next write can share the turn. The node limits their number.
-      // Yield if the node must first send a rumor, or if one step can resume many callers, as a commit does.
+      // This fiber resumes while the node's turn of the event loop is still running, so its next write can run in the
+      // same turn. The node limits the number of writes in a turn. Yield in two cases: if the node must first send a
+      // rumor, and if one step can resume many callers, as a finished commit does.
       if (hasPublished || store.isDurable || result._tag !== "Written") {
         hasPublished = false
         yield* Effect.yieldNow

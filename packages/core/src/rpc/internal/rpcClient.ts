@@ -28,7 +28,7 @@ interface Session {
 }
 
 export const make = (member: string, endpoint: string) =>
-  // `Protocol.make` keeps additional fields, but its type does not
+  // The cast restores `reset`. `Protocol.make` keeps this additional field at run time, but omits it from its type.
   Effect.map(makeProtocol(member, endpoint), (protocol) => protocol as typeof protocol & { readonly reset: Reset })
 
 type Reset = (problem: string) => Effect.Effect<void>
@@ -128,7 +128,10 @@ const makeProtocol = (member: string, endpoint: string) =>
       })
     }
 
-    /** Acks and interrupts never wait. Their number is bounded, because each one belongs to a sent request. */
+    /**
+     * Sends a message that is not a request, such as an ack or an interrupt. It does not wait until the connection is
+     * writable. The send buffer still stays bounded, because each ack or interrupt belongs to a sent request.
+     */
     const signal = (message: Exclude<FromClientEncoded, RequestEncoded>) => {
       if (current === undefined || "requestId" in message && !current.requests.has(message.requestId)) return
       if (message._tag === "Interrupt") current.requests.delete(message.requestId)

@@ -13,5 +13,5 @@ export const encode = (parser: Parser, message: FromClientEncoded | FromServerEn
   return typeof encoded === "string" ? toUtf8(encoded) : encoded
 }
 
-/** Returns the purpose of the connections to an endpoint. */
+/** Returns the purpose of an endpoint's connections. A node uses this string to pass a connection to its server. */
 export const purposeOf = (endpoint: string): string => `rpc:${endpoint}`

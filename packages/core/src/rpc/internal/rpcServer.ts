@@ -25,8 +25,9 @@ interface Client {
 }
 
 /**
- * Returns the second id of a client, which its calls with `discard` use. This id is never disconnected, because Effect
- * would then interrupt their handlers as soon as the caller closes its idle connection.
+ * Returns the second id of a client: the client 7 also has the id -7. Calls with `discard`, whose caller does not wait
+ * for the result, run under this id. The id is never reported as disconnected. Otherwise Effect would interrupt the
+ * handlers of these calls as soon as the caller closes its idle connection.
  */
 const discardId = (id: number): number => -id
 
@@ -37,9 +38,10 @@ type IsStream = (tag: string) => boolean
 const route = (id: number, { unstarted }: Client, message: FromClientEncoded, isStream: IsStream): number => {
   if (message._tag === "Interrupt") return unstarted.has(message.requestId) ? discardId(id) : id
   if (message._tag !== "Request" || message.discard !== true || message.isNotification === true) return id
-  // an infinite stream without a reader would use the processor for ever, so it must end with its connection
+  // A stream keeps the normal id, so that it ends with its connection. An infinite stream without a reader would
+  // otherwise use the processor for ever.
   if (isStream(message.tag)) return id
-  // Effect sends no `Exit` for an invalid id, so nothing would remove it from `unstarted`
+  // Do not track a request with an invalid id. Effect sends no `Exit` for it, so it would stay in `unstarted` for ever.
   if (typeof message.id !== "string" && typeof message.id !== "number") return id
   unstarted.add(message.id)
   return discardId(id)
@@ -82,7 +84,7 @@ export const make = (endpoint: string, isStream: IsStream = constFalse) =>
       clients.delete(id)
       yield* Queue.offer(disconnects, id)
       for (const requestId of unstarted) yield* onRequest(discardId(id), { _tag: "Interrupt", requestId })
-      // Effect's server forgets this id when its last handler has ended
+      // Send `Eof` for the second id, so that Effect's server forgets that id when its last handler has ended.
       yield* onRequest(discardId(id), constEof)
     })
 
@@ -91,7 +93,7 @@ export const make = (endpoint: string, isStream: IsStream = constFalse) =>
       const client: Client = { connection, parser: serialization.makeUnsafe(), unstarted: new Set() }
       clients.set(id, client)
       return {
-        // only the client knows whether it still needs the connection
+        // The server never closes a connection as idle, because only the client knows whether it still needs it.
         isBusy: constTrue,
         onData: (bytes) => receive(id, client, bytes),
         onEnd: () => disconnect(id, client)
@@ -109,7 +111,7 @@ export const make = (endpoint: string, isStream: IsStream = constFalse) =>
           if (clientId < 0 && response._tag === "Exit") client.unstarted.delete(response.requestId)
           return client.connection.whenWritable<never>(() => {
             const bytes = encode(client.parser, response)
-            // the client then receives this defect as the response
+            // Die if the response is too large. The client then receives this defect as the response.
             if (bytes.length > maxSize) return Effect.die(new Error(tooLarge(bytes.length)))
             client.connection.writeUnsafe(bytes)
             return Effect.void

@@ -1,8 +1,10 @@
 /**
- * The payload of a topic's rumor: a header, and then its messages. A batch without messages only tells its number.
+ * The encoding of a _batch_, which is the payload of a topic's rumor: a header, and then its messages. A batch without
+ * messages only tells its number.
  *
  * A message is a `SchemaBinary` frame, which begins with its length. Before it, a frame can name its channel, and
- * another one can carry its trace. The id of a large rumor also covers the header and the boundaries of the messages.
+ * another one can carry its trace. The id of a large rumor is a hash of the whole payload, so it also protects the
+ * header and the boundaries of the messages.
  */
 import { attempt, Malformed, numberSize, type Reader, toText, toUtf8, Writer } from "../../internal/bytes.ts"
 
@@ -45,7 +47,10 @@ export const readHeader = (batch: Uint8Array): Header | undefined => attempt(bat
 // writing messages
 // -----------------------------------------------------------------------------
 
-/** The first byte in the frame of a trace or a channel. In a `SchemaBinary` frame, this byte is at least 0x20. */
+/**
+ * The byte after the length marks a frame as a trace or a channel. In the frame of a message, this byte is at least
+ * 0x20, so the kinds cannot be confused.
+ */
 const traceMark = 1
 const channelMark = 2
 
@@ -55,7 +60,7 @@ const frame = (mark: number, content: Uint8Array): Uint8Array =>
 
 export const traceFrame = (context: Uint8Array): Uint8Array => frame(traceMark, context)
 
-/** The default channel has an empty name, and needs no frame. */
+/** Returns the frame that names a channel. The default channel has an empty name, and needs no frame. */
 export const channelFrame = (name: string): Uint8Array =>
   name === "" ? new Uint8Array(0) : frame(channelMark, toUtf8(name))
 
@@ -91,7 +96,7 @@ export const splitBatch = (
     if (reader.isAtEnd) return channels
     let key = ""
     let trace: Uint8Array | undefined
-    // the last run of plain messages: without a channel and a trace
+    // The last run of messages that have neither a channel nor a trace.
     let plain: Run | undefined
     for (let count = 0; count < maxBatchMessages;) {
       const start = reader.position

@@ -1,4 +1,10 @@
-/** The objects that the parts of the topic machine share: the node, the options, the layer below, and the subscribers above. */
+/**
+ * The objects that the parts of the topic state machine share: the node, the options, the broadcast protocol below it,
+ * and the subscribers above it.
+ *
+ * A _batch_ is a numbered group of messages, which travels as one rumor. A _gap_ tells subscribers that they have
+ * missed messages. A _step_ is the handling of one event in the node's main loop.
+ */
 import type { Limits } from "../../broadcast/protocol.ts"
 import type { Rumor } from "../../broadcast/Strategy.ts"
 import type { LowerLayer } from "../../broadcast/upperLayer.ts"
@@ -17,19 +23,24 @@ export interface Options extends Limits {
   /** The subscription of each topic that the application uses. The service changes this map outside of steps. */
   readonly subscriptions: ReadonlyMap<string, Subscription>
   /**
-   * Reads the clock of `Rumor.bornAt` and `Subscription.since`, in milliseconds. The time of the current step is not
-   * enough, because a subscriber can be younger than the step.
+   * Reads the clock of `Rumor.bornAt` and `Subscription.since`, in milliseconds. The time at which the current step
+   * began is not enough, because a subscriber can have started after that time.
    */
   readonly now: () => number
   /** How long a node waits for gossip to bring a missing batch before it asks the publisher, in milliseconds. */
   readonly nackDelay: number
-  /** Whether anti-entropy runs. Without it, a missing batch will not arrive later, so the node skips it at its gap. */
+  /**
+   * Whether anti-entropy runs. Without it, a missing batch will not arrive later, so the node skips the batch as soon
+   * as it has reported the gap.
+   */
   readonly hasAntiEntropy: boolean
   /** Whether the node asks a publisher for missing batches. */
   readonly sendsNacks: boolean
 }
 
-/** Receives the batches of one topic on behalf of all its subscribers. The functions run in a step, and must not throw. */
+/**
+ * Receives the batches of one topic on behalf of all its subscribers. The functions run in a step, and must not throw.
+ */
 export interface Subscription {
   /** Whether a batch waits for the earlier batches of its publisher. */
   readonly isOrdered: boolean

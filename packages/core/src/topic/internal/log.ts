@@ -1,9 +1,10 @@
 /**
- * The batches that this process has published recently. The publisher needs them to answer nacks, and to measure how far
- * each member is behind.
+ * The batches that this process has published recently. A _batch_ is a numbered group of messages, which travels as one
+ * rumor. The publisher needs the batches to answer nacks, and to measure how far each member is behind.
  *
- * A log shares its payloads with the rumor store. But it keeps a batch even if the rumors of other nodes have evicted it
- * from the store. So a flood on one topic does not cost a quiet topic its messages.
+ * A log shares its payloads with the _store_, in which the node keeps the recent rumors of all nodes. But the log keeps
+ * a batch even if the rumors of other nodes have evicted it from the store. So a flood on one topic cannot evict the
+ * messages of a quiet topic.
  */
 import { type Limits, maxStreamedSize } from "../../broadcast/protocol.ts"
 import type { Rumor } from "../../broadcast/Strategy.ts"
@@ -11,23 +12,23 @@ import { IdMap } from "../../internal/idMap.ts"
 import { RingBuffer } from "../../internal/ringBuffer.ts"
 
 /**
- * The _window_ is the amount of one topic that can be on its way to a member, as in TCP. It has this many bytes. A larger
- * window would delay the acks on a slow link so much that the member seems to be silent.
+ * The _window_ is the amount of one topic that can be on its way to a member, as in TCP. It has this many bytes. A
+ * larger window would delay the acks on a slow link so much that the member seems to be silent.
  */
 const windowBytes = 256 * 1024
 
 /** With small limits for the store, the window shrinks, so that at least this many windows fit into the store. */
 const minWindowsInStore = 8
 
-/** A member acknowledges a topic whenever it has received this fraction of a window. */
+/** A member sends an ack for a topic whenever it has received this fraction of a window. */
 export const windowsPerAck = 1 / 4
 
 /** Returns the fraction of the store that a batch takes: that of `maxBytes` or of `maxRumors`, whichever is larger. */
 const shareOf = (size: number, { maxBytes, maxRumors }: Limits): number => Math.max(size / maxBytes, 1 / maxRumors)
 
 /**
- * Returns the fraction of a window that a batch takes. A batch above 60 KiB is never pushed. It counts as the largest pushed
- * one, because members fetch it at their own pace.
+ * Returns the fraction of a window that a batch takes. A batch above 60 KiB counts as 60 KiB, because the publisher
+ * never pushes such a batch, and members fetch it at their own pace.
  */
 export const windowsOf = (size: number, limits: Limits): number =>
   Math.max(Math.min(size, maxStreamedSize) / windowBytes, minWindowsInStore * shareOf(size, limits))
@@ -66,7 +67,9 @@ export class Log {
     return this.shareAfter(0)
   }
 
-  /** Returns the entry with a number. An evicted number gets {@link lastEvicted}, and a future one gets {@link last}. */
+  /**
+   * Returns the entry with a number. An evicted number gets {@link lastEvicted}, and a future one gets {@link last}.
+   */
   get(number: number): Entry {
     const index = number - this.lastEvicted.number - 1
     return index < 0 ? this.lastEvicted : this.#entries.at(index) ?? this.last
@@ -104,8 +107,8 @@ export class Log {
 }
 
 /**
- * The logs of all topics. Together they stay within `maxBytes` and `maxRumors`. If they are full, the largest log loses its
- * oldest batch.
+ * The logs of all topics. Together they stay within `maxBytes` and `maxRumors`. If they are full, the largest log loses
+ * its oldest batch.
  */
 export class Logs {
   /** The batches of all logs, by the id of their rumor. */

@@ -1,8 +1,8 @@
 /**
  * Ordered and reliable delivery on top of best-effort gossip, as a state machine without I/O.
  *
- * A publisher packs the messages of a topic into numbered _batches_, and spreads each batch as a rumor. The numbers show
- * a member what it has missed:
+ * A publisher packs the messages of a topic into numbered _batches_, and spreads each batch as a rumor. The numbers
+ * show a member what it has missed:
  *
  * ```text
  * publisher                      member
@@ -26,6 +26,10 @@
  * ```
  *
  * This machine contains the machine of the broadcast protocol, and passes the messages of that protocol on to it.
+ *
+ * Some terms: a _gap_ tells a subscriber that it has missed messages. The _window_ is the amount of unacknowledged data
+ * that a member may have (see `log.ts`). A _step_ is one call of this machine, and a _turn_ is one turn of the event
+ * loop, which can contain many steps. A _defect_ is an exception in a step, after which the node restarts the machine.
  */
 import * as Schema from "effect/Schema"
 import type { Address } from "../../Address.ts"
@@ -46,7 +50,10 @@ const Message = Schema.Union([...Broadcast.Message.members, ...Topic.Message.mem
 
 type Message = typeof Message.Type
 
-/** After an outage, a node needs up to this many milliseconds to fetch what it lacks. Messages expire in the meantime. */
+/**
+ * After an outage, a node needs up to this many milliseconds to fetch what it lacks. Further messages can reach the end
+ * of their retention in that time, so the gap for an outage also covers them.
+ */
 const maxCatchUpTime = 5000
 
 const none: ReadonlyArray<never> = []
@@ -75,7 +82,8 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
   #isWatchingOutages = false
 
   constructor(context: KernelContext<Message>, broadcastOptions: Broadcast.Options, options: Options, kept?: Kept) {
-    // the casts are safe, because the broadcast machine sends only its own messages, and checks the tag of each response
+    // the casts are safe, because the broadcast machine sends only its own messages, and checks the tag of each
+    // response
     const broadcastContext = context as KernelContext<Broadcast.Message>
     this.broadcast = new Broadcast.BroadcastMachine(broadcastContext, broadcastOptions, this, kept?.broadcast)
     this.#environment = { context: context as KernelContext<Topic.Message>, options, broadcast: this.broadcast }
@@ -115,16 +123,16 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
   }
 
   /**
-   * A defect can strike after the store has learned the id of a batch, but before the subscribers have got it. No peer
-   * would send that batch again, so this function delivers it. After a repeated defect, the batch may be the cause, so the
-   * subscribers get a gap instead.
+   * Delivers the batches that a defect may have interrupted. A defect can occur after the rumor store has recorded the
+   * id of a batch, but before the subscribers have got it. No peer would send that batch again. After a repeated
+   * defect, the batch may be the cause, so the subscribers get a gap instead.
    */
   #recoverFromDefect(): void {
     const kept = this.#kept
     this.#kept = undefined
     if (kept === undefined) return
     if (kept.isRepeated) return this.#reportGap(this.broadcast.now, "Defect")
-    // the last batch of this node can have entered its log, but not the store
+    // Also retry the last own batch of each topic, because it can have entered the publisher's log, but not the store.
     const ownBatches = Array.from(kept.publisher.topics.values(), ({ log }) => log.last.rumor)
     for (const rumor of [kept.broadcast.interruptedBatch, ...ownBatches]) {
       if (rumor !== undefined) this.#receiver.onBatch(rumor, true)
@@ -148,7 +156,7 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
       case "LatestBatch":
       case "AckRequest":
       case "BatchGap":
-        // the node accepts these messages only from members
+        // `sender.member` is defined, because the node accepts these messages only from members.
         return this.#receiver.receive(sender.member!, message)
       default:
         return this.broadcast.receive(sender, message, encoded, attachment)
@@ -225,7 +233,8 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
     if (this.outbox.isWaiting(submission)) submission.onAccepted = onAccepted
     else onAccepted()
     this.#acceptWaiting(topic)
-    // The caller continues within this turn, and often publishes again. With an open batch, it needs no step for that.
+    // Open a batch now, because the caller continues within this turn, and often publishes again. It can add its next
+    // message to an open batch without waiting for another step.
     if (!this.outbox.openBatches.has(topic) && !this.#mustWait(topic)) this.#openBatch(topic)
   }
 
@@ -258,7 +267,7 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
     }
     batch.add(message)
     this.outbox.dequeue(submission)
-    // A quiet node sends the first message of a turn at once. The further messages of the turn share the next batch.
+    // Under low load, send the first message of a turn at once. The further messages of the turn share the next batch.
     if (isFirstOfTurn && !this.broadcast.isLoadHigh) {
       this.#closeBatch(topic)
       this.#openBatch(topic)
@@ -299,14 +308,17 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
   // outages
   // ---------------------------------------------------------------------------
 
-  /** Begins to check for outages. Call this function after adding a subscription: a node without topics needs no timer. */
+  /**
+   * Begins to check for outages. Call this function after adding a subscription: a node without topics needs no timer.
+   */
   watchOutages(): void {
     const { context, options } = this.#environment
     if (this.#isWatchingOutages || options.subscriptions.size === 0) return
     this.#isWatchingOutages = true
     const check = () => {
       const { now } = this.broadcast
-      // Only subscribers that started before the given time get the gap. Younger ones can still fetch their messages.
+      // Only subscribers that started before the time passed to `#reportGap` get the gap. Peers still store all
+      // messages that later subscribers need.
       if (this.#outages.check(now, this.#lastContact(), context.members.size > 0)) {
         this.#reportGap(now - options.retention + maxCatchUpTime, "Outage")
       }

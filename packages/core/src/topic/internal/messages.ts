@@ -1,5 +1,6 @@
 /**
- * The messages that make topics reliable. The batches themselves travel as rumors. `machine.ts` shows the exchange.
+ * The messages that make topics reliable. A publisher groups the messages of a topic into numbered _batches_, which
+ * travel as rumors. `machine.ts` shows the exchange.
  *
  * @since 0.1.0
  */
@@ -8,7 +9,9 @@ import * as Schema from "effect/Schema"
 import { TopicName } from "../../broadcast/protocol.ts"
 import { Incarnation as Uint48, Uint32 } from "../../internal/fields.ts"
 
-/** The fields that name one batch. The name of the publisher is known from the sender or the receiver of the message. */
+/**
+ * The fields that name one batch. The name of the publisher is known from the sender or the receiver of the message.
+ */
 const batch = {
   topic: TopicName.pipe(fieldId(1)),
   /** A random number that identifies the process of the publisher. */
@@ -17,12 +20,15 @@ const batch = {
   number: Uint48.pipe(fieldId(3))
 }
 
-/** The age of the batch `number` in milliseconds. A member needs no batch that is older than its subscribers. */
+/**
+ * The age of the batch `number` in milliseconds. With it, a member can skip the batches that were published before its
+ * subscribers started.
+ */
 const age = Uint48.pipe(fieldId(4))
 
 /**
- * Tells a member the number of the publisher's latest batch. Both this message and the {@link BatchAck} that answers it are
- * piggybacked on other datagrams, so that they add no datagram to an idle cluster.
+ * Tells a member the number of the publisher's latest batch. Both this message and the {@link BatchAck} that answers it
+ * are piggybacked on other datagrams, so that they add no datagram to an idle cluster.
  */
 export const LatestBatch = Schema.TaggedStruct("LatestBatch", { ...batch, age })
 

@@ -1,18 +1,20 @@
 /**
- * Notices that this node has been out of reach for longer than the retention.
+ * Notices that this node has been out of reach for longer than the _retention_, which is the time for which nodes keep
+ * the messages of topics. The subscribers then get a _gap_, which tells them that they have missed messages.
  *
- * The numbers of a publisher reveal a loss only if the node hears from that publisher again. But the publisher may have
- * ended during the outage, and all nodes have dropped its messages since. So after a long outage, the node assumes that it
- * has missed messages, and its subscribers get a gap.
+ * The sequence numbers of a publisher reveal a loss only if the node hears from that publisher again. But the publisher
+ * may have ended during the outage, and all nodes have dropped its messages since. So after a long outage, the node
+ * assumes that it has missed messages.
  *
  * There are two kinds of outages:
  *
  * - **Silence**: no message of any member has arrived. The node was cut off, or its process was paused or suspended.
- * - **A split**: two or more members have become unreachable at the same time. They may still be running on the
- *   other side of a partition. The loss of a single member is no split, because the crash of one node must not cause a gap at all others.
+ * - **A split**: two or more members have become unreachable at the same time. They may still be running on the other
+ *   side of a partition. The loss of a single member is no split, because the crash of one node must not cause a gap at
+ *   all others.
  *
- * The gap comes when the outage ends, because only then can a subscriber read the current state again. The
- * subscribers also get one gap as soon as the retention has passed, because the outage may never end.
+ * The gap comes when the outage ends, because only then can a subscriber read the current state again. The subscribers
+ * also get one gap as soon as the retention has passed, because the outage may never end.
  *
  * A node cannot tell a partition from a crash of the members behind it. So such a crash can cause a needless gap.
  */
@@ -21,7 +23,10 @@ import type { MemberChange } from "../../node/Protocol.ts"
 /** Time between two calls of `check`, in milliseconds. */
 export const checkInterval = 1000
 
-/** An idle node can go for some seconds without a message. So a shorter silence is no outage, even with a short retention. */
+/**
+ * An idle node can go for some seconds without a message. So a shorter silence is no outage, even with a short
+ * retention.
+ */
 const minOutage = 5000
 
 /**
@@ -38,7 +43,10 @@ interface LostGroup {
   /** The time at which the first of them was suspected or declared dead. */
   readonly noticedAt: number
   readonly members: Set<string>
-  /** The last contact with any of them, or the last gap that their loss has caused. */
+  /**
+   * The time from which the length of the split counts: the last contact with any of the members, or the last time that
+   * the return of one of them has caused a gap.
+   */
   since: number
   /** Whether the subscribers have got a gap because the split has become long. */
   isReported: boolean
@@ -51,7 +59,10 @@ export class Outages {
   readonly #maxOutage: number
   /** Whether each member is reachable, which means that it is neither suspected nor dead. */
   readonly #isReachable = new Map<string, boolean>()
-  /** Whether the last member that has departed was declared dead. A node whose members have all left misses nobody. */
+  /**
+   * Whether the last member that has departed was declared dead, and has not left on purpose. A node without members
+   * expects messages only in that case, because it may be the one that is cut off.
+   */
   #wasLastDepartureDeath = false
   /** Whether the node had any reason to expect a message at the last check. */
   #expectedContact = false
@@ -87,7 +98,8 @@ export class Outages {
 
   #onLoss(id: string, now: number, lastContact: number): void {
     const latest = this.#groups.at(-1)
-    // a member that was still heard after the latest loss is not behind the same partition
+    // Add the member to the latest group, unless a message from it has arrived after that group was lost. It is then
+    // not behind the same partition.
     if (latest !== undefined && lastContact < latest.noticedAt) {
       latest.members.add(id)
       latest.since = Math.max(latest.since, lastContact)
@@ -109,8 +121,8 @@ export class Outages {
   }
 
   /**
-   * A new member may replace a lost one, after a deploy on the other side of the partition. So it counts as the return of
-   * that member. But it may also have started on this side, so it cannot end a split that is still short.
+   * A new member may replace a lost one, after a deploy on the other side of the partition. So it counts as the return
+   * of that member. But it may also have started on this side, so it cannot end a split that is still short.
    */
   #onNewMember(now: number): void {
     for (const group of this.#groups) {
@@ -156,9 +168,11 @@ export class Outages {
   }
 
   /**
-   * One contact does not prove that the node has caught up. For example, a paused process first reads the old datagrams in
-   * its socket, even if the network has failed since. So a silence counts from the contact before the last one.
-   * A long silence ends at the first contact, because its gap covers all that the node has missed.
+   * Returns whether the subscribers must get a gap because of a silence.
+   *
+   * A silence counts from the contact before the last one, because one contact does not prove that the node has caught
+   * up. For example, a paused process first reads the old datagrams in its socket, even if the network has failed
+   * since. A long silence still ends at the first contact, because its gap covers all that the node has missed.
    */
   #checkSilence(now: number, lastContact: number): boolean {
     const isLong = now - this.#previousContact > this.#maxOutage

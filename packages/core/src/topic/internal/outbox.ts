@@ -1,12 +1,13 @@
 /**
- * The messages that `publish` has got, but that are not in a numbered batch yet.
+ * The messages that `publish` has got, but that are not in a numbered batch yet. A _batch_ is a group of messages that
+ * the node broadcasts together. A _step_ is one call of the topic's state machine by the node's main loop.
  *
- * A message first _waits_ in the queue of its topic, until the node has a step for it and the members have room. It then
- * enters the topic's _open batch_. The node publishes an open batch when it is full, and at the end of the node's turn. So
- * no message waits for a timer, and batches grow by themselves when the node is busy.
+ * A message first _waits_ in the queue of its topic, until a step handles it and flow control allows more messages. It
+ * then enters the topic's _open batch_. The node publishes an open batch when it is full, and at the end of the current
+ * turn of the event loop. So no message waits for a timer, and batches grow by themselves when the node is busy.
  *
- * The outbox sends nothing and sets no timer, so `publish` can add a message to an open batch without a step of the node.
- * That makes a burst cheap. A restart after a defect keeps the outbox.
+ * The outbox sends nothing and sets no timer, so `publish` can add a message to an open batch without a step of the
+ * node. That makes a burst cheap. A restart after a defect keeps the outbox.
  */
 import { maxStreamedSize } from "../../broadcast/protocol.ts"
 import { maxHeaderSize } from "./batch.ts"

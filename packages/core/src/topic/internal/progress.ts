@@ -1,6 +1,9 @@
 /**
  * Tracks how far one member has got on one topic of this publisher. The name comes from the progress tracker of Raft.
  *
+ * The publisher groups its messages into numbered _batches_, and keeps the recent ones in a _log_. It _pushes_ a batch
+ * by sending it without a request. A _window_ is the unit of flow control, at most 256 KiB of batches (see `log.ts`).
+ *
  * | state        | the member                             | gets pushes | `publish` waits before it loses batches |
  * | ------------ | -------------------------------------- | ----------- | --------------------------------------- |
  * | `Following`  | keeps up                               | yes         | not needed                              |
@@ -17,7 +20,8 @@
  * - any state to `Stalled`: it has not answered for 1 s, or its acks have not advanced for 10 s.
  * - `Stalled` to the state that fits its lag: an ack arrives, and it is not stuck any more.
  *
- * The timeouts count the ticks of a timer. So a member does not seem stalled after a pause of the publisher's own process.
+ * The timeouts count the ticks of a timer. So a member does not seem stalled after a pause of the publisher's own
+ * process.
  */
 import type { Peer } from "../../node/Protocol.ts"
 import { type Log, type Logs, windowsPerAck } from "./log.ts"
@@ -27,12 +31,14 @@ export type State = "Following" | "Lagging" | "Overloaded" | "Stalled"
 /** Time between two checks of a member that owes an ack, in milliseconds. */
 export const tickInterval = 200
 
-/** A member is stalled after this many milliseconds without an ack. The publisher then asks it only once in this time. */
+/**
+ * A member is stalled after this many milliseconds without an ack. The publisher then asks it only once in this time.
+ */
 const silenceTimeout = 1000
 
 /**
- * A member is also stalled if its acks have not advanced for this many milliseconds. On a slow link, several seconds can pass
- * in which only the batches behind a hole arrive.
+ * A member is also stalled if its acks have not advanced for this many milliseconds. The time is long, because on a
+ * slow link, several seconds can pass in which only batches after a missing one arrive.
  */
 const stuckTimeout = 10_000
 
@@ -40,12 +46,14 @@ const stuckTimeout = 10_000
 const maxDelay = 4000
 
 /**
- * After a member was too slow, `publish` does not wait for it again for this many milliseconds. A slow member that skips a
- * gap seems to have caught up for a moment. Without this pause, it would hold up the others again and again.
+ * After a member was too slow, `publish` does not wait for it again for this many milliseconds. A slow member that
+ * skips a gap seems to have caught up for a moment. Without this pause, it would hold up the others again and again.
  */
 const probationTime = 10_000
 
-/** The node reports a member as a problem when it has been far behind for this many milliseconds, although it answers. */
+/**
+ * The node reports a member as a problem when it has been far behind for this many milliseconds, although it answers.
+ */
 const problemAfter = 5000
 
 /**
@@ -70,8 +78,9 @@ export interface Tick {
   /** Whether any member is in the state `Following` on this topic. */
   readonly hasFollower: boolean
   /**
-   * Whether the member has sent an ack since the last tick, and whether that ack had a higher number. Acks on all topics
-   * count, because the topics share a link. On a slow link, the window of one topic can delay another one for seconds.
+   * Whether the member has sent an ack since the last tick, and whether that ack had a higher number. Acks on all
+   * topics count, because the topics share a link. On a slow link, the window of one topic can delay another one for
+   * seconds.
    */
   readonly isAnswering: boolean
   readonly isAdvancing: boolean
@@ -90,7 +99,10 @@ export class Progress {
   /** Milliseconds since the last ack, and since the last ack with a higher number. */
   #silentFor = 0
   #stuckFor = 0
-  /** In milliseconds. It rises at each tick in which `publish` waits for this member, and falls at the other ticks. */
+  /**
+   * Milliseconds for which this member has held up `publish`. The value rises at each tick in which `publish` waits for
+   * this member, and falls at the other ticks.
+   */
   #heldUpFor = 0
   /** The last time at which the member was too slow. */
   #tooSlowAt = -Infinity
@@ -112,14 +124,18 @@ export class Progress {
   }
 
   /**
-   * Returns whether `publish` may wait for the window of this member, if no member is faster. A member that has been slower
-   * than others must not slow the topic down while these are away, for example in a deploy.
+   * Returns whether this member counts for flow control: `publish` waits when the windows of all such members are full.
+   * A stalled member does not count. Neither does a member that has recently been slower than others, because it would
+   * slow the topic down while the faster ones are away, for example in a deploy.
    */
   canSetPace(now: number): boolean {
     return this.state !== "Stalled" && now - this.#outpacedAt >= probationTime
   }
 
-  /** A member acknowledges only after each quarter of a window. So up to 1.25 windows may be unacknowledged. */
+  /**
+   * Whether the publisher may send this member more. Up to 1.25 windows may be unacknowledged, because a member
+   * acknowledges only after each quarter of a window.
+   */
   get hasRoomInWindow(): boolean {
     return this.log.windowsAfter(this.#position) < 1 + windowsPerAck
   }
@@ -203,7 +219,8 @@ export class Progress {
 
   #isFarBehind(now: number): boolean {
     const windows = this.log.windowsAfter(this.#position)
-    // with many busy topics, one window can be a large fraction of a log
+    // Less than one window is never far behind. The test for `lagFraction` could say otherwise, because with many busy
+    // topics, one window can be a large fraction of a log.
     if (windows < 1) return false
     const maxWindows = this.#lagTime(now) >= lateAfter ? lagWindows : burstWindows
     return windows >= maxWindows || this.log.shareAfter(this.#position) >= lagFraction * this.#logs.capacity

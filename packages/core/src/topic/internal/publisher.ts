@@ -1,6 +1,10 @@
 /**
- * The publisher's side of a topic. It numbers the batches of this process, learns from acks how far each member has got,
- * and sends the batches that a member asks for. `receiver.ts` is the other side.
+ * The publisher's side of a topic. It groups the messages of this process into numbered _batches_, learns from acks how
+ * far each member has got, and sends the batches that a member asks for with a nack. `receiver.ts` is the other side,
+ * and `machine.ts` shows the exchange.
+ *
+ * The _log_ of a topic keeps its recent batches. The _window_ of a member is the amount of data that it may leave
+ * unacknowledged (see `log.ts`). `progress.ts` defines when a member is following, lagging or stalled.
  */
 import * as Bytes from "effect/Bytes"
 import type { Address } from "../../Address.ts"
@@ -12,7 +16,10 @@ import type { Entry, Log, Logs } from "./log.ts"
 import { Message, type Of } from "./messages.ts"
 import { Progress, tickInterval } from "./progress.ts"
 
-/** Gossip has had the time to spread a batch after this many milliseconds. Only then is its number piggybacked. */
+/**
+ * The publisher piggybacks the number of its latest batch only when the batch is this many milliseconds old, so that
+ * gossip has had the time to spread it.
+ */
 const spreadTime = 1000
 
 /** Minimum time between two datagrams with `LatestBatch` to one member, in milliseconds. */
@@ -99,9 +106,12 @@ export class Publisher {
   }
 
   /**
-   * Finds the members that the broadcast protocol overlooks, because it does not push to them: those behind a relay, and
-   * those that are far behind. Under load, only the latter count. The members behind a relay then have no connection to
-   * this node for a good reason, and small batches would slow the whole topic down.
+   * Returns whether a member may need the topic's batches, but has no open connection to this node. `usesDatagrams`
+   * knows only the members to which this node pushes. So it misses those that get the batches through a relay, and
+   * those that are far behind.
+   *
+   * Under load, only the members that are far behind count. The members behind a relay then have no connection to this
+   * node for a good reason, and small batches would slow the whole topic down.
    */
   #hasMemberWithoutConnection(topic: string): boolean {
     const { broadcast, context } = this.#environment
@@ -114,8 +124,8 @@ export class Publisher {
   }
 
   /**
-   * Makes the next batch of a topic, and adds it to the log. From now on, members will notice if they miss it. The caller
-   * must pass the result to {@link spread}.
+   * Makes the next batch of a topic, and adds it to the log. From now on, members will notice if they miss it. The
+   * caller must pass the result to {@link spread}.
    */
   append(topic: string, messages: ReadonlyArray<Uint8Array>): Rumor {
     const { broadcast, context: { now }, options: { session } } = this.#environment
@@ -174,8 +184,8 @@ export class Publisher {
    * Tells a member that returns after a partition what it has missed.
    *
    * `LatestBatch` travels only on the direct link to the member, and this link may still be down. Anti-entropy takes
-   * any path, but only within the retention. So if the last batch of a topic is old, this function publishes an empty batch.
-   * Its number reveals the earlier batches to every node that gossip can reach.
+   * any path, but only within the retention. So if the last batch of a topic is old, this function publishes an empty
+   * batch. Its number reveals the earlier batches to every node that gossip can reach.
    */
   onReturn(member: Address): void {
     const { context, options } = this.#environment
@@ -203,7 +213,7 @@ export class Publisher {
   receive(from: Address, message: Of<"BatchAck" | "BatchNack">): void {
     const { context, options } = this.#environment
     const progress = this.state.topics.get(message.topic)?.members.get(from)
-    // a message with another session is meant for a former process with the name of this node
+    // Ignore a message with another session, because it is meant for a former process with the name of this node.
     if (progress === undefined || message.session !== options.session) return
     if (message._tag === "BatchNack") return this.#resend(progress, message)
     const acknowledgedBefore = progress.acknowledged
@@ -238,8 +248,8 @@ export class Publisher {
   }
 
   /**
-   * Yields a `LatestBatch` for each topic that a member has not acknowledged, for a datagram that leaves anyway. The member needs
-   * them because no later batch reveals the loss of the last one.
+   * Yields a `LatestBatch` for each topic that a member has not acknowledged, for a datagram that leaves anyway. The
+   * member needs them because no later batch reveals the loss of the last one.
    */
   *piggyback(to: Address): Iterable<Uint8Array> {
     const { now } = this.#environment.context
@@ -264,7 +274,9 @@ export class Publisher {
     this.#environment.context.setTimer(tickInterval, () => this.#tick())
   }
 
-  /** Updates the state of each member, and asks for the acks that are overdue. Ticks stop when no member owes an ack. */
+  /**
+   * Updates the state of each member, and asks for the acks that are overdue. Ticks stop when no member owes an ack.
+   */
   #tick(): void {
     const { context } = this.#environment
     this.#isTickScheduled = false
@@ -274,7 +286,8 @@ export class Publisher {
       const hasFollower = [...members.values()].some(({ state }) => state === "Following")
       for (const progress of members.values()) {
         if (progress.owesAck) this.#scheduleTick()
-        // a member that cannot be asked in this tick must not count as silent
+        // At the limit of requests, skip the member's tick. Otherwise it would count as silent without having been
+        // asked.
         if (requests === maxRequestsPerTick) continue
         const { address } = progress.member
         const shouldAsk = progress.onTick({
@@ -323,8 +336,8 @@ export class Publisher {
   }
 
   /**
-   * Returns whether the retention of a batch has passed. A batch stays as long as the store has it, because the store keeps
-   * a batch longer while a member fetches it over a slow link.
+   * Returns whether the retention of a batch has passed. A batch stays as long as the store has it, because the store
+   * keeps a batch longer while a member fetches it over a slow link.
    */
   #isExpired({ publishedAt, rumor }: Entry): boolean {
     const { broadcast, context, options } = this.#environment

@@ -1,15 +1,17 @@
 /**
- * The receiving side of topics. It delivers the batches of each publisher in order, acknowledges them, and asks for
- * missing ones. `publisher.ts` is the other side.
+ * The receiving side of topics. A publisher groups its messages into numbered _batches_. This side delivers the batches
+ * of each publisher in order, acknowledges them, and asks for missing ones. `publisher.ts` is the other side, and
+ * `machine.ts` shows the exchange.
  *
  * A node does this for every topic, even without a subscriber. The node relays the batches of all topics, so their
  * publishers must notice if it is slow.
  *
- * A hole goes through three stages:
+ * A _source_ is one publishing process on one topic. A _hole_ is a range of missing batches of a source, and a _gap_ is
+ * its report to the subscribers. A hole goes through three stages:
  *
  * 1. For half a second, the node waits, because gossip usually brings the batch. It then sends nacks to the publisher.
- * 2. After `gapTimeout` without progress, the subscribers get a gap. But later batches still wait, because a partition can
- *    end, and the missing batch can then arrive.
+ * 2. After `gapTimeout` without progress, the subscribers get a gap. But later batches still wait, because a partition
+ *    can end, and the missing batch can then arrive.
  * 3. From then on, the node skips the hole if the publisher has sent `BatchGap`, if the retention has passed, or if
  *    anti-entropy is off. It skips a hole at any stage if the batches behind it take too much memory.
  */
@@ -30,8 +32,9 @@ const maxSources = 65_536
 const sweepInterval = 1000
 
 /**
- * The batches that wait behind holes may take this many times the limits of the store, for all sources together. One store
- * is not enough, because each of several publishers can be most of a store ahead of this node.
+ * The batches that wait behind holes may take this many times the limits of the rumor store (`maxBytes` and
+ * `maxRumors`), for all sources together. A factor of 1 is not enough, because each of several publishers can be ahead
+ * of this node by almost these limits.
  */
 const maxBufferedStores = 2
 
@@ -45,8 +48,9 @@ const tickInterval = 100
 const defaultGapTimeout = 5000
 
 /**
- * Other clocks have measured the age of a batch, and they can run faster than this one. This factor shortens the age, so
- * that a batch does not seem older than a subscriber that came first.
+ * The node multiplies the age of a batch by this factor, because other nodes have measured the age, and their clocks
+ * can run faster. Otherwise a batch that was published after a subscriber started could seem older than that
+ * subscriber.
  */
 const driftFactor = 0.99
 
@@ -86,8 +90,8 @@ class Source {
 }
 
 /**
- * One attempt to get the batches that this node lacked from a source at one moment. The durations are in milliseconds. They count ticks, so
- * that a pause of this process does not look like a loss.
+ * One attempt to get the batches that this node lacked from a source at one moment. The durations are in milliseconds.
+ * They advance only at the ticks of a timer, so that a pause of this process does not look like a loss.
  */
 interface Repair {
   /** The newest batch that was known at that moment. When the sequence has passed it, a new repair begins. */
@@ -129,7 +133,9 @@ export class Receiver {
     this.state = state
   }
 
-  /** Continues all sources. Call this function after a restart, and when the back-pressure of a subscriber has ended. */
+  /**
+   * Continues all sources. Call this function after a restart, and when the back-pressure of a subscriber has ended.
+   */
   resume(): void {
     for (const source of this.state.sources.values()) {
       source.sequence.release()
@@ -187,7 +193,9 @@ export class Receiver {
     return { number, bornAt: this.#environment.options.now() - driftFactor * age }
   }
 
-  /** Call this function after each change of a sequence. It sends the ack that is due, and starts or ends the repair. */
+  /**
+   * Call this function after each change of a sequence. It sends the ack that is due, and starts or ends the repair.
+   */
   #afterChange(source: Source): void {
     const { sequence } = source
     if (source.unacknowledgedWindows >= windowsPerAck && !this.#hasBackPressure(source)) this.#sendAck(source)
@@ -249,7 +257,9 @@ export class Receiver {
     }
   }
 
-  /** Skips the holes of the largest source, if it buffers more than a store, or all sources exceed `maxBufferedStores`. */
+  /**
+   * Skips the holes of the largest source, if it buffers more than a store, or all sources exceed `maxBufferedStores`.
+   */
   #limitMemory(): void {
     const { maxBytes, maxRumors } = this.#environment.options
     const shareOf = ({ sequence }: Source) =>
@@ -322,10 +332,10 @@ export class Receiver {
   #recordProgress(source: Source, number: number, { hops }: Rumor): void {
     const repair = this.#repairs.get(source)
     if (repair === undefined || number > repair.upTo.number || source.sequence.has(number)) return
-    // a later batch is no progress if the first missing one is lost
+    // The batch does not count as progress if the publisher has said that it will not send an earlier missing one.
     if (this.#lostPosition(source, repair) === undefined) repair.withoutProgress = 0
-    // If the batches come in order and directly from the publisher, a nack would only cause copies. But if they come through a relay,
-    // that relay may be slow, and the publisher is a better source.
+    // Postpone the nack if the batches come in order and directly from the publisher, because it would only cause
+    // copies. If they come through a relay, that relay may be slow, and the publisher is a better source.
     if (hops === 1 && number === source.sequence.next) repair.sinceNack = 0
   }
 
@@ -363,8 +373,8 @@ export class Receiver {
     const { context, options } = this.#environment
     const delay = Math.min(options.nackDelay, gapTimeout / 4)
     if (sinceNack < delay) return false
-    // While bytes from the publisher arrive on a connection, the answer to the last nack may be among them. The node then
-    // repeats its nack less often, because copies would slow a slow link down further.
+    // While bytes from the publisher arrive on a connection, the answer to the last nack may be among them. The node
+    // then repeats its nack less often, because copies would slow a slow link down further.
     const publisher = context.members.get(name.origin)
     const isReceiving = publisher !== undefined && context.isHeardSince(publisher, context.now - delay)
     return requestedUpTo === undefined || !isReceiving || sinceNack >= gapTimeout / 2
@@ -390,8 +400,9 @@ export class Receiver {
     const { broadcast, context, options } = this.#environment
     const { name: { origin }, sequence } = source
     const lostPosition = this.#lostPosition(source, repair)
-    // A large batch can take long on a slow link, so postpone the gap while bytes arrive. This needs a reachable publisher,
-    // which sends `BatchGap` if the batch is gone. Otherwise the transfers of other batches could postpone it for ever.
+    // Postpone the gap while bytes arrive, because a large batch can take long on a slow link. Do so only if the
+    // publisher is reachable, because it then sends `BatchGap` if the batch is gone. Otherwise the transfers of other
+    // batches could postpone the gap for ever.
     const isPublisherReachable = context.now - context.lastContact(origin) < gapTimeout
     if (lostPosition === undefined && isPublisherReachable && broadcast.isFetching(gapTimeout)) return
 

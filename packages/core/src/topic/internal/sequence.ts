@@ -1,12 +1,14 @@
 /**
- * The reorder buffer for the batches of one publishing process on one topic.
+ * The reorder buffer for the batches of one publishing process on one topic. A _batch_ is a numbered group of messages.
  *
- * A batch that overtakes an earlier one waits here. A range of missing numbers is called a _hole_. For example, after the
- * batches 1, 2 and 5, the next number is 3, the batch 5 waits, and the hole consists of 3 and 4.
+ * A batch that overtakes an earlier one waits here. A range of missing numbers is called a _hole_. For example, after
+ * the batches 1, 2 and 5, the next number is 3, the batch 5 waits, and the hole consists of 3 and 4. A _gap_ is the
+ * report of a hole to the subscribers.
  *
- * A subscriber wants only the batches that were published after it had subscribed. But the time of a batch is only an estimate, because
- * its age does not include the time in transit. So the sequence gives each batch and each gap a time that is never earlier
- * than the one before. A subscriber then sees all batches from some number on, even if the estimates are imprecise.
+ * A subscriber wants only the batches that were published after it had subscribed. But the time of a batch (`bornAt`)
+ * is only an estimate, because its age does not include the time in transit. So the sequence gives each batch and each
+ * gap a time that is never earlier than the one before. A subscriber then sees all batches from some number on, even if
+ * the estimates are imprecise.
  */
 import type { Rumor } from "../../broadcast/Strategy.ts"
 
@@ -88,7 +90,10 @@ export class Sequence {
     return end
   }
 
-  /** Returns the newest known position that is not younger than a time, unless the sequence has already passed it. */
+  /**
+   * Returns the newest position that was published at or before a time. It considers `latest`, and the position before
+   * each buffered batch.
+   */
   lastPositionBefore(time: number): Position | undefined {
     if (this.latest.bornAt <= time) return this.latest
     let last: Position | undefined
@@ -116,7 +121,9 @@ export class Sequence {
     this.release()
   }
 
-  /** Records that a batch exists. If it is older than all subscribers, the sequence continues after it without a gap. */
+  /**
+   * Records that a batch exists. If it is older than all subscribers, the sequence continues after it without a gap.
+   */
   learn(position: Position): void {
     if (position.number > this.latest.number) this.latest = position
     const isNeeded = Math.max(this.#time, position.bornAt) >= this.consumer.since()
@@ -133,7 +140,10 @@ export class Sequence {
     this.#reportedUpTo = number
   }
 
-  /** Stops waiting for the missing batches up to a position. Reports a gap for each hole, and delivers what lies between. */
+  /**
+   * Stops waiting for the missing batches up to a position. Reports a gap for each hole, and delivers what lies
+   * between.
+   */
   skipTo(end: Position): void {
     const earlierEnds = Array.from(this.#buffer.values(), ({ previous }) => previous)
       .filter(({ number }) => number < end.number)

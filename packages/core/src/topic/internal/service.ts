@@ -42,8 +42,9 @@ interface WithTopics extends BroadcastService {
 }
 
 /**
- * The key `Broadcast`, with the type of the whole service. So a topic needs no service that an application would have to
- * know. Only the layer below provides `Broadcast`, so the cast is safe.
+ * The service key `Broadcast`, with a type that also has the internal field `topics`. Topics use this key, so that they
+ * require no further service that an application would have to know. The cast is safe, because only `layer` in this
+ * file provides `Broadcast`.
  */
 export const BroadcastWithTopics = Broadcast as unknown as Context.Service<Broadcast, WithTopics>
 
@@ -70,7 +71,7 @@ const make = Effect.fnUntraced(function*(settings: Settings) {
       })
   )
 
-  /** Queues a message, and waits for the step of the node that puts it into a batch. */
+  /** Queues a message, and waits until the node's main loop has put it into a batch. */
   const submit: Topics["publish"] = (topic, message) => {
     const { broadcast, outbox } = attached.machine()
     const limit = Math.max(0, broadcast.maxPayloadSize(topic) - maxHeaderSize)
@@ -89,7 +90,8 @@ const make = Effect.fnUntraced(function*(settings: Settings) {
 
   const subscribe = Effect.fnUntraced(
     function*(topic: string, subscription: Subscription, strategy: Strategy | undefined) {
-      // This reserves the name, and sets the strategy. The batches come from the topic machine, which orders them first.
+      // This reserves the name, and sets the strategy. The batches come from the topic machine, which orders them
+      // first.
       yield* broadcast.subscribe(topic, { strategy, onRumor: () => {} })
       yield* Effect.acquireRelease(
         Effect.sync(() => subscriptions.set(topic, subscription)),

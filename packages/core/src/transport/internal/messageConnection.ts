@@ -51,7 +51,10 @@ export const decode = (bytes: Uint8Array): Message | undefined => {
   }
 }
 
-/** Numbers the messages of a connection, and resets the connection at a gap. */
+/**
+ * Numbers the outgoing messages of a connection. Resets the connection if an incoming message does not have the next
+ * sequence number.
+ */
 export class MessageConnection {
   /** Completes with `true` when the peer accepts the connection, or with `false` when it ends before that. */
   readonly accepted = Deferred.makeUnsafe<boolean>()

@@ -1,4 +1,17 @@
-/** The implementation of `Transport.fromMessages`. */
+/**
+ * Implements `Transport.fromMessages`, which carries datagrams and connections over one channel of messages.
+ *
+ * A datagram is a single message. A connection is a series of numbered messages (see `messageConnection.ts`):
+ *
+ * ```text
+ * opener            acceptor
+ *   open      ->
+ *             <-    accept, or reset if it refuses the connection
+ *   data     <->    data
+ *   credit   <->    credit: allows the peer to send more bytes (flow control)
+ *   close    <->    close, or reset to discard the unsent bytes
+ * ```
+ */
 import type * as Cause from "effect/Cause"
 import * as Deferred from "effect/Deferred"
 import * as Effect from "effect/Effect"
@@ -16,13 +29,13 @@ import type { DatagramReceiver, MessageChannel, Transport } from "../Transport.t
 import { Exclusive } from "./exclusive.ts"
 import { decode, encode, kinds, MessageConnection } from "./messageConnection.ts"
 
-/** Maximum memory of the messages that wait for the channel, in bytes. Further messages fail. */
+/** Maximum memory of the queued outgoing messages, in bytes. Above this limit, sending a message fails. */
 const maxWaiting = 64 * 1024 * 1024
 
 /** The transport refuses connections from peers while it has this number of connections. */
 const maxConnections = 4096
 
-/** The time that the peer gets to read the last bytes of a closed connection. A reset follows. */
+/** The time that the peer gets to read the last bytes of a closed connection. The connection is then reset. */
 const lingerTimeout = "5 seconds"
 
 /** The time that the channel gets to send the last messages of a closed transport. */
@@ -67,7 +80,8 @@ export const make = Effect.fnUntraced(function*<E>(channel: Required<MessageChan
   const receiver = new Exclusive<DatagramReceiver, TransportError<Closed>>(closed)
   const acceptor = new Exclusive<(from: Address, entry: Entry) => void, TransportError<Closed>>(closed)
   const connections = new Map<string, MessageConnection>()
-  // ids start at a random number, so that a restarted node gets no messages of its earlier connections
+  // Connection ids start at a random number, so that a restarted node does not mistake the messages of its earlier
+  // connections for those of new ones.
   let nextId = BigInt(yield* Random.nextIntBetween(0, 2 ** 52))
   let isClosed = false
 

@@ -17,11 +17,14 @@ export interface Credentials {
   readonly authorities: ReadonlyArray<string>
 }
 
-/** Uses the time of the system and not the `Clock`, as the TLS library does. */
+/** Returns whether a certificate is valid now. Like the TLS library, it uses the system time and not the `Clock`. */
 export const isCurrent = ({ validFrom, validTo }: X509Certificate): boolean =>
   Date.parse(validFrom) <= Date.now() && Date.now() < Date.parse(validTo)
 
-/** Requires an exact match, because `checkHost` ignores case, and takes a leading dot as a wildcard. */
+/**
+ * Returns whether a certificate contains exactly this name. The result of `checkHost` is compared again, because that
+ * function ignores case, and treats a leading dot as a wildcard.
+ */
 export const hasName = (certificate: X509Certificate, name: string): boolean =>
   certificate.checkHost(name, { wildcards: false }) === name
 
@@ -29,7 +32,7 @@ export const read = (paths: Files): Effect.Effect<Files, GossipError<InvalidOpti
   const readOne = (option: keyof Files) =>
     Effect.tryPromise({
       try: () => readFile(paths[option], "utf8"),
-      // never print the path, which can be a private key by mistake
+      // Never print the path, because the user may have passed the private key itself by mistake.
       catch: (error) =>
         invalid(option, `expected the path of a readable PEM file (${(error as NodeJS.ErrnoException).code})`)
     })
@@ -39,7 +42,10 @@ export const read = (paths: Files): Effect.Effect<Files, GossipError<InvalidOpti
 const attempt = <A>(option: keyof Files, expected: string, parse: () => A) =>
   Effect.try({ try: parse, catch: (error) => invalid(option, `expected ${expected} (${(error as Error).message})`) })
 
-/** Throws for a text without certificates, with which Node would trust all public authorities. */
+/**
+ * Returns the fingerprints of the certificates in a PEM text. Throws if the text contains none, because Node would then
+ * trust all public certificate authorities.
+ */
 const fingerprints = (text: string) =>
   (text.match(/-----BEGIN CERTIFICATE-----[^-]*(-----END CERTIFICATE-----)?/g) ?? [""])
     .map((pem) => new X509Certificate(pem).fingerprint256)

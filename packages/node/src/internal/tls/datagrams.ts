@@ -1,6 +1,17 @@
 /**
- * Carries datagrams over TLS. A sender opens one channel to each peer, apart from all other connections, so that a large
- * transfer does not delay a probe. The timers belong to the sockets, so they do not use the `Clock`.
+ * Carries datagrams over TLS.
+ *
+ * A sender opens one "channel" to each peer. This is a TLS connection that carries only datagrams, so that a large
+ * transfer on another connection does not delay a probe of the failure detector.
+ *
+ * ```text
+ * sender                      receiver
+ *   datagram, datagram  ->
+ *                       <-    ack (an empty frame), 1 s after the first unacknowledged datagram
+ * ```
+ *
+ * The ack only shows that the channel works: no datagram is sent again. The timers watch real sockets, so they use real
+ * time and not the `Clock`.
  */
 import type { Address } from "@effect-gossip/core/Address"
 import type { NotConnected, TransportError } from "@effect-gossip/core/transport/Transport"
@@ -15,7 +26,7 @@ import type { Secured } from "./handshake.ts"
 /** Maximum number of outgoing channels. At the limit, the least recently used one closes. */
 const maxChannels = 1024
 
-/** A channel drops datagrams while this many bytes wait. */
+/** A channel drops new datagrams while this many bytes wait to be sent. */
 const maxWaiting = 256 * 1024
 
 /** Time from a datagram to its acknowledgement, in milliseconds. */

@@ -1,4 +1,7 @@
-/** The frames of greetings and datagrams: a length of 2 bytes, big-endian, and then the payload. */
+/**
+ * Splits a TLS stream into frames. A frame is a length of 2 bytes, big-endian, followed by the payload. It carries a
+ * datagram, or the greeting that follows the TLS handshake.
+ */
 import * as Effect from "effect/Effect"
 import { Buffer } from "node:buffer"
 import type * as Net from "node:net"
@@ -29,7 +32,7 @@ export const readFrames = (stream: Net.Socket, onFrame: (payload: Uint8Array) =>
         try {
           if (!onFrame(payload)) return finish()
         } catch (defect) {
-          // an exception in a listener would end the process
+          // Turn the exception into a defect, because an exception in an event listener would end the process.
           return end(Effect.die(defect))
         }
       }

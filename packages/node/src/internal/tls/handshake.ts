@@ -1,4 +1,16 @@
-/** Authenticates both ends of a TCP connection: TLS, and then one greeting each. See "TLS" in `docs/protocol.md`. */
+/**
+ * Authenticates both ends of a TCP connection. See "TLS" in `docs/protocol.md`.
+ *
+ * ```text
+ * opener                                 acceptor
+ *   mutual TLS 1.3 handshake       <->
+ *   greeting { datagramsFrom? }     ->
+ *                                  <-    greeting { ready }
+ * ```
+ *
+ * A greeting is a small JSON object, and each side sends it without waiting for the other. A side that refuses the
+ * peer's certificate puts the reason into its greeting, so that both sides can log it.
+ */
 import { Address } from "@effect-gossip/core/Address"
 import {
   NotAuthenticated,
@@ -22,7 +34,7 @@ const Greeting = Schema.Struct({
   /** The reason why the sender refuses the certificate of the receiver. */
   refusal: Schema.optional(Code),
   ready: Schema.optional(Schema.Boolean),
-  /** The advertised address of an opener that sends only datagrams. */
+  /** Present if the connection will carry only datagrams. It is the advertised address of the opener. */
   datagramsFrom: Schema.optional(Address)
 })
 
@@ -39,7 +51,7 @@ export interface Secured extends Session {
 /** Returns the certificate of the peer, or the code of the reason to refuse it. */
 const verify = (stream: Tls.TLSSocket): X509Certificate | string => {
   const raw = (stream.getPeerCertificate() as Partial<Tls.PeerCertificate> | null)?.raw
-  // a resumed session can count as authorized, although the peer has never shown a certificate
+  // Refuse a resumed session, because it can count as authorized although the peer has never shown a certificate.
   if (raw === undefined || stream.isSessionReused()) return "NO_CERTIFICATE"
   if (stream.getProtocol() !== "TLSv1.3") return "OLD_TLS_VERSION"
   if (stream.authorized) return new X509Certificate(raw)
@@ -78,7 +90,8 @@ export const make = (trust: Trust, onRefusal: RefusalReceiver) => {
       const stream = yield* Effect.catch(
         upgrade(socket, credentials),
         (code): Effect.Effect<never, TransportError<Refused | NotAuthenticated>> => {
-          // a health check, or an opener that has given up, is no reason for a warning
+          // Do not warn about an incoming connection that fails without a TLS error. It can be a health check, or a
+          // peer that has stopped waiting.
           if (upgrade === asServer && !code.startsWith("ERR_SSL")) return lost()
           return refuse(
             "NoTls",
@@ -94,7 +107,7 @@ export const make = (trust: Trust, onRefusal: RefusalReceiver) => {
         const problem = `this node refuses the certificate of the peer (${certificate}). ${advice}`
         return yield* refuse("BadCertificate", peer, problem, {
           isPeerReady: greeting?.ready,
-          // only a node sends a greeting
+          // A node always sends a greeting, so an incoming connection without one may be a port scan.
           mayBeScan: upgrade === asServer && greeting === undefined
         })
       }

@@ -22,7 +22,7 @@ import * as Datagrams from "./datagrams.ts"
 import * as Handshake from "./handshake.ts"
 import * as Trust from "./trust.ts"
 
-/** Holds the value of one scope at a time. */
+/** Holds one value at a time, until the scope of `hold` closes. Further calls of `hold` wait for their turn. */
 class Slot<A> {
   current: A | undefined
   readonly #turn = Semaphore.makeUnsafe(1)
@@ -78,9 +78,10 @@ export const make = Effect.fnUntraced(function*(settings: typeof Options.Type) {
   const open = (to: Address, datagramsFrom?: Address) =>
     Effect.flatMap(endpoint.connect(to), (socket) => endpoint.orClosed(handshake.open(socket, to, { datagramsFrom })))
 
-  // TLS completes a write in a later turn of the event loop. Without this wait, the endpoint would discard the last one.
+  // Wait 5 ms before the endpoint closes. TLS completes a write in a later turn of the event loop, so the endpoint
+  // would otherwise discard the last write.
   yield* Effect.addFinalizer(() => Effect.promise(() => setTimeout(5)))
-  // the endpoint has just opened, so it cannot be closed
+  // `accept` fails only if the endpoint is closed. That is impossible here, because it has just been opened.
   yield* Effect.orDie(endpoint.accept(serve))
   const send = yield* Datagrams.makeSend((to) => open(to, endpoint.address))
 

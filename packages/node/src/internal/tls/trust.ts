@@ -60,7 +60,10 @@ export const make = Effect.fnUntraced(function*(paths: Files, onRefusal: Refusal
   return {
     bindNames,
     credentials: () => credentials,
-    /** Returns the name that the sender of a datagram must have, if the node binds names. */
+    /**
+     * Returns the name of the live member at an address. The certificate of a datagram's sender must contain this name.
+     * Returns `undefined` if there is no such member, or if the option `verifyNames` is off.
+     */
     nameAt: (address: Address) => names?.nameAt(address),
     watch: (session: Session) =>
       Effect.acquireRelease(Effect.sync(() => sessions.add(session)), () => Effect.sync(() => sessions.delete(session)))

@@ -1,4 +1,7 @@
-/** Runs the TLS handshake on a TCP socket. The caller must check `authorized`, and can tell the peer the result. */
+/**
+ * Runs the TLS handshake on a TCP socket. The handshake also succeeds with an untrusted certificate, so that the caller
+ * can tell the peer why it is refused. The caller must therefore check `authorized`.
+ */
 import type { TcpSocket } from "@effect-gossip/transport-udp/TcpEndpoint"
 import * as Effect from "effect/Effect"
 import { constUndefined } from "effect/Function"
@@ -6,7 +9,7 @@ import type * as Net from "node:net"
 import * as Tls from "node:tls"
 import type { Credentials } from "./credentials.ts"
 
-/** The failure is the code of the error. */
+/** Returns the TLS stream, or fails with an error code such as `ECONNRESET`. */
 export type Upgrade = Effect.Effect<Tls.TLSSocket, string>
 
 export const closedEarly = "ECONNRESET"
@@ -21,7 +24,7 @@ export const asClient = (socket: TcpSocket, { options, secureContext }: Credenti
       secureContext,
       socket: socket.raw,
       rejectUnauthorized: false,
-      // certificates name nodes, and not their changing addresses
+      // Skip the check of the host name. A certificate names a node, and not its address, which can change.
       checkServerIdentity: constUndefined
     })
     socket.wrap(stream)
@@ -33,7 +36,10 @@ export const asClient = (socket: TcpSocket, { options, secureContext }: Credenti
 const endsOf = ({ localAddress, remoteAddress, remotePort }: Net.Socket) =>
   `${localAddress} ${remoteAddress} ${remotePort}`
 
-/** Only a `Tls.Server` verifies clients. This one does not listen, but gets its sockets from the endpoint. */
+/**
+ * Makes a `Tls.Server`, because Node verifies client certificates only in a server. This server does not listen on a
+ * port: `asServer` passes it sockets that are already accepted.
+ */
 const makeServer = ({ options }: Credentials) => {
   const waiting = new Map<string, (stream: Tls.TLSSocket, error?: Error) => void>()
   const server = Tls.createServer({ ...options, requestCert: true, rejectUnauthorized: false, allowHalfOpen: true })

@@ -1,11 +1,17 @@
-/** Fixed windows and token buckets. They behave as in Effect's memory store, but their state can move between nodes. */
+/**
+ * Stores the state of each rate limit, called its "count", and implements fixed windows and token buckets. They behave
+ * as in Effect's memory store, but a count can also be sent to another node and merged there.
+ */
 import * as Hash from "effect/Hash"
 import { type Answer, type Check, type Count, type KeyedCount, maxKeyLength } from "./messages.ts"
 
-/** Returns the key of a count. A hash replaces the end of a long key. */
+/**
+ * Returns the key of a count: `w` for a window or `b` for a bucket, followed by the user's key. If that key is too
+ * long, a hash replaces its end.
+ */
 export const keyOf = (algorithm: "window" | "bucket", key: string): string =>
   algorithm[0] + (key.length < maxKeyLength ? key : key.slice(0, maxKeyLength - 16) + Hash.string(key))
-    // the encoding of a call refuses half of a surrogate pair
+    // Replace lone surrogates, because the RPC encoding refuses them.
     .replace(/\p{Surrogate}/gu, "\uFFFD")
 
 const isWindow = (key: string): boolean => key[0] === "w"
@@ -49,11 +55,11 @@ const tokenBucket: Algorithm = ({ allowOverflow, limit, refillMillis, tokens }, 
   return [remaining, makeEntry(level, refilledAt + Math.ceil(limit - level) * refillMillis, refilledAt)]
 }
 
-/** The counts of a node's own keys, and the last count that it has seen for other keys. */
+/** The counts of the keys that this node owns. For keys of other owners, it holds the last count that it has seen. */
 export class Counts {
   readonly #entries = new Map<string, Entry>()
   readonly #capacity: number
-  /** Number of counts that were dropped before their end, because the table was full. */
+  /** Number of counts that were dropped before they expired, because the table was full. */
   evicted = 0
 
   constructor(capacity: number) {
@@ -70,7 +76,7 @@ export class Counts {
     return { result, level: next.level, timeToLive: next.expiresAt - now, age: Math.max(0, now - next.refilledAt) }
   }
 
-  /** Returns the counts of these keys, without the missing ones. */
+  /** Returns the counts of these keys. Skips a key that has no count, or whose count has expired. */
   read(keys: ReadonlyArray<string>, now: number): Array<KeyedCount> {
     return keys.flatMap((key) => {
       const entry = this.#find(key, now)
@@ -78,14 +84,17 @@ export class Counts {
     })
   }
 
-  /** Keeps the stricter of the two counts. So a count can arrive twice, or late. */
+  /**
+   * Merges a count from another node by keeping the stricter one: the window with more used tokens, or the bucket that
+   * is full later. So it does no harm if a count arrives twice, or late.
+   */
   merge(key: string, { age, level, timeToLive }: Count, sender: string, now: number): void {
     const own = this.#find(key, now)
     const isStricter = own === undefined || (isWindow(key) ? level > own.level : now + timeToLive > own.expiresAt)
     if (isStricter && timeToLive > 0) this.#set(key, makeEntry(level, now + timeToLive, now - age, sender), now)
   }
 
-  /** Records that a node may have lost its counts. */
+  /** Records that a node may have lost its counts, so that the next hand-over sends them to that node again. */
   forget(name: string): void {
     for (const entry of this.#entries.values()) if (entry.knownTo === name) entry.knownTo = undefined
   }

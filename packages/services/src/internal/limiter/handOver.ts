@@ -1,4 +1,21 @@
-/** Moves counts to the owners of their keys. The same rule serves a join, a stop, a crash and the end of a partition. */
+/**
+ * Moves the counts of rate limits between nodes when the owners of their keys change.
+ *
+ * A count is the state of one limit, and one node owns each key. There is a single rule: a node sends each of its
+ * counts to the current owner, unless that owner is known to have it. This covers a join, a stop, a crash and the end
+ * of a partition. For example, a join looks like this:
+ *
+ * ```text
+ * joining node                each peer
+ *   greet               ->    learns of the new node
+ *   handOver, as Owner  ->    scans its counts
+ *                       <-    merge, with the counts that the new node owns
+ *                       <-    answer to handOver
+ * ```
+ *
+ * Until the hand-over is complete, the peers are "sources": the new owner reads their count of a key before it answers
+ * a check of that limit.
+ */
 import * as Arr from "effect/Array"
 import * as Effect from "effect/Effect"
 import * as FiberMap from "effect/FiberMap"
@@ -14,7 +31,10 @@ import type { Peers } from "./peers.ts"
 /** Maximum duration of a hand-over, in milliseconds. */
 export const handOverTimeout = 10_000
 
-/** A former owner stays a source for this time. If several nodes join at once, a count can take a detour. */
+/**
+ * Time for which a former owner remains a source after its hand-over. If several nodes join at once, a count can first
+ * go to another new node, and so reach its final owner later.
+ */
 const detourTime = "1 second"
 
 /** Minimum time between two scans of the counts in the background. */
@@ -67,7 +87,7 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ti
     runForPeer(newOwner, Effect.andThen(request(newOwner), release(newOwner)))
   })
 
-  // a member refuses calls until it has learned of this node
+  // Greets a peer repeatedly until it answers, because a member refuses calls until it has learned of this node.
   const introduce = (name: string) =>
     peers.greet(name).pipe(
       Effect.repeat({

@@ -1,4 +1,7 @@
-/** Assigns each key to one node by consistent hashing. */
+/**
+ * Assigns the key of each rate limit to one node, its owner, by consistent hashing. The candidates are the nodes with
+ * the role `Owner`, or those with the role `Joining` if there is no such node.
+ */
 import * as HashRing from "effect/HashRing"
 import * as PrimaryKey from "effect/PrimaryKey"
 import type { Role } from "./messages.ts"
@@ -11,7 +14,7 @@ const ringOf = (names: ReadonlyArray<string>) => {
   return (key: string) => HashRing.get(ring ??= HashRing.addMany(HashRing.make<Owner>(), nodes), key)?.name
 }
 
-/** One node's view of the owners. A change of a role or of a link makes a new view. */
+/** An immutable view of the owners. The node makes a new one when a role or the reachability of a peer changes. */
 export class KeyOwners {
   /** The other nodes that this node can reach. */
   readonly peers: ReadonlyArray<string>
@@ -34,12 +37,15 @@ export class KeyOwners {
     this.#reachesAll = reachable.length === all.length
   }
 
-  /** Returns the first owner that this node can reach, or else this node. */
+  /** Returns the owner of a key among the nodes that this node can reach. If there is none, returns this node. */
   ownerOf(key: string): string {
     return this.#rings.reachable(key) ?? this.#self
   }
 
-  /** Like `ownerOf`. But before this node replaces an owner, it asks a peer, which may still reach that owner. */
+  /**
+   * Returns the node to which this node first sends a request for a key. Normally this is the owner. If the owner is
+   * unreachable, this node does not take over the key at once. It asks another peer, which may still reach the owner.
+   */
   firstHopOf(key: string): string {
     if (this.#reachesAll) return this.ownerOf(key)
     return this.#rings.all(key) === this.#self ? this.#self : this.#rings.relays(key) ?? this.#self

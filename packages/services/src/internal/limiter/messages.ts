@@ -1,4 +1,19 @@
-/** The calls between the rate limiters of the nodes. All times are relative, so the clocks may differ. */
+/**
+ * The RPCs between the rate limiters of the nodes.
+ *
+ * One node owns each key, and keeps its "count", the state of the limit. A "check" is one request to consume tokens.
+ *
+ * ```text
+ * call       the caller sends     the receiver
+ * greet      its role             answers, which shows that it is reachable
+ * check      a batch of checks    answers each check, or forwards it to the owner
+ * read       keys                 returns its counts for these keys
+ * merge      counts               keeps the stricter count for each key, and returns its own role
+ * handOver   its role             sends its counts to their owners, and then answers
+ * ```
+ *
+ * All times are durations, so the clocks of the nodes may differ.
+ */
 import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schema from "effect/Schema"
@@ -15,10 +30,10 @@ export const maxHops = 3
 
 const batchOf = <S extends Schema.Top>(item: S) => Schema.Array(item).check(Schema.isMaxLength(maxBatch))
 
-// Effect accepts infinite limits and windows
+// This is not `Schema.Finite`, because Effect's rate limiter accepts infinite limits and windows.
 const Amount = Schema.Number
 
-/** The first character names the algorithm: see `keyOf`. */
+/** The key of a count. It begins with `w` for a fixed window, or `b` for a token bucket: see `keyOf` in `counts.ts`. */
 const Key = Schema.String.check(Schema.isMaxLength(maxKeyLength))
 
 export const Role = Schema.Literals(["Joining", "Owner", "Leaving"])
@@ -32,7 +47,7 @@ export interface Check {
   readonly allowOverflow: boolean
 }
 
-/** Sizes in bytes: see `packing.ts`. */
+/** The sizes of one number, one check and one answer in the binary format of `packing.ts`, in bytes. */
 export const fieldSize = 8
 export const checkSize = 5 * fieldSize
 export const answerSize = 4 * fieldSize
@@ -51,7 +66,10 @@ const Count = Schema.Struct({
 })
 export type Count = typeof Count.Type
 
-/** `result` is the level with the tokens of the check, even if the check was refused. */
+/**
+ * The answer to a check. `level` is the state afterwards. `result` is the level as if the tokens were granted, even if
+ * they were refused. For example, asking a bucket with 2 tokens for 3 gives the result -1 and the level 2.
+ */
 export type Answer = Count & { readonly result: number }
 
 const KeyedCount = Schema.Struct({ ...Count.fields, key: Key })
@@ -59,7 +77,10 @@ export type KeyedCount = typeof KeyedCount.Type
 
 const adaptive = { key: Schema.String, tokens: Amount }
 
-/** A call carries the role of its sender, so the receiver never acts on an older role. */
+/**
+ * Each call, except those for adaptive limits, carries the caller's role. So the receiver never acts on an outdated
+ * one.
+ */
 export class Requests extends RpcGroup.make(
   Rpc.make("greet", { payload: { role: Role } }),
   Rpc.make("check", {

@@ -1,10 +1,13 @@
 /**
- * Packs the numbers of checks and answers into rows of little-endian doubles. With a struct schema for each row, the
- * encoding takes about a third of a check's time.
+ * Encodes batches of rate limit checks and their answers as rows of little-endian doubles, one row for each. This is
+ * faster than a struct schema for each row, whose encoding takes about a third of the total time of a check.
  */
 import { type Answer, answerSize, type Check, checkSize, fieldSize, maxBatch } from "./messages.ts"
 
-/** The id of a trip and the index identify a check, whichever path it takes. */
+/**
+ * A check with its position in the original batch. The id of that batch (its "trip") and the index together identify
+ * the check, also after it was forwarded to another node.
+ */
 export interface NumberedCheck {
   readonly index: number
   readonly check: Check
@@ -41,7 +44,7 @@ export const packChecks = (checks: ReadonlyArray<NumberedCheck>) => ({
 export const unpackChecks = (keys: ReadonlyArray<string>, rows: Uint8Array): Array<NumberedCheck> => {
   const next = readerOf(rows)
   return keys.map((key) => ({
-    // the remainder bounds the number of answers that a node remembers for one trip
+    // Keep the index below `maxBatch`, so that a peer cannot make this node remember more answers for one batch.
     index: (next() >>> 0) % maxBatch,
     check: { key, tokens: next(), limit: next(), refillMillis: next(), allowOverflow: next() === 1 }
   }))

@@ -1,4 +1,10 @@
-/** Tracks the nodes that have a rate limiter: their roles, and whether they answer calls. */
+/**
+ * Tracks the nodes that have a rate limiter: their roles, and whether they answer calls.
+ *
+ * A node is first `Joining`, then the `Owner` of a share of the keys, and finally `Leaving`. It publishes its role in
+ * `Presence`, and also states it in its calls. A peer that fails to answer a call counts as unreachable, and other
+ * nodes take over its keys until it answers again.
+ */
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import * as Presence from "@effect-gossip/core/presence/Presence"
 import * as MemberRpc from "@effect-gossip/core/rpc/MemberRpc"
@@ -15,19 +21,25 @@ export class Roles extends Presence.Service<Roles>()(endpoint, {
   waitForSync: false
 }) {}
 
-/** For this time, a role from a call overrides the role from `Presence`. */
+/** A role that a peer states in a call is used immediately. After this time, the role is read from `Presence` again. */
 const hintLifetime = "10 seconds"
 
 const retryInterval = "500 millis"
 
-/** Waits in two steps. If this process was blocked, it can then read an answer that has arrived in the meantime. */
+/**
+ * Fails after `millis`, as the timeout of a call. It sleeps in two steps: if this process was blocked during the first,
+ * the second gives it time to read an answer that has arrived in the meantime.
+ */
 const silence = (millis: number) =>
   Effect.sleep(0.8 * millis).pipe(
     Effect.andThen(Effect.sleep(0.2 * millis)),
     Effect.andThen(Effect.fail({ message: `no answer within ${Math.round(millis)} ms` }))
   )
 
-/** `newOwner` is a node that was an owner before this node knew it, for example beyond a partition. */
+/**
+ * Called when a role or the reachability of a peer changes. `newOwner` is set if a previously unknown node appears that
+ * already is an owner, for example at the end of a partition.
+ */
 type Listener = (newOwner: string | undefined) => void
 
 export type Peers = Effect.Success<ReturnType<typeof make>>
@@ -66,7 +78,8 @@ export const make = Effect.fnUntraced(function*(answerTime: number) {
   const greet = (name: string) =>
     Effect.suspend(() => Effect.isSuccess(Effect.raceFirst(to(name).greet({ role: role() }), silence(answerTime))))
 
-  // only a call shows that calls work: a probe can succeed through other members
+  // Greets an unreachable peer until it answers. The status of the member would not be enough, because a probe of the
+  // failure detector can succeed through other members while direct calls fail.
   const recover = Effect.fnUntraced(function*(name: string) {
     while (unreachable.has(name) && !(yield* greet(name))) yield* Effect.sleep(retryInterval)
     if (unreachable.delete(name)) changed()

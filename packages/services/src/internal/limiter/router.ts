@@ -1,4 +1,18 @@
-/** Brings each check to the owner of its key. The checks of one tick travel together, and share their timers. */
+/**
+ * Sends each rate limit check (a request to consume tokens) to the node that owns its key.
+ *
+ * ```text
+ * caller              another peer            owner
+ *   check  ---------------------------------> consumes the tokens, and answers
+ * if the owner does not answer:
+ *   check  ---------> check ----------------> answers; or the peer finds that it cannot reach the owner either
+ * ```
+ *
+ * Each node skips the owners that it cannot reach, so the key then moves to the next node on the hash ring. When the
+ * deadline has passed, a node decides with the last count that it has seen.
+ *
+ * The checks that begin in the same tick travel in one batch, and share their timers.
+ */
 import * as Arr from "effect/Array"
 import * as Effect from "effect/Effect"
 import { monotonicTime } from "../monotonicTime.ts"
@@ -17,14 +31,23 @@ interface Waiting extends NumberedCheck {
 
 type Batch = ReadonlyArray<Waiting>
 
-/** The checks that have started together. */
+/**
+ * Describes a batch of checks that have started together. The id stays the same when checks are forwarded, and `hops`
+ * counts the nodes that they have travelled to.
+ */
 interface Trip {
   readonly id: string
   readonly hops: number
   readonly deadline: number
 }
 
-/** Parts of the timeout. A node that serves a call gives up before its caller, so the caller blames the right node. */
+/**
+ * Fractions of the option `timeout`. `call` limits the first call to a peer. `serving` is the time in which that peer
+ * must answer, and `nestedCall` limits each call that forwards checks or reads counts.
+ *
+ * A peer gives up before its caller does. Otherwise the caller would mark the peer as unreachable, although only the
+ * node behind that peer is.
+ */
 export const shares = { call: 0.5, serving: 0.4, nestedCall: 0.25 }
 
 const concurrently = { concurrency: "unbounded", discard: true } as const
@@ -52,7 +75,7 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ha
     }
   }
 
-  /** Decides in place of the owners, which get the counts later. */
+  /** Answers checks on this node in place of their owners, and schedules sending the changed counts to the owners. */
   const substitute = (batch: Batch, trip: Trip): void => {
     countHere(batch, trip)
     handOver.schedule()
@@ -63,6 +86,10 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ha
     for (const count of found) counts.merge(count.key, count, source, now())
   }, Effect.ignore())
 
+  /**
+   * Answers checks on this node. During a hand-over, it first merges the counts of the former owners. If the owners
+   * have changed in the meantime, it routes the checks again.
+   */
   const decide = Effect.fnUntraced(function*(batch: Batch, trip: Trip, owners: ReturnType<Peers["owners"]>) {
     const sources = handOver.sources()
     if (sources.length > 0) {

@@ -1,4 +1,4 @@
-/** Serves the calls of other rate limiters. */
+/** Handles the RPCs from the rate limiters of other nodes. `messages.ts` describes the calls. */
 import * as MemberRpc from "@effect-gossip/core/rpc/MemberRpc"
 import * as Effect from "effect/Effect"
 import * as FiberSet from "effect/FiberSet"
@@ -55,7 +55,10 @@ export const make = Effect.fnUntraced(function*({ adaptive, counts, handOver, pe
   )
 
   return {
-    /** Waits for the running checks. If the server closed earlier, their callers would count them again. */
+    /**
+     * Waits until all checks that peers have sent are answered. If the server closed before that, the callers would
+     * repeat these checks elsewhere, and the tokens would be consumed twice.
+     */
     drain: FiberSet.awaitEmpty(running)
   }
 })

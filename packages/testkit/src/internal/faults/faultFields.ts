@@ -1,4 +1,4 @@
-/** Fields that faults and operations have in common. */
+/** Schemas and helpers for the fields that faults and operations (such as a deploy) have in common. */
 import * as Duration from "effect/Duration"
 import * as Schema from "effect/Schema"
 import type { At } from "../../Fault.ts"

@@ -1,4 +1,10 @@
-/** Generates random schedules of faults, and simplifies a schedule that failed. */
+/**
+ * Generates random schedules of faults, and shrinks a schedule with which a run has failed.
+ *
+ * A schedule is a list of faults and operations (such as a deploy), each with a start time `at` and often a duration
+ * `for`. The generator describes the allowed schedules as a schema, from which Effect's `Arbitrary` draws values. To
+ * shrink a schedule means to propose simpler ones, as in property-based testing.
+ */
 import * as Arbitrary from "effect/Arbitrary"
 import * as Schema from "effect/Schema"
 import type { Fault, Group, Kind, Schedule } from "../../Fault.ts"
@@ -23,7 +29,7 @@ export interface Bounds {
   /** Shortest and longest duration of a fault. */
   readonly shortest: number
   readonly longest: number
-  /** Whether some faults last for minutes, in spite of `longest`. */
+  /** Whether some faults last 61 s to 3 minutes, even if that is longer than `longest`. */
   readonly hasLongFaults: boolean
   /** Whether a crashed node may stay down. */
   readonly stayAway: boolean
@@ -34,7 +40,10 @@ export interface Bounds {
   readonly driftRates: ReadonlyArray<number>
 }
 
-/** Delays of answers, in milliseconds. A default lease lasts 3 s, and must survive the first two. */
+/**
+ * The possible delays of a store's answers in an outage of the mode `late`, in milliseconds. A lease lasts 3 s by
+ * default, and its holder must not lose it at a delay of 600 or 1100 ms.
+ */
 const lateness = [600, 1100, 2000, 5000]
 
 const between = (minimum: number, maximum: number) => Schema.Int.check(Schema.isBetween({ minimum, maximum }))
@@ -54,7 +63,10 @@ export const arbitrary = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
   return Arbitrary.map(Arbitrary.all([operations, faults(bounds)]), (parts) => parts.flat())
 }
 
-/** Durations, with `odds` short ones for each long one. These outlast timeouts and retention periods of one minute. */
+/**
+ * Returns the schema of durations. With `hasLongFaults`, it draws `odds` short durations for each long one. A long
+ * duration is at least 61 s, so that it exceeds timeouts and retention periods of one minute.
+ */
 const spans = ({ hasLongFaults, longest, shortest }: Bounds, odds: number): Schema.Codec<number> => {
   const short = between(shortest, longest)
   if (!hasLongFaults) return short
@@ -93,8 +105,8 @@ const faults = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
   const guests = ["guest0", "guest1"].filter((name) => !bounds.nodes.includes(name))
   const protocol = Schema.Literals(["UDP", "TCP"])
   const oneWay = Schema.optionalKey(Schema.Boolean)
-  // the second group; without it, the fault applies to all other nodes; `withoutOverlap` removes nodes that are in both
-  // groups
+  // The optional second group of a fault. Without it, the fault applies between the first group and all other nodes.
+  // The two groups are drawn independently, so `withoutOverlap` later removes the common nodes from this one.
   const other = Schema.optionalKey(group)
   const restart = {
     at,
@@ -192,8 +204,9 @@ const faults = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
 }
 
 /**
- * Turns half of the crashes into kills, and lets half of the firewalls for TCP reject it. The start time decides, because
- * a further draw would change the schedules of all recorded seeds.
+ * Turns half of the crashes into kills (if `killsToo` is set), and makes half of the TCP firewalls reject packets
+ * instead of dropping them. A fault is changed if its start time is odd. This function draws no random number, because
+ * an additional draw would change the schedules of all recorded seeds.
  */
 const variantOf = (fault: Fault, killsToo: boolean): Fault => {
   if (fault.at % 2 === 0) return fault
@@ -253,7 +266,10 @@ const maxMerged = 6
 export const shrink = (schedule: Schedule, from = 0): ReadonlyArray<Schedule> =>
   shrinkList(schedule, from, simplerFaults)
 
-/** Removes and merges elements, and simplifies their times. `variantsOf` simplifies their other properties. */
+/**
+ * Returns simpler variants of a list: with fewer elements, with two elements merged, or with a simpler start time or
+ * duration for one element. `variantsOf` simplifies the other properties of an element.
+ */
 const shrinkList = <A extends { readonly at: number; readonly for?: number }>(
   list: ReadonlyArray<A>,
   from: number,
@@ -319,8 +335,8 @@ const smallerGroups = (group: Group): ReadonlyArray<Group> =>
   group.length <= 1 ? [] : group.map((_, index) => group.toSpliced(index, 1))
 
 /**
- * Returns shorter or rounder alternatives to the duration `millis`. Each is simpler than `millis`, so that shrinking
- * cannot continue forever.
+ * Returns shorter or rounder alternatives to the duration `millis`. For example, 4321 gives 4000, 4300, 2160 and 0.
+ * Each alternative is simpler than `millis`, so that shrinking cannot continue forever.
  */
 const simplerSpans = (millis: number, least = 0): ReadonlyArray<number> => {
   const grain = millis % 1000 === 0 ? 1000 : millis % 100 === 0 ? 100 : 1

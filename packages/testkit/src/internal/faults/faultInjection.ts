@@ -1,4 +1,10 @@
-/** Starts the faults of a schedule in a simulation, and ends them. */
+/**
+ * Starts and ends the faults of a simulation at their scheduled times.
+ *
+ * An injected fault is first pending, then active, and then ended. A fault without an end, such as a clock jump, takes
+ * effect once and never counts as active. A schedule can also contain operations, such as a deploy. `orchestrator.ts`
+ * performs them, one at a time.
+ */
 import * as Addresses from "@effect-gossip/core/Address"
 import type * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
@@ -119,7 +125,7 @@ export const make = Effect.fnUntraced(function*<R>(
   // faults of one node
   // ---------------------------------------------------------------------------
 
-  /** Active faults by kind and node, oldest first. */
+  /** The active faults, oldest first. The key consists of the kind and the node, for example `Pause n1`. */
   const stacks = new Map<string, Set<Entry>>()
   const stackOf = ({ _tag }: Pick<Fault.Fault, "_tag">, { info }: Node<R>): Set<Entry> => {
     const key = `${_tag} ${info.name}`
@@ -147,7 +153,7 @@ export const make = Effect.fnUntraced(function*<R>(
     return { end }
   }
 
-  // a pause is over when the paused process ends
+  // When a process ends, remove the pause faults of its node, because a pause applies only to that process.
   nodes.onEnd = (node) => {
     for (const entry of stacks.get(`Pause ${node.info.name}`) ?? []) forget(entry)
     stacks.delete(`Pause ${node.info.name}`)
@@ -155,14 +161,14 @@ export const make = Effect.fnUntraced(function*<R>(
   }
 
   /**
-   * Crashes or kills a node. If crashes overlap, the node restarts when the last of them ends. A node that was already down
-   * before the crash stays down.
+   * Crashes or kills a node. If crashes overlap, the node restarts when the last of them ends. A node that was already
+   * down before the crash stays down.
    */
   const crash = Effect.fnUntraced(function*(entry: Entry, fault: typeof Fault.Crash.Type | typeof Fault.Kill.Type) {
     const node = yield* nodes.get(fault.node)
     const crashes = stackOf({ _tag: "Crash" }, node)
     if (!isUp(node) && crashes.size === 0) return withoutEnd
-    // earlier crashes are over if the node has been started in another way
+    // If the node is up, it has been started in another way since the earlier crashes. Forget those crashes.
     if (isUp(node)) crashes.clear()
     crashes.add(entry)
     if (isUp(node)) yield* (fault._tag === "Kill" ? nodes.kill : nodes.crash)(fault.node)
@@ -173,7 +179,7 @@ export const make = Effect.fnUntraced(function*<R>(
       if (crashes.size > 0 || isUp(node) || !node.isWanted) return Effect.void
       const id = fault.id === undefined ? undefined : `${fault.node}-${node.starts + 1}`
       return nodes.start(fault.node, { address: fault.address, id }).pipe(
-        // a process may refuse to start on a failing disk, so try again as a supervisor does
+        // A process may refuse to start on a failing disk. In that case, try again after 1 s, as a supervisor does.
         Effect.catch((error) => hasBadDisk() ? Effect.sync(() => void schedule(1000, end)) : Effect.fail(error)),
         Effect.ensuring(Effect.sync(disturb))
       )
@@ -210,8 +216,8 @@ export const make = Effect.fnUntraced(function*<R>(
   // ---------------------------------------------------------------------------
 
   /**
-   * Runs an effect while hiding the network's notes from observers, because the `FaultBegan` event already describes
-   * the change.
+   * Runs an effect that changes the network, and hides the resulting `Note` events from observers. They would only
+   * repeat the `FaultBegan` event, which already describes the change.
    */
   const withoutNotes = <A, E>(effect: Effect.Effect<A, E>): Effect.Effect<A, E> =>
     Effect.suspend(() => {
@@ -311,6 +317,7 @@ export const make = Effect.fnUntraced(function*<R>(
   // ---------------------------------------------------------------------------
 
   const orchestrator = Orchestrator.make(nodes, timing.now, (fault) => injection.inject(fault))
+  /** Ensures that only one operation runs at a time. */
   const turn = Semaphore.makeUnsafe(1)
   const aborted = Latch.makeUnsafe()
   let operations = 0

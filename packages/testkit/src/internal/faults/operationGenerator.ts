@@ -1,10 +1,14 @@
-/** Generates random operations, and simplifies one. */
+/**
+ * Generates random operations (deploys, scaling and restarts) for a search, and simplifies the operations of a run that
+ * has failed.
+ */
 import * as Schema from "effect/Schema"
 import type { Kind, Operation } from "../../Operation.ts"
 
 /**
- * The cluster shrinks to `nodes`, and grows again with the old disks. Independent operations would rarely come in this
- * order, so the search draws them together.
+ * A scale-down that is undone later. The cluster scales down to `nodes` nodes. After the duration `for`, the removed
+ * nodes return with their old disks. Independent random operations would rarely come in this order, so the search draws
+ * them together.
  */
 export interface Absence {
   readonly _tag: "Absence"
@@ -15,22 +19,25 @@ export interface Absence {
   readonly last?: Operation
 }
 
+/** One random value of the generator. `operationsOf` expands it into one to three operations. */
 export type Draw = Operation | Absence
 
 export interface Bounds {
   readonly kinds: ReadonlyArray<Kind>
-  /** The first number of nodes. */
+  /** The number of nodes with which the cluster starts. */
   readonly size: number
   readonly at: Schema.Codec<number>
-  /** Duration of an absence or a firewall. */
+  /** The duration of an `Absence`, or of the firewall between the old and the new nodes of a deploy. */
   readonly span: Schema.Codec<number>
 }
 
 const startups = [2000, 10_000, 40_000]
 
 /**
- * Returns the schema of the draws of a search. In each union, the members with more properties come first: shrinking
- * decodes a draw with the first member that fits, and drops all other properties.
+ * Returns the schema from which a search draws its operations.
+ *
+ * In each union, the members with more properties must come first. Shrinking decodes a value with the first member that
+ * fits, so a smaller member would drop the other properties.
  */
 export const schema = ({ at, kinds, size, span }: Bounds): Schema.Codec<Draw> => {
   const version = Schema.optionalKey(Schema.Literals([1, 2]))
@@ -38,7 +45,7 @@ export const schema = ({ at, kinds, size, span }: Bounds): Schema.Codec<Draw> =>
   const sizes = [...new Set([1, size - 1, size + 1, 2 * size])].filter((nodes) => nodes >= 1 && nodes <= 1000)
   const startup = Schema.Literals(startups)
   const cutOff = Schema.Struct({ for: span, protocol: Schema.optionalKey(Schema.Literals(["UDP", "TCP"])) })
-  /** Half of the deploys have no difficulties. */
+  /** Adds a firewall (`cutOff`) or a slow start (`startup`) to half of the deploys. */
   const deploy = <Fields extends Schema.Struct.Fields>(plain: Schema.Struct<Fields>) =>
     Schema.Union([
       Schema.Struct({ ...plain.fields, cutOff, startup: Schema.optionalKey(startup) }),
@@ -66,7 +73,8 @@ export const schema = ({ at, kinds, size, span }: Bounds): Schema.Codec<Draw> =>
   const absence = Schema.TaggedStruct("Absence", { at, for: span, nodes: Schema.Literals(fewer) })
   const restarts = operations.filter((operation) => !variants.Scale.includes(operation))
   if (restarts.length === 0) return Schema.Union([...operations, absence])
-  // half of the draws are the hardest case: the only node restarts, and forgets what it had in memory
+  // Half of the absences are the hardest case: only one node remains, and it restarts before the others return. So it
+  // loses everything that it had in memory.
   const hardest = Schema.Struct({ ...absence.fields, nodes: Schema.Literal(1), last: Schema.Union(restarts) })
   const any = Schema.Struct({ ...absence.fields, last: Schema.optionalKey(Schema.Union(restarts)) })
   return Schema.Union([...operations, Schema.Union([hardest, any])])
@@ -85,7 +93,10 @@ export const operationsOf = (draw: Draw, size: number): ReadonlyArray<Operation>
 
 type Shorten = (millis: number) => ReadonlyArray<number>
 
-/** Returns the variants of a draw that lack one part or optional property, keep the names, or are smaller or shorter. */
+/**
+ * Returns simpler variants of a draw. Each variant makes one change: it omits a part of an `Absence` or an optional
+ * property, scales to fewer nodes, shortens a duration, or lets a rolling deploy keep the names of the nodes.
+ */
 export const simpler = (draw: Draw, shorten: Shorten): ReadonlyArray<Draw> => {
   if (draw._tag !== "Absence") return simplerOperations(draw, shorten)
   const { last, ...rest } = draw

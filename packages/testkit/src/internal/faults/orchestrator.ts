@@ -1,4 +1,10 @@
-/** Performs operations on the nodes of a simulation. The module `Operation` states the rules. */
+/**
+ * Performs deploys, scaling and restarts on the nodes of a simulation, as an orchestrator such as Kubernetes does. The
+ * module `Operation` states the rules.
+ *
+ * The "fleet" is the set of nodes that should be running when an operation begins. A "successor" is a new node that
+ * replaces an old one in a deploy: `n0.1` is the successor of `n0`.
+ */
 import { Readiness } from "@effect-gossip/core/node/Readiness"
 import * as Arr from "effect/Array"
 import * as Context from "effect/Context"
@@ -30,7 +36,7 @@ export interface Orchestrator {
 const together = <A>(items: ReadonlyArray<A>, step: (item: A) => Step): Step =>
   Effect.forEach(items, step, { concurrency: "unbounded", discard: true })
 
-/** Returns the reasons why a node is not ready. */
+/** The readiness probe. Returns the reasons why a node is not ready, or an empty list if it is ready. */
 const probe = Effect.fnUntraced(function*<R>({ earlyReadiness, process, starting, time }: Node<R>) {
   const readiness = process === undefined ? starting && earlyReadiness : Context.getUnsafe(process.services, Readiness)
   if (readiness === undefined || time.isPaused) return ["its process does not answer"]
@@ -63,7 +69,8 @@ export const make = <R>(
     const attempt = Effect.gen(function*() {
       if (isUp(node)) return yield* poll
       if (node.startup === 0) return yield* Effect.andThen(nodes.start(name), poll)
-      // a platform does not wait with its probes until a slow application has started
+      // The application starts slowly. Start it in a separate fiber and probe it in the meantime, because a real
+      // platform does not delay its readiness probes either.
       const start = yield* Effect.forkDetach(nodes.start(name))
       yield* Effect.raceFirst(Effect.delay(poll, probeInterval), Effect.andThen(Fiber.join(start), Effect.never))
     }).pipe(Effect.catch(({ message }) => Effect.sync(() => void (problems = [message]))))
@@ -111,7 +118,10 @@ export const make = <R>(
     group.forEach(reuse)
   })
 
-  /** Returns the firewall of a deploy that starts now. `admit` moves nodes to its new side. */
+  /**
+   * Returns the firewall that separates the new processes of a deploy from the old ones. Its duration counts from this
+   * call. `admit` moves nodes to the side of the new processes, and `remove` ends the firewall.
+   */
   const firewallOf = (fleet: ReadonlyArray<Node<R>>, cutOff: Rollout["cutOff"]) => {
     const endsAt = now() + (cutOff?.for ?? 0)
     const fresh: Array<Node<R>> = []

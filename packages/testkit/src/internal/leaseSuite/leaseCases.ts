@@ -1,4 +1,4 @@
-/** The behaviour of `Lease` on three nodes, for every store. */
+/** Test cases of `LeaseStoreSuite` that run `Lease` on three nodes. They must pass with every `LeaseStore`. */
 import type { GossipError } from "@effect-gossip/core/Gossip"
 import type * as Lease from "@effect-gossip/core/lease/Lease"
 import type { LeaseError } from "@effect-gossip/core/lease/Lease"

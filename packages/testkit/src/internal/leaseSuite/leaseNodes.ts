@@ -17,7 +17,7 @@ export interface LeaseNode {
   readonly lease: Lease.Lease["Service"]
   readonly scope: Scope.Scope
   readonly stop: Effect.Effect<void>
-  /** Destroys all that the node sends, also on connections, and blocks its writes to the store. */
+  /** Isolates the node: its datagrams and connections carry no more data, and its writes to the store block. */
   readonly cutOff: Effect.Effect<unknown>
 }
 
@@ -26,6 +26,7 @@ const names = ["n1", "n2", "n3"] as const
 export const eventually = <A, E>(effect: Effect.Effect<A, E>, until: (value: A) => boolean) =>
   Effect.repeat(effect, { until, schedule: Schedule.spaced("50 millis") })
 
+/** Wraps the store and the transport of a node, so that closing the latch `link` isolates the node. */
 const layerGated = (store: LeaseStore["Service"], link: Latch.Latch) =>
   Layer.merge(
     Layer.succeed(LeaseStore, {

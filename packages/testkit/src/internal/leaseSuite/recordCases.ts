@@ -1,4 +1,7 @@
-/** The contract of a `LeaseStore`. Each case gets the stores of two processes. */
+/**
+ * Test cases of `LeaseStoreSuite` that check the operations of a `LeaseStore` directly. Each case gets two stores that
+ * use the same storage, as two processes would.
+ */
 import type { LeaseError } from "@effect-gossip/core/lease/Lease"
 import { type LeaseStore, maxValueSize } from "@effect-gossip/core/lease/LeaseStore"
 import { assert } from "@effect/vitest"

@@ -1,4 +1,4 @@
-/** Bit errors in datagrams. */
+/** Simulates bit errors in datagrams. */
 import type * as Random from "effect/Random"
 
 /** Maximum number of flipped bits in a datagram. */

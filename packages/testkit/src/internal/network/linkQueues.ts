@@ -32,7 +32,7 @@ export class LinkQueue {
     return this.datagramsUntil = Math.min(start + duration(size, bandwidth), now + day)
   }
 
-  /** Adds a flight of a connection to the queue. Returns the time at which it will have been sent. */
+  /** Adds `size` bytes of a TCP connection to the queue. Returns the time at which they will have been sent. */
   stream(now: number, size: number, bandwidth: number): number {
     this.setBandwidth(now, bandwidth)
     return this.busyUntil = this.append(now, size, bandwidth)

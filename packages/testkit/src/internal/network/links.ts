@@ -29,7 +29,7 @@ export interface InvalidSetting {
   readonly problem: string
 }
 
-/** Checks the given properties. */
+/** Validates the properties that `options` contains, and converts them to the form of `CompiledLink`. */
 export const compile = (options: Partial<Link>): Result.Result<Partial<CompiledLink>, InvalidSetting> =>
   Result.gen(function*() {
     const link: Partial<CompiledLink> = {}
@@ -39,7 +39,7 @@ export const compile = (options: Partial<Link>): Result.Result<Partial<CompiledL
     return link
   })
 
-/** Checks all properties of a link. */
+/** Like `compile`, for options that contain all properties of a link. */
 export const compileAll = (options: Link): Result.Result<CompiledLink, InvalidSetting> =>
   Result.map(compile(options), (link) => link as CompiledLink)
 

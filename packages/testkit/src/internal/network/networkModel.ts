@@ -97,7 +97,7 @@ export class Network implements MemoryTransport.NetworkModel {
     const isSpoofed = link.spoofing > 0 && endpoint.spoofing.nextDoubleUnsafe() < link.spoofing
     const source = isSpoofed ? this.endpoints.draw(endpoint.spoofing) : trueSource
     let arriving = source === from ? packet : { from: source, payload: packet.payload }
-    // corrupt the datagram only if it has bits to flip, and if at least one copy of it can arrive
+    // Corrupt the datagram only if it is not empty and can still arrive. A lost datagram can arrive as its duplicate.
     if (flips !== undefined && size > 0 && (isDuplicated || !isLost)) {
       arriving = { from: source, payload: Corruption.flip(packet.payload, flips) }
       this.corrupted++

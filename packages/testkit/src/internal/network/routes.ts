@@ -44,10 +44,12 @@ export class Routes {
    * out.
    */
   private readonly visible = new Map<Address, ReadonlyArray<Address>>()
+  /** The reverse of `visible`: maps each of its addresses to the identity of the transport. */
   private readonly owners = new Map<Address, Address>()
   private readonly nats = new Map<Address, Nat>()
   /** All NATs, oldest first. If a transport has several, only the latest one applies. */
   private readonly added: Array<readonly [identity: Address, nat: Nat]> = []
+  /** Maps the outside address of each NAT to the identity of the transport behind it. */
   private readonly insides = new Map<Address, Address>()
 
   /** Sets the addresses of a transport. */
@@ -64,15 +66,16 @@ export class Routes {
   }
 
   /**
-   * Returns the identity of the transport with this address, or `undefined` if no transport has it as an additional
-   * address.
+   * Returns the identity of the transport with this address. Returns `undefined` for an unknown address, and also for a
+   * transport whose identity is its only address.
    */
   ownerOf(address: Address): Address | undefined {
     return this.owners.get(address)
   }
 
   /**
-   * Returns the identity of the transport with this address, or `undefined` if the transport now has other addresses.
+   * Returns the identity to which a message for this address goes. An unknown address counts as its own identity.
+   * Returns `undefined` if the address is the identity of a transport that now has only other addresses.
    */
   identityOf(address: Address): Address | undefined {
     return this.owners.get(address) ?? (this.visible.has(address) ? undefined : address)

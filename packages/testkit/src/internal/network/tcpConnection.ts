@@ -1,6 +1,18 @@
 /**
  * A simulated TCP connection: the handshake, the two sockets, and the ways in which they close.
  *
+ * ```text
+ * caller                             callee
+ *   SYN, repeated if unanswered ->
+ *                               <-   SYN-ACK, or a refusal
+ *   "Open" (the final ACK)      ->   accepts the connection
+ *   data                       <->   data
+ *   "Close" (FIN) or a reset   <->   either side can end the connection
+ * ```
+ *
+ * Each socket sends through a `TcpFlow`, which does congestion control and retransmission, and a `TcpPath`, which
+ * applies the latency and loss of the link.
+ *
  * This code plays the part of the kernel. It therefore continues while the process of a node is paused.
  */
 import type { Address } from "@effect-gossip/core/Address"
@@ -13,10 +25,13 @@ import { codes } from "./trace.ts"
 
 /** The time until the first repetition of a SYN, in milliseconds. It doubles with each repetition. */
 const synTimeout = 1000
-/** `tcp_syn_retries`: an attempt fails after 127 seconds. */
+/** How often a SYN is repeated (`tcp_syn_retries` in Linux). An attempt to connect fails after 127 seconds. */
 const synRetries = 6
 
-/** A part of a stream. `Open` is the last step of the handshake. `Open` and `Close` count as one byte each. */
+/**
+ * An element of the stream that a socket sends. `Open` is the last step of the handshake, and `Close` ends the stream.
+ * Each of these two takes one byte position in the stream.
+ */
 type Part = Uint8Array | "Open" | "Close"
 
 export class TcpConnection {
@@ -86,13 +101,16 @@ export class TcpConnection {
   }
 }
 
-/** The state of a connection on one machine. As a `Wire`, it receives the signals of the process on that machine. */
+/**
+ * The kernel's state of a connection on one machine. The process on that machine uses it through the methods of `Wire`:
+ * `data`, `credit`, `close` and `reset`.
+ */
 export class TcpSocket implements Wire {
   readonly connection: TcpConnection
   /** The path to the peer. */
   readonly path: TcpPath
   private state: "New" | "Open" | "Closing" | "Gone" = "New"
-  /** The end of the connection in the process. */
+  /** The local process's side of the connection. It gets the incoming bytes, and the notice of a close or reset. */
   private process: Wire | undefined
   private flow: TcpFlow | undefined
   private readonly undelivered: Array<Part> = []
@@ -128,7 +146,8 @@ export class TcpSocket implements Wire {
     this.path.sender.sockets.delete(this)
     this.path.count("openConnections", -1)
     this.connection.onDropped(outcome)
-    // the peer's retransmissions could no longer affect any process
+    // Also drop the peer's socket if its process has closed it or has never accepted it, because the peer's
+    // retransmissions could no longer affect any process.
     if (this.peer.state === "Closing" || this.peer.state === "New") this.peer.drop(outcome)
   }
 
@@ -142,7 +161,8 @@ export class TcpSocket implements Wire {
     this.write(bytes)
   }
 
-  // Window updates are never lost, so the model needs no window probes.
+  // Sends a window update: the local process has read `count` bytes, so the peer may send that many more. These updates
+  // are never lost, so the model needs no window probes.
   credit(count: number): void {
     this.connection.network.timing.schedule(this.path.latency(), () => this.peer.process?.credit(count))
   }

@@ -1,8 +1,21 @@
 /**
  * One direction of a TCP connection: congestion control and loss recovery, with the constants of Linux.
  *
- * A flow knows only positions in the stream, and no bytes. It sends flights: runs of segments that arrive together or
- * are lost together. Times are in milliseconds.
+ * A flow tracks only byte positions in the stream. The bytes themselves stay in `tcpConnection.ts`. The flow sends data
+ * in "flights". A flight is a run of consecutive segments that arrive together or are lost together. Times are in
+ * milliseconds.
+ *
+ * ```text
+ * sender                               receiver
+ *   flight 0                      ->   (lost)
+ *   flight 1                      ->   keeps it until the gap is filled
+ *                                 <-   ack of flight 1, which shows that flight 0 is lost
+ *   the bytes of flight 0 again   ->   delivers the bytes of both flights
+ *                                 <-   ack
+ * ```
+ *
+ * If no acknowledgement arrives in time, the sender sends a "probe": it repeats the first segment of the oldest
+ * unacknowledged flight.
  */
 import type { Timing } from "../virtualTime/timing.ts"
 
@@ -15,12 +28,12 @@ const minWindow = 2 * segmentSize
 const decrease = 0.7
 const minTimeout = 200
 const maxTimeout = 120_000
-/** `tcp_retries2`: a silent peer ends the connection after about 15 minutes. */
+/** Limits the retransmissions (`tcp_retries2` in Linux). Without an answer, a flow ends after about 15 minutes. */
 const maxRetries = 15
 
 /** The network between the two ends of a flow. */
 export interface Path {
-  /** Returns the size of the next flight, 1 to `count` bytes, and whether random loss hits it. */
+  /** Draws the next flight. Returns its size, from 1 to `count` bytes, and whether it is lost at random. */
   draw(count: number): readonly [size: number, isLost: boolean]
   /** Sends a flight. Returns when it leaves the link's queue, and when the queue has space for the next one. */
   send(size: number, arrive: (() => void) | undefined): { readonly leavesAt: number; readonly nextAt: number }
@@ -65,12 +78,18 @@ export class TcpFlow {
   private mostInFlight = 0
   private window = initialWindow
   private threshold = Infinity
-  /** The loss of a flight before this one does not reduce the window again. */
+  /**
+   * The number of the first flight after the last reduction of the window. Earlier flights no longer change the window,
+   * so that one burst of losses reduces it only once.
+   */
   private recoveryEnd = 0
 
   private roundTrip: number
   private variation: number
-  /** The number of probes since the last acknowledgement. The first is the tail loss probe, the others are timeouts. */
+  /**
+   * The number of probes since the last acknowledgement. The first one is TCP's tail loss probe. Each later one stands
+   * for a retransmission timeout.
+   */
   private probes = 0
   private probeTimer: Timer | undefined
   private nextAt = 0
@@ -147,9 +166,12 @@ export class TcpFlow {
     if (!this.isStopped) this.path.acknowledge(() => this.onAcknowledged(flight, position, sentAt))
   }
 
-  /** Flights arrive in order, so an acknowledgement reveals which earlier flights were lost (RACK, RFC 8985). */
+  /**
+   * Handles the acknowledgement of a flight. Flights arrive in order, so each earlier flight that has not arrived is
+   * lost and must be sent again (RACK, RFC 8985).
+   */
   private onAcknowledged({ number }: Flight, position: number, sentAt: number): void {
-    // RFC 6298
+    // Update the smoothed round-trip time and its variation, as in RFC 6298.
     const error = this.timing.now() - sentAt - this.roundTrip
     this.variation += (Math.abs(error) - this.variation) / 4
     this.roundTrip += error / 8
@@ -172,7 +194,7 @@ export class TcpFlow {
 
   private growWindow(count: number): void {
     const step = this.window < this.threshold ? count : segmentSize * count / this.window
-    // a window that the sender does not use does not grow
+    // Grow the window to at most twice the most bytes that were ever in flight, so that an unused window does not grow.
     this.window = Math.max(this.window, Math.min(this.window + step, 2 * this.mostInFlight))
   }
 
@@ -188,7 +210,8 @@ export class TcpFlow {
     const oldest = this.flights[0]
     if (oldest === undefined) return
     const timeout = this.roundTrip + Math.max(minTimeout, 4 * this.variation)
-    // the peer may delay the acknowledgement of a single segment
+    // Wait longer if only one segment is in flight, because a real peer may delay the acknowledgement of such a
+    // segment.
     const isSingle = this.flights.length === 1 && this.inFlight <= segmentSize
     const queued = oldest.leavesAt - this.timing.now()
     const delay = this.probes === 0

@@ -1,4 +1,10 @@
-/** Carries the packets of one direction of a TCP connection over a simulated link, in order. */
+/**
+ * Carries the packets of one direction of a TCP connection over a simulated link, in order. It applies the latency,
+ * loss and bandwidth of the link, and also partitions and firewalls.
+ *
+ * Data travels in "flights". A flight is a run of consecutive segments that arrive together or are lost together.
+ * `tcpFlow.ts` decides when to send them.
+ */
 import type { Address } from "@effect-gossip/core/Address"
 import type { Counters } from "../../SimulatedNetwork.ts"
 import type { Timing } from "../virtualTime/timing.ts"
@@ -31,7 +37,10 @@ export class TcpPath implements Pick<Path, "draw" | "send"> {
   private readonly callee: Address
   private readonly inTransit: Array<() => void> = []
   private lastArrival = 0
-  /** The result for the segment that ended the previous flight. */
+  /**
+   * Whether the next segment is lost, if `draw` has already decided that. A flight ends before the first segment with a
+   * different result, and that result is kept here for the next flight.
+   */
   private nextIsLost: boolean | undefined
 
   constructor(network: TcpNetwork, from: Address, to: Address, callee: Address) {
@@ -65,7 +74,10 @@ export class TcpPath implements Pick<Path, "draw" | "send"> {
     return [limit, isLost]
   }
 
-  /** Connections fill half of the link's queue, and then take turns. */
+  /**
+   * Sends a flight, and calls `arrive` when it arrives. The returned `nextAt` delays the next flight until the link's
+   * queue is at most half full. So connections fill half of the queue, and then take turns.
+   */
   send(size: number, arrive: (() => void) | undefined): ReturnType<Path["send"]> {
     const { bandwidth, queue } = this.link
     const now = this.network.timing.now()
@@ -73,7 +85,8 @@ export class TcpPath implements Pick<Path, "draw" | "send"> {
     const leavesAt = isLimited ? this.sender.queueTo(this.to, now).stream(now, size, bandwidth) : now
     if (arrive !== undefined && !this.isCut()) {
       this.lastArrival = Math.max(this.lastArrival, leavesAt + this.latency())
-      // a queue keeps the order even if rounding swaps two timers
+      // Each timer runs the oldest callback in `inTransit`, so the packets stay in order even if rounding swaps two
+      // timers.
       this.inTransit.push(arrive)
       this.network.timing.schedule(Math.round((this.lastArrival - now) * 1000) / 1000, this.arriveNext)
     }
@@ -109,6 +122,7 @@ export class TcpPath implements Pick<Path, "draw" | "send"> {
     return this.link.rejectsTcp || this.isSilent()
   }
 
+  /** Whether packets are dropped without any answer, because of a firewall, a NAT, a partition or a crash. */
   private isSilent(): boolean {
     const { partitions, routes } = this.network
     return this.link.blocksTcp || !routes.admits(this.callee) || partitions.between(this.from, this.to) !== undefined

@@ -80,7 +80,7 @@ export class NetworkTrace {
     for (const observer of this.observers) observer(event)
   }
 
-  /** Adds a note to the hash and passes it to the observers. */
+  /** Adds a note to the hash and passes it to the observers. A note is free text, for example about a partition. */
   note(text: string): void {
     this.hash.int(codes.note)
     this.hash.millis(this.at())

@@ -1,4 +1,7 @@
-/** Describes the actions of the application and the failure of a program, for the timeline. */
+/**
+ * Describes the actions of the application and the failure of a program as text, for the timeline of a run. An action
+ * is, for example, a write to a collection, a published message or a call to another node.
+ */
 import type { Action, ActionObserver, CustomAction } from "@effect-gossip/core/internal/testing"
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
@@ -13,7 +16,10 @@ const maxItems = 6
 const maxString = 60
 const maxDepth = 3
 
-/** Formats the start of a value. It never reads from an iterator, because the application may still need it. */
+/**
+ * Formats a value, and shortens long strings and lists. It never reads from an iterator, because the application may
+ * still need the elements.
+ */
 const preview = (value: unknown, depth = 0): string => {
   if (typeof value === "string") {
     return JSON.stringify(value.length > maxString ? `${value.slice(0, maxString)}…` : value)
@@ -35,7 +41,10 @@ const preview = (value: unknown, depth = 0): string => {
   return fields === "" ? "{}" : `{ ${fields} }`
 }
 
-/** The ids of the library's own collections and endpoints, except those that store the values of the application. */
+/**
+ * Matches the ids of the library's own collections and endpoints, whose actions the timeline omits. It does not match
+ * those that store values of the application, such as `KeyValueStore`.
+ */
 const internalId = /^@effect-gossip\/(?!services\/(?:KeyValueStore|Persistence|Invalidations|GossipConfigProvider)\b)/
 
 const isInternal = (action: Action | CustomAction): boolean =>
@@ -52,7 +61,10 @@ const describe = (action: Action | CustomAction): string => {
 const messageOf = (error: unknown): string =>
   error instanceof Error ? error.message || error.name : typeof error === "string" ? error : preview(error)
 
-/** Describes a failure. Adds the values of a failed assertion, if its message has shortened them. */
+/**
+ * Describes a failure. For a failed assertion that has compared objects, it adds the expected and the actual value,
+ * because the assertion's own message may have shortened them.
+ */
 export const describeFailure = (cause: Cause.Cause<unknown>): string => {
   if (Cause.hasInterruptsOnly(cause)) return "interrupted"
   const error = Cause.squash(cause)
@@ -66,10 +78,11 @@ export const describeFailure = (cause: Cause.Cause<unknown>): string => {
 const leaseVerbs = { Granted: "gets", Lost: "loses", Released: "releases" }
 
 /**
- * Returns a function that makes the observer of a process. A crashed process still runs its finalizers, so the observer
- * ignores it as soon as `isAlive` returns false.
+ * Returns a function that makes the `ActionObserver` of a process. A crashed process still runs its finalizers, so the
+ * observer ignores the actions of the process as soon as `isAlive` returns false.
  *
- * An observer runs the same effects with and without a recorder. So a recorded run equals the run that has failed.
+ * The observer runs the same effects whether or not a timeline is being recorded. This matters because a failed run is
+ * repeated to record its timeline, and the repetition must behave in the same way.
  */
 export const actionObservers = (trace: Trace) => {
   let count = 0

@@ -114,7 +114,10 @@ export interface Node<R> {
   starts: number
   /** Time between the start of the gossip node and the start of the application, in milliseconds. */
   startup: number
-  /** The readiness of a process whose application starts late, as `/ready` reports it before the start has ended. */
+  /**
+   * The `Readiness` of a process whose application starts late (see `startup`). It lets a deploy probe the process
+   * while it is still starting, as a request to `/ready` would.
+   */
   earlyReadiness: Readiness["Service"] | undefined
   /** Whether the node should run. A crashed node is still wanted, and a stopped node is not. */
   isWanted: boolean
@@ -134,7 +137,10 @@ export interface Nodes<R> {
   readonly leaseStore: SimulatedLeaseStore.SimulatedLeaseStore
   /** The version that added nodes get. */
   version: number
-  /** Whether an operation has begun. The first node may then go away, so all wanted nodes are the default seeds. */
+  /**
+   * Whether an operation, such as a deploy, has ever begun. Before that, the first node is the default seed. An
+   * operation may remove the first node, so afterwards the default seeds are up to 16 nodes with `isWanted`.
+   */
   isOrchestrated: boolean
   /** Adds a node without starting it. */
   readonly add: (name: string) => Effect.Effect<Node<R>>
@@ -235,7 +241,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
   const seed = options.seed ?? 0
   const registry: Metric.MetricRegistry = new Map()
   const memoMap = yield* Layer.makeMemoMap
-  // build outside the nodes, so that their pauses and crashes do not affect a shared layer
+  // Build a shared layer in the context of the simulation, so that pauses and crashes of a node do not affect it.
   const forkOutside = Effect.runForkWith(yield* Effect.context<never>())
   const sharedLayers = SharedLayers.of({
     build: (layer) =>
@@ -366,8 +372,9 @@ export const make = Effect.fnUntraced(function*<R, E>(
       return Effect.sleep(startup)
     }))
     const chosen = typeof options.protocol === "function" ? options.protocol(info, index) : options.protocol
-    // The default protocol is Swim. Services such as `PhiDetector` exist only if `options.protocol` provides them.
-    // `Gossip.layer` fails if a part is missing that an option calls `byo`.
+    // The default protocol is Swim. The cast claims more than the layer may provide. Services such as `PhiDetector`
+    // exist only if `options.protocol` provides them. If an option has the value `byo` ("bring your own") and its
+    // service is missing, `Gossip.layer` fails.
     const protocol = (chosen ?? Layer.empty) as Layer.Layer<
       Exclude<Gossip.Requirements<"byo", "byo">, Transport> | PhiDetector | Quorum,
       Gossip.StartError | TransportError | GossipError,
@@ -411,7 +418,7 @@ export const make = Effect.fnUntraced(function*<R, E>(
   const start = Effect.fnUntraced(function*(name: string, { address, id }: StartOptions = {}) {
     const node = yield* get(name)
     if (isUp(node)) return yield* fail(new AlreadyRunning({ name }))
-    // the previous process uses the address until it has left
+    // Wait until the previous process has left the cluster, because it uses the address until then.
     while (node.leaving !== undefined) yield* Effect.exit(join(node.leaving.fiber))
     if (isUp(node)) return yield* fail(new AlreadyRunning({ name }))
     node.isWanted = true
@@ -421,7 +428,8 @@ export const make = Effect.fnUntraced(function*<R, E>(
       node.info = { ...node.info, address: addresses[0], addresses }
     }
 
-    // `stop` and `crash` close these scopes in a different order
+    // Use two scopes, because the order of closing differs: `stop` closes `scope` first, and `crash` closes `socket`
+    // first.
     const socket = yield* Scope.make()
     const scope = yield* Scope.make()
     const notStarted = (cause: unknown) => new SimulationError({ reason: new NotStarted({ name, cause }) })
@@ -527,7 +535,8 @@ export const make = Effect.fnUntraced(function*<R, E>(
   const crashNode = Effect.fnUntraced(function*(node: Node<R>, isKilled: boolean) {
     const { leaving, process, starting } = node
     node.process = node.starting = node.leaving = undefined
-    // on a machine with power, the closing transport resets its connections
+    // A crash powers the machine off, so that peers get no notice. After a kill the machine keeps running, and the
+    // closing transport resets its connections.
     if (!isKilled) yield* network.powerOff(node.machine)
     for (const ending of [process, starting, leaving]) {
       if (ending !== undefined) yield* Scope.close(ending.socket, Exit.void)

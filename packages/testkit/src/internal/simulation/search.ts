@@ -1,4 +1,7 @@
-/** Runs a simulation with many seeds and random faults, and shrinks the first schedule that fails. */
+/**
+ * Runs a simulation with many seeds and random faults. When a run fails, the search shrinks its schedule: it looks for
+ * a simpler list of faults with which the run still fails. An "attempt" is the seed and the faults of one run.
+ */
 import * as Arbitrary from "effect/Arbitrary"
 import * as Cause from "effect/Cause"
 import * as Effect from "effect/Effect"
@@ -23,7 +26,8 @@ const Replay = Schema.fromJsonString(Schema.Struct({
 
 const encodeReplay = Schema.encodeOption(Replay)
 
-// an attempt with invalid faults is also formatted, but `parseReplay` refuses the result
+// Returns the replay token of an attempt. If the faults are invalid, it still returns JSON, but `parseReplay` rejects
+// that token.
 export const formatReplay = (attempt: Attempt): string =>
   Option.getOrElse(encodeReplay(attempt), () => JSON.stringify(attempt))
 
@@ -149,7 +153,7 @@ export const explore = Effect.fnUntraced(function*(options: Options, labels: Lab
         const failure = failureOf(run(attempt, undefined))
         if (failure === undefined) return true
         first ??= failure
-        // ignore a different kind of failure, because it has a different cause
+        // While shrinking, count a different kind of failure as a success, because that failure has a different cause.
         return failure.kind !== first.kind
       }))
     const result = yield* Arbitrary.checkEffect(options.faults, holds, {
@@ -173,7 +177,10 @@ export const explore = Effect.fnUntraced(function*(options: Options, labels: Lab
   return { _tag: "Held", runs, faults } as Exploration
 })
 
-/** Returns schedules that the generator's lower bounds exclude: nothing, only the operations, and only the faults. */
+/**
+ * Returns further schedules to try after shrinking: the empty schedule, only the operations, and only the faults.
+ * Shrinking may not reach these, because the generator has a minimum number of faults and of operations.
+ */
 const partsOf = (schedule: Fault.Schedule): ReadonlyArray<Fault.Schedule> => {
   const parts = [schedule.filter(isOperation), schedule.filter((fault) => !isOperation(fault))]
   return parts.every((part) => part.length > 0) ? [[], ...parts] : [[]]
@@ -221,7 +228,7 @@ const failureOf = (exit: Exit.Exit<unknown, unknown>): Failure | undefined => {
   if (error instanceof SimulationError && error.reason._tag === "Violated") {
     return { kind: error.reason.invariant, problem, cause }
   }
-  // leave out the message, because it contains names and times that differ between schedules
+  // Build the kind from the error's tags only. The message contains names and times that differ between schedules.
   const kind = ["program", tagOf(error), tagOf(Predicate.hasProperty(error, "reason") ? error.reason : undefined)]
     .join(" ")
   return { kind, problem, cause }

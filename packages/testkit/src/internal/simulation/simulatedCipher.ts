@@ -2,8 +2,11 @@ import type { Cipher } from "@effect-gossip/core/transport/Cipher"
 import { cipher } from "@effect-gossip/core/transport/PortableCipher"
 
 /**
- * The real cipher and hash, with a trivial key agreement in place of X25519, which takes milliseconds in JavaScript.
- * A handshake still needs the cluster key, but has no forward secrecy. A seeded run has no secrets anyway.
+ * The `Cipher` of simulated nodes. It uses the real encryption and hash, but replaces the X25519 key agreement with a
+ * simple XOR, because X25519 takes milliseconds in JavaScript.
+ *
+ * A handshake still needs the cluster key, but has no forward secrecy. That is acceptable, because all secrets of a
+ * simulated run can be computed from its seed anyway.
  */
 export const simulatedCipher: Cipher["Service"] = {
   ...cipher,

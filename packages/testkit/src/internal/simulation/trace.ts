@@ -12,9 +12,9 @@ import { TraceHash } from "../traceHash.ts"
 type Observer = (event: SimulationEvent) => void
 
 export class Trace {
-  /** While this is above 0, observers get no notes from the network. */
+  /** While this counter is above 0, observers get no `Note` events from the network. */
   muted = 0
-  /** Gets the actions of the application. Without it, nobody spends time on their descriptions. */
+  /** Receives the actions of the application for a timeline. If it is undefined, the actions are not even formatted. */
   recorder: Observer | undefined
   private readonly observers: Array<Observer> = []
   private readonly nodeEvents = new TraceHash()

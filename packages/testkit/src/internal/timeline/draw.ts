@@ -1,4 +1,10 @@
-/** Converts the model of a run into shapes. `svg.ts` writes them. */
+/**
+ * Converts the model of a run (see `model.ts`) into shapes with pixel coordinates. `svg.ts` writes them as SVG.
+ *
+ * Time runs from left to right. Each node has a "lane": a horizontal band with a line in it. Messages are arrows
+ * between the lanes. A "mark" is a small symbol in a lane for an event, such as a crash or a suspicion. Faults, notes
+ * and violated invariants are listed above the lanes.
+ */
 import type { Arrow, Model, Part } from "./model.ts"
 import type { Colour, Glyph } from "./palette.ts"
 
@@ -154,7 +160,7 @@ export const draw = (model: Model, view: View): Drawing => {
     const ends: Array<number> = []
     const rows = items.map((item) => {
       const start = Math.max(x(item.at), left)
-      // a label that would extend beyond the right edge is moved to the left, and needs space there
+      // A label that would extend beyond the right edge is moved to the left, so reserve its space from there.
       const labelWidth = Math.min(widthOf(item.text, size) + 22, right - left)
       const begin = Math.min(start, right - labelWidth)
       let row = ends.findIndex((end) => end <= begin)
@@ -300,8 +306,8 @@ export const draw = (model: Model, view: View): Drawing => {
   // messages
   // ---------------------------------------------------------------------------
 
-  // an arrow has the colour of its most important visible message: first messages about the selected node, then those
-  // with the highest weight
+  // An arrow can stand for several messages, and has the colour of the visible message with the highest rank. Messages
+  // about the selected node rank highest. Otherwise the weight of the message's kind decides.
   const rank = ({ about, kind }: Part): number => model.kinds[kind]!.weight + (focus >= 0 && about === focus ? 100 : 0)
   const drawn = model.arrows.flatMap((arrow) => {
     if (arrow.end < from || arrow.sent > to) return []
@@ -467,7 +473,8 @@ export const draw = (model: Model, view: View): Drawing => {
     for (const mark of model.marks) {
       const { isFate, kind } = model.looks[mark.look]!
       if (isFate) {
-        // a new process knows nothing about the selected node yet
+        // End the strip when the lane's process crashes or starts, because a new process does not know the selected
+        // node yet.
         if (kind === "Crashed" || kind === "Started") close(mark.lane, mark.at)
       } else if (mark.member === focus && mark.lane !== focus && strips[kind] !== undefined) {
         close(mark.lane, mark.at)
@@ -596,7 +603,8 @@ export const draw = (model: Model, view: View): Drawing => {
     const limits = new Array<number>(labelRows).fill(right)
     for (const of of groups[lane]!.reverse()) {
       const members = of.map((i) => model.actions[i]!)
-      // a commit follows each move and timer at once, and must not hide them
+      // A group of actions shows only one of them: a failed action, or else a `Move` or `Timer`, or else the last one.
+      // `Move` and `Timer` are preferred because a commit follows each of them at once, and would hide them.
       const { colour: c, glyph: g, text } = members.find(({ colour }) => colour === "violation") ??
         members.find(({ kind }) => kind === "Move" || kind === "Timer") ?? members.at(-1)!
       const at = Math.max(x(members[0]!.at), left)
@@ -656,7 +664,7 @@ export const draw = (model: Model, view: View): Drawing => {
     const begin = x(item.at) + 6
     const stuck = Math.max(begin, Math.min(left + 6, x(item.end) - 30))
     const at = Math.max(begin, Math.min(stuck, next - wide - 4), next === right + 6 ? -Infinity : stuck)
-    // the last label of a row may start further left, so that all of it is visible
+    // If the first item has no later item in its row, its label may start further left, so that all of it is visible.
     const back = next === right + 6 && items[index - 1] === undefined
       ? Math.min(at, Math.max(left + 6, right - wide))
       : at

@@ -28,7 +28,10 @@ export interface Lane {
   readonly pauses: ReadonlyArray<readonly [from: number, to: number]>
 }
 
-/** A kind of message. A datagram with several kinds has the colour of the kind with the highest weight. */
+/**
+ * A kind of message, such as `Ping`. If a datagram contains several kinds, its arrow has the colour of the kind with
+ * the highest `weight`.
+ */
 export interface Kind {
   readonly name: string
   readonly colour: Colour
@@ -38,7 +41,10 @@ export interface Kind {
   readonly isRoutine: boolean
 }
 
-/** A datagram, a duplicate of one, or a write to a connection: by its opener (`Request`) or the peer (`Response`). */
+/**
+ * An arrow between two lanes. It stands for a datagram (`Datagram`), its duplicate (`Copy`), or a write to a
+ * connection. A write is a `Request` if the writer has opened the connection, and a `Response` otherwise.
+ */
 export interface Arrow {
   readonly sort: "Datagram" | "Copy" | "Request" | "Response"
   /** Lanes of the sender and the receiver. */
@@ -72,6 +78,7 @@ export interface Mark {
   readonly label: string
 }
 
+/** The appearance of one kind of mark. `Mark.look` is an index into `Model.looks`. */
 export interface MarkLook {
   readonly kind: string
   readonly glyph: Glyph
@@ -143,6 +150,7 @@ export interface Model {
 export const maxArrows = 40_000
 const maxMarks = 20_000
 const maxActions = 5000
+/** Maximum number of notes, and of violated invariants. */
 const maxFlags = 2000
 const maxUnknownAddresses = 6
 const maxText = 400
@@ -222,6 +230,7 @@ interface Sent {
   readonly at: number
   readonly content: ReadonlyArray<Part>
   isCorrupted: boolean
+  /** The number of arrows that were added for this datagram. A duplicated datagram gets two. */
   fates: number
 }
 
@@ -282,7 +291,7 @@ class Builder {
     for (const event of timeline.events) {
       if (event._tag !== "NodeStarted") continue
       started.add(event.node)
-      // the node may have joined later
+      // Add a lane if the node is not in `timeline.nodes`, because it has joined later.
       const lane = this.laneOfName.get(event.node) ?? this.addLane(shorten(event.node), event.address, false)
       this.laneOfName.set(event.node, lane)
       this.laneOfAddress.set(event.address, lane)
@@ -309,7 +318,7 @@ class Builder {
   private cease(lane: number, at: number): void {
     const node = this.lanes[lane]!
     const life = node.lives.at(-1)
-    // a leaving node is drawn as running until its last message
+    // End the period of the process. If the process was leaving the cluster, the period ends with its last message.
     if (life !== undefined && life.to === Infinity) {
       life.to = life.leaves === Infinity ? at : Math.min(at, Math.max(life.leaves, node.active))
     }
@@ -558,12 +567,16 @@ class Builder {
     )
   }
 
-  /** Lists the steps in the order of their events, because many steps of a test have the same time. */
+  /**
+   * Lists the steps of the test for the text report (see `steps.ts`). It keeps the order of the events instead of
+   * sorting by time, because many steps have the same time.
+   */
   private steps(events: ReadonlyArray<SimulationEvent>, actions: ReadonlyMap<number, Action>): Array<Step> {
     const steps: Array<Step> = []
     const add = (at: number, text: string) => steps.push({ at: round(at), node: "", text: shorten(text) })
     const isOfProcess = ({ _tag }: Fault.Fault) => _tag === "Crash" || _tag === "Kill" || _tag === "Pause"
-    // the step of a fault already says that a node crashes
+    // The node that the last crash fault has hit. Its `NodeCrashed` event gets no step, because the fault has one
+    // already.
     let crashing: string | undefined
     for (const event of events) {
       const { at } = event
@@ -608,7 +621,7 @@ class Builder {
     const events = (timeline.truncated ?? 0) + Math.max(0, tooMany)
     const actions = this.latestActions()
     let nth = 0
-    // sorted by name, so that a kind has the same colour in every run
+    // Assign the fallback colours in the order of the names, so that a kind has the same colour in every run.
     const colours = new Map(
       this.kinds.values.map(({ name }) => name).sort().map((name) => [
         name,

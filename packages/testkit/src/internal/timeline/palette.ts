@@ -1,4 +1,7 @@
-/** Colours and symbols. Each colour comes with its own shape, for people who cannot distinguish the colours. */
+/**
+ * The colours and symbols of a timeline picture. Symbols differ in shape as well as in colour, for people who cannot
+ * distinguish the colours.
+ */
 
 /** Name of a colour. */
 export type Colour = keyof typeof colours
@@ -77,7 +80,10 @@ const others: ReadonlyArray<Colour> = ["other1", "other2", "other3"]
 /** Returns the colour of a kind of message. If the kind has no colour of its own, `nth` selects a fallback colour. */
 export const kindColour = (kind: string, nth: number): Colour => kinds[kind] ?? others[nth % others.length]!
 
-/** Appearance of a mark. If several marks overlap, the one with the highest weight comes first. */
+/**
+ * The appearance of a mark, which is the symbol for an event on the line of a node. If several marks overlap, the one
+ * with the highest weight comes first.
+ */
 export interface Look {
   readonly glyph: Glyph
   readonly colour: Colour

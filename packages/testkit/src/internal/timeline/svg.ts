@@ -14,7 +14,7 @@ export interface Picture {
   readonly routine: boolean
 }
 
-// one decimal is enough
+// Formats a coordinate. One decimal place is precise enough.
 const n = (value: number): string => String(Math.round(value * 10) / 10)
 
 const opacity = (a: number): string => a >= 1 ? "" : ` opacity="${String(Math.round(a * 100) / 100)}"`
@@ -88,7 +88,7 @@ const style = `<style>text{font-family:ui-sans-serif,system-ui,"Segoe UI",Roboto
   `.bold{font-weight:600}.halo{stroke-width:3px;stroke-linejoin:round;paint-order:stroke}` +
   `${rules(0)}@media (prefers-color-scheme:dark){${rules(1)}}</style>`
 
-// an estimate for DejaVu Sans, which is wider than most fonts
+// Estimates the width of a text in pixels. It assumes DejaVu Sans, which is wider than most fonts.
 const widthOf = (text: string, size: number): number => text.length * size * 0.6
 
 /** Places items in lines of limited width. */
@@ -113,6 +113,7 @@ const text = (content: string, x: number, y: number, size: number, colour: Colou
     escape(content)
   }</text>`
 
+/** Draws the legend below the picture. */
 const key = (model: Model, hidden: View["hidden"], left: number, right: number, top: number) => {
   const kinds = legend(model).filter((index) => !hidden.has(model.kinds[index]!.name)).map((index) => {
     const { colour, count: of, name } = model.kinds[index]!

@@ -1,3 +1,6 @@
+/**
+ * Tests how a transport sends and receives datagrams.
+ */
 import * as Address from "@effect-gossip/core/Address"
 import { assert } from "@effect/vitest"
 import * as Bytes from "effect/Bytes"
@@ -86,7 +89,7 @@ export const datagrams = (test: Register): void => {
       const receiver = yield* b.datagrams
       const sending = yield* Effect.forkChild(
         Effect.forEach(Array.from({ length: 200 }, (_, i) => i), (i) =>
-          // without pauses the buffers of the kernel would overflow
+          // Pause after every tenth datagram, because the buffers of the kernel would otherwise overflow.
           Effect.andThen(a.send(b.address, bytes(i)), i % 10 === 9 ? Effect.sleep("1 millis") : Effect.void))
       )
       const packets = yield* take(receiver, 200)

@@ -47,7 +47,7 @@ export const endOf = Effect.fnUntraced(function*(connection: Connection) {
   return end
 })
 
-/** Returns a handler that uses its end of a connection, and ignores that the connection fails. */
+/** Returns a connection handler that passes its end of the connection to `use`, and ignores socket errors. */
 export const handlerOf = <A>(use: (end: End) => Effect.Effect<A, Socket.SocketError>): Handler => (_, connection) =>
   endOf(connection).pipe(Effect.flatMap(use), Effect.scoped, Effect.ignore)
 
@@ -83,8 +83,8 @@ export const closable = Effect.fnUntraced(function*<A, E>(effect: Effect.Effect<
 })
 
 /**
- * Connects two new transports. For each end, `release` closes the scope or ends the handler, and `closeTransport`
- * closes the transport.
+ * Connects two new transports, and returns both ends. `release` gives up one end: it closes the scope of the client's
+ * connection, or ends the server's handler. `closeTransport` closes the whole transport of that end.
  */
 export const connectedPair = Effect.fnUntraced(function*({ open }: Fixture) {
   const [a, closeA] = yield* closable(open())
@@ -102,7 +102,7 @@ export const connectedPair = Effect.fnUntraced(function*({ open }: Fixture) {
   )
   const [outgoing, release] = yield* closable(within(a.connect(b.address)))
   const client = { ...yield* endOf(outgoing), connection: outgoing, release, closeTransport: closeA }
-  // a transport may call the handler only when the first byte arrives
+  // Send one byte, because a transport is allowed to delay the call of the handler until the first byte arrives.
   yield* client.write(new Uint8Array(1))
   const [from, incoming] = yield* within(Deferred.await(accepted))
   const server = {

@@ -1,3 +1,6 @@
+/**
+ * The types that the tests of `TransportSuite` share: what a test gets, and how it is registered.
+ */
 import type { Address } from "@effect-gossip/core/Address"
 import type { GossipError } from "@effect-gossip/core/Gossip"
 import type { TransportError } from "@effect-gossip/core/transport/Transport"

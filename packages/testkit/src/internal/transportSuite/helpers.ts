@@ -1,3 +1,6 @@
+/**
+ * Helpers for the tests of `TransportSuite`: test data, expected errors and time limits.
+ */
 import type { GossipError } from "@effect-gossip/core/Gossip"
 import type { Packet } from "@effect-gossip/core/transport/MemoryTransport"
 import type { TransportError } from "@effect-gossip/core/transport/Transport"

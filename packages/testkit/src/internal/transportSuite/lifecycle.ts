@@ -1,3 +1,6 @@
+/**
+ * Tests how a transport opens an address, and what happens when it closes.
+ */
 import * as Address from "@effect-gossip/core/Address"
 import { assert } from "@effect/vitest"
 import * as Deferred from "effect/Deferred"

@@ -1,9 +1,13 @@
-/** The limit for unfinished handshakes. */
+/**
+ * Tests that a transport limits its unfinished handshakes, and still serves members of the cluster. A "stranger" is a
+ * client that opens connections, but never performs the handshake.
+ */
 import { assert } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import { echo, roundTrip } from "./ends.ts"
 import type { Register } from "./fixture.ts"
 
+/** The maximum number of unfinished handshakes that a transport may keep. */
 const limit = 256
 const excess = 20
 
@@ -12,7 +16,7 @@ export const strangers = (register: Register): void =>
     `a transport with a handshake keeps at most ${limit} unfinished ones, and still serves members`,
     Effect.fnUntraced(function*({ open, openStranger, settle }) {
       const [server, member] = [yield* open(), yield* open()]
-      // without a handshake of the transport, each connection reaches the limit of the node
+      // Skip a transport without its own handshake. It passes each connection on to the node, whose own limit applies.
       if (server.protection === undefined && openStranger === undefined) return
       assert(openStranger !== undefined, "a transport with `protection` needs the option `stranger` of the suite")
       yield* server.accept(echo)

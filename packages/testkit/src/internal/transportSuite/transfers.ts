@@ -8,7 +8,7 @@ import { codeOf, connectedPair, type End } from "./ends.ts"
 import type { Fixture, Register } from "./fixture.ts"
 import { bytes, pattern, within } from "./helpers.ts"
 
-/** A transport may buffer fewer unread bytes than this for one connection. */
+/** A transport must make a writer wait before this many bytes of one connection are unread. */
 const maxUnread = 64 * 1024 * 1024
 
 /** Writes until a write waits. Returns the fiber of that write, and the number of bytes in all writes. */
@@ -68,7 +68,7 @@ export const transfers = (test: Register, side: "client" | "server"): void => {
       Effect.gen(function*() {
         const [end, peer] = yield* connect(fixture)
         const sent = pattern(10_000)
-        // unread bytes must not turn the close into a reset
+        // Leave unread bytes at the end that closes. They must not turn the close into a reset.
         yield* peer.write(sent)
         yield* end.write(sent)
         yield* how === "its scope" ? end.release : end.write(new CloseEvent())

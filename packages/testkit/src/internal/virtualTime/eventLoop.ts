@@ -1,9 +1,9 @@
 /**
- * The event loop of virtual time.
+ * The event loop of virtual time. It is synchronous and uses no API of the host (the JavaScript runtime).
  *
- * In each instant, the loop first runs all ready tasks, then the timers, and then resumes the fibers that wait for the
- * end of the instant. When nothing is left to do, it advances the time to the next timer. The event loop is synchronous
- * and uses no host API.
+ * An "instant" is one point in virtual time. In each instant, the loop first runs all ready tasks, then the timers, and
+ * then resumes the fibers that wait for the end of the instant. When nothing is left to do, it advances the time to the
+ * next timer.
  *
  * Time is counted in whole microseconds since the start. A JavaScript number can represent such times exactly for up to
  * 285 years.
@@ -189,6 +189,7 @@ export class EventLoop implements Scheduler.Scheduler {
     if (++this.tasksThisInstant > this.maxTasksPerInstant) throw this.onLivelock()
   }
 
+  /** Asks the host's scheduler, if there is one, to run the loop. At most one such request is pending. */
   private requestPump(): void {
     if (this.host === undefined || this.pumpRequested) return
     this.pumpRequested = true

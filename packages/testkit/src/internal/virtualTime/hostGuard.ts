@@ -64,7 +64,10 @@ export class HostGuard {
   first: Error | undefined
   readonly toError: ((call: HostCall) => Error) | undefined
   private readonly random: Random.Random
-  /** Effect keeps a hash beyond the run, so a second run draws fewer of them. Other numbers must not depend on that. */
+  /**
+   * A separate random stream for the hashes that Effect assigns to objects. Effect caches these hashes beyond the end
+   * of a run, so a second run draws fewer of them. With a shared stream, that would change the other numbers.
+   */
   private readonly hashes: Random.Random
 
   /** Without `toError`, all calls are allowed. */
@@ -82,12 +85,13 @@ export class HostGuard {
     if (this.toError === undefined) return undefined
     if (api === "Promise.prototype.then" && isRunSync()) return undefined
     const limit = traces.stackTraceLimit
-    // the hash of a nested value takes several frames for each level
+    // Capture the whole stack for `Math.random`, because hashing a nested value adds several frames for each level.
     traces.stackTraceLimit = api === "Math.random" ? Infinity : 50
     try {
       const [caller = "", ...callers] = callersOf(new Error())
       if (isHost.test(caller) || callers.some((line) => isConsole.test(line))) return undefined
-      // Effect Cluster's snowflake id generator uses a random machine id until the runner is registered
+      // Effect Cluster's snowflake id generator uses a random machine id until the runner is registered. Allow that
+      // call, and answer it from a seeded stream.
       if (api === "Math.random" && isSnowflake.test(caller)) return this.random.nextDoubleUnsafe()
       if (api === "Math.random" && isHash.test(caller)) {
         // Effect assigns a random hash to functions and to other values without a hash of their own. Such a hash is
@@ -125,18 +129,21 @@ export const guarded = <A>(guard: HostGuard, body: () => A): A => {
 // these patterns match the stack traces of V8; on other engines no call is recognized as harmless
 const traces: ErrorConstructor & { stackTraceLimit?: number | undefined } = Error
 const isHost = /(?:\(|at )node:/
-// vitest's console records the time of each line
+// Calls from within `console` are allowed, because vitest's console records the time of each line.
 const isConsole = /\bnode:internal\/console\//
 const isSnowflake = /[\\/]Snowflake\.[jt]s\b/
 const isHash = /[\\/]Hash\.[jt]s\b/
-// the functions belong to `Cause.combine`, to `Array.dedupe` and its relatives, and to the keys of `Reactivity`
+// Matches the callers in which the value of a hash does not affect any order. The three named functions belong to
+// `Cause.combine`, to `Array.dedupe` and its relatives, and to the keys of `Reactivity`.
 const isOrderless = /[\\/](?:Equal|MutableHashMap)\.[jt]s\b|\bat (?:dedupeReasons|hashBuckets(?:Add|Has)|stringOrHash) /
 
-// the first two stack frames are `check` and the trap, not callers
+// Returns the stack frames of the callers. It skips the first two frames, which are `check` and the proxy that calls
+// it.
 const callersOf = (error: Error): ReadonlyArray<string> =>
   (error.stack ?? "").split("\n").filter((line) => line.startsWith("    at ")).slice(2)
 
-// Effect.runSync calls `then` on a promise, but returns without waiting for it
+// Returns whether the current fiber runs in `Effect.runSync`. A call of `then` is allowed there, because
+// `Effect.runSync` makes such a call itself, but returns without waiting for the promise.
 const isRunSync = (): boolean => {
   const scheduler = Fiber.getCurrent()?.cache.scheduler
   return scheduler instanceof Scheduler.MixedScheduler && scheduler.executionMode === "sync"
@@ -179,8 +186,8 @@ const ownerOf = (path: string): Record<string, unknown> | undefined => {
   return owner as Record<string, unknown> | undefined
 }
 
-// a proxy keeps the properties of the original function, such as `setTimeout.__promisify__` and `Date.parse`, and
-// `instanceof Date` still works
+// Wraps a host function, so that the current guard checks each call. The wrapper is a proxy, because a proxy keeps the
+// properties of the original, such as `setTimeout.__promisify__` and `Date.parse`. `instanceof Date` also still works.
 const trap = (original: AnyFunction, path: string, name: string, instead: string): AnyFunction => {
   const api = path === "" ? name : `${path}.${name}`
   return new Proxy(original, {

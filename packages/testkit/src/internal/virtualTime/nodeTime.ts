@@ -55,7 +55,7 @@ export class NodeTime implements Clock.Clock, Scheduler.Scheduler {
     if (!this.isPaused) return
     this.isPaused = false
     const dispatcher = this.makeDispatcher()
-    // run the node in new tasks, and not within the function that ends the fault
+    // Schedule the held timers and tasks as new tasks, so that they do not run inside the function that ends the pause.
     for (const resume of this.timers.splice(0)) dispatcher.scheduleTask(() => resume(Effect.void), 0)
     for (const task of this.tasks.splice(0)) dispatcher.scheduleTask(task, 0)
     this.runNext()
@@ -116,7 +116,7 @@ export class NodeTime implements Clock.Clock, Scheduler.Scheduler {
   // Scheduler
   // ---------------------------------------------------------------------------
 
-  // Effect calls this before each step of a fiber
+  // Effect calls this method before each step of a fiber, so it can count the steps for the slow processor.
   shouldYield(fiber: Parameters<Scheduler.Scheduler["shouldYield"]>[0]): boolean {
     this.steps++
     return this.scheduler.shouldYield(fiber)
@@ -124,7 +124,7 @@ export class NodeTime implements Clock.Clock, Scheduler.Scheduler {
 
   makeDispatcher(): Dispatcher {
     const inner = this.scheduler.makeDispatcher()
-    // virtual time uses the same dispatcher for all fibers
+    // Reuse the wrapper if the inner dispatcher is the same. Virtual time uses one dispatcher for all fibers.
     if (this.dispatcher?.inner === inner) return this.dispatcher
     return this.dispatcher = new Dispatcher(this, inner)
   }
@@ -147,7 +147,7 @@ export class NodeTime implements Clock.Clock, Scheduler.Scheduler {
   readonly currentTimeMillis = Effect.sync(() => this.currentTimeMillisUnsafe())
 
   currentTimeNanosUnsafe(): bigint {
-    // a double cannot hold the nanoseconds since 1970 exactly
+    // Calculate with `BigInt`, because a double cannot hold the nanoseconds since 1970 exactly.
     return BigInt(this.wallStart + this.offset) * BigInt(1_000_000) + this.monotonicTimeNanosUnsafe()
   }
   readonly currentTimeNanos = Effect.sync(() => this.currentTimeNanosUnsafe())

@@ -46,10 +46,11 @@ export class Timer<A> extends Effectable.Class<void> {
   }
 }
 
-// children per heap node: four children halve the depth of a binary heap, and are adjacent in memory
+// The number of children of each heap node. With four children, the heap is half as deep as a binary heap, and the
+// children are adjacent in memory.
 const arity = 4
 
-// cancelled timers are not swept from heaps smaller than this
+// `sweep` removes all cancelled timers at once. It runs only if the heap has at least this many timers.
 const minSweep = 64
 
 export class TimerHeap<A> {

@@ -5,7 +5,10 @@ import type { Environment } from "../environment.ts"
 import { Uniform } from "../peerSelection.ts"
 import type { Counts } from "../strategies/spreadCounts.ts"
 
-/** Number of peers to which each node announces a rumor that has not been pushed to all nodes. */
+/**
+ * Returns the number of peers to which each node announces a rumor that has not been pushed to all nodes. For example,
+ * this is 7 with 100 nodes and `extra` = 2.
+ */
 export const lazyPushes = (nodes: number, extra: number): number => nodes <= 1 ? 0 : Math.ceil(ln(nodes)) + extra
 
 /** Maximum number of rumors that wait to be announced together. */
@@ -14,7 +17,10 @@ const maxWaiting = 1024
 /** Minimum time between two announcements from a node, in milliseconds. */
 const lazyPushInterval = 8
 
-/** The strategy on whose behalf the node announces a rumor. Without a selector, the peers are in this zone. */
+/**
+ * The strategy on whose behalf the node announces a rumor. If it has no `selector`, the node chooses the peers in its
+ * own zone.
+ */
 export type Announcer = Partial<Pick<Host, "selector">> & { readonly counts: Counts }
 
 interface Batch {
@@ -91,11 +97,13 @@ export class LazyPush {
     if (selector !== undefined) return including(successor, selector.next(count))
     const { near } = members
     const chosen = including(near[0], new Uniform({ size: near.length, at: (at) => near[at]! }, random).next(count))
-    // a member without a zone has no other predecessor
+    // Also announce to the successor if it has no zone. Nodes with a zone choose only peers in that zone, so the
+    // successor would otherwise have no predecessor that announces every rumor to it.
     return successor === undefined || successor.zone !== undefined ? chosen : [...chosen, successor]
   }
 }
 
+/** Returns the chosen peers, with `peer` in place of the first one if it is not among them yet. */
 const including = (peer: Peer | undefined, chosen: ReadonlyArray<Peer>): ReadonlyArray<Peer> =>
   peer === undefined || chosen.length === 0 || chosen.some(({ id }) => id === peer.id)
     ? chosen

@@ -9,7 +9,10 @@ import type { Announcer, LazyPush } from "../pull/lazyPush.ts"
 import { Rounds } from "../rounds.ts"
 import type { Counts } from "./spreadCounts.ts"
 
-/** A strategy that is currently running on this node, together with its round timer and statistics. */
+/**
+ * A broadcast strategy that is currently running on this node, together with its round timer and statistics. This class
+ * is the `Host` through which the strategy uses the node. `Strategy.ts` documents its methods.
+ */
 export class ActiveStrategy implements Host {
   readonly strategy: Strategy
   readonly instance: StrategyInstance

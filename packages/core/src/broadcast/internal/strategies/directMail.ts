@@ -1,3 +1,7 @@
+/**
+ * The broadcast strategy direct mail (see `DirectMail.ts`). The node that publishes a rumor sends it to every member,
+ * with at most `burst` messages in each round. Other nodes do not relay it.
+ */
 import type { Peer } from "../../../node/Protocol.ts"
 import type { Host, Rumor, Strategy, StrategyInstance } from "../../Strategy.ts"
 import * as kinds from "./kinds.ts"

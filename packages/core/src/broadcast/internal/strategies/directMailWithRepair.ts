@@ -1,3 +1,24 @@
+/**
+ * The default broadcast strategy (see `DirectMailWithRepair.ts`). The _origin_, which has published a rumor, pushes the
+ * payload to all nodes. Later, each node _announces_ the id to a few peers (lazy push), so that a node that has missed
+ * the rumor can request it.
+ *
+ * ```text
+ * origin               node a              node b
+ *   Rumor         ->
+ *   Rumor                             ->   (lost)
+ *                        IHave        ->   (about one round later)
+ *                                     <-   IWant
+ *                        Rumor        ->
+ * ```
+ *
+ * In a cluster with more than `fanOut` other nodes, the origin divides them into groups, and pushes the rumor to the
+ * first node of each group. The field `counter` of the message tells that node to how many further nodes it must
+ * forward the rumor.
+ *
+ * If the nodes have zones, the origin pushes the rumor to one node in each other zone, the _entry_, which forwards it
+ * within that zone. A second node there, the _backup_, later gets an announcement (see `zones.ts`).
+ */
 import type { Address } from "../../../Address.ts"
 import { IdMap } from "../../../internal/idMap.ts"
 import type { Peer } from "../../../node/Protocol.ts"
@@ -29,12 +50,15 @@ export const makeStrategy = (settings: Settings): Strategy => ({
 const lazyPushesAfterPush = 3
 
 /**
- * A large rumor can wait this many milliseconds on the connection to a slow peer. An earlier announcement would make
- * the peer fetch a second copy.
+ * The node delays the announcement of a large rumor by this many milliseconds, because the rumor can wait that long on
+ * the connection to a slow peer. An earlier announcement would make the peer fetch a second copy.
  */
 const queueTime = 500
 
-/** A counter that includes this number counts only the nodes in the zone of the recipient. */
+/**
+ * A flag in the highest bit of `counter`. If it is set, the recipient forwards the rumor only within its own zone. For
+ * example, `inZone + 5` means "forward to the next 5 nodes of your zone". `wholeZone` has the highest possible count.
+ */
 const inZone = 2 ** 31
 const wholeZone: PushOptions = { counter: 2 * inZone - 1 }
 
@@ -57,7 +81,7 @@ interface WaitingRumor {
   readonly announceAt: number
   /** Number of peers to which this node announces the rumor. */
   readonly peers: number
-  /** Whether this node has already announced the rumor to these peers. */
+  /** Whether this node has announced the rumor to these peers on arrival. Only the `backups` then remain. */
   readonly isLazy: boolean
   /** Whether these peers are in the zone of this node. */
   readonly isZoned: boolean
@@ -99,7 +123,11 @@ class DirectMailWithRepair implements StrategyInstance {
     this.#host.requestRounds()
   }
 
-  /** Sends a rumor of this node to the entry of each other zone, or to the next node that keeps up. It goes directly to members without a zone. */
+  /**
+   * Sends a rumor of this node to the entry of each other zone, and pushes it within the own zone. If an entry lags
+   * behind, the next node of its zone that keeps up takes its place. Members without a zone get the rumor directly.
+   * With `isLazy`, the function only announces the rumor to the entries.
+   */
   #sendToZones(rumor: Rumor, isLazy: boolean): void {
     const { far, near } = this.#host.members
     for (const [zone, peers] of far) {
@@ -113,22 +141,25 @@ class DirectMailWithRepair implements StrategyInstance {
     if (!isLazy) this.#pushToNext(rumor, near.length, near)
   }
 
-  /** Pushes a rumor to the group that a counter describes. A cap keeps a wrong counter from causing a flood. */
+  /**
+   * Forwards a rumor to as many nodes as `counter` says. The number is capped at the size that a group can have after
+   * this many hops, so that a wrong counter cannot cause a flood.
+   */
   #forward(rumor: Rumor, counter: number): void {
     const { fanOut } = this.#settings
     const { members } = this.#host
     if (counter < inZone) return this.#pushToNext(rumor, Math.min(counter, groupSize(members.size, fanOut, rumor.hops)))
     const { near, zone } = members
-    // the first hop into a zone does not divide it
+    // Do not count the hop from the origin to the entry, because the entry is responsible for its whole zone.
     const hops = zone === undefined ? rumor.hops : rumor.hops - 1
     this.#pushToNext(rumor, Math.min(counter - inZone, groupSize(near.length, fanOut, hops)), near)
   }
 
   /**
    * Pushes a rumor to the `count` nodes that follow this node in alphabetical order, or to the first `count` nodes of a
-   * zone. If `count` is higher than `fanOut`, the function divides these nodes into `fanOut` groups. The function pushes
-   * the rumor only to the first node of each group. The message tells the recipient how many other nodes are in its
-   * group, and the recipient forwards the rumor to them.
+   * zone. If `count` is higher than `fanOut`, the function divides these nodes into `fanOut` groups. The function
+   * pushes the rumor only to the first node of each group. The message tells the recipient how many other nodes are in
+   * its group, and the recipient forwards the rumor to them.
    */
   #pushToNext(rumor: Rumor, count: number, zone?: ReadonlyArray<Peer>): void {
     const { id, members } = this.#host
@@ -137,7 +168,8 @@ class DirectMailWithRepair implements StrategyInstance {
     const peerAt = (distance: number) => zone?.[distance - 1] ?? members.after(id, distance)!
     for (let group = 0, distance = 1; group < groups; group++) {
       let others = Math.ceil((count - distance + 1) / (groups - group)) - 1
-      // a slow node would delay its whole group
+      // Push directly to a node that lags behind, and let the next node forward to the group. A slow node would
+      // otherwise delay its whole group.
       for (; others > 0 && this.#host.isBehind(peerAt(distance)); others--) {
         this.#push(peerAt(distance++).address, rumor)
       }
@@ -166,7 +198,8 @@ class DirectMailWithRepair implements StrategyInstance {
     const { now, round } = this.#host
     for (const { announceAt, arrivedIn, backups, isLazy, isZoned, peers, rumor } of this.#waiting.values()) {
       if (arrivedIn >= round || now < announceAt) continue
-      // an entry may still be fetching, and its backup would fetch a second copy
+      // Wait if a peer has just requested the rumor over a connection. That peer may be an entry that is still fetching
+      // it, and an announcement would make its backup fetch a second copy.
       if (backups.length > 0 && now < this.#host.pulledAt(rumor) + queueTime) continue
       this.#waiting.delete(rumor.id)
       if (!isLazy) this.#host.lazyPush(rumor, peers, isZoned)

@@ -1,3 +1,22 @@
+/**
+ * The broadcast strategy push-then-pull (Mercier, Hayez and Matos 2017; see `PushThenPull.ts`). A rumor spreads in two
+ * phases:
+ *
+ * ```text
+ * a node that has the rumor        a random peer
+ *   Rumor                     ->                    push phase: once in each round
+ *
+ *   IHave                     ->                    pull phase, with `pull: "announced"`
+ *                             <-   IWant
+ *   Rumor                     ->
+ *
+ *                             <-   Pull             pull phase, with `pull: "always"`: once in each round
+ *   Rumor                     ->
+ * ```
+ *
+ * The field `counter` of a pushed rumor is the number of rounds for which it has been pushed. From this number, each
+ * node knows when the push phase ends.
+ */
 import type { Address } from "../../../Address.ts"
 import { IdMap, IdSet } from "../../../internal/idMap.ts"
 import { ln } from "../../../internal/math.ts"

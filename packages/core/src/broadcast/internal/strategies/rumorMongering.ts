@@ -1,3 +1,25 @@
+/**
+ * The broadcast strategy rumor mongering (Demers et al. 1987 §1.4). `RumorMongering.ts` explains its options.
+ *
+ * In each round, a node makes a _contact_: it exchanges rumors with one peer. A rumor is _hot_ while the node spreads
+ * it. By default, the node stops spreading a rumor after `k` contacts in a row in which the peer already had it.
+ *
+ * ```text
+ * this node            peer
+ *   Rumor         ->                   mode `push`
+ *                 <-   Feedback        the rumor was `fresh` or `known`
+ *
+ *   Pull          ->                   mode `pull`
+ *                 <-   Rumor
+ *   Feedback      ->
+ *
+ *   Offer         ->                   mode `push` with a `connectionLimit`
+ *                 <-   Pull            accepts the contact; or Feedback with `refused`
+ *   Rumor         ->
+ * ```
+ *
+ * After a refusal, the node can try other peers in the same round, which the paper calls _hunting_.
+ */
 import type { Address } from "../../../Address.ts"
 import { IdMap, IdSet } from "../../../internal/idMap.ts"
 import { RecentMap } from "../../../internal/recentMap.ts"
@@ -214,7 +236,8 @@ class RumorMongering implements StrategyInstance {
         hot.counter = 0
         return false
       }
-      // a large rumor is only announced, and a peer that already has it does not respond
+      // The contact counts only if a peer already had the rumor. For a large rumor, no feedback means the same, because
+      // such a rumor is only announced, and a peer that already has it does not respond.
       if (!wasKnown && !(rumor.isLarge && isSent)) return false
     } else if (!isSent) return false
     return stop === "counter" ? ++hot.counter >= k : this.#host.random.nextDoubleUnsafe() * k < 1

@@ -1,4 +1,11 @@
-/** Decides from the record of a scheduled job what the holder of its lease does next. This module has no I/O. */
+/**
+ * Decides what the node that holds the lease of a scheduled job does next. The decision depends on the job's record in
+ * the lease store, which `lastRun.ts` defines. This module has no I/O.
+ *
+ * A run is the work for one scheduled time. An attempt is one execution of a run. If an attempt does not finish, for
+ * example because its process crashes, the next holder pauses and then makes another attempt. After `maxAttempts`
+ * attempts, it skips the run.
+ */
 import * as Cron from "effect/Cron"
 import * as DateTime from "effect/DateTime"
 import * as Option from "effect/Option"
@@ -8,7 +15,7 @@ import { type Attempts, type LastRun, nextRecord, stepOf } from "./lastRun.ts"
 /** How far a recorded run may be ahead of the wall clock, in milliseconds. A later time comes from a wrong clock. */
 const maxAhead = 60_000
 
-/** The pause in milliseconds for each number of unfinished attempts in a row. */
+/** The pause before the next attempt, in milliseconds. The index is the number of unfinished attempts in a row. */
 const pauses = [0, 2000, 8000, 32_000, 128_000, 512_000, 600_000]
 
 const pauseAfter = (inRow: number): number => pauses[Math.min(inRow, pauses.length - 1)]!
@@ -17,7 +24,10 @@ const pauseAfter = (inRow: number): number => pauses[Math.min(inRow, pauses.leng
 const latestTime = (cron: Cron.Cron, now: number): number =>
   Cron.prev(cron, (Math.floor(now / 1000) + 1) * 1000).getTime()
 
-/** Nodes compare this hash, so it is part of the protocol. A `Cron` without a zone uses that of the machine. */
+/**
+ * Returns a hash of a schedule and its time zone. A `Cron` without a time zone uses that of the machine. Do not change
+ * the calculation, because nodes of different releases compare these hashes.
+ */
 const hashOf = (cron: Cron.Cron): number =>
   fnv1a(`${Cron.format(cron)} ${DateTime.zoneToString(Option.getOrElse(cron.tz, DateTime.zoneMakeLocal))}`)
 
@@ -33,7 +43,7 @@ export interface Attempt {
   readonly time: number
   readonly started: LastRun
   readonly finished: LastRun
-  /** Takes the attempt back, so that it does not count. The run is still due. */
+  /** The record that cancels the attempt, so that it does not count towards `maxAttempts`. The run is still due. */
   readonly withdrawn: LastRun
 }
 
@@ -55,14 +65,20 @@ export class CronJob {
     return nextRecord(undefined, startedAt, this.#schedule)
   }
 
-  /** Returns the number of unfinished attempts in a row, if it is a problem. An attempt that may still run is left out. */
+  /**
+   * Returns the number of unfinished attempts in a row if it has reached `maxAttempts`, and otherwise `undefined`. The
+   * latest attempt does not count while it may still be running.
+   */
   excessAttempts(last: LastRun | undefined): number | undefined {
     if (last?.attempts === undefined) return undefined
     const count = last.attempts.inRow - (last.attempts.pausedUntil === undefined ? 1 : 0)
     return count >= this.#maxAttempts ? count : undefined
   }
 
-  /** Returns the next step of the holder with the fencing token `token`. No attempt of this holder may be running. */
+  /**
+   * Returns the next step for the holder of the lease, whose fencing token is `token`. Call it only while that holder
+   * runs no attempt, because it treats each attempt in the record as over.
+   */
   next(last: LastRun, now: number, token: number): Step {
     const { attempts } = last
     const step = Math.min(Math.max(stepOf(last) + 1, token), 2 ** 48 - 2)
@@ -71,12 +87,15 @@ export class CronJob {
       const warning = `the job ${this.#name} last ran ${last.time - now} ms in the future. Synchronize the clocks`
       return { _tag: "Record", record: continueFrom(now), warning }
     }
-    // the times of this schedule were not missed while another schedule was in force
+    // If the schedule has changed, continue from now. The past times of the new schedule do not count as missed runs,
+    // because another schedule was in force then.
     if ((last.schedule ?? this.#schedule) !== this.#schedule) {
       return { _tag: "Record", record: continueFrom(Math.max(last.time, now)) }
     }
     if (attempts !== undefined) {
-      // the pause is in the record, so that a restart neither ends nor extends it. A later end comes from a wrong clock.
+      // An attempt has not finished, so pause. The end of the pause is stored in the record, so that a restart neither
+      // ends nor extends it. If the stored end is more than a whole pause away, it comes from a wrong clock, and is
+      // replaced.
       const pausedUntil = Math.max(0, Math.ceil(now + pauseAfter(attempts.inRow)))
       const record = { ...last, attempts: { ...attempts, step, pausedUntil } }
       if (attempts.pausedUntil === undefined) return { _tag: "Record", record, warning: this.#describe(attempts) }

@@ -1,4 +1,10 @@
-/** The record of a scheduled job from which the next holder of its lease continues. */
+/**
+ * The record that the lease store keeps for each scheduled job. When another node gets the job's lease, it continues
+ * from this record.
+ *
+ * A run is the work for one scheduled time. An attempt is one execution of a run. Of two records, the newer one wins:
+ * `isNewer` compares the `version`, then the `time`, and then the `step` of the attempts.
+ */
 import * as Schema from "effect/Schema"
 import { Incarnation, Uint32 } from "../../../internal/fields.ts"
 
@@ -7,15 +13,21 @@ export const maxJobs = 500
 
 /** The attempts of a job that have started since its last finished run. */
 export const Attempts = Schema.Struct({
-  /** Orders the records of one version. A new holder continues from its fencing token, and so wins against the old one. */
+  /**
+   * Orders the records that have the same `version`. A holder writes steps that are at least its fencing token. A new
+   * holder has a higher token, so its records win against those of the former holder.
+   */
   step: Incarnation,
   /** The scheduled time of the run that was last attempted, as Unix time in milliseconds. */
   time: Incarnation,
   /** The number of attempts of that run. */
   ofRun: Uint32,
-  /** The number of attempts of all runs. */
+  /** The number of attempts since the last finished run. It includes the attempts of skipped runs. */
   inRow: Uint32,
-  /** The Unix time in milliseconds at which the pause ends. It is absent until a holder knows that the attempt is over. */
+  /**
+   * The end of the pause before the next attempt, as Unix time in milliseconds. It is absent until a holder knows that
+   * the last attempt is over.
+   */
   pausedUntil: Schema.optionalKey(Incarnation)
 })
 
@@ -28,15 +40,20 @@ export const LastRun = Schema.Struct({
   time: Incarnation,
   /** A hash of the schedule and its time zone. */
   schedule: Schema.optionalKey(Uint32),
-  /** Attempts keep the version. So the end of a run replaces them, even if its node has lost the lease meanwhile. */
+  /**
+   * Recording an attempt does not raise `version`, but recording a finished run does. So a finished run wins against
+   * all attempts, even if its node has lost the lease in the meantime.
+   */
   attempts: Schema.optionalKey(Attempts)
 })
 
 export type LastRun = typeof LastRun.Type
 
 /**
- * Returns the record that replaces `last`. Its version is at least the time in seconds. So it also replaces old records
- * that an emptied store has lost, and that another node brings back.
+ * Returns the record that replaces `last`.
+ *
+ * The new version is at least `time` in seconds, and not just the last version plus 1. This matters if the store was
+ * emptied, and another node writes an old record back. The new record then still has the higher version.
  */
 export const nextRecord = (last: LastRun | undefined, time: number, schedule: number): LastRun => ({
   version: Math.min(Math.max((last?.version ?? 0) + 1, Math.floor(time / 1000)), 2 ** 32 - 1),

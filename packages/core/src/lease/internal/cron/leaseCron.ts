@@ -1,4 +1,10 @@
-/** Runs a scheduled job at the holder of a lease. The holder records the start and the end of each attempt. */
+/**
+ * Runs a scheduled job on the node that holds the job's lease.
+ *
+ * A run is the work for one scheduled time, and an attempt is one execution of a run. The holder records the start and
+ * the end of each attempt in the lease store, so that the next holder can repeat an unfinished run. `cronJob.ts`
+ * decides what happens next, and this file executes that step.
+ */
 import * as Clock from "effect/Clock"
 import * as Cron from "effect/Cron"
 import * as DateTime from "effect/DateTime"
@@ -14,10 +20,10 @@ import type { StoreClient } from "../store/storeClient.ts"
 import { type Attempt, CronJob } from "./cronJob.ts"
 import { isNewer, type LastRun } from "./lastRun.ts"
 
-/** The longest sleep in milliseconds. A timer does not notice when the wall clock is set. */
+/** The job reads the wall clock at least this often, in milliseconds, because a timer ignores changes of that clock. */
 const maxSleep = 10_000
 
-/** The longest time that an orderly stop waits until its record is confirmed, in milliseconds. */
+/** How long a job that is stopped waits at most for the store to confirm its last record, in milliseconds. */
 const maxStopTime = 6000
 
 const parse = (input: Cron.Cron | string) =>
@@ -44,9 +50,15 @@ export const make = Effect.fnUntraced(function*(
 ) {
   const node = yield* Kernel
 
-  /** For each job that runs here: the record that an orderly stop must leave. */
+  /**
+   * For each job with an attempt in progress, the record to write if the job is stopped now. That record cancels the
+   * attempt, or marks the run as finished.
+   */
   const atStop = new Map<string, LastRun>()
-  /** An attempt that has cost the lease counts, even if the process is stopped because of it. */
+  /**
+   * Writes the record from `atStop`. It writes nothing if this node has lost the lease, so the attempt then counts as
+   * unfinished. The attempt may have caused that loss, even if the process is now stopped in an orderly way.
+   */
   const recordStop = (name: string) =>
     Effect.suspend(() => {
       const record = atStop.get(name)
@@ -55,9 +67,10 @@ export const make = Effect.fnUntraced(function*(
       lastRuns.record(name, record)
       return within(Math.min(2 * duration, maxStopTime), lastRuns.exchange(name))
     })
-  // a job can outlive the scope of the leases
+  // Also write these records when the lease service closes, because the fiber of a job can outlive that service.
   yield* Effect.addFinalizer(() => Effect.forEach([...atStop.keys()], recordStop, { concurrency: "unbounded" }))
 
+  /** Runs the job for as long as this node holds its lease, and then fails with `LeaseLost`. */
   const lead = Effect.fnUntraced(function*<R>(
     { job, name, startedAt }: { readonly name: string; readonly job: CronJob; readonly startedAt: number },
     token: number,
@@ -66,7 +79,10 @@ export const make = Effect.fnUntraced(function*(
     let stored = yield* lastRuns.exchange(name)
     let last = stored ?? job.firstRecord(startedAt)
 
-    /** Shares a record. Continues from another one if a former holder has finished its run in the meantime. */
+    /**
+     * Writes a record to the store, and sets `last` to it. If a newer record has appeared in the store, `last` becomes
+     * that one instead. This happens if a former holder has finished its run in the meantime.
+     */
     const save = Effect.fnUntraced(function*(record: LastRun) {
       const before = stored
       lastRuns.record(name, record)
@@ -76,11 +92,13 @@ export const make = Effect.fnUntraced(function*(
 
     const attempt = Effect.fnUntraced(function*({ finished, started, time, withdrawn }: Attempt) {
       atStop.set(name, withdrawn)
-      // an attempt that has not started does not count, even if the lease is lost
+      // If this fiber is interrupted while it records the start, cancel the attempt. The job has not run yet, so the
+      // attempt must not count, even if the lease is lost.
       const withdraw = Effect.sync(() => lastRuns.record(name, withdrawn))
       yield* Effect.onError(save(started), () => withdraw)
       if (last === started && holds(name)) {
-        // a run that has blocked the event loop can finish just before it is interrupted
+        // Note the end of the run in `onExit`, where no interruption can prevent it. A run that has blocked the event
+        // loop can finish just before it is interrupted for the loss of its lease.
         yield* Effect.onExit(run({ scheduledAt: DateTime.makeUnsafe(time), token }), (exit) =>
           Effect.sync(() => {
             if (Exit.isFailure(exit)) return
@@ -92,9 +110,10 @@ export const make = Effect.fnUntraced(function*(
       atStop.delete(name)
     })
 
-    // a new job has no record yet
+    // Write the first record, in case the job is new.
     yield* save(last)
-    // after a pause, this fiber can wake before the one that watches the lease
+    // Check the lease before each step. After the process was paused, this fiber can wake before the fiber that would
+    // interrupt it for the loss of the lease.
     while (holds(name)) {
       const step = job.next(last, yield* Clock.currentTimeMillis, token)
       if (step._tag === "Wait") yield* Effect.sleep(Math.min(Math.ceil(step.millis), maxSleep))
@@ -123,7 +142,7 @@ export const make = Effect.fnUntraced(function*(
       withLease(name, ({ token }) => lead({ name, job, startedAt }, token, run)),
       { while: (error) => error._tag === "LeaseError" }
     )
-    // each node reports the problem, because the holder may be frozen
+    // Every node reports skipped runs, not only the holder of the lease, because the holder may be frozen.
     const report = node.status.addProblems({ kind: "RunsSkipped", severity: "Error" }, () => {
       const count = job.excessAttempts(lastRuns.known(name))
       return count === undefined ? [] : [problemOf(name, count)]

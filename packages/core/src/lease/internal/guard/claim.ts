@@ -1,4 +1,8 @@
-/** The announcement that says where the leases of a node come from. Other nodes read it before they join. */
+/**
+ * A claim tells other nodes which lease store a node uses. The node publishes it as an announcement: a named value in
+ * its answer to `Kernel.inquire`, which other nodes can read before they join. A node that claims another store is
+ * called a rival. `storeGuard.ts` describes the check for rivals.
+ */
 import { fieldId, toCodec } from "effect/encoding/SchemaBinary"
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
@@ -14,9 +18,13 @@ const Claim = Schema.Struct({
   source: Schema.String.check(Schema.isMaxLength(2048)).pipe(fieldId(1)),
   /** The advertised address, which tells two nodes with one name apart. */
   address: Address.pipe(fieldId(2)),
-  /** Only an `Active` node takes leases. A `Waiting` node checks again before it becomes active. */
+  /**
+   * - `Checking`: the node is asking the others for their claims.
+   * - `Waiting`: the node yields to a rival, or has not joined yet. It checks again before it becomes active.
+   * - `Active`: the node has found no rival. Only in this state does it take leases.
+   */
   state: Schema.Literals(["Checking", "Waiting", "Active"]).pipe(fieldId(3)),
-  /** The milliseconds for which the node has been `Active`. Of two active rivals, the younger one steps back. */
+  /** How long the node has been `Active`, in milliseconds. Of two active rivals, the one with the lower age yields. */
   age: Schema.optionalKey(Incarnation).pipe(fieldId(4)),
   /** The address of the active rival that a `Waiting` node has found. */
   rival: Schema.optionalKey(Address).pipe(fieldId(5))

@@ -1,22 +1,31 @@
 /**
- * Decides from the answers of other nodes whether a starting node may use its lease store. A rival is a node with another
- * store.
+ * Decides from the answers of other nodes whether a starting node may use its lease store. A rival is a node that uses
+ * another store. Two rivals must not both be active, because each store could grant the same lease.
  *
- * A node publishes `Checking` before it asks. So if two rivals ask each other, at least one sees the other. They then
- * use a fixed order: the later one steps back, and the earlier one asks again (Burns's mutual exclusion).
+ * Each node publishes its state: `Checking`, `Waiting` or `Active`. It publishes `Checking` before it asks the others.
+ * So if two starting rivals ask each other, at least one of them sees the other. They then compare their stores and
+ * addresses as text. The one that sorts later yields by publishing `Waiting`, and the other one asks again. This is
+ * Burns's algorithm for mutual exclusion.
  */
 import type { Address } from "../../../Address.ts"
 import type { Answer } from "../../../node/kernel.ts"
 import { type Claim, claimOf } from "./claim.ts"
 
-/** Number of checks that wait for a silent node. A time limit could pass while this process is frozen. */
+/**
+ * After this number of checks, a node stops waiting for a possible rival that does not answer. The limit counts checks
+ * and not time, because a time limit could pass while this process is frozen.
+ */
 const maxSilentChecks = 4
 
+/** The reason why this node must not take leases yet. */
 export interface Obstacle {
   /** The state that this node publishes until its next check. */
   readonly state: "Checking" | "Waiting"
   readonly reason: string
-  /** The milliseconds for which the oldest active rival has been active. Only an operator can remove such a rival. */
+  /**
+   * How long the oldest active rival has been active, in milliseconds. It is absent if no rival is active. An active
+   * rival usually remains until an operator stops it.
+   */
   readonly rivalAge?: number
 }
 
@@ -36,7 +45,11 @@ export class Rivals {
     this.#self = self
   }
 
-  /** @param mustAnswer whether the node at an address may be a rival, so that its silence is an obstacle */
+  /**
+   * Evaluates the answers of one check. Returns `undefined` if this node may take leases.
+   *
+   * @param mustAnswer whether the node at an address may be a rival, so that this node has to wait for its answer
+   */
   judge(
     answers: ReadonlyMap<Address, Answer>,
     mustAnswer: (address: Address) => boolean

@@ -1,7 +1,22 @@
 /**
- * Keeps a starting node away from leases while a node with another store is active in its cluster.
+ * Prevents a starting node from taking leases while a rival is active. A rival is a node of the same cluster that uses
+ * another lease store. With two stores, one lease could have two holders.
  *
- * The first check can miss a rival, for example if a lookup fails or this node is the only seed. So the checks continue.
+ * Each node publishes a claim, which names its store and its state. In a check, a node asks others for their claims:
+ *
+ * ```text
+ * starting node                              seed or member
+ *   publishes (store A, Checking)
+ *   inquire                            ->
+ *                                      <-    claim (store A, Active)
+ *   publishes (store A, Active), and takes leases
+ * ```
+ *
+ * If the answer were (store B, Active), the node would publish `Waiting`, stay unready, and repeat the check.
+ * `rivals.ts` has the rules.
+ *
+ * The first check can miss a rival, for example if a DNS lookup fails or this node is the only seed. So an active node
+ * continues to check. If it finds an older rival, it yields: it stops taking and extending leases.
  */
 import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
@@ -24,8 +39,9 @@ const minInterval = 50
 const maxInterval = 1000
 
 /**
- * For this many milliseconds after its check, a node still steps back for an older rival. Later it only warns, so that
- * a stray process cannot stop a running cluster.
+ * A node yields to an older rival only during this many milliseconds after it became active, or during two lease
+ * durations if that is longer. Later it only logs a warning, so that one misconfigured process cannot stop a running
+ * cluster.
  */
 const probation = 60_000
 
@@ -34,7 +50,7 @@ const maxAddresses = 256
 
 const wrongLeases = { kind: "WrongLeases", severity: "Error" } as const
 
-/** Asks seeds, members and all known rivals. */
+/** Asks the known rivals, the members and the seeds for their claims, and then the rivals that these claims name. */
 const askAround = Effect.fnUntraced(function*(rivals: ReadonlyArray<Address>) {
   const node = yield* Kernel
   const answers = new Map<Address, Answer>()
@@ -46,7 +62,7 @@ const askAround = Effect.fnUntraced(function*(rivals: ReadonlyArray<Address>) {
     )
   const askAll = (addresses: ReadonlyArray<Address>) => {
     const others = [...new Set(addresses)].filter((address) => address !== node.address && !answers.has(address))
-    // an active node has made this check itself
+    // Stop at the first active node, because that node has already made this check itself.
     return survey(others, ask, isActive)
   }
   const hasActive = () => [...answers.values()].some(isActive)
@@ -57,13 +73,14 @@ const askAround = Effect.fnUntraced(function*(rivals: ReadonlyArray<Address>) {
   yield* askAll(rivals)
   const seeds = yield* (yield* Lifecycle).resolveSeeds(answerTimeout)
   yield* askAll([...yield* members, ...seeds.slice(0, maxAddresses)])
-  // the join can add members in the meantime
+  // Look at the members again, because this node may have joined the cluster in the meantime.
   const hadMembers = node.members.size > 0
   if (!hasActive()) yield* askAll(yield* members)
   yield* askAll([...answers.values()].flatMap((answer) => claimOf(answer)?.rival ?? []))
   return { answers, hadMembers, hasActive: hasActive() }
 })
 
+/** Runs one check. Returns the reason why this node must not become active, or `undefined` if there is none. */
 const findObstacle = Effect.fnUntraced(function*(rivals: Rivals) {
   const node = yield* Kernel
   const hadJoined = (yield* Lifecycle).hasJoined()
@@ -71,13 +88,14 @@ const findObstacle = Effect.fnUntraced(function*(rivals: Rivals) {
   const mustAnswer = (address: Address) => !hasActive && node.members.hasAddress(address)
   const obstacle = rivals.judge(answers, mustAnswer)
   if (obstacle !== undefined || hasActive || hadJoined) return obstacle
+  // This node has not joined yet. If the answers show that there is a cluster to join, wait for the join.
   const isOutside = [...answers.values()].some((answer) =>
     answer._tag === "Refused" ? answer.isReady : answer._tag === "Accepted" && answer.id !== node.id && !hadMembers
   )
   return isOutside ? notJoined : undefined
 })
 
-/** Repeats the check at growing intervals. Returns a rival for which this node must step back. */
+/** Repeats the check of an active node at growing intervals, until it finds a rival to which it must yield. */
 const awaitRival = Effect.fnUntraced(function*(rivals: Rivals, age: () => number, duration: number) {
   const node = yield* Kernel
   let hasRival = false
@@ -85,7 +103,8 @@ const awaitRival = Effect.fnUntraced(function*(rivals: Rivals, age: () => number
   yield* Effect.addFinalizer(() => Effect.sync(() => hasRival = false))
   while (true) {
     yield* Effect.sleep(Math.min(probation, Math.max(duration / 6, age() / 3)))
-    // this reading precedes those of the rivals, so both nodes step back in a tie
+    // Read this node's age before the rivals report theirs. If two nodes have the same age, each then sees the other as
+    // at least as old. So both yield, instead of neither.
     const ownAge = age()
     const isYoung = ownAge < Math.max(probation, 2 * duration)
     const { answers } = yield* askAround(rivals.known)
@@ -106,6 +125,7 @@ export const guard = Effect.fnUntraced(function*(client: StoreClient, duration: 
   const lifecycle = yield* Lifecycle
   const condition = yield* (yield* Readiness).add("leases", "the lease store has not answered yet")
   const { address } = node
+  /** Open while this node is `Active`. */
   const passed = Latch.makeUnsafe()
   let claim: (() => Claim) | undefined
 
@@ -128,7 +148,8 @@ export const guard = Effect.fnUntraced(function*(client: StoreClient, duration: 
     for (let interval = minInterval;; interval = Math.min(maxInterval, 2 * interval)) {
       const found = yield* findObstacle(rivals)
       if (found === undefined && claim?.().state === "Waiting") {
-        // rivals have ignored this node during that check, so it does not count
+        // Repeat the check in the state `Checking`. Rivals ignore a `Waiting` node, so one of them may have become
+        // active during the last check.
         publish("Checking")
         continue
       }
@@ -159,11 +180,12 @@ export const guard = Effect.fnUntraced(function*(client: StoreClient, duration: 
     return passed.isOpen() ? yield* client.acquire(names) : []
   })
   const acquireInTurn: StoreClient["acquireInTurn"] = Effect.fnUntraced(function*(name) {
-    // a node that has stepped back gives up its place among the waiters
+    // A node that is not active gives up its place in the queue for the lease, and waits until it is active.
     if (!passed.isOpen()) yield* Effect.andThen(client.release([name]), passed.await)
     return yield* client.acquireInTurn(name)
   })
-  // the leases expire instead of being released, because their effects still have to stop
+  // A node that has yielded stops extending its leases, so they expire. It does not release them, because the effects
+  // that use them need time to stop.
   const refresh: StoreClient["refresh"] = (names) =>
     Effect.suspend(() => passed.isOpen() ? client.refresh(names) : Effect.succeed([]))
   return { ...client, acquire, acquireInTurn, refresh }

@@ -1,4 +1,7 @@
-/** The record in a lease store that has the version of all other records: see `formatVersion.ts`. */
+/**
+ * Checks and raises the format record of a lease store. This record holds the format version of all other records in
+ * the store. `formatVersion.ts` has the rules for these versions.
+ */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import * as Result from "effect/Result"
@@ -11,8 +14,8 @@ import type { LeaseStore } from "../../LeaseStore.ts"
 const formatKey = "format"
 
 /**
- * Fails if this release cannot read the records of a store. If it writes a newer version than the store has, it raises
- * the version of the store, so that releases which cannot read the new records no longer start.
+ * Fails if this release cannot read the records of a store. If this release writes a newer version than the store has,
+ * the function raises the version of the store. Releases that cannot read the new records then refuse to start.
  *
  * @param place names the store in the error
  */

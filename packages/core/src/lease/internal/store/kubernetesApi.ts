@@ -1,4 +1,7 @@
-/** Calls the `Lease` API of one Kubernetes namespace. Effect's `K8sHttpClient` reaches only `/api`, and retries without end. */
+/**
+ * Calls the `Lease` API of one Kubernetes namespace. Effect's `K8sHttpClient` does not fit here, because it reaches
+ * only the paths under `/api`, and retries without end.
+ */
 import * as Clock from "effect/Clock"
 import * as Config from "effect/Config"
 import * as Effect from "effect/Effect"
@@ -72,7 +75,10 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     )
   })
 
-  /** Returns the body of the response, or none if its status is one of `unmet`. */
+  /**
+   * Sends a request, and returns the decoded body of the response. `unmet` lists the statuses which mean that a
+   * precondition was not met, such as 404 or 409. For these, the function returns none instead of failing.
+   */
   return Effect.fnUntraced(function*<A>(call: {
     readonly method: "GET" | "POST" | "PUT" | "DELETE"
     readonly path: string
@@ -84,7 +90,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     const { status, text } = yield* send(call.body ? HttpClientRequest.bodyJsonUnsafe(request, call.body) : request)
     if (status < 300) return Option.some(yield* Schema.decodeEffect(call.response)(text))
     const message = Option.getOrUndefined(decodeStatus(text))?.message
-    // a 404 from a proxy does not prove that a session has ended
+    // Trust such a status only if the body is a status message of Kubernetes. A 404 from a proxy does not prove that a
+    // record was deleted, and the caller could wrongly take the leases of a running process.
     if (message !== undefined && call.unmet?.includes(status)) return Option.none<A>()
     if (status === 401) token.readAt = -Infinity
     return yield* Effect.fail(`Kubernetes answered ${status}: ${message ?? text.slice(0, 200)}${advice[status] ?? ""}`)

@@ -1,4 +1,7 @@
-/** The one record in a lease store that says which session holds which leases. It changes only when they change. */
+/**
+ * The lease table is the one record in a lease store that says which session holds which leases. A session is the
+ * record with which a process shows that it is running. Renewing a session does not change the table.
+ */
 import * as Schema from "effect/Schema"
 import { ClusterName, Incarnation, NodeId } from "../../../internal/fields.ts"
 import { parseKeepingUnknownFields } from "../../../internal/storedRecords.ts"
@@ -16,7 +19,7 @@ export const LeaseTable = Schema.Struct({
   /** The highest fencing token so far. */
   token: Incarnation,
   holders: Schema.Array(Schema.Struct({ session: SessionKey, node: NodeId, names: Schema.Array(LeaseName) })),
-  /** In the order of arrival. */
+  /** The sessions that wait for a lease, in the order in which they have asked for it. */
   waiters: Schema.Array(Schema.Struct({ session: SessionKey, name: LeaseName })),
   /** The last runs of scheduled jobs, the oldest first. */
   runs: Schema.Array(Schema.Tuple([LeaseName, LastRun]))
@@ -28,7 +31,10 @@ export const emptyTable = (id: string): LeaseTable => ({ id, token: 0, holders: 
 
 export const encodeTable = (table: LeaseTable): string => JSON.stringify(table)
 
-/** The result can have fields of a later release. So always change a table and its entries by spreading them. */
+/**
+ * Parses a table, and keeps the fields that a later release has added. Always change a table and its entries by
+ * spreading them, as in `{ ...table, token }`, so that these fields are written back.
+ */
 export const decodeTable = parseKeepingUnknownFields(LeaseTable)
 
 export const isSameTable = Schema.toEquivalence(LeaseTable)
@@ -61,7 +67,10 @@ export interface Claim {
   readonly waiting: ReadonlySet<string>
 }
 
-/** Replaces all entries of a session. The session gets each wanted lease that has no holder and no earlier waiter. */
+/**
+ * Replaces all entries of a session in the table. The session gets each wanted lease that has no holder and no earlier
+ * waiter. Returns the new table, and the names of the newly granted leases.
+ */
 export const withClaim = (table: LeaseTable, { held, node, session, waiting, wanted }: Claim) => {
   const queue = table.waiters.filter((waiter) => waiter.session !== session || waiting.has(waiter.name))
   const granted = available(table.holders, queue, session, wanted)
@@ -79,6 +88,7 @@ export const withClaim = (table: LeaseTable, { held, node, session, waiting, wan
   return { table: { ...table, holders, waiters }, granted }
 }
 
+/** Returns the wanted leases that no other session holds, and for which no other session is the first waiter. */
 const available = (
   holders: LeaseTable["holders"],
   waiters: LeaseTable["waiters"],

@@ -1,8 +1,14 @@
 /**
- * Takes connections from the application's pool of PostgreSQL connections, and removes those that a failover has spoiled.
+ * Takes connections from the application's PostgreSQL pool, and evicts those that a failover has made useless.
  *
- * A pool removes only broken connections. It keeps those that lead to a read-only server, and those that never answer.
- * A `SqlClient` has no method that removes one. But the driver closes a connection that returns in a transaction.
+ * The pool itself removes only broken connections. After a failover, it keeps connections that lead to a server that is
+ * now read-only, and connections that never answer. This module finds them in two ways:
+ *
+ * - It watches each statement for a read-only error, a connection error or a long delay.
+ * - After such a sign, it runs an inspection: it asks each idle connection which server it leads to.
+ *
+ * A `SqlClient` has no method that evicts a connection. But the driver closes a connection that returns to the pool
+ * with an open transaction. So this module evicts a connection by sending `BEGIN`, and then releasing it.
  */
 import * as Clock from "effect/Clock"
 import * as Deferred from "effect/Deferred"
@@ -29,15 +35,23 @@ type Client = SqlClient & {
   readonly config?: { readonly maxConnections?: number | undefined }
 }
 
-/** One use of a connection, from the pool and back to it. Times are monotonic, in milliseconds. */
+/**
+ * One use of a connection, from taking it out of the pool until releasing it. `since` is the start of this use, in
+ * milliseconds on the monotonic clock.
+ */
 interface Checkout {
   readonly since: number
   /** The server of the connection, if it is known. */
   server?: string
-  /** A `Spoiled` connection must not return to the pool. A `Lost` one also takes no further statement. */
+  /**
+   * - `Usable`: the connection returns to the pool after this use.
+   * - `Spoiled`: the connection still runs statements, but is evicted after this use.
+   * - `Lost`: the connection leads to a former server. It refuses further statements, and is also evicted.
+   */
   state: "Usable" | "Spoiled" | "Lost"
 }
 
+/** A statement that was sent, and has no answer yet. `abort` makes it fail with a `ConnectionError`. */
 interface Pending {
   readonly checkout: Checkout
   readonly sentAt: number
@@ -50,7 +64,10 @@ const cancelTime = 250
 /** For this many milliseconds after a failover, the former server does not count as the primary. */
 const formerTime = 30_000
 
-/** The start time identifies a server. It also changes with a restart. */
+/**
+ * Asks a server for its start time, and whether it is read-only. The start time serves as the id of the server, so a
+ * restarted server counts as a new one.
+ */
 const describeServer =
   "SELECT extract(epoch FROM pg_postmaster_start_time())::text, current_setting('transaction_read_only')"
 
@@ -59,7 +76,7 @@ const isReadOnly = ({ reason: { cause } }: SqlError) => Predicate.hasProperty(ca
 const message = "the connection leads to a former database server"
 const lost = Effect.fail(new SqlError({ reason: new ConnectionError({ cause: new Error(message), message }) }))
 
-/** A driver without `poolStats`, such as PGlite, counts as one connection. */
+/** Returns the statistics of the pool. A driver without `poolStats`, such as PGlite, counts as one connection. */
 export const statsOf = (sql: Client): Effect.Effect<Stats> =>
   sql.poolStats ?? Effect.succeed({ idle: 0, used: 1, min: 1, max: 1 })
 
@@ -67,31 +84,41 @@ export const statsOf = (sql: Client): Effect.Effect<Stats> =>
 export const isPool = (sql: Client): Effect.Effect<boolean> =>
   Effect.map(statsOf(sql), ({ max, min }) => max > 1 || min === 0 || sql.config?.maxConnections === 1)
 
-/** @param patience how long a connection has to answer a trivial statement, in milliseconds */
+/**
+ * Wraps the pool of a client. Until the scope closes, background fibers inspect the pool and abort the statements that
+ * wait for a former server.
+ *
+ * @param patience the timeout for a trivial statement, in milliseconds
+ */
 export const make = Effect.fnUntraced(function*(sql: Client, patience: number) {
   const clock = yield* Clock.Clock
   const now = () => monotonicMillis(clock)
   const checkouts = new WeakMap<Connection, Checkout>()
   const pending = new Set<Pending>()
-  // the first inspection learns the server
+  // Start with an inspection, to learn which server is the primary.
   let needsInspection = true
   let readOnlyAt = -Infinity
   /** The last server that accepted writes. */
   let server: string | undefined
   let formerServer: string | undefined
   let changedAt = -Infinity
+  /** Whether a time is before the end of the 30 s that follow the last failover. It is false if there was none. */
   const followsFailover = (time: number) => time < changedAt + formerTime
 
   const noteFailure = (checkout: Checkout, error: SqlError) => {
     if (error.reason._tag === "ConnectionError") needsInspection = true
-    // a database can be read-only for hours, so do not connect again for each statement
+    // After a read-only error, evict the connection, but at most one per `patience`. A database can be read-only for
+    // hours, and each statement would otherwise open a new connection.
     if (!isReadOnly(error) || now() - readOnlyAt < patience) return
     readOnlyAt = now()
     needsInspection = true
     spoil(checkout)
   }
 
-  /** The own fiber lets the caller go on at once. The driver would wait 5 s for the cancellation of a statement. */
+  /**
+   * Runs a statement, and tracks it in `pending` until it ends. The statement runs in a separate fiber, so that an
+   * interrupted caller does not have to wait. The driver can take 5 s to cancel a statement.
+   */
   const watch = <A>(checkout: Checkout, statement: Effect.Effect<A, SqlError>) =>
     Effect.uninterruptibleMask(Effect.fnUntraced(function*(restore) {
       if (checkout.state === "Lost") return yield* lost
@@ -113,13 +140,17 @@ export const make = Effect.fnUntraced(function*(sql: Client, patience: number) {
         }))
     }))
 
-  /** After this, the connection is in a transaction or still has a statement. The driver closes it in both cases. */
+  /**
+   * Sends `BEGIN`, so that the driver closes the connection when it is released. If the server answers, the connection
+   * has an open transaction. If not, it has an unfinished statement. The driver closes it in both cases.
+   */
   const discard = Effect.fnUntraced(function*(connection: Connection) {
     const begin = yield* Effect.forkDetach(connection.executeValuesUnprepared("BEGIN", []), { startImmediately: true })
     const answer = yield* Effect.timeoutOption(Fiber.await(begin), cancelTime)
     if (answer._tag === "None") needsInspection = true
   })
 
+  /** Takes a connection from the pool, and watches its statements. Closing the scope releases or evicts it. */
   const connect = Effect.gen(function*() {
     const reservation = Scope.makeUnsafe()
     const release = Scope.close(reservation, Exit.void)
@@ -127,7 +158,8 @@ export const make = Effect.fnUntraced(function*(sql: Client, patience: number) {
     yield* Effect.addFinalizer(() => end)
     const connection = yield* Scope.provide(sql.reserve, reservation)
     const checkout: Checkout = { since: now(), state: "Usable" }
-    // an interrupted caller does not wait. But if the connection closed at once, the server would never get the cancellation.
+    // Evict the connection in a separate fiber, so that an interrupted caller does not have to wait. The connection
+    // must stay open for a moment, because the server would otherwise never get the cancellation of its statement.
     const close = Effect.flatMap(
       Effect.forkDetach(Effect.ensuring(discard(connection), release), { startImmediately: true }),
       (fiber) => Effect.interruptible(Fiber.join(fiber))
@@ -150,7 +182,8 @@ export const make = Effect.fnUntraced(function*(sql: Client, patience: number) {
     const checkout = checkouts.get(connection)!
     const [found, readOnly] = (yield* connection.executeValuesUnprepared(describeServer, []))[0]!
     if (readOnly === "on") return false
-    // a former primary that still runs answers reads, but its commits wait for the standby
+    // Refuse the former primary, although it is not read-only. If it still runs, it answers reads, but its commits
+    // hang, because they wait for the standby.
     if (found === formerServer && followsFailover(now())) {
       checkout.state = "Lost"
       needsInspection = true
@@ -167,36 +200,51 @@ export const make = Effect.fnUntraced(function*(sql: Client, patience: number) {
 
   const connectIdentified = Effect.tap(connect, (connection) => Effect.ignore(identify(connection)))
 
-  /** An inspection misses the connections that are in use. The application can return them to the pool later. */
+  /**
+   * Takes a connection. In the 30 s after a failover, it first checks which server the connection leads to. This is
+   * necessary because an inspection sees only idle connections. A connection to the former server that was in use
+   * during the inspection can return to the pool later.
+   */
   const connectCurrent = Effect.suspend(() => followsFailover(now()) ? connectIdentified : connect)
 
+  /** Takes one connection, and evicts it unless it leads to the primary and answers in time. */
   const probe = Effect.gen(function*() {
     const connection = yield* Effect.timeout(connect, patience)
     if (!(yield* Effect.timeout(identify(connection), patience))) spoil(checkouts.get(connection)!)
   }).pipe(Effect.scoped, Effect.ignore)
 
-  /** A full pool opens no new connection, so it would never show a new server. */
+  /**
+   * Evicts one idle connection if the pool is full. A full pool opens no new connection, so it would never reach a new
+   * primary.
+   */
   const makeRoom = Effect.gen(function*() {
     const { idle, max, used } = yield* statsOf(sql)
     if (idle > 0 && idle + used >= max) spoil(checkouts.get(yield* Effect.timeout(connect, patience))!)
   }).pipe(Effect.scoped, Effect.ignore)
 
-  /** Tries all idle connections together, because each silent one would cost a caller its whole timeout. */
+  /**
+   * Probes all idle connections, if a statement is overdue or `needsInspection` is set. The probes run at the same
+   * time, because each connection that does not answer would otherwise cost a caller its whole timeout.
+   */
   const inspect = Effect.gen(function*() {
     if (overdue().length > 0) yield* makeRoom
     else if (!needsInspection) return
     needsInspection = false
     const startedAt = now()
-    // one more probe makes the pool open a connection, which leads to the current primary
+    // Run one more probe than there are idle connections. The pool then opens a new one, to the current primary.
     const count = (yield* statsOf(sql)).idle + 1
     yield* Effect.replicateEffect(probe, count, { concurrency: count, discard: true })
-    // a silent connection or a new server has asked for another inspection
+    // Pause before the next inspection, unless `needsInspection` was set again in the meantime. That happens if a
+    // connection has not answered, or if a probe has found a new server.
     if (!needsInspection) yield* Effect.sleep(startedAt + patience - now())
   })
 
   const overdue = () => [...pending].filter(({ sentAt }) => now() - sentAt > patience)
 
-  /** A slow statement may wait for a lock. So it is aborted only if another server has taken over. */
+  /**
+   * Aborts the overdue statements that may wait for a former server. Without a failover, a slow statement is left
+   * alone, because it may only be waiting for a lock.
+   */
   const abortLost = Effect.sync(() => {
     for (const { abort, checkout } of overdue()) {
       if (!followsFailover(checkout.since) || checkout.server === server) continue
@@ -214,6 +262,7 @@ export const make = Effect.fnUntraced(function*(sql: Client, patience: number) {
   return { connect, connectCurrent, connectIdentified, stateOf }
 })
 
+/** Marks a connection for eviction at the end of its current use. */
 const spoil = (checkout: Checkout) => {
   if (checkout.state === "Usable") checkout.state = "Spoiled"
 }

@@ -1,9 +1,13 @@
 /**
- * The leases of one process in a lease store, as a state machine without I/O.
+ * Tracks the leases of one process, as a state machine without I/O.
  *
- * A process holds a lease if the store has confirmed the write that took it, and the session has not expired since.
- * Each write replaces all entries of the session with the local state. So the next write repairs a write whose outcome
- * is unknown.
+ * The process has a session: a record in the lease store that it must renew within each `duration`. Another record, the
+ * table, lists the leases of each session. The process holds a lease if the store has confirmed the table write that
+ * took the lease, and the session has not expired since.
+ *
+ * A table write has two steps. `plan` calculates the new table, and `confirm` applies the result after the store has
+ * accepted it. Each write replaces all entries of this session with the local state. So if the outcome of one write is
+ * unknown, for example after a timeout, the next write repairs the table.
  *
  * @pure
  */
@@ -18,8 +22,9 @@ export interface Holding {
   /** The time at which the lease ends, in milliseconds on the node's monotonic clock. */
   readonly expiresAt: number
   /**
-   * The end of the lease as Unix time. Some systems stop the monotonic clock while the computer is suspended, whereas
-   * the wall clock is corrected on wake-up.
+   * The end of the lease as Unix time in milliseconds. The lease ends as soon as either clock reaches its limit. The
+   * wall clock is needed because some systems stop the monotonic clock while the computer is suspended, whereas they
+   * correct the wall clock on wake-up.
    */
   readonly expiresAtUnix: number
 }
@@ -41,7 +46,7 @@ export interface Moment {
 export interface Options {
   readonly node: string
   readonly duration: number
-  /** All tokens of this process are higher. */
+  /** All fencing tokens of this process are higher than this number. */
   readonly lastToken: number
   readonly now: () => Moment
   readonly onChange: (change: Change) => void
@@ -59,10 +64,11 @@ export class SessionLeases {
   readonly #options: Options
   #session: { readonly key: string; readonly renewedAt: Moment } | undefined
   readonly #leases = new Map<string, { readonly token: number; refreshedAt: number }>()
-  /** The leases for which the process makes one attempt. */
+  /** The leases that the process tries to get in the next table write. It does not try again if they are taken. */
   readonly #asked = new Set<string>()
+  /** The leases that the process tries to get in each table write, until it has them. */
   readonly #waiting = new Set<string>()
-  /** The runs that are not in the store yet. */
+  /** The records of scheduled jobs that are not in the store yet, by the name of the job. */
   readonly #runs = new Map<string, LastRun>()
 
   constructor(options: Options) {
@@ -79,6 +85,7 @@ export class SessionLeases {
     return (this.#session?.renewedAt.monotonic ?? -Infinity) + this.#options.duration - this.#options.now().monotonic
   }
 
+  /** Returns the reason why the session has expired, or `undefined` if it is still valid. */
   #sessionProblem(now: Moment): string | undefined {
     const { duration } = this.#options
     const at = this.#session?.renewedAt
@@ -86,7 +93,7 @@ export class SessionLeases {
     if (at === undefined || now.monotonic >= at.monotonic + duration) return late
     if (now.unix < at.unix + duration) return undefined
     const step = Math.round(now.unix - at.unix - (now.monotonic - at.monotonic))
-    // the wall clock counts whole milliseconds
+    // A difference of up to 1 ms is no jump, because the wall clock counts only whole milliseconds.
     return step <= 1 ? late : `the wall clock has jumped ahead by ${step} ms, or the computer was suspended`
   }
 
@@ -134,7 +141,7 @@ export class SessionLeases {
     for (const name of names) this.#asked.add(name)
   }
 
-  /** Ends all single attempts, because the store is not available. */
+  /** Cancels all requests from `ask`. Call it when the store has failed. The requests from `wait` remain. */
   giveUp(): void {
     this.#asked.clear()
   }
@@ -153,7 +160,7 @@ export class SessionLeases {
     return held
   }
 
-  /** Returns whether the table may need a change. */
+  /** Releases leases, and cancels the requests for them. Returns whether the table may need a change. */
   release(names: ReadonlyArray<string>): boolean {
     const known = names.filter((name) => this.#leases.has(name) || this.#isWanted(name))
     if (known.some((name) => this.holding(name) === undefined)) this.expire()
@@ -174,7 +181,8 @@ export class SessionLeases {
   }
 
   /**
-   * Brings a table that was just read up to date. Returns `undefined` if the process has no session.
+   * Applies the local state to a table that was just read, and returns the table to write. Returns `undefined` if the
+   * process has no valid session.
    *
    * @param mayGrow whether the table has room for more entries
    */

@@ -1,4 +1,7 @@
-/** The record in a lease store with which a process shows that it is running. */
+/**
+ * A session is the record in a lease store with which a process shows that it is running. The process rewrites the
+ * record regularly. If it stops doing so, other processes delete the record, and can then take its leases.
+ */
 import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import { Address } from "../../../Address.ts"
@@ -15,11 +18,20 @@ export const maxDuration = 600_000
 const SessionRecord = Schema.fromJsonString(Schema.Struct({
   node: NodeId,
   address: Address,
-  /** The lease duration of the process, in milliseconds. Others wait for this time, so a deploy can change it. */
+  /**
+   * The lease duration of this process, in milliseconds. Other processes use this value, and not their own, to decide
+   * when the session has expired. So a rolling deploy can change the duration.
+   */
   duration: Schema.Number.check(Schema.isBetween({ minimum: 0, maximum: maxDuration })),
-  /** Makes each value different, because Kubernetes keeps the version if a write changes nothing. */
+  /**
+   * Counts the renewals, so that each one writes a different value. Kubernetes keeps the version of a record if a write
+   * changes nothing, and other processes would then miss the renewal.
+   */
   renewal: Schema.Int,
-  /** Asks the other processes for a pause, because their writes to the table keep winning against those of this one. */
+  /**
+   * True if this process keeps losing the compare-and-set on the lease table. The other processes then pause their own
+   * writes to the table for a moment.
+   */
   isStarving: Schema.optionalKey(Schema.Boolean)
 }))
 

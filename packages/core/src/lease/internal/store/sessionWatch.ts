@@ -1,5 +1,8 @@
 /**
- * Finds the sessions in a lease store that are no longer renewed. It compares no clocks of different machines.
+ * Finds the expired sessions in a lease store. A session is a record that a running process rewrites regularly.
+ *
+ * A session expires if its version stays the same for 1.1 times its lease duration, for example 3.3 s for leases of 3
+ * s. This process measures that time on its own monotonic clock, so it never compares the clocks of two machines.
  *
  * @pure
  */
@@ -12,16 +15,23 @@ interface Watched {
   readonly key: string
   readonly version: string
   readonly duration: number
-  /** The time at which the owner has lost its leases, unless the record has a newer version. */
+  /** The time by which the owner has certainly lost its leases, unless it has renewed the session in the meantime. */
   readonly expiresAt: number
 }
 
 export class SessionWatch {
   #sessions = new Map<string, Watched>()
-  /** The last time that a renewal of a starving process was seen. */
+  /**
+   * The last time at which this process saw a renewal with `isStarving`. With this flag, a process that keeps losing
+   * write conflicts asks the others to pause.
+   */
   starvingAt = -Infinity
 
-  /** @param now a time of the monotonic clock after the store has answered */
+  /**
+   * Records the sessions that the store has just listed.
+   *
+   * @param now the time on the monotonic clock, read after the store has answered
+   */
   observe(
     entries: ReadonlyArray<{ readonly key: string; readonly value: string; readonly version: string }>,
     now: number
@@ -33,7 +43,8 @@ export class SessionWatch {
       if (known?.version === version) return [key, known]
       const session = decodeSession(entry)
       if (session?.isStarving === true) this.starvingAt = now
-      // an unreadable record can belong to a running process of another release
+      // If the duration is unknown, assume the longest one. An unreadable record can belong to a running process of
+      // another release.
       const duration = known?.duration ?? session?.duration ?? maxDuration
       return [key, { key, version, duration, expiresAt: now + clockFactor * duration }]
     }))

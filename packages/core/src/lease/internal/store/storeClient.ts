@@ -1,6 +1,22 @@
 /**
- * Gets leases from a `LeaseStore`. One fiber renews the session of the process. Another one updates the table of leases
- * in rounds, so that concurrent calls share one write.
+ * Gets leases from a `LeaseStore`. Processes never talk to each other here. They share two kinds of records:
+ *
+ * - Each process has a session, which it rewrites regularly to show that it is running.
+ * - One table says which session holds which leases. A lease ends at the latest with its session.
+ *
+ * ```text
+ * process                                      store
+ *   compareAndSet(own session)            ->          renewal, after each fifth of the lease duration
+ *
+ *   list                                  ->          start of a round
+ *                                         <-   all sessions and the table
+ *   delete(session)                       ->          for each session that has expired
+ *   compareAndSet(table)                  ->          only if the table changes
+ *                                         <-   written, or a conflict, after which the round lists again
+ * ```
+ *
+ * One fiber renews the session. A second one runs the rounds, so that concurrent calls share one write of the table. A
+ * third one reports expired leases.
  */
 import * as Clock from "effect/Clock"
 import * as Deferred from "effect/Deferred"
@@ -19,24 +35,38 @@ import { withDeadline } from "./storeDeadline.ts"
 import * as StoreSession from "./storeSession.ts"
 import * as StoreTable from "./storeTable.ts"
 
-/** After this number of conflicts in a row, a process asks the others for a pause. */
+/**
+ * After this number of write conflicts in a row, a process counts as starving. It then sets a flag in its session,
+ * which makes the other processes pause their writes to the table.
+ */
 const maxConflicts = 3
 
 /** Returns the intervals and timeouts for a lease duration, in milliseconds. */
 const timesOf = (duration: number) => ({
+  /** The time between two renewals of the session. */
   renewal: duration / 5,
-  /** Adds to the failover time, because a process notices the last renewal of another one this much later. */
+  /**
+   * The longest pause between two rounds. It adds to the failover time, because a process can see the last renewal of a
+   * crashed process this much later.
+   */
   poll: duration / 10,
+  /** The time between two attempts after a failure of the store. */
   retry: duration / 20,
-  /** A session must outlast two renewals in a row, so a slower store cannot keep it alive. */
+  /**
+   * The timeout for one call of the store. A longer one would not help: a session is valid for `duration` from the
+   * sending of a renewal, and both that renewal and the next one must be confirmed in this time.
+   */
   timeout: duration / 2,
   /** The shortest timeout for a renewal that follows a failed one. It leaves time for a third attempt. */
   lastChance: duration / 6,
-  /** The longest wait for a round. With a slow store, a round takes several calls for each conflict. */
+  /** How long a caller waits for a round. It is long, because each conflict costs several calls of a slow store. */
   round: 10 * duration,
-  /** The pause for a starving process. It is shorter than `renewal`, so that no process can stop the others. */
+  /**
+   * How long a process pauses after it has seen a renewal of a starving process. The pause is shorter than `renewal`,
+   * so that a starving process cannot block the others completely.
+   */
   pause: duration / 7,
-  /** The age at which `holders` no longer uses a table. */
+  /** `holders` does not use a table that is this old. */
   stale: duration / 2
 })
 
@@ -55,7 +85,10 @@ export interface Settings {
 
 export type StoreClient = Effect.Success<ReturnType<typeof make>>
 
-/** The names are already validated. The `Lease` service documents the operations that have the same name there. */
+/**
+ * Creates the client, and runs its fibers until the scope closes. The caller must validate the names of leases. The
+ * `Lease` service documents `acquire`, `refresh`, `release`, `held` and `holders`.
+ */
 export const make = Effect.fnUntraced(function*(
   { duration, lastToken, store }: Settings,
   onChange: (change: Change) => void
@@ -68,8 +101,13 @@ export const make = Effect.fnUntraced(function*(
   const timing = { duration, now: () => ({ monotonic: now(), unix: clock.currentTimeMillisUnsafe() }) }
   const leases = new SessionLeases({ ...timing, lastToken, node: node.id, onChange })
   let hasRenewalFailed = false
-  /** How long the store took to confirm the last renewal. A timeout below this time would end every attempt. */
+  /** How long the store took to confirm the last renewal, in milliseconds. */
   let latency = 0
+  /**
+   * Returns the timeout for the next renewal. If the last one has failed and the session is about to expire, the
+   * timeout is shorter, to leave time for another attempt. It allows for twice the `latency`, because a timeout below
+   * the latency would make every attempt fail.
+   */
   const renewalTimeout = () => {
     const left = leases.timeLeft
     const isUrgent = hasRenewalFailed && left > 0 && left < times.timeout
@@ -77,7 +115,7 @@ export const make = Effect.fnUntraced(function*(
   }
   const session = yield* StoreSession.make(withDeadline(store, renewalTimeout), leases, timing)
   let latest: { readonly table: LeaseTable; readonly at: number } | undefined
-  /** Released when the store has returned the table, or has failed. */
+  /** Wakes its waiters each time that the store has returned the table, or that a round has failed. */
   const hasNews = Latch.makeUnsafe()
   const table = yield* StoreTable.make(
     withDeadline(store, times.timeout),
@@ -109,7 +147,8 @@ export const make = Effect.fnUntraced(function*(
 
   let isStarving = false
   const update = Effect.gen(function*() {
-    // without this pause, a busy process would lock out one that is further from the store
+    // Pause if a process has recently reported that it is starving. Otherwise a busy process would win every conflict
+    // against a process with a higher latency to the store.
     const pause = table.starvingAt() + times.pause - now()
     if (pause > 0) yield* Effect.sleep(pause)
     for (let conflicts = 1;; conflicts++) {
@@ -117,7 +156,8 @@ export const make = Effect.fnUntraced(function*(
       const updated = yield* table.update
       if (updated !== undefined) return updated
       isStarving = conflicts >= maxConflicts
-      // the first retries are immediate, so that a test with a stopped clock makes progress
+      // Back off for a random time, which grows with the duration of an attempt and the number of conflicts. If the
+      // clock stands still, the first 10 retries have no delay, so that a test with `TestClock` makes progress.
       const spread = Math.min(times.timeout, (now() - startedAt) * conflicts + Math.max(0, conflicts - 10))
       if (spread > 0) yield* Effect.sleep(yield* Random.nextBetween(0, spread))
     }
@@ -169,7 +209,7 @@ export const make = Effect.fnUntraced(function*(
     return Effect.sleep(Math.max(1, Math.ceil(next - now())))
   })
 
-  // a node that has given up lets its session expire
+  // Stop all loops when the node ends, for example after too many defects. Its session then expires.
   const loops = [Effect.forever(renew), hasTriedSession.whenOpen(Effect.forever(runRound)), Effect.forever(expire)]
   yield* Effect.raceAllFirst([...loops, node.failure]).pipe(
     Effect.tapDefect((defect) => Effect.logError("the lease service has stopped because of a defect", defect)),
@@ -203,13 +243,14 @@ export const make = Effect.fnUntraced(function*(
       if (leases.wait(name)) yield* round(duration)
       return latest?.table.holders.find(({ names }) => names.includes(name))?.node
     }),
-    /** Waits until the next call of `acquireInTurn` is due. */
+    /** Waits for the end of the next round, unless this node holds the lease. Call `acquireInTurn` again then. */
     awaitTurn: (name: string) => Effect.suspend(() => isHeld(name) ? Effect.void : roundEnded.await),
     refresh: (names: ReadonlyArray<string>) => Effect.sync(() => leases.refresh(names)),
     release: (names: ReadonlyArray<string>) =>
       Effect.suspend(() => leases.release(names) ? Effect.asVoid(round(times.timeout)) : Effect.void),
     holders: Effect.fnUntraced(function*(prefix: string) {
-      // a slow store needs up to three calls between two tables
+      // If the table is too old, wait for a new one while the store may only be slow. Up to three calls of the store
+      // lie between two tables, so the limit is three timeouts.
       const isOnItsWay = !hasRoundFailed && (latest === undefined || now() - latest.at < 3 * times.timeout)
       if (recentTable() === undefined && isOnItsWay) yield* Effect.timeoutOption(hasNews.await, duration)
       const recent = recentTable()

@@ -9,7 +9,10 @@ import type { LeaseStore } from "../../LeaseStore.ts"
 /** Maximum number of calls that have not ended, including those that ignore their interruption. */
 const maxCalls = 64
 
-/** Returns a store whose calls end after at most `timeout` milliseconds. A function gives the time for each call. */
+/**
+ * Returns a store whose calls fail after `timeout` milliseconds, and whose defects become `LeaseStoreFailed`. If
+ * `timeout` is a function, it is evaluated for each call.
+ */
 export const withDeadline = (store: LeaseStore["Service"], timeout: number | (() => number)): LeaseStore["Service"] => {
   let calls = 0
   const call = <A>(
@@ -29,7 +32,8 @@ export const withDeadline = (store: LeaseStore["Service"], timeout: number | (()
         Effect.flatMap((exit) => Exit.isSuccess(exit) || Exit.hasFails(exit) ? exit : failed(Cause.squash(exit.cause)))
       )
     }
-    // do not wait for the interruption, because a driver may need the server to cancel a query
+    // Interrupt the call, but do not wait until it has ended. To cancel a query, a driver may need an answer from the
+    // server that hangs.
     const abandon = (fiber: Fiber.Fiber<A, LeaseError<LeaseStoreFailed>>) => Effect.sync(() => fiber.interruptUnsafe())
     return Effect.suspend(() =>
       calls < maxCalls ? Effect.acquireUseRelease(start, answer, abandon) : failed(`${calls} earlier calls still hang`)

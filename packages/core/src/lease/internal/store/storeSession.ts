@@ -1,4 +1,7 @@
-/** Creates, renews and deletes the session of this process in a lease store. */
+/**
+ * Creates, renews and deletes the session of this process. A session is the record in a lease store with which a
+ * process shows that it is running.
+ */
 import { bytesToHex } from "@noble/hashes/utils.js"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
@@ -10,7 +13,10 @@ import type { LeaseStore } from "../../LeaseStore.ts"
 import type { Moment, SessionLeases } from "./sessionLeases.ts"
 import { encodeSession, sessionPrefix } from "./sessionRecord.ts"
 
-/** 96 random bits as hexadecimal digits. `Random` could repeat them, because an application can give it a seed. */
+/**
+ * Returns 96 random bits as hexadecimal digits. It does not use `Random`, because an application can give that service
+ * a fixed seed, and two processes would then get the same id.
+ */
 export const randomId = Effect.map(secretBytes(12), bytesToHex)
 
 /** Returns an effect that renews the session, or starts a new one. Closing the scope deletes the session. */
@@ -23,7 +29,10 @@ export const make = Effect.fnUntraced(function*(
   let record: { readonly key: string; readonly version: string } | undefined
   let renewal = 0
 
-  /** Reads the record after a conflict. Either a write without an answer has changed it, or it was deleted. */
+  /**
+   * Reads the session again after a conflict. A conflict has two possible causes: an earlier write has succeeded
+   * although its answer never arrived, or another process has deleted the session.
+   */
   const reload = Effect.suspend(() =>
     record === undefined ? Effect.void : Effect.map(store.read(record.key), (entry) => {
       record = Option.getOrUndefined(entry)
@@ -32,7 +41,7 @@ export const make = Effect.fnUntraced(function*(
   )
 
   const write = Effect.fnUntraced(function*(isStarving: boolean) {
-    // each attempt to create a session has a new key, so that a late write cannot bring back an ended session
+    // Use a new key for each attempt to create a session, so that a delayed write cannot bring back a deleted session.
     const key = record?.key ?? sessionPrefix + (yield* randomId)
     const value = encodeSession({ node, address, duration, renewal: renewal++, isStarving })
     const sentAt = now()
@@ -47,13 +56,15 @@ export const make = Effect.fnUntraced(function*(
     record === undefined ? Effect.succeed(true) : store.delete(record.key, record.version)
   )
 
+  /** Runs a conditional write. After a conflict, reads the session again, and makes one more attempt. */
   const withReload = (attempt: Effect.Effect<boolean, LeaseError<LeaseStoreFailed>>) =>
     Effect.filterOrElse(attempt, (isDone) => isDone, () => Effect.andThen(reload, attempt))
 
   yield* Effect.addFinalizer(() => {
     leases.release(leases.held().map(({ name }) => name))
     leases.ended()
-    // a slow store needs three calls if a renewal is on its way
+    // Allow for three calls of up to half a duration each. If a renewal is still in flight, the first `delete` meets a
+    // newer version, and a `read` and a second `delete` follow.
     return Effect.ignore(within(1.5 * duration, withReload(remove)))
   })
   return { renew: (isStarving: boolean) => withReload(write(isStarving)) }

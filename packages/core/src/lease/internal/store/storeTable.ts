@@ -1,4 +1,7 @@
-/** Reads and writes the table of leases in a lease store, and ends the sessions of failed processes. */
+/**
+ * Reads and writes the lease table, which is the record that says which session holds which leases. A session is a
+ * record that a running process renews regularly. This module also deletes the sessions that have expired.
+ */
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
 import { toUtf8 } from "../../../internal/bytes.ts"
@@ -11,7 +14,10 @@ import { sessionPrefix } from "./sessionRecord.ts"
 import { SessionWatch } from "./sessionWatch.ts"
 import { randomId } from "./storeSession.ts"
 
-/** The size in bytes above which the table takes no new entries. The rest is for numbers that get more digits. */
+/**
+ * Above this size in bytes, the table takes no new entries. The remaining 10,000 bytes are a reserve, because the
+ * numbers in the existing entries can get more digits.
+ */
 const maxTableSize = maxValueSize - 10_000
 
 /** Maximum number of sessions that a process ends at the same time. */
@@ -31,7 +37,8 @@ export const make = Effect.fnUntraced(
     let known = { value: "", table: Table.emptyTable(yield* randomId) }
 
     const decode = Effect.fnUntraced(function*(entry: Entry | undefined) {
-      // a deleted table gets its id and its token back
+      // If the table is missing, start from the last known one, without its holders and waiters. So a table that
+      // somebody has deleted keeps its id and its highest fencing token.
       if (entry === undefined) return { ...known.table, holders: [], waiters: [] }
       if (entry.value === known.value) return known.table
       const result = Table.decodeTable(entry.value)
@@ -45,12 +52,12 @@ export const make = Effect.fnUntraced(
       return known.table
     })
 
-    /** Deletes expired sessions. Returns the sessions that have ended for good. */
+    /** Deletes the expired sessions. Returns the keys of those sessions in the table that are certainly gone. */
     const endSessions = Effect.fnUntraced(function*(entries: ReadonlyArray<Entry>, table: Table.LeaseTable) {
       watch.observe(entries.filter(({ key }) => key.startsWith(sessionPrefix)), now())
       const expired = watch.expired(now())
       const keysOf = (sessions: typeof expired) => new Set(sessions.map(({ key }) => key))
-      // a missing table has no id yet
+      // Report the table only if it is in the store. Before its first write, its id is not settled.
       if (entries.some(({ key }) => key === Table.tableKey)) {
         yield* onTable(Table.withoutSessions(table, keysOf(expired)))
       }
@@ -59,7 +66,9 @@ export const make = Effect.fnUntraced(
       )
       const live = new Set(entries.map(({ key }) => key))
       for (const { key } of expired) live.delete(key)
-      // A renewal can win against the deletion. A list is no snapshot, so it can also lack a new session.
+      // A session counts as ended only if this process has deleted it, or if a `read` does not find it. It is not
+      // enough that it has expired, because a renewal can arrive before the deletion. Nor is it enough that it is
+      // missing from the list, because a list is not an atomic snapshot, and can lack a new session.
       const doubtful = [...Table.sessionsOf(table)].filter((key) => !live.has(key))
       const hasEnded = (key: string) =>
         deleted.has(key) ? Effect.succeed(true) : Effect.map(store.read(key), Option.isNone)

@@ -1,6 +1,23 @@
 /**
  * ClusterBus: Redis Cluster's bus with MEET, PING, PONG and FAIL.
  *
+ * ```text
+ * this node           other node
+ *   MEET   ->                          join through a seed
+ *          <-   PONG                   lists all members
+ *   PING   ->                          completes the handshake
+ *
+ *   PING   ->                          repeated regularly
+ *          <-   PONG
+ *
+ *   FAIL   ->   all members            a majority of the voters cannot reach a member
+ * ```
+ *
+ * Each PING and PONG carries "sections", which describe some other members as the sender sees them. A member that has
+ * not answered a node for `nodeTimeout` is PFAIL (possibly failed) at that node, and the node's sections say so. When a
+ * majority of the voters reports a member as PFAIL, the member is FAIL, which means dead. Voters are the members with
+ * the option `votes`.
+ *
  * ClusterBus uses the same member table and the same rules as the other protocols, but spreads updates with its own
  * messages. `docs/concepts.md` lists the differences from Redis.
  */
@@ -44,6 +61,7 @@ export class BusMachine extends BaseMachine {
   #askedAt = -Infinity
   /** The cached number of voters. Reset to undefined after any change that can affect the count. */
   #voters: number | undefined
+  /** Whether a call of `onQuorum` is already scheduled for the end of this step. */
   #isQuorumTold = false
 
   /** @param onQuorum called after a step that may have changed the quorum */
@@ -78,7 +96,10 @@ export class BusMachine extends BaseMachine {
   // quorum
   // ---------------------------------------------------------------------------
 
-  /** Number of voters that must agree: Redis's `needed_quorum`. Infinite while this node does not know the voters. */
+  /**
+   * Number of voters that must agree: Redis's `needed_quorum`. It is infinite until this node has fetched the members
+   * from another node, because it does not know the voters before that.
+   */
   get majority(): number {
     if (this.joining.isIsolated) return Infinity
     this.#voters ??= quorumOf(this.state.table, this.#settings.minVoters).voters
@@ -179,7 +200,8 @@ export class BusMachine extends BaseMachine {
   /** Pings a member. If the member does not answer within `nodeTimeout`, it becomes PFAIL. */
   protected override examine(entry: Entry): void {
     this.probe(entry)
-    // a member that is already PFAIL causes no new event when it stays silent, so report the failure after a fixed time
+    // A failed probe is normally reported when the member becomes PFAIL. If the member is PFAIL already, that does not
+    // happen again, so report the failure after a fixed time.
     if (!this.#pinging.pfails.has(entry)) return
     this.state.context.setTimer(this.#settings.nodeTimeout / 2, () => {
       if (this.#pinging.pfails.has(entry)) this.probeResults.complete(entry, false)
@@ -198,7 +220,8 @@ export class BusMachine extends BaseMachine {
     this.context.send(address, { _tag: "BusPing", self: this.state.alive(), nonce, sections }, id)
   }
 
-  // this ping and its pong have no sections, because they only have to show that the member runs
+  // Sends a ping over a connection. This ping and its pong have no sections, because they only have to show that the
+  // member is running.
   #pingOverStream(to: Address, nonce: number, onEnd: () => void): void {
     this.context.request(to, { _tag: "BusPing", self: this.state.alive(), nonce, sections: [] }, (response) => {
       onEnd()
@@ -256,8 +279,8 @@ export class BusMachine extends BaseMachine {
     const entry = table.get(keyOf(update))
     if (entry === self) {
       this.rules.receive(update, "gossip")
-      // The refutation went to all live members. This node may not list the sender as live, because one of the two
-      // nodes has declared the other dead.
+      // If this node has refuted its death, the refutation went to all members that it lists as live. The sender may
+      // not be among them, because this node may have declared it dead as well. So tell the sender directly.
       if (phase === "running" && table.liveAt(from) === undefined) this.context.send(from, this.state.alive())
       return
     }
@@ -336,7 +359,7 @@ export class BusMachine extends BaseMachine {
   #onMeetAnswer(to: Address, query: SeedQuery | undefined, response: Message | undefined, failure: string): void {
     const { context, joining, rules, state } = this
     this.#openMeets--
-    // the first answer can change the quorum, because the quorum has the status `Lost` until another node has answered
+    // Recalculate the quorum. It has the status `Lost` until another node has answered, so this answer can change it.
     this.onDoubt()
     const problem = response === undefined
       ? failure
@@ -361,8 +384,8 @@ export class BusMachine extends BaseMachine {
     this.#receiveTable(members, query !== undefined || joining.isIsolated)
     if (sizeBefore === 1) this.#pinging.awaitIntroduction()
     joining.answered(to, self.address, query, sizeBefore)
-    // The PING completes the handshake. A MEET names only its sender, so the sections also tell the other node about
-    // members that it may lack.
+    // Send the PING that completes the handshake. Its sections also tell the other node about members that it may lack,
+    // because the MEET has described only this node.
     const entry = state.table.get(keyOf(self))
     if (entry === undefined || state.phase !== "running") return
     if (entry.isGone) this.#ping(self, state.nonce(), this.#sections.make(entry))
@@ -370,11 +393,12 @@ export class BusMachine extends BaseMachine {
   }
 
   /**
-   * Merges the table of another node.
+   * Merges the table of another node, with two special rules:
    *
-   * This node ignores a reported death if it considers the member live, because the report may come from the other side
-   * of a partition. A joining node must know all voters, so it also adds members that the other node suspects, and
-   * suspects them too. A node that is not joining ignores such members.
+   * - This node ignores a reported death if it considers the member live, because the report may come from the other
+   *   side of a partition.
+   * - An unknown member that does not answer the other node is added only if this node is joining, because a joining
+   *   node must know all voters. This node then marks the member as not answering, too.
    */
   #receiveTable(updates: ReadonlyArray<MemberUpdate>, isJoining: boolean): void {
     const { rules, state: { self, table } } = this

@@ -1,6 +1,9 @@
 /**
- * Turns PFAIL into FAIL when a majority of the voters reports it: Redis's failure reports and
- * `markNodeAsFailingIfNeeded`.
+ * Collects failure reports, and declares a member dead when a majority of the voters cannot reach it. This follows
+ * Redis's `markNodeAsFailingIfNeeded`.
+ *
+ * In Redis's terms, a member is PFAIL (possibly failed) at each node that it does not answer. It becomes FAIL (dead)
+ * when a majority of the voters reports it as PFAIL.
  */
 import * as MembershipMetrics from "../../metrics.ts"
 import type { Entry } from "../table/memberTable.ts"
@@ -15,7 +18,7 @@ interface Report {
   readonly at: number
 }
 
-/** Maximum number of stored reports per slot in the member table. */
+/** The node stores at most this number times `maxMembers` reports in total. */
 const reportsPerMember = 64
 
 export class FailureReports {
@@ -48,7 +51,7 @@ export class FailureReports {
     this.judge(subject)
   }
 
-  /** Records a report that a member answers the reporter. */
+  /** Removes a reporter's failure report about a member, because the member answers the reporter again. */
   withdraw(subject: Entry, by: Entry): void {
     const reports = this.#reports.get(subject)
     if (reports?.delete(by) !== true) return
@@ -77,8 +80,9 @@ export class FailureReports {
     for (const [by, report] of this.#reports.get(subject) ?? []) {
       // ignore a report about an earlier incarnation, because it is outdated
       if (!this.#isValid(by, report) || report.incarnation < subject.state.incarnation) continue
-      // When a partition heals, all sides still report each other. Together they can be a majority against a running
-      // member. So a reporter counts only after this node has had the time to ping that member again.
+      // Ignore a reporter that has itself been late with its answers within the last `nodeTimeout`. When a partition
+      // heals, all sides still report each other as PFAIL, and together these reports could be a majority against a
+      // running member. The wait gives this node the time to ping that member again.
       if (!this.#pinging.isSteady(by)) continue
       voters.add(by.state.id)
       incarnation = Math.max(incarnation, report.incarnation)
@@ -91,7 +95,7 @@ export class FailureReports {
     context.count(MembershipMetrics.suspicions, { outcome: "confirmed" })
     context.log("Debug", `${id} is FAIL: ${voters.size} voters do not reach it, and ${majority} are a majority`)
     this.#bus.broadcast({ _tag: "Fail", update })
-    // if the member is running, it refutes the FAIL
+    // Also tell the member itself, so that it can refute the FAIL if it is still running.
     context.send(address, { _tag: "Fail", update })
   }
 

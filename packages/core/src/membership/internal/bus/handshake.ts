@@ -1,10 +1,18 @@
 /**
  * Handshakes with nodes that are not members yet. A handshake starts when such a node sends a ping, or when a member
- * reports it.
+ * reports it in a gossip section of a ping or pong.
  *
- * This node pings such a node until it answers. A section alone never makes a node a member, so
- * wrong names or addresses never enter the table. If the other node does not answer, this node tells the members that
- * have reported it. The members that have reported a node may need this information to declare it FAIL.
+ * ```text
+ * reporter                 this node             candidate
+ *   section about it  ->     PING, nonce 5  ->
+ *                                           <-   PONG, nonce 5: the candidate becomes a member
+ * ```
+ *
+ * This node pings the candidate until it answers. A report alone never makes a node a member, so wrong names or
+ * addresses never enter the table.
+ *
+ * If the candidate does not answer within `nodeTimeout`, this node says so to the members that have reported it. They
+ * may need this failure report to reach the majority that declares the candidate dead (FAIL).
  */
 import type { Address } from "../../../Address.ts"
 import { type Entry, keyOf } from "../table/memberTable.ts"
@@ -45,7 +53,7 @@ export class Handshakes {
   /** @param reporter the member that has reported the node. Undefined if the node has sent a message itself */
   start({ address, id, incarnation }: Pick<Section, "id" | "address" | "incarnation">, reporter?: Entry): void {
     const { context, now } = this.#bus.state
-    // this node has the address now, so the name belongs to a process that had the address before
+    // Ignore a node with this node's own address. Its name belongs to a process that had the address before.
     if (address === context.address) return
     const key = keyOf({ id, address })
     const known = this.#candidates.get(key)
@@ -88,12 +96,13 @@ export class Handshakes {
     }
   }
 
-  // the first delay is short, so that the loss of a datagram does not delay a new member by seconds
+  // Returns the time until a ping is repeated. The first delay is short, so that the loss of a datagram does not delay
+  // a new member by seconds.
   #retryDelay({ sentAt, since }: Candidate): number {
     return Math.min(this.#bus.settings.nodeTimeout / retriesPerTimeout, Math.max(firstRetry, sentAt - since))
   }
 
-  /** Returns the nodes that `to` has reported and that do not answer this node. */
+  /** Returns the candidates that the member `to` has reported, and that have not answered within `nodeTimeout`. */
   *silent(to: Entry): Iterable<Section> {
     const { settings: { nodeTimeout }, state: { now, table } } = this.#bus
     for (const [key, { address, id, incarnation, reporters, since }] of this.#candidates) {

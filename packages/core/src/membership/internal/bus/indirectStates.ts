@@ -1,6 +1,9 @@
 /**
- * Learns the state of a member to which this node has no link. A section has no metadata. Normally the member's own
- * pong supplies it. If that pong does not come, this node fetches the reporter's table.
+ * Learns the state of a member that other members reach, but this node does not.
+ *
+ * Another member, the reporter, can mention a new member or a new incarnation in a gossip section of its ping or pong.
+ * A section contains no metadata, so this node normally gets the full state from the member's own pong. If that pong
+ * does not arrive, this node fetches the reporter's member table instead.
  */
 import type { Address } from "../../../Address.ts"
 import { RecentMap } from "../../../internal/recentMap.ts"
@@ -8,10 +11,16 @@ import type { MembershipState } from "../membershipState.ts"
 import { type Entry, keyOf } from "../table/memberTable.ts"
 import type { Section } from "./messages.ts"
 
-/** Time that a member has to answer itself, in milliseconds. This is also the minimum time between two fetches. */
+/**
+ * Time that this node waits for the member's own pong, in milliseconds. It is also the minimum time between two
+ * fetches.
+ */
 const answerTime = 2000
 
-/** Time until the node fetches the same state again, in milliseconds. The update rules may refuse it each time. */
+/**
+ * Minimum time between two fetches for the same member and incarnation, in milliseconds. Without this limit, the node
+ * would keep fetching a state that its update rules refuse each time.
+ */
 const repeatTime = 30_000
 
 const capacity = 1024
@@ -27,7 +36,7 @@ export class IndirectStates {
     this.#fetchTable = fetchTable
   }
 
-  /** Handles news about a member that answers the reporter. */
+  /** Handles a section about a member that answers the reporter, if this node lacks the member or its incarnation. */
   onReport(section: Section, reporter: Entry): void {
     const { now } = this.#state
     if (now < this.#busyUntil) return

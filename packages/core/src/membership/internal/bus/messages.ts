@@ -16,14 +16,15 @@ export const maxSections = 4096
 /**
  * Describes another member, as the sender of a ping or pong sees it: Redis's `clusterMsgDataGossip`.
  *
- * It contains the age of the last answer, so node clocks need not agree, and the uptime of the member at that moment.
- * The uptime lets a receiver recognize an answer that it already knows about.
+ * A section gives the age of the member's last answer instead of its time, so that the clocks of the nodes need not
+ * agree. It also gives the member's uptime at that answer, by which a receiver recognizes an answer that it already
+ * knows about.
  */
 export const Section = Schema.Struct({
   id: NodeId.pipe(fieldId(1)),
   address: Address.pipe(fieldId(2)),
   incarnation: Incarnation.pipe(fieldId(3)),
-  /** Milliseconds since the member last answered a ping. Absent if the member is PFAIL. */
+  /** Milliseconds since the member last answered a ping. Absent if it does not answer the sender (Redis: PFAIL). */
   pong: Schema.optionalKey(Uint32).pipe(fieldId(4)),
   /** Uptime of the member at the time of its last answer. See {@link BusPong}. */
   uptime: Schema.optionalKey(Uint32).pipe(fieldId(5))

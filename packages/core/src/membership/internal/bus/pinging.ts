@@ -1,14 +1,17 @@
 /**
- * Pings members, and marks members that do not answer as PFAIL, as Redis's `clusterCron` does.
+ * Pings members, and marks a member as PFAIL (possibly failed) if it does not answer within `nodeTimeout`, as Redis's
+ * `clusterCron` does.
  *
- * A member counts as reachable only if it answers this node's pings. Other datagrams are no proof: they can be
- * forged, or come from a member that can send but not receive.
+ * A member counts as reachable only if it answers this node's pings. Other datagrams are no proof: they can be forged,
+ * or come from a member that can send but not receive.
  *
  * After half of `nodeTimeout`, this node repeats the ping over a connection. So blocked datagrams alone do not make a
  * member PFAIL.
  *
- * Pings also introduce a new member. When it has answered, this node tells a few random members. They shake hands with
- * it too, and pass the news on. The new member itself pings the members that this gossip has missed.
+ * Pings also introduce new members, because each ping has gossip sections that describe other members. When a new
+ * member has answered, this node describes it in pings to a few random members. These members start their own handshake
+ * with the new member, and then introduce it to others. After a short time, the new member itself pings all members
+ * that have not contacted it yet.
  */
 import * as MembershipMetrics from "../../metrics.ts"
 import type { Entry } from "../table/memberTable.ts"
@@ -16,11 +19,14 @@ import type { Bus } from "./bus.ts"
 import type { BusPong } from "./messages.ts"
 import { introductionTime, retriesPerTimeout } from "./settings.ts"
 
-/** As Redis does, a node chooses some random members at this interval in milliseconds, and pings one of them. */
+/**
+ * Every `randomPingInterval` milliseconds, a node chooses `randomPingCandidates` random members, and pings one of them,
+ * as Redis does.
+ */
 const randomPingInterval = 1000
 const randomPingCandidates = 5
 
-/** Number of members to which a node introduces new members in one tick, however many are new. */
+/** In one tick, a node introduces all new members to this many random members. */
 const fanOut = 3
 
 /** Maximum number of open pings over connections. Such a ping to a dead member stays open until it times out. */
@@ -28,7 +34,7 @@ const maxStreams = 16
 
 interface Ping {
   readonly nonce: number
-  /** Redis's `ping_sent`. */
+  /** The time at which this ping was first sent: Redis's `ping_sent`. */
   since: number
   sentAt: number
   /** Whether the node has repeated the ping over a connection. */
@@ -46,7 +52,10 @@ interface Actions {
 /** Tracks the pings to a live member and its answers. */
 export interface Peer {
   readonly entry: Entry
-  /** When the member was added, or last owed an answer for half of `nodeTimeout`. */
+  /**
+   * The last time at which the member was late, or else the time at which it was added. A member is late while a ping
+   * has been unanswered for at least half of `nodeTimeout`.
+   */
   lateAt: number
   /** When the member last answered this node. */
   answeredAt: number
@@ -54,13 +63,16 @@ export interface Peer {
   pongAt: number
   /** Uptime of the member at the time of that answer, as reported by the member. */
   uptime: number
-  /** The time of the first ping, while this node waits for gossip to introduce it to the member. */
+  /**
+   * The time at which this node will first ping the member. It is set only after this node has joined, while it waits
+   * for other nodes to introduce it to the member.
+   */
   firstPingAt: number | undefined
   /** The ping that the member has not answered yet. */
   ping: Ping | undefined
   /**
-   * The key of the last failing member that this node has reported to this peer. The next message continues after this
-   * key.
+   * The key of the last PFAIL member that this node has reported to this peer. If not all reports fit into one message,
+   * the next message continues after this key.
    */
   lastReported: string
 }
@@ -86,14 +98,14 @@ export class Pinging {
     return this.#peers.get(entry)
   }
 
-  /** Returns whether a member has answered promptly for a whole `nodeTimeout`. */
+  /** Returns whether a member has been known for a whole `nodeTimeout`, and has not been late in that time. */
   isSteady(entry: Entry): boolean {
     const { settings: { nodeTimeout }, state: { now } } = this.#bus
     const peer = this.#peers.get(entry)
     return peer !== undefined && now - peer.lateAt >= nodeTimeout
   }
 
-  /** Returns whether a section can describe the member as reachable. */
+  /** Returns whether this node may describe the member as reachable in its gossip sections. */
   hasAnswered(entry: Entry): boolean {
     const peer = this.#peers.get(entry)
     return peer !== undefined && !this.pfails.has(entry) && peer.pongAt !== -Infinity &&
@@ -120,7 +132,9 @@ export class Pinging {
     this.pfails.delete(entry)
   }
 
-  /** Called when this node is the new one. Delays its first pings, so that gossip can introduce it to the members. */
+  /**
+   * Called when this node has just joined. Delays its first pings, so that other nodes can introduce it to the members.
+   */
   awaitIntroduction(): void {
     const { settings, state: { now } } = this.#bus
     this.#newcomers.clear()
@@ -158,7 +172,10 @@ export class Pinging {
     for (const peer of this.#peers.values()) this.#check(peer)
   }
 
-  /** Introduces the new members that have answered a ping. So gossip never spreads a wrong address. */
+  /**
+   * Introduces new members to a few random members. A new member is introduced only after it has answered a ping, so
+   * that gossip never spreads a wrong address.
+   */
   #introduce(): void {
     const newcomers = [...this.#newcomers].filter((entry) => this.hasAnswered(entry))
     if (newcomers.length === 0) return
@@ -234,13 +251,16 @@ export class Pinging {
   // answers
   // ---------------------------------------------------------------------------
 
-  /** Pings a member back that has never answered this node, so that a handshake ends in both directions. */
+  /**
+   * Handles a ping from a member. If the member has never answered this node, this node pings it back, so that each of
+   * the two nodes gets an answer from the other.
+   */
   onPing(entry: Entry): void {
     const peer = this.#peers.get(entry)
     if (peer?.answeredAt === -Infinity && peer.ping === undefined) this.ping(peer)
   }
 
-  /** Returns whether the pong answers this node's latest ping. */
+  /** Handles a pong from a member. Returns whether it answers this node's latest ping. */
   onPong(entry: Entry, { nonce, self, uptime }: typeof BusPong.Type): boolean {
     const { rules, state: { context, now } } = this.#bus
     const peer = this.#peers.get(entry)

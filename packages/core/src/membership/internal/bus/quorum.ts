@@ -26,7 +26,7 @@ export const quorumOf = (table: MemberTable, minVoters: number): QuorumState => 
     if (votes(state)) isReachable.set(state.id, false)
   }
   for (const { isDoubted, state } of table.live) {
-    // this member does not vote, but an earlier process with the same name may have been a voter
+    // If the live member does not vote, its name does not count, even if a dead process with that name was a voter.
     if (!votes(state)) isReachable.delete(state.id)
     else if (!isDoubted || !isReachable.has(state.id)) isReachable.set(state.id, !isDoubted)
   }

@@ -1,6 +1,10 @@
 /**
  * The gossip sections of pings and pongs. Each section describes one member, as the sender sees it (Redis's
  * `clusterMsgDataGossip`).
+ *
+ * A section either says when the member last answered a ping, or that it is PFAIL (possibly failed), which means that
+ * it does not answer the sender. The receiver counts the second kind as a failure report. A member is FAIL (dead) when
+ * a majority of the voters has reported it.
  */
 import type { Admission } from "../joining/admission.ts"
 import { type Entry, keyOf } from "../table/memberTable.ts"
@@ -90,7 +94,7 @@ export class Sections {
       sections.push(section)
       return true
     }
-    // no section describes this node or the receiver
+    // Count the members that a section can describe: all live ones except this node and the receiver.
     const described = clusterSize - (to.isGone ? 1 : 2)
     const wanted = Math.min(Math.max(minSections, Math.floor(clusterSize / share)), described)
     const others = newcomers.filter((entry) => entry !== to)
@@ -144,7 +148,8 @@ export class Sections {
       const isNewer = section.incarnation > entry.state.incarnation
       const isOutdated = !isNewer && (isPfail || entry.state.status === "Left")
       if (isOutdated) return this.#bus.sendState(entry, by.state.address)
-      // this node thinks that the member is gone, but the sender reaches it, for example after a partition
+      // If the sender reaches a member that this node lists as dead or left, start a handshake with the member. This
+      // happens for example after a partition.
       return isPfail ? undefined : this.#handshakes.start(section, by)
     }
     if (isPfail) this.#reports.add(entry, by, section.incarnation)

@@ -14,12 +14,15 @@ export interface BusSettings extends Settings {
 export const tickOf = ({ nodeTimeout }: BusSettings): number => Math.min(100, Math.floor(nodeTimeout / 20))
 
 /**
- * Number of pings per `nodeTimeout` that the node sends to a silent member. The node retries because datagrams can be
- * lost.
+ * Number of pings per `nodeTimeout` that the node sends to a member that does not answer. The node retries because
+ * datagrams can be lost.
  */
 export const retriesPerTimeout = 8
 
-/** Time for which a new node waits for the pings of the members, in milliseconds. Then it pings the remaining ones. */
+/**
+ * Time for which a node that has just joined waits for the members to ping it, in milliseconds. Afterwards it pings the
+ * members that have not done so.
+ */
 export const introductionTime = (settings: BusSettings): number => 5 * tickOf(settings)
 
 /** Time for which a failure report is valid, in milliseconds: Redis's `CLUSTER_FAIL_REPORT_VALIDITY_MULT`. */
@@ -31,11 +34,13 @@ export const reportValidity = ({ nodeTimeout }: BusSettings): number => 2 * node
 const reportsPerMessage = 17
 
 /**
- * Longest time until all members know of a failure, in milliseconds, if no datagram is lost.
+ * Longest time until all members know of a failure, in milliseconds, if no datagram is lost. It is the sum of three
+ * steps, each of which can also wait for the next tick:
  *
- * The last pong from a member is at most half a timeout old when the next ping is sent. One timeout later the member is
- * PFAIL. Within another half timeout, the nodes that see the PFAIL have reported it to each other. Each of these steps
- * can also wait for the next tick. If many members fail at once, the reports need several messages.
+ * - The next ping to the failed member is sent at most half a `nodeTimeout` after its last pong.
+ * - One `nodeTimeout` later, the sender marks the member as possibly failed (PFAIL).
+ * - Within another half `nodeTimeout`, the nodes have reported the PFAIL to each other. If many members fail at once,
+ *   the reports need several messages, and this step takes that many times longer.
  */
 export const detectionTime = (settings: BusSettings, clusterSize: number): number => {
   const messages = Math.max(1, Math.ceil(clusterSize / 2 / (2 * reportsPerMessage)))

@@ -22,13 +22,16 @@ export interface FailureDetector {
   readonly onGone: (entry: Entry) => void
   /** Called when a member was removed from the table. */
   readonly onForgotten: (entry: Entry) => void
-  /** Finds out whether a suspected member responds, and reports `responds`, `isHeard` or `isSilent`. */
+  /** Finds out whether a suspected member responds. Reports `responds`, `isHeard` or `isSilent` to the `Verdicts`. */
   readonly check: (entry: Entry) => void
   /** Whether {@link FailureDetector.check} sends messages to each suspect. */
   readonly isCheckCostly: boolean
   /** Probes a member directly, and reports `responds` if the member answers. */
   readonly probe: (entry: Entry) => void
-  /** Probes a member. Reports `responds` if the member answers. If not, reports `suspect` and `isSilent`. */
+  /**
+   * Probes a member at the request of the application. Reports `responds` if the member answers. If not, reports
+   * `suspect` and `isSilent`.
+   */
   readonly examine: (entry: Entry) => void
   /** Time that a member has to answer {@link FailureDetector.probe}, in milliseconds. */
   readonly probeTime: number
@@ -51,22 +54,32 @@ export interface FailureDetector {
   readonly localHealth: number | undefined
 }
 
-/** Receives the results of a failure detector. */
+/**
+ * The callbacks through which a failure detector reports its results. All of them are commands, even those with a name
+ * like `isSilent`.
+ */
 export interface Verdicts {
   /**
    * Reports that a member has failed in the given incarnation. The node tells all members about this suspicion, and the
    * member can refute it.
    */
   readonly suspect: (entry: Entry, incarnation: number) => void
-  /** Reports that the port of a member refuses connections. The node suspects it, and tells other members at once. */
+  /**
+   * Reports that the port of a member refuses connections. The node suspects the member, and tells other members
+   * immediately.
+   */
   readonly refuses: (entry: Entry) => void
-  /** Reports that such a member has not answered either. It is dead without a suspicion timeout. */
+  /**
+   * Reports that a member whose port refuses connections has not answered the probes either. The node declares the
+   * member dead without waiting for the suspicion timeout.
+   */
   readonly hasEnded: (entry: Entry) => void
   /** Reports that a member has answered this node. */
   readonly responds: (entry: Entry) => void
   /**
    * Reports that new heartbeats from a member still arrive through other nodes. The member is then not declared dead.
-   * But these heartbeats do not show which process now has the member's name and address.
+   * This is weaker evidence than `responds`, because such heartbeats do not show which process now has the member's
+   * name and address.
    */
   readonly isHeard: (entry: Entry) => void
   /** Reports that a member has not answered this node, either directly or through other nodes. */

@@ -20,7 +20,7 @@ export class ProbeResults {
     for (const onProbed of waiting ?? []) onProbed(hasAnswered)
   }
 
-  /** Called when this node leaves the cluster, because it then ignores all answers. */
+  /** Reports all pending probes as unanswered. Called when this node leaves, because it then ignores all answers. */
   end(): void {
     for (const entry of [...this.#waiting.keys()]) this.complete(entry, false)
   }

@@ -2,13 +2,16 @@
  * Suspicions (SWIM §4.2): a suspected member is declared dead if it does not refute the suspicion in time.
  *
  * The suspicion timeout is long at first, and gets shorter with each node that confirms the suspicion (Lifeguard
- * §IV-B). If no other node confirms a suspicion, the node that started it probably has a problem itself.
+ * §IV-B). If no other node confirms a suspicion, the node that started it probably has a problem itself. A node
+ * estimates whether it has such a problem with Lifeguard's local health score, in which 0 is healthy.
  *
- * A node also checks each suspect itself. If the suspect answers, the node never declares it dead, regardless of the
- * reports of other nodes. The check runs during the suspicion timeout, so it does not delay the detection of a crash.
+ * Each node also runs a "check" of each suspect: it asks its own failure detector whether the suspect responds. If the
+ * suspect answers, the node never declares it dead, regardless of the reports of other nodes. The check runs during the
+ * suspicion timeout, so it does not delay the detection of a crash.
  *
- * In a large cluster, these checks would flood the suspect. There a node sends it a single ping instead. An unanswered
- * ping lets the node accept a death that another node reports. Without such a report, the node still needs a check.
+ * In a large cluster, the checks of all nodes would flood the suspect, so a node sends a single ping instead. If that
+ * ping gets no answer and another node reports the death, the node accepts the death. If no such report arrives, the
+ * node still runs a check before it declares the suspect dead.
  */
 import { ln, log10 } from "../../../internal/math.ts"
 import * as MembershipMetrics from "../../metrics.ts"
@@ -45,7 +48,10 @@ export const confirmedTimeout = (confirmations: number, expected: number, min: n
     ? min
     : Math.max(min, Math.floor(max - ln(confirmations + 1) / ln(expected + 1) * (max - min)))
 
-/** A suspect counts as alive while its transfer has no gap longer than this, in milliseconds. */
+/**
+ * A suspect counts as alive while it transfers data to this node over a connection. The transfer counts as ended after
+ * this many milliseconds without new bytes.
+ */
 const maxTransferGap = 10_000
 
 interface Suspicion {
@@ -65,7 +71,7 @@ interface Suspicion {
   isSilent: boolean
   /** Whether this node has sent the single ping that replaces a check. */
   hasPinged: boolean
-  /** From this time on, the single ping counts as unanswered. Infinity if no ping is open. */
+  /** From this time on, the single ping counts as unanswered. Infinity if this node is not waiting for its answer. */
   pingFailsAt: number
   /** Whether another node has declared the member dead. */
   isReported: boolean
@@ -119,7 +125,8 @@ export class Suspicions {
       since: now,
       deadline: 0,
       timer: 0,
-      // a random time, so that not all nodes check the suspect at the same moment
+      // Check at a random time between a quarter and a half of the minimum timeout, so that not all nodes check the
+      // suspect at the same moment.
       checkAt: now + min * (1 + context.random.nextDoubleUnsafe()) / 4,
       isSilent: false,
       hasPinged: false,
@@ -165,7 +172,11 @@ export class Suspicions {
     }
   }
 
-  /** After a single ping, the node gives the report of a node that has checked the suspect time to arrive. */
+  /**
+   * Returns the time at which a suspicion expires. If this node has only sent a single ping that is still unanswered,
+   * the suspicion lasts longer than its deadline. In this extra time, another node that has run a full check can report
+   * the death.
+   */
   #expiresAt({ deadline, isReported, isSilent, pingFailsAt }: Suspicion): number {
     const awaitsReport = pingFailsAt < Infinity && !isReported && !isSilent
     return awaitsReport ? deadline + 2 * this.#spreadTime : deadline
@@ -196,13 +207,16 @@ export class Suspicions {
   }
 
   /**
-   * Confirmations shorten the timeout because a refutation would have arrived by then. This is not true for a node that
-   * has heard from no member since the suspicion began. Such a node waits until it hears from one, but at most as long
-   * as for an unconfirmed suspicion.
+   * Postpones the deadline of a suspicion if this node may be cut off from the network.
+   *
+   * Confirmations shorten the timeout on the assumption that a refutation would have arrived by then. This is not true
+   * for a node with bad local health that has received no message since shortly after the suspicion began. Such a node
+   * waits until it receives a message, but at most as long as for a suspicion without confirmations.
    */
   #postponeIfIsolated(suspicion: Suspicion): void {
     const { deadline, expectedConfirmations, max, min, since } = suspicion
-    // the suspicion must reach the suspect, and then its refutation must reach this node
+    // A message counts only if it has arrived after twice the time that gossip needs to spread, because the suspicion
+    // must first reach the suspect, and then the refutation must reach this node.
     if (this.#localHealth === 0 || this.heardAt >= since + 2 * this.#spreadTime) return
     const latest = since + confirmedTimeout(0, expectedConfirmations, min, max)
     suspicion.deadline = Math.max(deadline, Math.min(latest, this.#state.now + this.#refutationTime))
@@ -210,14 +224,15 @@ export class Suspicions {
 
   #checkOrPing(entry: Entry, suspicion: Suspicion): void {
     const { isLarge, now, verifier } = this.#state
-    // a node in bad health loses messages, so one lost ping tells it nothing
+    // A node with bad local health always runs a full check. It loses messages, so one unanswered ping proves nothing.
     const isPingEnough = isLarge && this.#detector.isCheckCostly && this.#localHealth === 0
     if (!isPingEnough || suspicion.hasPinged) return this.#detector.check(entry)
     suspicion.hasPinged = true
     suspicion.pingFailsAt = now + this.#settings.probeInterval
     verifier.probe(entry.state, () => {
       suspicion.pingFailsAt = Infinity
-      // if no refutation follows, the suspect may not know of the suspicion, and a check informs it
+      // The suspect has answered. Schedule a check in case no refutation follows: the suspect may not know of the
+      // suspicion, and the check tells it.
       suspicion.checkAt = this.#state.now + this.#spreadTime
       this.#setTimer(entry, suspicion)
     })
@@ -251,13 +266,16 @@ export class Suspicions {
     this.rules.declareDead(entry)
   }
 
-  /** On a slow link, acks and refutations can wait for many seconds behind a transfer. */
+  /**
+   * Returns whether the suspect has recently sent bytes to this node over a connection. Such a suspect is not declared
+   * dead, because on a slow link its acks and refutations can wait for many seconds behind a large transfer.
+   */
   #isTransferring(entry: Entry, { since }: Suspicion): boolean {
     const { context, now } = this.#state
     return context.isHeardSince(entry.state, Math.max(since, now - maxTransferGap))
   }
 
-  /** Returns whether a member is suspected, has not answered this node, and has no running transfer. */
+  /** Returns whether a member is suspected, has not answered this node, and is not transferring data to it. */
   isSilent(entry: Entry): boolean {
     const suspicion = this.#suspicions.get(entry)
     if (suspicion === undefined || this.#isTransferring(entry, suspicion)) return false

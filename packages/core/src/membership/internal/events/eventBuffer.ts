@@ -27,8 +27,8 @@ export class EventBuffer {
 
   add(event: MembershipEvent): void {
     this.#events.push(event)
-    // remove outdated events only after the buffer has doubled in size, so that the average cost per event stays
-    // constant
+    // Remove outdated events only when the buffer is over its capacity and has doubled in size since the last
+    // compaction. So the average cost per event stays constant.
     if (this.size > Math.max(this.#capacity, 2 * this.#sizeAfterCompaction)) this.#compact()
   }
 

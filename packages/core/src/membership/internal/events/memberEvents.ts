@@ -1,4 +1,9 @@
-/** The events that users get when the member table changes. */
+/**
+ * Derives the events that users get from a change of the member table.
+ *
+ * A member is "gone" if it is dead or has left. Such a member can still reserve its name, so that no node at another
+ * address takes the name yet (see `table/nameConflicts.ts`).
+ */
 import * as Bytes from "effect/Bytes"
 import { isLive, type Member } from "../table/member.ts"
 import type { Entry } from "../table/memberTable.ts"
@@ -25,7 +30,8 @@ export const eventsOf = (
     events.push({ _tag: "Reaped", member })
     return events
   }
-  // a member that users have never seen is gone, and has reserved the name
+  // The name has passed from a live member to a gone member that has reserved it. Users have never seen the new owner,
+  // so they only get an event that says that the member with this name is gone.
   if (after === undefined && before !== undefined && isLive(before)) {
     return [gone(entry.isGone && entry.member || { ...before, status: "Dead" })]
   }
@@ -35,7 +41,8 @@ export const eventsOf = (
   const hasEnded = wasLive && entry.isGone && entry.state.address === before.address
   if (hasEnded) events.push(gone(entry.member!))
   if (!isLive(after)) {
-    // A member that was dead has in fact left, or the reverse. Or a member that is gone has reserved the name.
+    // Report any other change to the status `Dead` or `Left`. Either a member that was listed as dead has in fact left,
+    // or the reverse. Or the name has passed to a gone member that has reserved it.
     if (!hasEnded && after.status !== before?.status) events.push(gone(after))
     return events
   }
@@ -47,7 +54,7 @@ export const eventsOf = (
   if (after.status === "Suspect") {
     if (before.status !== "Suspect") events.push({ _tag: "Suspected", member: after })
   } else if (before.status === "Suspect") events.push({ _tag: "Refuted", member: after })
-  // a higher incarnation without a suspicion means that the process restarted before any node noticed its absence
+  // A higher incarnation without a suspicion means that the process restarted before any node noticed its absence.
   const isRestarted = before.status === "Alive" && after.status === "Alive" && after.incarnation > before.incarnation
   if (isRestarted || !Bytes.Equivalence(before.metadata, after.metadata)) {
     events.push({ _tag: "Updated", member: after })

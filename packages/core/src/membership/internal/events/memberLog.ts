@@ -10,10 +10,10 @@ import type { Message } from "../protocol.ts"
 import type { Member } from "../table/member.ts"
 import type { MembershipEvent } from "./membershipEvent.ts"
 
-/** Maximum number of lines in one period. */
+/** Maximum number of log lines for single changes within `period`. */
 const maxLines = 20
 
-/** Length of a period, in milliseconds. */
+/** The time to which `maxLines` applies, in milliseconds. */
 const period = 10_000
 
 export const verbs = {

@@ -1,4 +1,11 @@
-/** The members in the status document, their events, and the problems of absent members. */
+/**
+ * Provides the membership part of a node's status document: the list of members, their recent events, and the problems
+ * `MemberDied` and `LongSuspicion`.
+ *
+ * A death is a problem until the member returns, is removed, or is replaced. Any member that joins afterwards counts as
+ * the replacement of one dead member. For example, if `web-1` crashes and `web-7` joins, the problem about `web-1`
+ * ends.
+ */
 import { describeAbsence, maxSuspicion } from "../../../internal/absence.ts"
 import { shorten } from "../../../internal/binary.ts"
 import { RecentMap } from "../../../internal/recentMap.ts"
@@ -14,7 +21,10 @@ const maxLost = 256
 const maxSections = 8
 const maxSectionName = 64
 
-/** A replacement can join this many milliseconds before the suspicion of a crashed member begins. */
+/**
+ * A new member also counts as the replacement of a crashed member if it has joined up to this many milliseconds before
+ * the suspicion began, because the cluster needs some time to notice a crash.
+ */
 const suspicionDelay = 5000
 
 const toRow = ({ address, id, metadata, status, zone }: Member) => {
@@ -28,9 +38,15 @@ export class MembersStatus {
   readonly #now: () => number
   readonly #departed = new RecentMap<string, true>(maxDeparted)
   readonly #suspectedAt = new RecentMap<string, number>(maxLost)
-  /** The addresses of the members that have died while this node knew them, and that no new member has replaced. */
+  /**
+   * The dead members that no new member has replaced yet, as a map from name to address. It contains only members that
+   * this node has seen alive.
+   */
   readonly #lost = new RecentMap<string, string>(maxLost)
-  /** The times at which members have joined without replacing another one. */
+  /**
+   * The members that have joined without replacing a dead member, as a map from name to the time of the join. Each of
+   * them can still count as the replacement of a member whose death is noticed later.
+   */
   readonly #spare = new RecentMap<string, number>(maxDeparted)
 
   constructor(node: Kernel, now: () => number) {
@@ -38,7 +54,10 @@ export class MembersStatus {
     this.#now = now
   }
 
-  /** Call this method before the node updates its live members. */
+  /**
+   * Records an event. Call this method before the node applies the event to its list of live members, because the
+   * method looks up whether the member was live before.
+   */
   onEvent(event: MembershipEvent): void {
     const { members, status } = this.#node
     if (event._tag === "Conflict") {
@@ -49,7 +68,8 @@ export class MembersStatus {
     if (_tag === "Updated") return
     if (_tag === "Reaped" || _tag === "Left") this.#lost.delete(id)
     const wasLive = members.get(id) !== undefined
-    // a joining node also learns of members that have departed long ago
+    // Do not record the departure of a member that this node has never seen alive. A joining node also learns of
+    // members that have departed long ago.
     if (_tag === "Reaped" || !wasLive && !isLive(member) && !this.#departed.has(id)) return
     status.recordUnsafe({ kind: _tag, node: id, message: `${id} at ${address} ${verbs[_tag]}` })
     if (_tag === "Joined" && !wasLive) this.#joined(member)
@@ -59,6 +79,7 @@ export class MembersStatus {
     if (!isLive(member)) this.#departed.set(id, true)
   }
 
+  /** Counts a new member as the replacement of a dead one, preferably of one that had the same address. */
   #joined({ address, id }: Member): void {
     if (this.#lost.delete(id)) return
     const replaced = [...this.#lost].find(([, at]) => at === address) ?? this.#lost.entries().next().value
@@ -66,13 +87,15 @@ export class MembersStatus {
     else this.#lost.delete(replaced[0])
   }
 
+  /** Records a death as a problem, unless a member that has joined recently counts as the replacement. */
   #died({ address, id }: Member): void {
     const since = (this.#suspectedAt.get(id) ?? this.#now()) - suspicionDelay
     const knownSince = this.#spare.get(id) ?? -Infinity
     this.#spare.delete(id)
-    // this node has only just learned of the member, and may itself be its replacement
+    // Report no problem if this node has only just learned of the member. This node may itself be the replacement.
     if (knownSince > since) return
-    // members that have joined together do not replace each other
+    // The replacement must have joined clearly later than the dead member, because members that have joined together do
+    // not replace each other.
     const earliest = Math.max(since, knownSince + suspicionDelay)
     const replacement = [...this.#spare].find(([, joinedAt]) => joinedAt > earliest)
     if (replacement === undefined) this.#lost.set(id, address)

@@ -8,8 +8,8 @@
  */
 
 /**
- * Weight of the expected interval in the mean, expressed as a number of samples. The chitchat library uses the same
- * value.
+ * The mean interval is calculated as if there were this many additional samples with the expected interval (`prior`).
+ * The chitchat library uses the same value.
  */
 const priorWeight = 5
 

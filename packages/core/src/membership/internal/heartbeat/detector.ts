@@ -1,8 +1,20 @@
 /**
  * φ accrual failure detection (Hayashibara et al. 2004).
  *
- * In each interval a node increments its own heartbeat counter, and exchanges the newest counters of all members with
- * one random member. A member is suspected when its heartbeat has not changed for an unusually long time.
+ * In each interval, a node increments its own heartbeat counter. It then exchanges the newest counters of all members
+ * with one random member:
+ *
+ * ```text
+ * n1                                             n2, which knows n3 = 18
+ *   HeartbeatRequest: n1 = 42, n3 = 17   ->
+ *                                        <-     HeartbeatResponse: n2 = 30, n3 = 18
+ * ```
+ *
+ * Each counter travels in a "digest", together with a hash that identifies the member, and a generation that identifies
+ * the member's process. The response contains the responder's own digest, and those in which it is ahead.
+ *
+ * φ grows with the time since a member's counter last changed (see `arrivalWindow.ts`). The member is suspected when φ
+ * reaches `phiThreshold`, which means that its heartbeat has not changed for an unusually long time.
  */
 import type { Address } from "../../../Address.ts"
 import { fnv1a, mix } from "../../../internal/hash.ts"
@@ -121,7 +133,7 @@ export class AccrualDetector implements FailureDetector {
   onAlive(entry: Entry): void {
     const known = this.#peers.get(entry)
     if (known !== undefined) {
-      // the member may have returned with another key
+      // The member has returned. Index it by its fingerprint again, and drop the intervals from before its absence.
       this.#byFingerprint.delete(known.fingerprint)
       known.fingerprint = fingerprintOf(entry)
       this.#byFingerprint.set(known.fingerprint, known)
@@ -139,7 +151,7 @@ export class AccrualDetector implements FailureDetector {
   }
 
   onGone(entry: Entry): void {
-    // keep the samples of a dead member, because it may only be cut off
+    // Keep the state of a dead member, because it may only be cut off from this node.
     if (entry.state.status === "Left") this.onForgotten(entry)
   }
 
@@ -160,13 +172,14 @@ export class AccrualDetector implements FailureDetector {
     else this.probe(entry)
   }
 
-  /** Sends a request over a connection. */
+  /** Probes a member by sending it a heartbeat request over a connection. */
   probe(entry: Entry): void {
     const examination = this.#examined.get(entry)
     this.#state.context.request(entry.state.address, this.#request(), (response) => {
       if (response?._tag !== "HeartbeatResponse") return
       this.#merge(response.digests)
-      // this answer must not end a later examination, because the member may have crashed in between
+      // Ignore the answer if `examine` has started a newer probe since this request was sent, because the member may
+      // have crashed in between.
       if (!this.#examined.has(entry) || this.#examined.get(entry) === examination) this.#onAnswer(entry, response)
     })
   }
@@ -183,8 +196,9 @@ export class AccrualDetector implements FailureDetector {
   }
 
   /**
-   * Sends a request both in a datagram and over a connection, and suspects the member if no answer arrives. The suspect is
-   * declared dead only if no new heartbeats arrive through other members either.
+   * Probes a member for the application. Sends a request both in a datagram and over a connection, and suspects the
+   * member if no answer arrives. The suspect is declared dead only if no new heartbeats arrive through other members
+   * either.
    */
   examine(entry: Entry): void {
     if (this.#examined.has(entry)) return
@@ -197,7 +211,7 @@ export class AccrualDetector implements FailureDetector {
       if (this.#examined.get(entry) !== request.nonce) return
       this.#examined.delete(entry)
       if (entry.isGone || this.#state.phase !== "running") return
-      // the member has announced a new incarnation since the requests were sent
+      // Probe again if the member has announced a new incarnation since the requests were sent.
       if (entry.state.incarnation !== incarnation) return this.examine(entry)
       this.#state.context.count(MembershipMetrics.probes, { result: "failed" })
       this.#verdicts.suspect(entry, incarnation)
@@ -253,7 +267,7 @@ export class AccrualDetector implements FailureDetector {
   }
 
   #suspectLate(): void {
-    // copy the list, because a verdict can change it
+    // Copy the list, because reporting a member as failed can change it.
     for (const entry of this.#state.table.live.slice()) {
       const peer = this.#peers.get(entry)
       if (peer === undefined || entry.state.status !== "Alive" || !this.#isLate(peer)) continue
@@ -316,8 +330,10 @@ export class AccrualDetector implements FailureDetector {
   }
 
   /**
-   * @param isMember whether the requester is a member. The response to a non-member is never larger than its request,
-   * because the sender address may be forged
+   * Merges the digests of a request, and returns the response.
+   *
+   * @param isMember whether the requester is a member. A non-member gets only this node's own digest, so that the
+   * response is never larger than the request. The source address of the request may be forged
    */
   #respond(request: typeof HeartbeatRequest.Type, isMember: boolean, room: number): typeof HeartbeatResponse.Type {
     const newer = this.#merge(request.digests)
@@ -374,8 +390,9 @@ export class AccrualDetector implements FailureDetector {
   }
 
   /**
-   * Returns whether a new heartbeat proves that a missing member is running again. A heartbeat that arrives soon after
-   * the member went missing is no proof: the last heartbeats from before a crash still spread for some time.
+   * Returns whether a new heartbeat proves that a missing member is running. A member is missing if it has not answered
+   * this node, or if nothing has confirmed it since a long sleep of this computer. A heartbeat that arrives soon after
+   * the member went missing is no proof, because the last heartbeats from before a crash still spread for some time.
    */
   #isNews(entry: Entry): boolean {
     const missingSince = Math.max(this.#awakeSince, entry.isDoubted ? entry.doubtedAt : -Infinity)

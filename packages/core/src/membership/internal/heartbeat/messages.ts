@@ -28,7 +28,7 @@ import { gossipMessages } from "../messages.ts"
 export interface Digest {
   /** Hash of the member's name and address. */
   readonly fingerprint: number
-  /** Identifies the process of the member. The heartbeat is reset in each generation. */
+  /** Identifies the process of the member. The heartbeat counter starts again at 0 in each generation. */
   readonly generation: number
   readonly heartbeat: number
 }

@@ -8,7 +8,8 @@ export interface HeartbeatSettings extends Settings {
 }
 
 /**
- * Usual size of a digest in bytes: the member and its generation, a heartbeat of 1 to 4 bytes, and a version of 1 byte.
+ * Size of a digest in bytes: 12 bytes for the member's fingerprint and generation, and up to 4 for a usual heartbeat
+ * counter. A digest is the entry about one member in a heartbeat message.
  */
 const digestSize = 16
 
@@ -46,7 +47,8 @@ export const gossipSettings = (settings: HeartbeatSettings) => {
     suspicionMaxMultiplier: 1,
     // no periodic syncs, because each heartbeat message compares the tables
     syncInterval: Infinity,
-    // a quarter of the time after which a node suspects a silent member
+    // The process counts as paused if a timer is late by a quarter of the time after which a member without heartbeats
+    // is suspected.
     pauseTolerance: Math.max(20, silenceAt(phiThreshold) * gossipInterval / 4)
   }
 }

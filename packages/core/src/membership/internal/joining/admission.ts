@@ -1,8 +1,11 @@
 /**
  * Keeps a node out of the member table until it has answered either this node or another member.
  *
- * Any host can send updates, even with the source address of a member. So an update about an unknown node waits until
- * the reporting member confirms it. Responses to this node's own requests need no confirmation.
+ * Any host can send updates, even with the source address of a member. So if a member reports an unknown node, this
+ * node asks that member whether it really knows the node, and applies the update only after the answer. If an unknown
+ * node announces itself, this node probes it first. `verifier.ts` sends both kinds of questions.
+ *
+ * Updates in a response to this node's own request need no such confirmation.
  */
 import { type Address, parts } from "../../../Address.ts"
 import { codecOf } from "../../../internal/codec.ts"
@@ -14,15 +17,22 @@ import type { Member } from "../table/member.ts"
 import { keyOf } from "../table/memberTable.ts"
 import type { UpdateRules } from "../table/updateRules.ts"
 
-/** Time that a joining node has to answer the probe, in milliseconds. After that, it counts as unreachable. */
+/**
+ * Time that a joining node has to answer the probe at its advertised address, in milliseconds. After that, it counts as
+ * unreachable.
+ */
 const probeTimeout = 300
 
 /** Maximum number of hosts or addresses in each table of this module. */
 const capacity = 4096
 
-/** Maximum number of members that one host can add per minute without answering at their advertised addresses. */
+/**
+ * Maximum number of unreachable nodes that this node admits from one host per minute. A node is unreachable if it does
+ * not answer at the address that it advertises.
+ */
 const maxUnreachable = 8
 
+/** The node that is to be admitted. */
 type Subject = Pick<Member, "id" | "address">
 
 export class Admission {
@@ -41,6 +51,7 @@ export class Admission {
     return this.#state.table.get(keyOf(subject)) !== undefined
   }
 
+  /** Returns whether an address belongs neither to a member, live or not, nor to a verified node in a handshake. */
   isStranger(address: Address): boolean {
     const { table } = this.#state
     return (table.liveAt(address) ?? table.goneAt(address) ?? this.#candidates.get(address)) === undefined
@@ -63,7 +74,8 @@ export class Admission {
   }
 
   /**
-   * Runs `onVerified` as soon as this node may start a handshake with the subject.
+   * Checks that a node exists, and then runs `onVerified`. ClusterBus calls this before it handles a message from that
+   * node, or starts a handshake with it. If the check fails, `onVerified` never runs.
    *
    * @param from the member that has reported the node, or the source of the node's own message
    */
@@ -86,14 +98,20 @@ export class Admission {
   // connections
   // ---------------------------------------------------------------------------
 
-  /** See `Directory.describeSelf`. */
+  /** Returns this node's encoded `Alive` update, which a peer passes to its `admit`. See `Directory.describeSelf`. */
   describeSelf(): Uint8Array | undefined {
     return this.#state.phase === "left" ? undefined : codecOf(MemberUpdate).encode(this.#state.alive())
   }
 
   /**
-   * See `Directory.admit`. A connection does not prove the advertised address, so an unknown peer gets a probe. The
-   * connection opens even if the update rules refuse the peer, because the response to its join contains the reason.
+   * Decides whether a peer may open a connection. See `Directory.admit`.
+   *
+   * A connection does not prove that the peer runs at the address that it advertises, so this node probes an unknown
+   * peer at that address. The connection opens even if the update rules then keep the peer out of the table, for
+   * example because its clock is far ahead. The peer needs the connection to learn the reason from the response to its
+   * join.
+   *
+   * @param self the encoded `Alive` update that the peer has sent about itself
    */
   admit(host: string, peer: Subject, self: Uint8Array | undefined, decide: (isAdmitted: boolean) => void): void {
     const alive = self && codecOf(MemberUpdate).decode(self)
@@ -112,7 +130,8 @@ export class Admission {
     this.#state.verifier.probe(peer, () => {
       timer.cancel()
       end(true)
-      // the peer has answered at its address, even if its clock is behind that of a crashed predecessor
+      // The peer has answered at this address, so the address is now its own. A crashed process with the same address
+      // may still be in the table, and may have the higher incarnation if its clock was ahead.
       const entry = this.#state.table.get(keyOf(peer))
       if (entry !== undefined) this.#state.table.takeAddress(entry)
     })

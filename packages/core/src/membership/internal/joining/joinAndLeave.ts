@@ -103,7 +103,7 @@ export class JoinAndLeave {
     for (const onLeft of this.#onLeft.splice(0)) onLeft()
   }
 
-  /** Announces the leave only once, because the node stops immediately afterwards. */
+  /** Called when the node stops. Announces the leave once, because there is no time left to repeat it. */
   stop(): void {
     if (this.#state.phase === "running") this.#rules.refutation.announceLeave()
     this.#state.phase = "left"

@@ -1,9 +1,11 @@
 /**
  * Joins a cluster through its seeds, and reconnects to missing members.
  *
- * As long as a node runs, it contacts the addresses of its seeds and of dead members, unless a live member has the
- * address. These attempts heal partitions, and merge clusters that formed separately. The protocol decides which
- * messages it sends to an address.
+ * To "contact" an address means to exchange member tables with the node there. The protocol decides which messages it
+ * sends for this: Swim and Heartbeat start a push-pull sync, and ClusterBus sends a MEET.
+ *
+ * An address is "missing" if it belongs to a seed or to a dead member, and no live member has it. As long as a node
+ * runs, it contacts the missing addresses. These attempts heal partitions, and merge clusters that formed separately.
  */
 import { type Address, isNumeric } from "../../../Address.ts"
 import type { Recipient } from "../../../node/directory.ts"
@@ -14,7 +16,7 @@ import type { Member } from "../table/member.ts"
 import type { Entry } from "../table/memberTable.ts"
 import { firstDelay, retryDelay, Seeds } from "./seeds.ts"
 
-/** The problem of a request that turns out to be addressed to this node itself. */
+/** The description of the failure if a request turns out to have reached this node itself. */
 export const ownAddress = "that is this node itself"
 
 /** A seed that did not answer, and the reason. */
@@ -88,6 +90,7 @@ export class Joining {
   #retries = 0
   /** Whether the timer for the next call of {@link reconnect} is set. */
   #isSearching = false
+  /** Whether another node has ever answered, or the discovery has shown that this node is the first of its cluster. */
   #hasMet = false
   /** Queries that wait for the lookup of a host name. The key is the host name. */
   readonly #lookups = new Map<Address, Array<SeedQuery>>()
@@ -96,7 +99,7 @@ export class Joining {
    * the next attempt.
    */
   readonly #missing = new Map<Address, { readonly since: number; nextAt: number }>()
-  /** Time of the next attempt for addresses that have been missing for a long time. */
+  /** Time of the next attempt for "old" addresses, which have been missing for at least 4 times `reconnectInterval`. */
   #nextOldAt = 0
   /** The cached result of {@link #sought}. */
   #sample: { readonly entries: ReadonlyArray<Entry>; readonly until: number } | undefined
@@ -132,9 +135,15 @@ export class Joining {
   }
 
   /**
-   * Returns which node may answer a request to an address. A joining node accepts an answer from any node at a seed
-   * address. The address of a dead member may now belong to a node of another cluster, so only the dead member itself
-   * may answer at that address. If the address is also a seed, any node that has the same seed may answer as well.
+   * Returns which node may answer a request to an address. Undefined means that only the member that is known at this
+   * address may answer.
+   *
+   * - During a join, any node may answer. The same holds for a seed address at which no member is known.
+   * - At the address of a dead member, only that member may answer, because the address may now belong to a node of
+   *   another cluster.
+   * - If the address of a dead member is also a seed, any node that has the same seed may answer as well.
+   *
+   * @param known the name of the member that last had the address
    */
   recipient(to: Address, query: SeedQuery | undefined, known: string | undefined): Recipient | undefined {
     if (query !== undefined) return "Anyone"
@@ -183,7 +192,8 @@ export class Joining {
     const queries = this.#lookups.get(name) ?? []
     this.#lookups.delete(name)
     this.#seeds.resolved(name, addresses, this.#state.now)
-    // this node starts the cluster, so nodes that are discovered later do not make it isolated
+    // If there is no seed except a discovery that lists no other node, this node starts the cluster. It must not count
+    // as isolated when the discovery lists other nodes later.
     if (this.#seeds.isEmpty) this.#hasMet = true
     for (const query of queries) {
       if (addresses.length === 0) query.problem = problem
@@ -233,9 +243,9 @@ export class Joining {
   }
 
   /**
-   * Looks up host names again, and contacts addresses without a live member. The attempts are frequent at first. Later
-   * the whole cluster together makes one attempt per `reconnectInterval`. Each of the n other members makes an attempt
-   * with a probability of 1/n, as in serf's `reconnect`.
+   * Looks up host names again, and contacts the missing addresses. The attempts are frequent at first. Later, the whole
+   * cluster together makes only one attempt per address and `reconnectInterval`. To achieve this, a node with n live
+   * peers makes each attempt with a probability of 1/n, as in serf's `reconnect`.
    */
   reconnect(): void {
     const { clusterSize, context: { random }, now, settings } = this.#state
@@ -279,8 +289,9 @@ export class Joining {
   }
 
   /**
-   * Returns the dead members to look for. If there are many, half are the latest ones, and half are a random sample
-   * that changes over time. Otherwise old crashes would hide the seeds and the other side of a partition.
+   * Returns the dead members that this node tries to reach. If there are more than `maxSought`, half of the result are
+   * those that died last, and the other half is a random sample that changes over time. Otherwise the many members that
+   * crashed long ago would take the attempts away from the seeds and from the other side of a partition.
    */
   #sought(): Iterable<Entry> {
     const { now, settings, table } = this.#state
@@ -302,10 +313,13 @@ export class Joining {
     for (const { state: { address, status }, changedAt } of this.#sought()) {
       if (status === "Dead" && table.liveAt(address) === undefined) found.set(address, changedAt)
     }
-    // leave out numeric seeds if a retry is scheduled, because the retry contacts them
+    // Add the addresses of the seeds. While a retry of the join is scheduled, leave out the seeds that are IP
+    // addresses, because the retry contacts them.
     for (const address of this.#isRetrying ? this.#seeds.resolvedAddresses() : this.#seeds.addresses()) {
       if (table.liveAt(address) !== undefined || found.has(address)) continue
-      // a proxy may forward to a different node each time, so this node still contacts its address from time to time
+      // The seed is a proxy if the node that has answered there is live at another address. A proxy may forward to a
+      // different node each time, so this node still contacts it. With the time `-Infinity`, the address counts as
+      // missing for a long time, and so gets only rare attempts.
       const isProxy = clusterSize > 1 && table.liveAt(this.#seeds.advertised(address)) !== undefined
       found.set(address, isProxy ? -Infinity : undefined)
     }
@@ -404,7 +418,8 @@ export class Joining {
     attempt.onJoined?.([])
   }
 
-  // if no problem was recorded, the seed is this node itself, which is not a failure
+  // Called when no address of a seed is left to try. If no problem was recorded, the seed is this node itself, which is
+  // not a failure.
   #exhausted({ attempt, problem, seed }: SeedQuery): void {
     if (problem !== undefined) {
       attempt.failures.push({ seed, problem })

@@ -7,9 +7,10 @@
 import { type Address, isNumeric } from "../../../Address.ts"
 import { discoverySeed, maxAddresses } from "../../seedNames.ts"
 
-/** A node forgets an address when lookups have not returned it for this many intervals. */
+/** A node forgets an address when no lookup has returned it for this many times `reconnectInterval`. */
 const intervalsKept = 5
 
+/** The results of the lookups of one host name. */
 interface Name {
   /** For each address: the time of the last lookup that returned it. */
   readonly addresses: Map<Address, number>
@@ -75,7 +76,7 @@ export class Seeds {
     return addresses.length > 0 && addresses.every((address) => this.advertised(address) === this.#own)
   }
 
-  /** Whether there are no seeds, or only a discovery that lists no other node. */
+  /** Whether there are no seeds, or the only seed is the `Discovery` service, and that lists no other node. */
   get isEmpty(): boolean {
     return this.all.every((seed) => seed === discoverySeed && this.isItself(seed))
   }
@@ -118,7 +119,8 @@ export class Seeds {
       if (!name.addresses.delete(address)) name.changedAt = now
       name.addresses.set(address, now)
     }
-    // unlike a name service, discovery returns all addresses each time
+    // The `Discovery` service returns all addresses each time, unlike a name service. So an address that it no longer
+    // lists is dropped immediately.
     const timeKept = seed === discoverySeed && addresses.length > 0 ? 1 : intervalsKept * this.#interval
     // the first addresses in the map are those that lookups have not returned for the longest time
     for (const [address, at] of name.addresses) {

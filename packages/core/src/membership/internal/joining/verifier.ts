@@ -1,6 +1,14 @@
 /**
  * Asks other nodes whether members exist, and answers the same question.
  *
+ * ```text
+ * this node                                                        other node
+ *   VerifyRequest: nonce 81, do you know n2 and n3?   ->
+ *                                                     <-   VerifyResponse: nonce 81, n2 yes, n3 no
+ * ```
+ *
+ * `probe` asks a node about itself, and `ask` asks a member about other nodes.
+ *
  * An answer must echo the question's unpredictable nonce. This proves that the question has arrived, even if an
  * attacker can forge source addresses. The node retries a question only if the recipient is a member. If no answer
  * arrives, a later sync repairs the table.
@@ -27,6 +35,7 @@ const retries = [200, 600]
 /** Upper bound for the size of a `VerifyRequest` without its members, in bytes. */
 const overhead = 24
 
+/** The node whose existence is in question. */
 type Subject = Pick<Member, "id" | "address">
 
 interface Question {
@@ -47,7 +56,10 @@ export class Verifier {
   readonly #state: MembershipState
   /** The open questions by nonce. */
   readonly #open = new RecentMap<number, Question>(maxQuestions)
-  /** Questions that are not sent yet. All updates in a datagram share one question. */
+  /**
+   * Questions that are not sent yet, by recipient. They wait until the current datagram has been handled, so that all
+   * updates in it share one question.
+   */
   readonly #batches = new Map<Address, Question>()
   #count = 0
 
@@ -122,7 +134,10 @@ export class Verifier {
     if (question.at !== undefined && (message.known & 1) === 1) this.#confirmEqualProbes(question)
   }
 
-  /** Two connections of a new node cause two probes, but the limit for strangers may let only one pass. */
+  /**
+   * Lets one answer complete all open probes of the same node at the same address. A new node that opens two
+   * connections causes two probes, but the rate limit for datagrams to unknown addresses may drop one of them.
+   */
   #confirmEqualProbes({ at, members: [subject] }: Question): void {
     const equal = [...this.#open.values()].filter((other) => other.at === at && other.members[0] === subject)
     for (const { askedAt, onKnown } of equal) if (this.#state.now - askedAt <= answerTimeout) onKnown.pop()?.()
@@ -138,7 +153,7 @@ export class Verifier {
     const { context, phase, self, table } = this.#state
     const entry = table.get(key)
     if (entry === self) return phase === "running"
-    // do not answer for a predecessor, which had this node's address or its name
+    // Do not confirm an entry that has this node's address or its name, because it describes an earlier process.
     return entry !== undefined && entry.state.address !== context.address && entry.state.id !== context.id
   }
 }

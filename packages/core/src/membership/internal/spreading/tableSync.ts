@@ -1,8 +1,21 @@
 /**
  * Push-pull sync: two nodes exchange their member tables over a connection, as in memberlist.
  *
- * Nodes compare hashes first, so that a sync transfers only the parts of the table that differ. In addition to the
- * periodic sync, two nodes sync when their tables stay different for longer than an update needs to spread.
+ * A table has one hash as a whole, and one hash for each of its 64 buckets. Nodes compare these hashes first, so that a
+ * sync transfers only the buckets that differ:
+ *
+ * ```text
+ * this node                                         peer
+ *   SyncRequest: hashes                       ->
+ *                                             <-   SyncResponse: hashes, and the updates in differing buckets
+ *   SyncRequest: updates that the peer lacks  ->   (the "push", only if the tables still differ)
+ *                                             <-   SyncResponse
+ * ```
+ *
+ * A node that joins or reconnects sends its updates in the first request, and gets the peer's whole table.
+ *
+ * In addition to the periodic sync, two nodes sync when their tables stay different for longer than an update needs to
+ * spread.
  */
 import type { Address } from "../../../Address.ts"
 import { ceilLog } from "../../../internal/math.ts"
@@ -28,10 +41,12 @@ type Reason = "join" | "periodic" | "divergence" | "reconnect" | "push"
 const maxDivergenceSyncs = 6
 const defaultPeriod = 30_000
 
-/** This node drops its queued updates once this many peers have reported the same table hash as its own. */
+/**
+ * This node drops the updates in its gossip queue once this many peers have reported the same table hash as its own.
+ */
 const agreeingPeers = 3
 
-/** Maximum number of departed members that a sync lists although the peer has not mentioned them. */
+/** Maximum number of departed (dead or left) members that a sync contains although the peer has not mentioned them. */
 const maxDeparted = 64
 
 type SyncMessage = typeof SyncRequest.Type | typeof SyncResponse.Type
@@ -55,6 +70,7 @@ export class TableSync {
   readonly #parts: SyncParts
   readonly #settings: SyncSettings
   #differsSince: number | undefined
+  /** The tokens of a token bucket that enforces `maxDivergenceSyncs`. It was last refilled at `#creditAt`. */
   #credit = maxDivergenceSyncs
   #creditAt: number
   /** The hash that the peers in {@link #agreeing} have sent. */
@@ -87,7 +103,11 @@ export class TableSync {
   // comparing hashes
   // ---------------------------------------------------------------------------
 
-  /** @param peer the member that sent the hash in an answer to this node */
+  /**
+   * Compares a peer's table hash with this node's own, and starts a sync if the two have differed for too long.
+   *
+   * @param peer the member that sent the hash in an answer to this node
+   */
   compare(from: Address, hash: number, peer?: Entry): void {
     const { state } = this.#parts
     if (state.phase !== "running") return
@@ -114,10 +134,13 @@ export class TableSync {
   }
 
   /**
-   * Records that a peer has the same table, and so needs no updates from this node. After several such peers, this node
-   * drops its queued updates, as in rumor mongering with feedback (Demers et al. 1987 §1.4). This rule saves a lot of
-   * traffic after many nodes have joined. A node that still lacks an update has a different hash, and so it syncs. Only
-   * answers to this node's probes count, because any host can send a ping.
+   * Records that a peer has the same table, and so needs no updates from this node.
+   *
+   * After several such peers, this node drops the updates in its gossip queue, as in rumor mongering with feedback
+   * (Demers et al. 1987 §1.4). This rule saves a lot of traffic after many nodes have joined. It is safe, because a
+   * node that still lacks an update has a different hash, and so starts a sync.
+   *
+   * Only the hashes in answers to this node's probes count, because any host can send a ping.
    */
   #agree(peer: Entry): void {
     const { gossip, state } = this.#parts
@@ -154,8 +177,10 @@ export class TableSync {
   }
 
   /**
-   * @param pushed the entries that the request contains. If undefined, the request contains only hashes
-   * @param isPart whether the peer needs to answer only with the entries that differ
+   * Sends a `SyncRequest`.
+   *
+   * @param pushed selects the entries that the request contains. If undefined, the request contains only hashes
+   * @param isPart whether to send the hashes of the buckets, so that the peer answers only with the buckets that differ
    */
   #request(
     reason: Reason,
@@ -184,7 +209,8 @@ export class TableSync {
     for (const update of request.updates ?? []) admission.receive(request.address, update, "sync")
     const refusal = rules.clock.refusal(ownUpdate(request)?.incarnation)
     if (request.table === state.table.hash) return { ...this.#header("SyncResponse", false), ...refusal }
-    // a joining node needs all departed members once, so that a peer with an old table cannot bring them back
+    // A request without bucket hashes, such as that of a joining node, gets the whole table. The joining node needs all
+    // departed members once, so that a peer with an outdated table cannot later make it list them as alive.
     const isIncluded = request.buckets === undefined ? () => true : this.#neededBy(request)
     return { ...this.#header("SyncResponse", true), updates: this.#updates(isIncluded), ...refusal }
   }
@@ -219,7 +245,9 @@ export class TableSync {
     if (mismatch !== undefined) return joining.failed(mismatch, query)
     const sizeBefore = state.clusterSize
     for (const update of response.updates ?? []) rules.receive(update, "sync")
-    // The cluster already knows its own table. A small table is cheap to repeat, which speeds up simultaneous joins.
+    // If this node has just joined a large cluster, do not gossip the table that it has received, because the other
+    // members already know it. A small table is gossiped anyway: that is cheap, and helps nodes that join at the same
+    // time to find each other.
     if (sizeBefore <= 2 && state.isLarge) gossip.clear(state.self)
     joining.answered(to, response.address, query, sizeBefore)
     // if the hashes still differ, the peer lacks updates that this node has, so send them
@@ -228,8 +256,9 @@ export class TableSync {
   }
 
   /**
-   * Selects the entries for a peer, from the buckets that differ. Of the departed members, the peer gets the latest
-   * ones and those that its message names. So the size of a sync does not grow with the age of the cluster.
+   * Returns a filter that selects the entries to send to a peer, from the buckets that differ. Of the departed members,
+   * the filter selects only the latest ones, and those that occur in the peer's message. So the size of a sync does not
+   * grow with the age of the cluster.
    */
   #neededBy(peer?: SyncMessage): (entry: Entry) => boolean {
     const { table } = this.#parts.state
@@ -237,7 +266,8 @@ export class TableSync {
     const latest = new Set([...table.gone].slice(-maxDeparted))
     const named = new Set(peer?.updates?.map(({ id }) => id))
     if (peer !== undefined) named.add(peer.id)
-    // a departed member may have reserved the name of a live one
+    // Also send a departed member that has the same name as a live one, because it may have reserved that name (see
+    // `table/nameConflicts.ts`).
     const isRelevant = ({ state: { id } }: Entry) => named.has(id) || table.named(id).some(({ isGone }) => !isGone)
     return (entry) => differs(entry) && (latest.has(entry) || isRelevant(entry))
   }

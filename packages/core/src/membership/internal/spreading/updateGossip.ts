@@ -28,8 +28,9 @@ const maxForwarded = 300
 const maxInformers = 16
 
 /**
- * Returns the time until all members know an update, in milliseconds: the number of rounds that an epidemic needs with
- * a fan-out of `gossipNodes`, plus one.
+ * Returns the time until all members know an update, in milliseconds. This is the number of rounds that gossip needs
+ * with a fan-out of `gossipNodes`, plus one round. For example, with 100 members, a fan-out of 3 and rounds of 200 ms,
+ * it is (4 + 1) * 200 ms = 1 s.
  */
 export const spreadTime = (
   { gossipInterval, gossipNodes }: Pick<GossipSettings, "gossipInterval" | "gossipNodes">,
@@ -84,14 +85,15 @@ export class UpdateGossip {
     if (bytes.length > context.maxDatagramSize) return context.drop("TooLarge")
     // copy the update, because a reference would keep the whole datagram in memory
     this.#queue.add(entry.key, bytes.slice())
-    // a random delay, so that nodes that receive the same update do not all start a round at the same time
+    // Start the round after a random delay, so that nodes that receive the same update do not all send at the same
+    // time.
     this.#setTimer(context.random.nextDoubleUnsafe() * this.#settings.gossipInterval)
   }
 
   /** Called when another member has become live. */
   onAlive(entry: Entry): void {
-    // This is the first live peer, so the queued updates were mostly caused by this node's own connection problem. Drop
-    // them, because the next sync transfers the correct state.
+    // If this is the only live peer, drop the queued updates about all other members. This node was alone until now, so
+    // those updates were mostly caused by its own connection problem. The next sync transfers the correct state.
     if (this.#state.clusterSize === 2) this.clear(this.#state.self, entry)
     if (!this.isEmpty) this.#setTimer(this.#state.context.random.nextDoubleUnsafe() * this.#settings.gossipInterval)
   }
@@ -131,14 +133,14 @@ export class UpdateGossip {
   }
 
   /**
-   * Returns encoded updates that fit into the rest of a datagram. Each returned update counts as sent, so only live
-   * members get updates from the queue. A member that was declared dead a short time ago gets only the update about
-   * its own death.
+   * Returns encoded updates that fit into the remaining `room` bytes of a datagram. Only live members get updates from
+   * the queue, because each returned update counts against its retransmit limit. A member that was declared dead a
+   * short time ago gets only the update about its own death.
    */
   piggyback(room: number, to: Address): ReadonlyArray<Uint8Array> {
     const { context, now, self, table } = this.#state
     if (this.isEmpty) return []
-    // this node's own leave or refutation must not wait behind other updates
+    // An update about this node goes first, because its leave or refutation must not wait behind other updates.
     if (table.liveAt(to) !== undefined) return this.#queue.take(room, this.#retransmitLimit, self.key)
     for (const entry of this.#recentlyDead) {
       const { address, id, incarnation, status } = entry.state

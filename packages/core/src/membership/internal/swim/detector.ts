@@ -41,8 +41,9 @@ export class SwimDetector implements FailureDetector {
     this.#watching = watch && new Watching(state, settings, watch, {
       onOpened: (entry) => this.#probing.tryDatagram(entry),
       onRefused: (entry) => {
-        // Silence is a second piece of evidence only if it is new. Otherwise the member may be frozen, or probes may
-        // need the connections too.
+        // Start the fast probe only if the member is not suspected, and has answered its last probe in time and in a
+        // datagram. Only then are missing acks a second piece of evidence besides the refusal. Otherwise the member may
+        // have been frozen already, or may be reachable only over connections.
         const isNew = entry.state.status === "Alive" && this.#probing.isPrompt(entry) === true
         if (isNew) this.#refusalProbes.witness(entry)
       }
@@ -88,7 +89,8 @@ export class SwimDetector implements FailureDetector {
   }
 
   onRefusal(entry: Entry): void {
-    // a member that was slow, or has needed a connection, gets the normal check
+    // Skip the fast probe if the member has answered its last probe late, or only over a connection. Such a member gets
+    // the normal check during its suspicion timeout.
     if (this.#probing.isPrompt(entry) !== false) this.#refusalProbes.follow(entry)
   }
 
@@ -119,7 +121,7 @@ export class SwimDetector implements FailureDetector {
   }
 
   onRefuted(): void {
-    // other nodes did not reach this node in time, so its own connection may be the problem
+    // Worsen the local health. Other nodes did not reach this node in time, so its own connection may be the problem.
     this.#health.worsen(1)
   }
 

@@ -23,8 +23,9 @@ interface IndirectProbe {
 const hashedKeyOf = (entry: Entry): string => entry.keyHash.toString(36)
 
 /**
- * Returns a ping for a member. If the table has its name at several addresses, the ping also names the address.
- * Otherwise a successor on the same socket would answer for the member, which would then never die.
+ * Returns a ping for a member. Normally its `target` is the member's name. If the table has this name at several
+ * addresses, `target` is a hash of the name and the address instead. Otherwise a new process that has the same name and
+ * listens on the same socket would answer for the old member, which would then never be declared dead.
  */
 export const pingOf = ({ table }: MembershipState, entry: Entry, nonce: number): typeof Ping.Type => ({
   _tag: "Ping",

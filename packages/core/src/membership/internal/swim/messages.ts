@@ -10,7 +10,10 @@ import { gossipMessages, TableHash } from "../messages.ts"
 export const Ping = Schema.TaggedStruct("Ping", {
   /** A random number that identifies the probe. The ack echoes it. */
   nonce: Uint32.pipe(fieldId(1)),
-  /** Name of the target, because another node may now have its address. */
+  /**
+   * Name of the target, because another node may now have its address. If the sender knows the name at several
+   * addresses, this is a hash of the name and the address instead.
+   */
   target: NodeId.pipe(fieldId(2)),
   table: TableHash.pipe(fieldId(3))
 })

@@ -34,7 +34,7 @@ const headSize = 8
  */
 const maxTargetSize = 96
 
-// -0 is excluded as well, because the codec of `Message` encodes it differently
+// This check also rejects -0, because the codec of `Message` encodes -0 differently from 0.
 const isUint32 = (value: unknown): value is number => typeof value === "number" && Object.is(value, value >>> 0)
 
 const isPrintable = (code: number): boolean => code >= 0x21 && code <= 0x7e

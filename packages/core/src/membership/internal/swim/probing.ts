@@ -1,9 +1,26 @@
 /**
- * Probes one member in each interval. The node first sends a ping to the member. If no ack arrives, the node asks other
- * members to probe the target (SWIM §3.1), and also tries a stream.
+ * SWIM's probes. In each period of `probeInterval`, the node probes one member, the target.
  *
- * Members are probed in random order (§4.3). A member that does not answer is suspected (§4.2). A node that probably
- * has a problem itself gives members more time to answer (Lifeguard §IV-A).
+ * ```text
+ * this node                   relay                     target
+ *   Ping  ------------------------------------------->
+ *         <-------------------------------------------  Ack
+ * if no ack has arrived after `probeTimeout`:
+ *   PingRequest  ---------->  Ping  ----------------->
+ *                <----------  Ack   <-----------------  Ack
+ *                <----------  Nack, if the target does not answer the relay either
+ * ```
+ *
+ * The relays are other members (SWIM §3.1). Together with the `PingRequest`, the node also sends a ping over a
+ * connection, which this file calls a "stream".
+ *
+ * Members are probed in random order, each once per round (§4.3). A member that does not answer is suspected (§4.2). A
+ * node that probably has a problem itself has bad local health, and gives members more time to answer (Lifeguard
+ * §IV-A).
+ *
+ * There are two kinds of probes besides the periodic one. A "check" is an immediate probe, for example of a suspect,
+ * and does not start a suspicion if it fails. An "examination" is a check that the application has requested, and does
+ * start one.
  */
 import type { Address } from "../../../Address.ts"
 import type { Timer } from "../../../node/Protocol.ts"
@@ -71,7 +88,7 @@ export class Probing {
   readonly #relays = new Map<Entry, Entry>()
   /** The peer that last forwarded an ack from any member. */
   #lastRelay: Entry | undefined
-  /** Whether each member has answered its last probe in time, and in a datagram. */
+  /** Whether each member is "prompt": it has answered its last probe within `probeTimeout`, and in a datagram. */
   readonly #prompt = new WeakMap<Entry, boolean>()
   #periodEndsAt = Infinity
   /** Open probes over connections. */
@@ -99,7 +116,7 @@ export class Probing {
     this.#state.setRoundTimer(delay, () => this.#endPeriod())
   }
 
-  /** Tells the pause detector when the next timer expires. */
+  /** Tells the pause detector when the next timer expires. If the timer is late, the process was paused. */
   #expectTimer(): void {
     const askAt = this.#current === undefined || this.#current.isAcked ? 0 : this.#current.askAt
     const isNext = askAt > this.#state.now && askAt < this.#periodEndsAt
@@ -109,9 +126,9 @@ export class Probing {
   /**
    * Ends a period: evaluates its probe, and probes the next member.
    *
-   * A node with bad local health waits up to several intervals for an ack. After an ack it continues with the next
-   * period, as in memberlist. Local health does not scale `probeTimeout`, because waiting longer does not recover a
-   * lost datagram.
+   * A node with bad local health extends the period to several intervals while it waits for the ack. Once the ack has
+   * arrived, it continues with the next period, as in memberlist. Local health does not scale `probeTimeout`, because
+   * waiting longer does not recover a lost datagram.
    */
   #endPeriod(): void {
     const { probeInterval } = this.#settings
@@ -267,7 +284,7 @@ export class Probing {
     else this.#health.improve()
     context.count(MembershipMetrics.probes, { result: asked > 0 ? "indirect" : "direct" })
     this.#recordAnswer(target, probe.askAt)
-    // an ack without a hash was forwarded by a peer
+    // Remember the relay that has forwarded the ack. Only a forwarded ack has no hash of the member table.
     const relay = table === undefined ? members.liveAt(from) : undefined
     if (relay === undefined) this.#relays.delete(target)
     else this.#relays.set(target, this.#lastRelay = relay)
@@ -284,14 +301,17 @@ export class Probing {
   }
 
   /**
-   * Returns whether datagrams to a member and back have worked at the last attempt, so that its silence would be new.
-   * Returns `undefined` before the first attempt.
+   * Returns whether a member has answered its last probe in time and in a datagram. Only then is it a sign of a new
+   * failure if the member stops answering datagrams. Returns `undefined` before the first probe.
    */
   isPrompt(target: Entry): boolean | undefined {
     return this.#prompt.get(target)
   }
 
-  /** Finds out whether a member is prompt. In a large cluster, its next periodic probe can be minutes away. */
+  /**
+   * Sends one datagram to a member, so that `isPrompt` has a recent result. In a large cluster, the next periodic probe
+   * of the member can be minutes away.
+   */
   tryDatagram(target: Entry): void {
     const dueAt = this.#state.now + this.#settings.probeTimeout
     this.#state.verifier.probe(target.state, () => this.#recordAnswer(target, dueAt))
@@ -373,6 +393,7 @@ export class Probing {
   // verdicts
   // ---------------------------------------------------------------------------
 
+  /** Evaluates the periodic probe at the end of its period, and suspects the target if no ack has arrived. */
   #judge(): void {
     const { context, phase } = this.#state
     const probe = this.#current
@@ -403,7 +424,8 @@ export class Probing {
 
   /**
    * Returns whether a member is running although it never answers this node, for example because it advertises a wrong
-   * address. A new suspicion would be useless, because the member has already refuted the last one.
+   * address. If so, this method also warns about the problem. The caller then starts no new suspicion, because the
+   * member has refuted the last one, and would only refute again.
    */
   #isUnreachable(target: Entry): boolean {
     const { context, now } = this.#state

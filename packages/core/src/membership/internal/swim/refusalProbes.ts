@@ -1,9 +1,17 @@
 /**
- * Probes a member whose port has refused a connection, directly and through others at the same time.
+ * Probes a member whose port has refused a connection, directly and through other members at the same time.
+ * `watching.ts` detects such refusals.
  *
- * The node that has seen the refusal is a witness. If no ack arrives within `probeTimeout`, it declares the member dead.
- * After a quarter of this time it already spreads a suspicion, so that the other nodes can probe in parallel. They accept
- * the death when a witness reports it, and their own probe has failed too.
+ * The node that has seen the refusal is called a witness. The times below are for a `probeTimeout` of 500 ms:
+ *
+ * ```text
+ * time     witness                              other nodes
+ * 0 ms     starts to ping the member
+ * 125 ms   gossips a suspicion           ->     start their own probes, which run in parallel
+ * 500 ms   declares the member dead      ->     accept the death once their own probe has failed too
+ * ```
+ *
+ * An ack from the member ends the probe of the node that receives it.
  */
 import * as MembershipMetrics from "../../metrics.ts"
 import type { Verdicts } from "../detection/failureDetector.ts"
@@ -14,8 +22,9 @@ import type { LocalHealth } from "./localHealth.ts"
 import type { SwimSettings } from "./settings.ts"
 
 /**
- * A probe has this many steps, and each step repeats the ping. No suspicion timeout follows, so lost datagrams must not
- * cause a verdict. Counting steps also makes a pause of this process harmless.
+ * The timeout of a probe is divided into this many steps, and each step repeats the ping. The repetitions are necessary
+ * because no suspicion timeout follows, so a few lost datagrams must not make the probe fail. The probe counts steps
+ * instead of reading the clock, so that a pause of this process does not use up the timeout.
  */
 const steps = 20
 
@@ -38,7 +47,10 @@ export class RefusalProbes {
   readonly #health: LocalHealth
   readonly #askOthers: (target: Entry, nonce: number) => void
   readonly #probes = new Map<Entry, Probe>()
-  /** The incarnation for which this node has last followed a report, so that copies start no further probe. */
+  /**
+   * For each member, the incarnation in which another node's report of a refusal has last started a probe. Further
+   * copies of that report start no new probe.
+   */
   readonly #followed = new WeakMap<Entry, number>()
 
   constructor(
@@ -68,7 +80,7 @@ export class RefusalProbes {
     this.#begin(target, false)
   }
 
-  /** Returns whether a probe is open that will give a verdict about the present incarnation of a member. */
+  /** Returns whether a probe of the member's current incarnation is running. */
   has(target: Entry): boolean {
     return this.#probes.get(target)?.incarnation === target.state.incarnation
   }
@@ -89,7 +101,9 @@ export class RefusalProbes {
     if (isOver || !this.has(target) || step === steps) this.#probes.delete(target)
     if (isOver) return
     if (target.state.incarnation !== incarnation) {
-      // before the suspicion, the new incarnation is no refutation. It may be the last update of the killed process
+      // The member has a new incarnation, which ends this probe. But a witness starts over if the incarnation has
+      // arrived before the suspicion was sent. It is then not a refutation, and may be the last update of the killed
+      // process.
       if (isWitness && step <= suspicionStep) this.witness(target)
       return
     }

@@ -1,9 +1,18 @@
 /**
- * Notices that the process of a member has ended. Its kernel then closes its connections, and its port refuses new ones.
+ * Notices quickly that the process of a member has ended. The operating system then closes the connections of the
+ * process, and its port refuses new ones.
  *
- * Each node keeps a connection to its neighbors on both sides of a ring, so two neighbors watch each other. A refusal
- * counts only directly after such a connection has closed. So a firewall that has rejected connections for some time is no
- * evidence.
+ * ```text
+ * this node                     watched member
+ *   open a connection     ->    the connection stays open
+ *                         <-    closed, because the process has ended
+ *   open a connection     ->
+ *                         <-    refused: this node calls `onRefused`
+ * ```
+ *
+ * The members form a ring. Each node keeps a connection to its neighbors on both sides, so two neighbors watch each
+ * other. A refusal counts only directly after such a connection has closed. So a firewall that has been rejecting
+ * connections for some time does not make a member look dead.
  */
 import type { DirectoryContext, WatchEvent } from "../../../node/directory.ts"
 import type { Timer } from "../../../node/Protocol.ts"
@@ -11,14 +20,23 @@ import type { MembershipState } from "../membershipState.ts"
 import type { Entry } from "../table/memberTable.ts"
 import type { SwimSettings } from "./settings.ts"
 
-/** Shortest time between two choices of the watched members, in milliseconds. It saves connections during a mass join. */
+/**
+ * Shortest time between two choices of the watched members, in milliseconds. Without it, a node would keep opening
+ * connections to new neighbors while many nodes join.
+ */
 const choiceInterval = 500
 
-/** The pause after a failed connection doubles from the first to the last value, in milliseconds. */
+/**
+ * After a failed connection, the node waits before it tries again. The wait starts at `firstPause` milliseconds, and
+ * doubles up to `lastPause`.
+ */
 const firstPause = 1000
 const lastPause = 60_000
 
-/** Maximum number of attempts within `probeTimeout` after a close. A kernel can close the listener last. */
+/**
+ * Maximum number of attempts to reconnect within `probeTimeout` after the member has closed the connection. The first
+ * attempt may not be refused yet, because the operating system can close the listening socket of a process last.
+ */
 const quickAttempts = 10
 
 interface Watch {
@@ -26,7 +44,7 @@ interface Watch {
   pending: Timer | undefined
   /** The last time at which the peer closed the open connection. */
   closedAt: number
-  /** Until this time, a refusal is evidence. */
+  /** Until this time, a refused connection counts as evidence that the process has ended. */
   evidenceUntil: number
   pause: number
 }
@@ -85,14 +103,17 @@ export class Watching {
     }
   }
 
-  /** The ring is ordered by hashes, because processes with similar names often share a machine, and end together. */
+  /**
+   * Returns the nearest live members in one direction of the ring. The ring is ordered by hashes and not by names,
+   * because processes with similar names often share a machine, and so end together.
+   */
   #neighbors(direction: 1 | -1): Array<Entry> {
     const { self, table } = this.#state
     const count = this.#settings.watchedNeighbors
     const distance = ({ keyHash }: Entry) => direction * (keyHash - self.keyHash) >>> 0
     const nearest: Array<Entry> = []
     for (const entry of table.live) {
-      // a former process with the address of this node needs no connection
+      // Skip this node itself, and any earlier process that had its address.
       if (entry.state.address === self.state.address) continue
       let place = nearest.length
       while (place > 0 && distance(nearest[place - 1]!) > distance(entry)) place--
@@ -117,7 +138,8 @@ export class Watching {
       watch.pause = firstPause
       return this.#observer.onOpened(entry)
     }
-    // a peer that closes each connection at once gets the pause
+    // Reconnect immediately after a close, to see whether the port refuses. Do so at most once per `firstPause`,
+    // because a peer that closes each connection at once would otherwise cause a busy loop.
     if (event === "Closed" && now - watch.closedAt >= firstPause) {
       watch.closedAt = now
       watch.evidenceUntil = now + probeTimeout

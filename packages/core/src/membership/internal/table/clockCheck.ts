@@ -33,8 +33,8 @@ export class ClockCheck {
   }
 
   /**
-   * Unix time in milliseconds. It never decreases, even if the wall clock is set back. Otherwise this node would refuse
-   * the incarnations of known members.
+   * The Unix time in milliseconds, except that it does not follow the wall clock backwards. Otherwise this node would
+   * refuse the incarnations of known members after its clock was set back.
    */
   get wallClock(): number {
     return this.#offset + this.#context.now
@@ -74,7 +74,10 @@ export class ClockCheck {
     return true
   }
 
-  /** If this node refuses the incarnation of a joining node, returns this node's clock as a field of the answer. */
+  /**
+   * Returns the field `clock` for the answer to a joining node whose incarnation is too far ahead. The field holds this
+   * node's time, so that the joining node can report why it was refused. Returns undefined in all other cases.
+   */
   refusal(incarnation: number | undefined): { readonly clock: number } | undefined {
     if (incarnation === undefined || !this.isAhead(incarnation)) return undefined
     return { clock: Math.max(0, Math.floor(this.wallClock)) }

@@ -17,9 +17,9 @@ import { isMissing, type UpdateRules } from "./updateRules.ts"
 const maxTold = 256
 
 /**
- * After an operator has removed a member, each node repeats the removal for `repeatFor` milliseconds. The repetition
- * informs nodes that were on the other side of a partition. Every `repeatInterval` milliseconds, a node sends at most
- * `maxRepeated` removals to a random member.
+ * After an operator has removed a member, each node keeps sending the update about the removal for `repeatFor`
+ * milliseconds, so that it also reaches nodes that were on the other side of a partition. About every `repeatInterval`
+ * milliseconds, a node sends at most `maxRepeated` removals to a random member.
  */
 const repeatFor = 60 * 60 * 1000
 const repeatInterval = 10_000
@@ -126,7 +126,8 @@ export class Forgetting {
     this.#handlers.onForgotten(entry)
     if (!isListed || id === this.#state.context.id) return
     if (member !== undefined) this.#state.emit({ _tag: "Reaped", member })
-    // the removed member may have reserved its name against a live member
+    // The removed member may have reserved its name, and so hidden a live member with the same name from users (see
+    // `nameConflicts.ts`). Publish the events for that live member now.
     const next = table.ownerOf(id)
     if (next === undefined || next.isGone) return
     for (const event of eventsOf(next, undefined, next.member)) this.#state.emit(event)

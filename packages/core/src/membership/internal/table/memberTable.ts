@@ -1,4 +1,12 @@
-/** The member table: the state of each member that a node knows, indexed by name and by address. */
+/**
+ * The member table: the state of each member that a node knows, indexed by name and by address.
+ *
+ * An entry is identified by a name together with an address. Its member is "live" if it is alive or suspected, and
+ * "gone" if it is dead or has left. The member's "profile" is what it announces about itself, such as its metadata.
+ *
+ * Several entries can have the same name, for example after a node has restarted at a new address. Each of them then
+ * "claims" the name, and `ownerOf` chooses the one that users see. Normally the first claim wins.
+ */
 import type { Address } from "../../../Address.ts"
 import { fnv1a, fnv1aBytes, mix } from "../../../internal/hash.ts"
 import { bucketsSize, type MemberUpdate } from "../messages.ts"
@@ -9,8 +17,8 @@ import { zoneOf } from "./metadataSections.ts"
 const statusCode = { Alive: 1, Suspect: 2, Dead: 3, Left: 4 } as const
 
 /**
- * Number of buckets in the table. Two nodes compare the hashes of their buckets, and then transfer only the buckets
- * that differ.
+ * Number of buckets in the table. The hash of a member's key selects its bucket. To sync, two nodes compare the hashes
+ * of their buckets, and then transfer only the buckets that differ.
  */
 export const bucketCount = bucketsSize / 4
 
@@ -36,11 +44,17 @@ export class Entry {
   changedAt: number
   /** The time since which the member has been live. Short absences do not count. */
   aliveSince: number
-  /** The order in which members with the same name have claimed it. Simultaneous claims have the same number. */
+  /**
+   * The rank of this member's claim to its name. An earlier claim has a lower number, and simultaneous claims have the
+   * same number.
+   */
   claim = 0
   /** Until this time, another claim of the name can count as simultaneous. */
   contestableUntil = -Infinity
-  /** Whether the member is gone but keeps its name until a probe fails, because its death or leave may be forged. */
+  /**
+   * Whether the member is gone, but still reserves its name against later claims. The reservation ends when the member
+   * fails a probe. It exists because the update about the death or leave may be forged.
+   */
   isReserved = false
   /** The node that started the latest suspicion of the member. */
   suspectedBy: string | undefined
@@ -55,7 +69,7 @@ export class Entry {
 
   constructor(key: string, state: MemberState, now: number) {
     this.key = key
-    // mix the hash, because buckets use the low bits, and similar keys have similar low bits in FNV-1a
+    // Mix the bits of the hash, because the low bits select the bucket, and FNV-1a gives similar keys similar low bits.
     this.keyHash = mix(fnv1a(key), 0)
     this.state = state
     this.changedAt = now
@@ -202,7 +216,11 @@ export class MemberTable {
     return entry === undefined || entry.isGone ? undefined : entry
   }
 
-  /** Lets a member take its address from another live member. By default, the process that started last has it. */
+  /**
+   * Makes `liveAt` return this member for its address, even if another live member has the same address. Without this
+   * call, the address belongs to the member with the higher incarnation, which is normally the process that started
+   * last.
+   */
   takeAddress(entry: Entry): void {
     if (!entry.isGone) this.#byAddress.set(entry.state.address, entry)
   }
@@ -230,12 +248,16 @@ export class MemberTable {
   }
 
   /**
-   * Returns the entry that users see for a name.
+   * Returns the entry that users see for a name. If several entries have the name, these rules apply in order:
    *
-   * If several members with this name are live, the member that has had the name for the longest time owns it. However,
-   * members that answer this node take priority over members that do not. If two members claimed the name at nearly the
-   * same time, the lower incarnation wins, so that all nodes choose the same member. If no member is live, the highest
-   * incarnation wins. A member that has reserved the name comes before later claims.
+   * - A live member wins over a gone one.
+   * - A member that answers this node wins over one that does not.
+   * - The member that has had the name for the longest time wins.
+   * - If two members claimed the name at nearly the same time, the lower incarnation wins, so that all nodes choose the
+   *   same member.
+   *
+   * If no member is live, the highest incarnation wins. There is one exception to the first rule: a gone member that
+   * has reserved the name wins over a live member that has not claimed it earlier.
    */
   ownerOf(id: string): Entry | undefined {
     let owner: Entry | undefined
@@ -315,7 +337,10 @@ export class MemberTable {
     return { entry, before, isNewStanding }
   }
 
-  /** Returns the rank of a claim to a name. The first claim wins, until its member fails a probe. */
+  /**
+   * Returns the rank for a new claim to a name. It is higher than all earlier ranks, so an earlier claim wins until its
+   * member fails a probe. But if the claim is simultaneous with an earlier one, both have the same rank.
+   */
   claimOf({ id, incarnation }: MemberState, now: number): number {
     const simultaneous = this.named(id).find(({ contestableUntil, state }) =>
       now <= contestableUntil && Math.abs(state.incarnation - incarnation) <= sameTime
@@ -354,7 +379,8 @@ export class MemberTable {
     this.#setContribution(entry, state.profile === undefined ? standing : mixProfile(standing, state.profile))
     this.#gone.delete(entry)
     if (entry.position === -1) {
-      // A crashed member can still be live at the address of its successor. Their updates arrive in any order.
+      // Two members can be live at one address: a crashed process, and the process that has replaced it. Their updates
+      // arrive in any order, so give the address to the higher incarnation, and not to the later update.
       const holder = this.#byAddress.get(state.address)
       if (holder !== undefined) this.#shared.add(state.address)
       if (holder === undefined || holder.state.incarnation <= state.incarnation) this.takeAddress(entry)
@@ -363,7 +389,8 @@ export class MemberTable {
     }
   }
 
-  // the hash is a sum, so that it does not depend on the order in which members were added
+  // Updates the hashes of the table and of the entry's bucket. Each hash is the sum of the contributions of its
+  // members, so that it does not depend on the order in which they were added.
   #setContribution(entry: Entry, contribution: number): void {
     const change = contribution - entry.contribution
     const bucket = entry.keyHash % bucketCount
@@ -382,7 +409,8 @@ export class MemberTable {
     entry.position = -1
   }
 
-  // For a short time, two members can be live at one address: a node that was replaced, and its successor.
+  // Removes an entry from the index by address, and passes the address to another live member that has it. For a short
+  // time, two members can be live at one address: a node that was replaced, and its successor.
   #releaseAddress(entry: Entry): void {
     const { address } = entry.state
     if (this.#byAddress.get(address) !== entry) return
@@ -408,12 +436,16 @@ export class MemberTable {
 const mixProfile = (hash: number, { incarnation, metadata, protocolVersion, votes }: Profile): number =>
   mix(mix(hash, incarnation + 1), fnv1aBytes(metadata) * 512 + protocolVersion * 2 + (votes ? 1 : 0))
 
-/** Leaves out the first reservation of a name, so that many new claims cannot remove it. */
+/**
+ * Returns the entries with one name that may be evicted: all except the earliest one that has reserved the name.
+ * Otherwise many new claims could push this reservation out of the table.
+ */
 const evictable = (named: ReadonlyArray<Entry>): ReadonlyArray<Entry> => {
   const [first] = named.filter((entry) => entry.isReserved).sort((a, b) => a.claim - b.claim)
   return named.filter((entry) => entry !== first)
 }
 
+/** Returns whether `a` has a better claim to a name than `b`. `ownerOf` lists the rules. */
 const precedes = (a: Entry, b: Entry): boolean => {
   if (a.isGone !== b.isGone) return b.isGone
   if (!a.isGone) {

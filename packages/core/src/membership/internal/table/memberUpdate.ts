@@ -1,13 +1,15 @@
 /**
  * Updates about members, and the rule that merges them.
  *
- * The state of a member is a join-semilattice. {@link merge} is commutative, associative and idempotent, so nodes that
- * have received the same updates agree. The order of the updates does not matter.
+ * The state of a member is a join-semilattice: {@link merge} is commutative, associative and idempotent. So nodes that
+ * have received the same updates agree, whatever the order of the updates was.
  *
  * - The higher incarnation wins (SWIM §4.2). Only the member itself raises its incarnation.
  * - Within one incarnation `Left` beats `Dead`, `Dead` beats `Suspect`, and `Suspect` beats `Alive`. So a member needs
- *   a higher incarnation to refute a suspicion.
- * - The profile with the highest incarnation wins. Only the member itself announces its profile.
+ *   a higher incarnation to refute a suspicion: `Suspect` in incarnation 7 beats `Alive` in 7, and loses to `Alive` in
+ *   8.
+ * - A member's profile is what it announces about itself, such as its metadata. The profile with the highest
+ *   incarnation wins. Only the member itself announces its profile.
  */
 import * as Bytes from "effect/Bytes"
 import type { Address } from "../../../Address.ts"
@@ -74,6 +76,7 @@ export const fromUpdate = (update: MemberUpdate): MemberState => ({
 export const votes = ({ abstains, profile }: Pick<MemberState, "abstains" | "profile">): boolean =>
   profile?.votes ?? !abstains
 
+/** The fields that decide which of two states of a member takes precedence. */
 type Standing = Pick<MemberState, "incarnation" | "status" | "forgotten">
 
 /** Whether `a` wins over `b`. Neither wins if both are equal. */
@@ -92,8 +95,9 @@ export const merge = (a: MemberState, b: MemberState): MemberState => {
   return { id: a.id, address: a.address, incarnation, status, profile, abstains, forgotten }
 }
 
-// A single process never announces two profiles in one incarnation. But two processes with the same name and address
-// may start in the same millisecond. All nodes must then choose the same profile.
+// Returns the profile with the higher incarnation. If the incarnations are equal, the other fields break the tie, so
+// that all nodes choose the same profile. A single process never announces two profiles in one incarnation, but two
+// processes with the same name and address may start in the same millisecond.
 const mergeProfile = (a: Profile | undefined, b: Profile | undefined): Profile | undefined => {
   if (a === undefined || b === undefined) return a ?? b
   if (a.incarnation !== b.incarnation) return b.incarnation > a.incarnation ? b : a
@@ -153,7 +157,8 @@ export const updatesOf = (entry: Entry, from: string, now: number, deadRetention
   }
   switch (status) {
     case "Suspect": {
-      // name the node that started the suspicion, so that this message does not count as a confirmation
+      // Put the node that started the suspicion into `from`. With the sender's name there, the receiver would count the
+      // message as an independent confirmation of the suspicion.
       updates.push({ _tag: "Suspect", id, address, incarnation, from: entry.suspectedBy ?? from })
       break
     }

@@ -13,6 +13,7 @@ export type Sections = ReadonlyMap<string, Uint8Array>
 /** The id of the section with the zone of a member. Applications neither see nor change this section. */
 export const zoneSection = "@zone"
 
+/** Encodes the sections, and the zone if there is one. Each section is written as its id followed by its content. */
 export const packSections = (sections: Sections, zone?: string): Uint8Array => {
   const writer = new Writer()
   if (zone !== undefined) writer.bytes(toUtf8(zoneSection)).bytes(toUtf8(zone))

@@ -6,7 +6,8 @@
  * answer, two running processes have the same name. The member that has had the name for longer keeps it, and users get
  * a `Conflict` event.
  *
- * An attacker can forge a death or a leave. So a member that is gone also keeps its name until it fails a probe.
+ * A member that is gone (dead or left) also keeps its name until it fails a probe. It has "reserved" the name.
+ * Otherwise an attacker could take over a name by forging a death or a leave.
  */
 import type { Handlers, MembershipState } from "../membershipState.ts"
 import type { Entry } from "./memberTable.ts"
@@ -29,10 +30,12 @@ const announceInterval = 10_000
 /** Maximum number of members to which this node directly announces its new address. */
 const maxTold = 256
 
+/** The progress of the probes for one of several live members with the same name. */
 interface Claimant {
   /** Number of remaining probes. */
   probes: number
   hasAnswered: boolean
+  /** Whether a `Conflict` event about this member was already published. */
   isReported: boolean
 }
 
@@ -98,13 +101,15 @@ export class NameConflicts {
     }
   }
 
+  /** Returns whether a gone member has reserved its name, and a live member waits for this name. */
   #isContested(entry: Entry): boolean {
     const { table } = this.#state
     return entry.isReserved && table.get(entry.key) === entry &&
       table.liveNamed(entry.state.id).some(({ claim }) => claim >= entry.claim)
   }
 
-  // if the member answers, the probes continue until its refutation arrives
+  // Probes a gone member that has reserved its name, and releases the name after `minProbeTime` without an answer. If
+  // the member answers, it is in fact running, and the probes continue until its refutation arrives.
   #probeReserved(entry: Entry, probes: { unanswered: number }): void {
     const dueAt = this.#state.now + interval
     this.#state.verifier.probe(entry.state, () => {

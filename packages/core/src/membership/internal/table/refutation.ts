@@ -58,7 +58,8 @@ export class Refutation {
     if (update.incarnation < incarnation) return
     if (update._tag === "Alive" && isSameProfile(fromUpdate(update).profile!, profile!)) return
     if (phase !== "running") {
-      // in the same incarnation, this node's `Left` update already wins over all other updates
+      // This node is leaving or has left. Announce the leave again only if the update has a higher incarnation. In the
+      // same incarnation, the `Left` update already wins over all other updates.
       if (update.incarnation > incarnation) this.announceLeave(update.incarnation)
       return
     }
@@ -73,9 +74,11 @@ export class Refutation {
   }
 
   /**
+   * Counts an attempt to refute an `Alive`, and returns whether it is within the limit.
+   *
    * An `Alive` that has this node's name and address, but was not sent by this node, comes from one of two sources. If
    * it comes from an earlier process whose clock was ahead, one refutation is enough. If it comes from another running
-   * process, the two processes would refute each other forever, so the number of refutations is limited.
+   * process, the two processes would refute each other forever without the limit.
    */
   #mayRefuteAlive(): boolean {
     const { now, self } = this.state

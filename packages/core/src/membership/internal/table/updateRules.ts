@@ -51,19 +51,20 @@ export class UpdateRules {
     if (entry === self) return this.refutation.receive(update)
     const age = ageOf(update)
     if (entry === undefined && age >= settings.deadRetention) return
-    // refuse the removal of a member that still answers this node, because an operator can remove only dead members
+    // Ignore the removal of a member that still answers this node, because an operator can remove only dead members.
     const isRemoval = update._tag === "Left" && update.forgotten === true
     if (isRemoval && entry !== undefined && !isMissing(entry)) return
     if (entry !== undefined && update._tag === "Alive" && source === "sync") this.state.confirm(entry)
     const interpreted = this.#handlers.interpret(update, source, entry)
     if (interpreted === update) this.apply(update, age, encoded)
     else this.apply(interpreted, ageOf(interpreted))
-    // a member from the table of a peer may have had its name for a long time, so no later claim is simultaneous
+    // This node cannot tell when a member from a peer's table has claimed its name. It may have been long ago. So a
+    // later claim to this name must not count as simultaneous (see `claimOf` in `memberTable.ts`).
     const added = entry === undefined && source === "sync" ? table.get(keyOf(update)) : undefined
     if (added !== undefined) added.contestableUntil = -Infinity
   }
 
-  /** Declares a member dead with this node as the accuser. */
+  /** Declares a member dead. The update names this node as the one that has declared the death. */
   declareDead({ state: { address, id, incarnation } }: Entry): void {
     this.apply({ _tag: "Dead", id, address, incarnation, from: this.state.context.id })
   }
@@ -104,7 +105,8 @@ export class UpdateRules {
     if (entry.isGone && wasLive) this.#handlers.onGone(entry)
   }
 
-  // ignore events about this node's name, because they describe another process that uses the same name
+  // Publishes and logs the events for a change. A change to an entry with this node's name causes no events, because
+  // the entry describes another process that uses the same name.
   #emit(entry: Entry, before: Member | undefined, update: MemberUpdate | undefined): void {
     const { id } = entry.state
     const { context, isQuiet, table } = this.state
@@ -115,7 +117,10 @@ export class UpdateRules {
     }
   }
 
-  /** Records whether this node doubts that a member is running. The flag is local to this node. */
+  /**
+   * Sets the flag `isDoubted`, which means that the member does not answer this node. Users then see the member as
+   * `Suspect`. The flag is local to this node, and is not an update that spreads by gossip.
+   */
   setDoubt(entry: Entry, isDoubted: boolean): void {
     if (entry.isDoubted === isDoubted) return
     const { table } = this.state
@@ -126,7 +131,10 @@ export class UpdateRules {
     this.#emit(entry, before, undefined)
   }
 
-  /** Passes the name of a member that is gone to the next claim. */
+  /**
+   * Ends the reservation that a dead or departed member has on its name, so that the name passes to the live member
+   * that has claimed it next (see `nameConflicts.ts`).
+   */
   #release(entry: Entry): void {
     const { table } = this.state
     const before = table.ownerOf(entry.state.id)?.member

@@ -1,4 +1,7 @@
-/** The values that a node adds to its answer to an inquiry. */
+/**
+ * Stores the announcements of a node. An announcement is a small named value that other nodes can read without joining
+ * the cluster. The node adds all of them to its answer when a peer asks who it is (`Kernel.inquire`).
+ */
 import * as Effect from "effect/Effect"
 import type { Kernel } from "../../kernel.ts"
 import type { Warn } from "../../Status.ts"

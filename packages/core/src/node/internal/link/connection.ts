@@ -1,9 +1,12 @@
 /**
  * One connection of the link layer, from the first attempt to open it until its end.
  *
- * A connection joins the records of one turn of the event loop into few writes. It also notices a silent peer: each side
- * answers received bytes within a tick, with a `Pong` if it has nothing else to send. So a large message on a slow link
- * keeps both sides alive, and an unused connection sends nothing.
+ * The bytes of a connection are divided into typed records: see `records.ts`. A connection combines the records of one
+ * turn of the event loop into few writes.
+ *
+ * A connection also notices a peer that has stopped answering. Its owner calls `tick` every 2 s, and each side answers
+ * received bytes by the next tick, with a `Pong` if it has nothing else to send. So both sides see signs of life even
+ * while a large message crosses a slow link, and an unused connection sends nothing.
  */
 import type { NonEmptyArray } from "effect/Array"
 import type * as Context from "effect/Context"
@@ -20,20 +23,26 @@ import { type LinkRecord, recordHeader, recordHeaderSize, RecordReader, RecordTy
 /** Time between two calls of {@link Connection.tick}, in milliseconds. */
 export const tickInterval = 2000
 
-/** The number of silent ticks that end a connection. Counting ticks makes a pause of this process harmless. */
+/**
+ * The connection ends after this many ticks in a row without an expected answer. It counts ticks instead of measuring
+ * time, so that a pause of this process does not end it.
+ */
 const maxSilentTicks = 5
 
 /** Senders wait while more bytes than this are queued. */
 const batchSize = 64 * 1024
 
-/** The number of queued `Data` writes that starts a write before the turn ends. */
+/** If the queue has more chunks than this, `send` writes them without waiting for the end of the turn. */
 const maxBatchedCalls = 16
 
 export const empty = new Uint8Array(0)
 
 /** The node at the other end, as it has introduced itself in the handshake. */
 export interface Remote extends Peer {
-  /** Present if this node has not asked for a name, as in an inquiry. */
+  /**
+   * The peer's answer in the handshake. Present only if this node has connected to an address without expecting a
+   * certain name there, as `Kernel.inquire` does.
+   */
   readonly welcome?: typeof Welcome.Type
 }
 
@@ -50,7 +59,10 @@ export const silent: End = { kind: "Silent", problem: "it has not answered for 1
 export const lost: End = { kind: "Lost", problem: "it has closed the connection, or the connection was reset" }
 export const ended = (problem: string): End => ({ kind: "Ended", problem })
 
-/** The user of a connection. `onRecord` and `onEnd` run in the fiber of the connection, never in a step of the node. */
+/**
+ * The callbacks of the code that uses a connection. `onRecord` and `onEnd` run in the fiber of the connection, and
+ * never in the fiber that runs the protocols.
+ */
 export interface Handlers {
   /** The connection reads no further record until the effect has ended. */
   readonly onRecord: (record: LinkRecord) => Effect.Effect<void>
@@ -59,7 +71,7 @@ export interface Handlers {
   readonly isBusy: () => boolean
   /** Whether the connection stays open without use. It then sends a keep-alive about once a minute. */
   readonly isLasting?: boolean
-  /** Called at the opener, after the handshake. */
+  /** Called after the handshake, only on the side that has opened the connection. */
   readonly onOpen?: () => void
   readonly onTick?: () => void
   /** Further services for `onRecord`. */
@@ -80,7 +92,7 @@ export class Connection {
   remote: Remote | undefined
   /** Defined when the connection has ended. */
   end: End | undefined
-  /** The first two or three bytes that the peer has sent. */
+  /** The first two or three bytes that the peer has sent. They show whether only one side has a cluster key. */
   readonly firstBytes: Array<number> = []
   /** Set by each record except `Ping` and `Pong`. */
   wasUsed = true
@@ -192,7 +204,8 @@ export class Connection {
         }
         this.#hasHeard = true
         this.#awaitsAnswer = false
-        // also answer a part of a record, because the whole record can take minutes
+        // Answer even an incomplete record, because the whole record can take minutes to arrive. Bytes of the size of a
+        // bare header are the exception: they can be a `Pong`, which needs no answer.
         if (this.unread !== recordHeaderSize) this.#owesAnswer = true
         this.#runtime.onBytes(this, "in", this.unread - before)
         return this.read(maxSize)
@@ -204,13 +217,17 @@ export class Connection {
   // writing
   // ---------------------------------------------------------------------------
 
-  /** Queues a record of `body` and `rest`. Do not change them afterwards. The caller must limit {@link unsent}. */
+  /**
+   * Queues a record whose content is `body` followed by `rest`. Do not change these arrays afterwards. The queue has no
+   * limit, so the caller must check `unsent`.
+   */
   send(type: number, body: Uint8Array, rest?: Uint8Array): void {
     this.wasUsed = true
     this.#awaitsAnswer = true
     const isFirstOfTurn = !this.#isFlushDue
     this.#enqueue(type, body, rest)
-    // write a single call without delay, and let the peer work on a batch while this node fills the next one
+    // Write the first record of a turn immediately, so that a single call has no delay. Also write a full batch, so
+    // that the peer works on it while this node fills the next one.
     const isUrgent = type === RecordType.Data || type === RecordType.Message
     if (isUrgent && (isFirstOfTurn || this.#queue.length > maxBatchedCalls)) this.#flush()
   }
@@ -244,7 +261,7 @@ export class Connection {
   #enqueue(type: number, body: Uint8Array, rest: Uint8Array = empty): void {
     if (this.end !== undefined) return
     const length = body.length + rest.length
-    // extend the queued record, so that the peer parses all its calls at once
+    // If the queue holds just one `Data` record, append the bytes to it, so that the peer can parse them all at once.
     const isJoined = type === RecordType.Data && this.#isOneDataRecord && this.#queued > 0
     if (isJoined) this.#queue[0] = recordHeader(type, this.#queued - recordHeaderSize + length)
     else {
@@ -274,7 +291,8 @@ export class Connection {
     let count = this.#waiting.size
     for (const resume of this.#waiting) {
       if (!this.#isWritable) return
-      // a resumed sender can wait again immediately, so leave it for the next turn
+      // Resume only as many senders as were waiting at the start. A resumed sender can queue up again immediately, and
+      // then has to wait for the next turn.
       if (count-- === 0) return this.#flushSoon()
       this.#waiting.delete(resume)
       resume(Effect.void)
@@ -287,7 +305,8 @@ export class Connection {
     this.#writing = this.#queued
     this.#queue = []
     this.#queued = 0
-    // ignore a failure, because the reader fails too, after it has handled the last records of the peer
+    // Ignore a failed write. Reading then fails too, and ends the connection after the last records of the peer have
+    // been handled.
     this.#runtime.fork(this.#writer!.writeAll(batch)).addObserver(() => {
       this.#writing = 0
       if (this.#queued > 0 || this.#waiting.size > 0) this.#flushSoon()

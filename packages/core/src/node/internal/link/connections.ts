@@ -1,6 +1,10 @@
 /**
  * All connections of a node. This module opens and accepts them, limits their number and their memory, and closes the
  * unused ones. `protocolConnections.ts` and `memberConnections.ts` decide what the connections carry.
+ *
+ * Each connection has a purpose, which its opener names in the handshake. The purposes form two groups with separate
+ * limits. The group `protocols` has the node's own purposes, such as `control` for probes and `bulk` for large data.
+ * The group `calls` has the purposes of `LocalNode.serve`, such as remote procedure calls.
  */
 import * as Cause from "effect/Cause"
 import * as Clock from "effect/Clock"
@@ -41,18 +45,25 @@ const mebibyte = 1024 * 1024
 const idleTimeout = 60_000
 
 /**
- * TCP repeats an attempt to connect after this many milliseconds, and may then reach a new process of the peer. That
- * process must not get the messages that have waited, because their age would not include the waiting time.
+ * TCP repeats an attempt to connect after this many milliseconds, and may then reach a restarted process of the peer.
+ * So if a `bulk` connection takes this long to open, the node discards the frames that have waited for it. Their
+ * messages state their own age, which would not include the waiting time.
  */
 const connectRetryDelay = 1000
 
-/** At these numbers, a new connection closes the least recently used one of its group that has no open request. */
+/**
+ * The number of connections in each group at which the node starts to evict. A new connection then closes the least
+ * recently used connection of its group that has no open request.
+ */
 const capacities = { opened: { protocols: 64, calls: 1024 }, accepted: { protocols: 1024, calls: Infinity } }
 
-/** The accepted connections of the protocols may together hold this many requests of the largest size. */
+/** The memory limit for all accepted connections of the group `protocols`, as a multiple of `maxRequestSize`. */
 const maxBufferedRequests = 32
 
-/** Maximum size of a record on a `watch` connection, in bytes. Its opener needs no admission, so it gets no memory. */
+/**
+ * Maximum size of a record on a `watch` connection, in bytes. The limit is small because even a node that is not a
+ * member may open such a connection.
+ */
 const maxWatchRecordSize = 1024
 
 /** The purposes of the group `protocols`. All others belong to the group `calls`. */
@@ -80,11 +91,12 @@ export interface Connections {
   /** Starts to open a connection. If that fails, `handlers.onEnd` gets the reason. */
   readonly open: (target: Target, handlers: Handlers) => Connection
   /**
-   * Resets the connections of a member that has died, except for `bulk` connections on which bytes still arrive. A
-   * transfer on a slow link can delay probes until the member counts as dead. With a reset, it would never finish.
+   * Resets the connections of a member that was declared dead, except for `bulk` connections on which bytes still
+   * arrive. A large transfer on a slow link can delay probes until the member counts as dead. If that reset the
+   * connection, the transfer would never finish.
    */
   readonly disconnect: (member: Peer) => void
-  /** Returns whether a member has sent bytes on an open `bulk` connection after a time. */
+  /** Returns whether bytes have arrived on an open `bulk` connection with a member later than `time`. */
   readonly isHeardSince: (member: Peer, time: number) => boolean
   /** Closes all connections, and opens no further ones. */
   readonly close: () => void
@@ -129,7 +141,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   const entries = new Map<Connection, Entry>()
   const servers = new Map<string, Server>()
   const handshakes = new HandshakeLimit()
-  /** Open while a connection needs ticks. */
+  /** This latch is open while any connection needs regular calls of `tick`. Otherwise the timer loop sleeps. */
   const active = Latch.makeUnsafe()
   const bytes = { in: 0, out: 0 }
   let isClosed = false
@@ -150,7 +162,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
       const entry = entries.get(connection)
       if (direction === "in" && entry?.target.purpose === "bulk") entry.heardAt = now()
       if (entry === undefined || !isServingProtocols(entry)) return
-      // any byte counts, because only the opener knows whether a request is still open
+      // Count any byte as use of an accepted connection, because only its opener knows whether a request is still open.
       connection.wasUsed = true
       if (sizeOf(entry) > 64 * 1024) limitMemory()
     }
@@ -175,6 +187,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     }
   }
 
+  /** Resets the accepted connection with the largest buffers if all of them together exceed the memory limit. */
   const limitMemory = () => {
     const accepted = select(isServingProtocols)
     if (accepted.reduce((sum, entry) => sum + sizeOf(entry), 0) <= maxBufferedRequests * maxRequestSize) return
@@ -204,11 +217,13 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     if (isNeeded || connection.wasUsed) entry.usedAt = now()
     connection.wasUsed = false
     const unusedFor = now() - entry.usedAt
-    // ticks can be `idleTimeout` apart, and the keep-alive must arrive before the acceptor closes the connection
+    // Send the keep-alive after half of `idleTimeout`. The next tick can be a whole `idleTimeout` away, and the
+    // keep-alive must arrive before the acceptor closes the connection.
     if (handlers.isLasting === true && unusedFor >= idleTimeout / 2) return connection.send(RecordType.Ping, empty)
     if (unusedFor >= (side === "opened" ? 1 : 2) * idleTimeout) return connection.close(unused)
     handlers.onTick?.()
-    // watch unused connections for calls too, because the next call would fail on a dead one
+    // In the group `calls`, require signs of life even on an unused connection, because the next call would fail on a
+    // dead one.
     if (connection.tick(isNeeded || entry.group === "calls")) active.openUnsafe()
   }
 
@@ -266,7 +281,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
       )
     }).pipe(Effect.scoped, Effect.ignore)
 
-  /** A node calls itself without the network, because it may not reach the address that it advertises. */
+  /** Connects this node to itself in memory, because it may not be able to reach the address that it advertises. */
   const connectToSelf = Effect.sync((): Transport.Connection => {
     const near = new ConnectionEnd(mebibyte)
     const far = near.peer = new ConnectionEnd(mebibyte, near)

@@ -1,5 +1,6 @@
 /**
- * The handshake that tells both ends of a connection who speaks. `docs/protocol.md` specifies it.
+ * The handshake at the start of each connection, in which both ends tell each other their name and address.
+ * `docs/protocol.md` specifies it.
  *
  * ```text
  *  opener                  acceptor
@@ -34,7 +35,10 @@ import { RecordType } from "./records.ts"
 /** Maximum size of a frame in the handshake, in bytes. */
 const maxFrameSize = 4096
 
-/** An answer can also contain announcements. A character of a name has at most 4 bytes. */
+/**
+ * Maximum size of the acceptor's answer, in bytes. It has additional room for the values from `Kernel.announce`, and
+ * for their names at up to 4 bytes per character.
+ */
 const maxAnswerSize = maxFrameSize +
   announcementLimits.count * (4 * announcementLimits.nameLength + announcementLimits.size)
 
@@ -44,7 +48,7 @@ export const inquiryPurpose = "inquiry"
 /** The purpose of a connection that carries no messages: see `watches.ts`. */
 export const watchPurpose = "watch"
 
-/** This node. */
+/** The identity of this node, and the operations of the node that a handshake needs. */
 export interface Local extends Peer {
   /** The name of the cluster. `cluster` is the hash of this name. */
   readonly clusterName: string
@@ -53,9 +57,9 @@ export interface Local extends Peer {
   readonly protocol: () => string | undefined
   readonly isReady: () => boolean
   readonly announcements: () => ReadonlyArray<Announcement>
-  /** Returns the current directory, for reading. */
+  /** Returns the membership protocol's lookup of members, if that protocol runs. Use it only for reading. */
   readonly directory: () => Directory | undefined
-  /** Runs `Directory.admit` in a step of the node. */
+  /** Asks the membership protocol whether an unknown peer may connect. Runs `Directory.admit` in the node's fiber. */
   readonly admit: (host: string, peer: Peer, self: Uint8Array | undefined) => Effect.Effect<boolean>
   readonly drop: (reason: string) => void
   readonly warn: Warn
@@ -67,7 +71,10 @@ export interface Target {
   readonly purpose: string
   readonly name?: string | undefined
   readonly isSeed?: boolean
-  /** The fraction of the limits on connections and open requests up to which a request is accepted. Default: 1. */
+  /**
+   * The fraction of the limits on connections and open requests that this request may use. For example, with 0.5 it
+   * fails once 128 of the 256 allowed requests are open. Default: 1.
+   */
   readonly share?: number
 }
 
@@ -121,7 +128,8 @@ export class Handshake {
       if (answer._tag !== "Welcome" || name !== undefined && answer.id !== name) return yield* Effect.fail(malformed)
       if (!this.#isCertified(answer.id, to)) return yield* Effect.fail(refused("its certificate lacks its name"))
       if (name === undefined) return { id: answer.id, address: to, welcome: answer }
-      // the network can lead a connection to any node, and two nodes can have the same name
+      // Check the address as well as the name, because the network can lead a connection to any node, and two nodes can
+      // have the same name.
       if (answer.address !== to) return yield* Effect.fail(refused(problems.Misdirected))
       return { id: name, address: to }
     })
@@ -131,7 +139,8 @@ export class Handshake {
     return Effect.flatMap(this.#read(maxAnswerSize), ({ foreign, frame, message }) => {
       const { clusterName, drop, protocol } = this.#local
       const refusal = message?._tag === "Refusal" ? message : undefined
-      // an unreadable refusal counts as one from a ready node, so that a deploy stops
+      // If the refusal does not say whether the peer is ready, or cannot be decoded, assume that the peer is ready. A
+      // starting node then stays unready, which stops a deploy.
       const isReady = refusal?.ready ?? true
       if (foreign === undefined && message !== undefined) {
         if (refusal === undefined) return Effect.succeed(message)
@@ -151,7 +160,10 @@ export class Handshake {
     })
   }
 
-  /** Recognizes the refusal of a node that requires sealing. */
+  /**
+   * Handles a failure to read the first answer. If the peer's first bytes say that it requires a cluster key, fails
+   * with that reason. Otherwise fails with `end`.
+   */
   #explain(to: Address, end: End): Effect.Effect<never, End> {
     const refusal = unpackRefusal(this.#connection.firstBytes)
     if (refusal === undefined) return Effect.fail(end)
@@ -170,7 +182,11 @@ export class Handshake {
   // the acceptor
   // ---------------------------------------------------------------------------
 
-  /** @param check returns the reason why the node does not serve an opener, or `undefined` */
+  /**
+   * Runs the acceptor's side of the handshake.
+   *
+   * @param check returns the reason why the node does not serve an opener, or `undefined`
+   */
   accept(
     from: Address,
     check: (remote: Remote, purpose: string) => Effect.Effect<RefusalReason | undefined>
@@ -191,7 +207,8 @@ export class Handshake {
       const isKnown = directory === undefined ||
         directory.nameAt(hello.address, true) === hello.id && parts(hello.address).host === host
       const remote = { id: hello.id, address: hello.address }
-      // a watch carries no messages, so its opener needs no admission, and does not become a member
+      // Challenge an unknown opener, and let the membership protocol decide on it. Skip this for a `watch` connection,
+      // which carries no messages. Its opener does not become a member.
       if (!isKnown && hello.purpose !== watchPurpose) {
         const { self } = yield* this.#challenge()
         if (!(yield* admit(host, remote, self))) return yield* this.#refuse("Unverified")
@@ -238,6 +255,7 @@ export class Handshake {
     return this.#refuse("ForeignProtocol")
   }
 
+  /** Refuses a peer whose first bytes show that it uses a cluster key, although this node has none. */
   #refuseIfSealed(host: string): Effect.Effect<void, End> {
     const [first, second] = this.#connection.firstBytes
     if (first !== sealedMagic || second !== sealedVersion) return Effect.void

@@ -1,4 +1,7 @@
-/** The messages of the handshake that begins each connection. */
+/**
+ * The messages of the handshake that begins each connection. The opener is the node that connects, and the acceptor is
+ * the other one. `handshake.ts` shows the exchange.
+ */
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
 import { Address } from "../../../Address.ts"
@@ -35,7 +38,10 @@ export const Proof = Schema.TaggedStruct("Proof", {
   self: Schema.optionalKey(Schema.Uint8Array).pipe(fieldId(2))
 })
 
-/** The limits of `LocalNode.announce`. `size` is the maximum size of one value, in bytes. */
+/**
+ * The limits for announcements, which are the named values from `Kernel.announce`. `size` is the maximum size of one
+ * value, in bytes.
+ */
 export const announcementLimits = { count: 16, nameLength: 64, size: 4096 }
 
 const Announcement = Schema.Struct({

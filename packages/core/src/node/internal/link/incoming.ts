@@ -1,6 +1,6 @@
 /**
- * Converts frames and requests to messages. This module refuses frames for other nodes, drops duplicates, and
- * counts messages.
+ * Decodes received frames and requests into messages. A frame is a header followed by several messages: see `frame.ts`.
+ * This module refuses frames for other nodes, drops duplicates, and counts what it drops.
  */
 import type { Address } from "../../../Address.ts"
 import { type AnyMessage, kindAt } from "../../../internal/codec.ts"
@@ -24,7 +24,7 @@ import type { Route, Routes } from "./routes.ts"
 /** Minimum number of recent messages that the duplicate filter remembers. */
 const seenCapacity = 1024
 
-/** A decoded message. */
+/** A decoded message, with the route to the protocol that handles it. */
 interface Routed {
   readonly route: Route
   readonly message: AnyMessage
@@ -38,7 +38,7 @@ export interface Origin {
   readonly from: Address
   /** Undefined for a datagram. */
   readonly remote: Remote | undefined
-  /** The sender in the header of a datagram. */
+  /** The hash of the sender's name and address, from the header of a datagram. */
   readonly sender?: number
   /** Whether the frame shows that its sender can be reached at the address `from`. */
   readonly isReachable: boolean
@@ -111,7 +111,7 @@ export class Receiver {
   frame(origin: Origin, payload: Uint8Array): ReadonlyArray<Incoming> {
     const isForThisNode = this.#destinations.includes(destinationOf(payload))
     const refusal = checkFormat(payload) ?? (isForThisNode ? undefined : "Misdirected")
-    // the destination tells a node from a port scan
+    // Warn only if the frame is addressed to this node. Other bytes may come from a port scan instead of a real node.
     if (refusal === "ForeignVersion" && isForThisNode) this.#warnOfVersion(origin.from, payload)
     if (refusal !== undefined) {
       this.#options.counters.drop(refusal)

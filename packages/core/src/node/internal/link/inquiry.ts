@@ -1,4 +1,7 @@
-/** Asks the node at an address whether it accepts this node, and whether it is ready. The handshake is the answer. */
+/**
+ * Asks the node at an address whether it accepts this node, and whether it is ready. The inquiry opens a connection
+ * only for its handshake, which contains the answer.
+ */
 import * as Effect from "effect/Effect"
 import { constTrue } from "effect/Function"
 import type { Address } from "../../../Address.ts"
@@ -14,7 +17,8 @@ export const inquire = (connections: Connections, address: Address): Effect.Effe
       {
         isBusy: constTrue,
         onRecord: () => Effect.void,
-        // a stranger could keep the connection alive after its answer
+        // The peer should close the connection after its answer. Close it here too, because an untrusted peer could
+        // keep it alive.
         onTick: () => connection.close(ended("it has answered")),
         onEnd: (end) => Effect.sync((): void => resume(Effect.succeed(answerOf(address, connection.remote, end))))
       }

@@ -44,7 +44,8 @@ export const make = (
       isBusy: () => link().remote === undefined || handlers.isBusy?.() === true,
       onRecord: ({ body, type }) => type === RecordType.Data && body.length > 0 ? handlers.onData(body) : Effect.void,
       onEnd: (end) => handlers.onEnd?.(end) ?? Effect.void,
-      // wait for a second tick, because the news of a leave can overtake the member's last bytes
+      // Reset the connection when the peer is no longer a member. Wait for a second tick (2 s) first, because the news
+      // that a member has left can arrive before its last bytes.
       onTick: () => {
         ticksAway = isMember(link().remote!) ? 0 : ticksAway + 1
         if (ticksAway === 2) link().reset(ended("it has left the cluster"))

@@ -3,7 +3,10 @@ import type { Address } from "../../../Address.ts"
 import type { LiveMembers, Peer } from "../../Protocol.ts"
 import { senderHash } from "../frame.ts"
 
-/** When a member is removed, the last member takes its place in the array. So each change takes constant time. */
+/**
+ * Keeps the members in an unordered array. When a member is removed, the last member takes its place, so each change
+ * takes constant time.
+ */
 export class MemberList implements LiveMembers {
   readonly #peers: Array<Peer> = []
   readonly #places = new Map<string, number>()
@@ -12,7 +15,9 @@ export class MemberList implements LiveMembers {
    * address.
    */
   readonly #addresses = new Map<Address, number>()
-  /** The sender hash of each member, and the number of members with each hash. */
+  /**
+   * The hash that identifies each member in the header of its datagrams. `#senders` counts the members with each hash.
+   */
   readonly #hashes = new Map<string, number>()
   readonly #senders = new Map<number, number>()
   version = 0
@@ -66,10 +71,12 @@ export class MemberList implements LiveMembers {
     return sorted[(low + distance - 1) % sorted.length]
   }
 
+  /** The members in the zone of this node. */
   get near(): LiveMembers["near"] {
     return (this.#zones ??= this.#byZone()).near
   }
 
+  /** The members in the other zones, by zone. */
   get far(): LiveMembers["far"] {
     return (this.#zones ??= this.#byZone()).far
   }

@@ -6,6 +6,24 @@
  * datagrams reach a peer until the peer fails to answer a protocol's probe. The node then checks the path with its own
  * probes (`PathProbe`). From time to time the node also adds such a probe to a large datagram that it sends for another
  * reason. As long as a path works, this module causes no further traffic.
+ *
+ * ```text
+ * this node                                  peer
+ *   a protocol's probe, such as a ping  ->   no answer within 400 ms
+ *   PathProbe, up to 4 times            ->
+ *                                       <-   PathAck, if the probe has arrived
+ * ```
+ *
+ * A path is the way from this node to one peer, and a check is one such series of `PathProbe`s with the same size. The
+ * checks set the `limit` of the path:
+ *
+ * - `Infinity`: the node sends all messages in datagrams. Each path starts like this.
+ * - 0: even the smallest probe was lost, so the node sends all messages over connections.
+ * - Another number: only large probes were lost, so the node sends the larger messages over connections.
+ *
+ * The probes also reveal a peer whose datagrams come from another address (the source) than the one that it advertises,
+ * for example behind NAT. A peer is "missing" if it has never answered at its advertised address. If it answers at its
+ * source, the node sends there instead, which is called a detour. `senders.ts` stores these addresses.
  */
 import { type Address, parts } from "../../../Address.ts"
 import { RecentMap } from "../../../internal/recentMap.ts"
@@ -28,6 +46,7 @@ const answerTimeout = 400
  * failed.
  */
 const attempts = [150, 300, 450, 600]
+/** The duration of a failed check, which is the sum of `attempts`. */
 const checkTime = 1500
 
 /** If any datagram reaches a peer, the node assumes that datagrams up to this size also reach that peer. */
@@ -223,11 +242,13 @@ export class Paths {
     }
   }
 
-  // skip a path that carries no datagrams, because such a path is rechecked when it is used
+  // Starts a check because datagrams to a peer may be lost. The check tests the smallest size first, and then `size` if
+  // necessary. Skips a path that carries no datagrams, because `bypassed` rechecks such a path when it is used.
   #doubt(path: Path, size: number): void {
     if (path.limit === 0 || path.refusal !== undefined) return
     path.next = Math.max(path.next, size)
-    // the delay of a limited path applies to large probes, but its small datagrams can be lost at any time
+    // If the path has a size limit, check it without waiting for `checkAt`. That delay is meant for large probes, but
+    // small datagrams can start to get lost at any time.
     if (path.limit < Infinity && !path.isChecking) this.#start(path, 0)
     else this.#begin(path, 0)
   }
@@ -246,14 +267,16 @@ export class Paths {
     this.#connected.set(address, true)
   }
 
-  // the missing peer may have responded at another address, so ask recent responders which address they advertise
+  // Records that a peer cannot be reached at its advertised address. The peer may have responded to a request at
+  // another address, so this asks the recent responders which address they advertise.
   #missed(to: Address): void {
     this.senders.missed(to)
     if (!this.senders.isMissing(to)) return
     for (const address of this.#connected.keys()) if (this.#isUnknown(address)) this.#inquire(address)
   }
 
-  // an address that belongs to a live member cannot belong to the missing peer
+  // Returns whether to ask a source if it is a missing peer. Skips the address of a live member, which cannot belong to
+  // the missing peer.
   #isUnknown(source: Address): boolean {
     return this.senders.isUnknown(source, this.#context.now) && this.#nameOf(source) === undefined
   }
@@ -313,7 +336,8 @@ export class Paths {
     const path = this.#path(from)
     if (!isOpener) {
       path.peerBypassedAt = now
-      // the datagrams of the peer are lost, so those of this node may be lost as well
+      // The peer uses a connection because its datagrams get lost. Check the path, because the datagrams of this node
+      // may get lost too.
       if (now - path.arrivedAt >= validity) this.#doubt(path, this.#maxSize)
     }
     path.failures = 0
@@ -335,7 +359,8 @@ export class Paths {
     this.#missed(to)
     const { now } = this.#context
     const pause = doubled(firstPause, path.failures++, lastPause)
-    // the peer's own connection still reaches it
+    // Do not switch back to datagrams if the peer has recently used a connection that it has opened itself. This node
+    // can still reach the peer over that connection.
     if (now - path.peerBypassedAt < validity) return
     path.limit = Infinity
     path.retries = 0
@@ -347,6 +372,7 @@ export class Paths {
   // checks
   // ---------------------------------------------------------------------------
 
+  /** Starts a check, unless one is running or the next one is not due yet. */
   #begin(path: Path, size: number): void {
     if (!path.isChecking && this.#context.now >= path.checkAt) this.#start(path, size)
   }
@@ -445,8 +471,9 @@ export class Paths {
     }
     // ignore the answer if a different node now has this address
     if (sender !== path.to) return
-    // the ack comes from an address other than the advertised one, but its nonce proves that the peer receives
-    // datagrams there. The source can be forged, so it must neither belong to a member nor end a detour that works
+    // If the ack comes from an address other than the advertised one, record that address as the peer's source. The
+    // nonce proves that the ack answers the probe. But a source address can be forged, so ignore it if it belongs to a
+    // member, or if it would replace a working detour.
     const isFree = this.#nameOf(source) === undefined && this.senders.route(sender) === sender
     if (isFree && source !== sender && this.senders.advertised(source) !== sender) this.senders.learn(sender, source)
     this.senders.heard(sender)
@@ -458,6 +485,7 @@ export class Paths {
     path.arrivedAt = this.#context.now
   }
 
+  /** Handles a check whose probe of this size was acknowledged. */
   #succeeded(path: Path, size: number): void {
     const { now } = this.#context
     path.isChecking = false
@@ -477,6 +505,7 @@ export class Paths {
     this.#context.log("Info", `datagrams reach ${this.#describe(path.to)} again`)
   }
 
+  /** Handles a check in which all probes of this size were lost. */
   #failed(path: Path, size: number): void {
     if (size === 0 && this.senders.endDetour(path.to)) return this.#start(path, 0)
     const isKnown = path.limit <= size && path.lost === undefined
@@ -493,7 +522,8 @@ export class Paths {
       path.isStreamed = false
       path.lost = undefined
       path.arrived = 0
-      // a NAT drops a connection silently, so look for another address before the attempt times out
+      // Look for another address of the peer if no connection reaches it soon. A NAT drops an attempt to connect
+      // without an answer, so the node does not wait for that attempt to time out.
       this.#context.setTimer(checkTime, () => {
         if (path.limit === 0 && !path.isStreamed) this.#missed(path.to)
       })
@@ -502,7 +532,7 @@ export class Paths {
     path.lost = size
     if (path.arrived >= size) path.arrived = 0
     path.limit = safeSize
-    // the search goes on only if the smallest datagram still arrives
+    // Test the smallest datagram first. The search for the size limit goes on only if that one still arrives.
     this.#start(path, 0)
   }
 

@@ -1,6 +1,9 @@
 /**
  * Carries the requests of the protocols, their streamed messages, and the frames that cannot travel in datagrams.
  *
+ * A streamed message is a one-way message that a protocol sends over a connection on purpose (`KernelContext.stream`).
+ * A frame is the content of a datagram. It uses a connection only if datagrams do not reach the peer.
+ *
  * A node has two connections to a peer: `control` for probes and votes, and `bulk` for everything that can be large. So
  * a probe never waits for bulk data. Only the opener of a connection sends requests, but both sides send frames.
  */
@@ -27,12 +30,16 @@ const maxStreamed = 4 * 1024 * 1024
 /** A frame or a streamed message is never larger than a UDP datagram can be. */
 export const maxFrameSize = 65_535
 
-/** Present if a protocol wants its own connection for streamed messages. Returns whether the node may open one now. */
+/**
+ * Returns whether the node may open a connection for streamed messages now. It is `undefined` if the protocol only
+ * wants to use an existing connection.
+ */
 export type Opening = (() => boolean) | undefined
 
 /**
- * A request may take this many milliseconds, and one more for each byte. The limit only stops a peer that sends
- * keep-alives, but no response.
+ * The timeout for a request, in milliseconds. It grows by 1 ms for each byte of the request, and for each received byte
+ * of the response. It only matters for a peer that sends keep-alives but no response, because a connection without any
+ * answer ends sooner.
  */
 const responseTimeout = 30_000
 
@@ -46,7 +53,10 @@ export type Outcome = Response | { readonly response?: undefined; readonly probl
 interface Request {
   readonly body: Uint8Array
   readonly onOutcome: (outcome: Outcome) => void
-  /** Whether the request was sent on an old connection, which the peer may have closed long ago. */
+  /**
+   * Whether to send the request once more if the connection is lost. This applies to a first attempt on a connection
+   * that was already open, because the peer may have closed that connection long ago.
+   */
   readonly mayRepeat: boolean
 }
 
@@ -55,10 +65,13 @@ interface Opened {
   readonly connection: Connection
   /** The open requests. The peer answers them in this order. */
   readonly requests: Array<Request>
-  /** How long the first request has been the first, in milliseconds. */
+  /** How long the oldest open request has been at the front of `requests`, in milliseconds. */
   waited: number
   hasFrames: boolean
-  /** Until this many further ticks have passed, streamed messages keep the connection from making room for others. */
+  /**
+   * The number of further ticks (2 s each) for which the connection counts as busy because of streamed messages. The
+   * node does not close a busy connection to make room for another one.
+   */
   streamTicks: number
 }
 
@@ -81,9 +94,12 @@ const live = (connection: Connection | undefined) => connection?.end === undefin
 export class ProtocolConnections {
   readonly #options: Options
   readonly #opened = new Map<string, Opened>()
-  /** The accepted connections on which frames have arrived. They also reach a peer that accepts no connections. */
+  /**
+   * The accepted connections on which frames have arrived. The node sends its own frames back on them, which reaches
+   * even a peer that accepts no connections.
+   */
   readonly #returns = new Map<string, Connection>()
-  /** The accepted connections that last, also those without frames. */
+  /** The accepted connections that stay open after a request, whether or not frames have arrived on them. */
   readonly #accepted = new Map<string, Connection>()
   #count = 0
 
@@ -97,8 +113,8 @@ export class ProtocolConnections {
   }
 
   /**
-   * Sends a request. A request for an unnamed node gets its own connection, because each connection to a load balancer
-   * can reach another node.
+   * Sends a request. If the target has no name, the request gets its own connection, because the address may be a load
+   * balancer, where each connection can reach another node.
    */
   request(target: Target, body: Uint8Array, onOutcome: (outcome: Outcome) => void, isRepeated = false): void {
     const opened = target.name === undefined ? this.#open(target, true) : this.#shared(target)
@@ -109,13 +125,14 @@ export class ProtocolConnections {
     opened.connection.send(RecordType.Request, body)
   }
 
-  /** Sends a frame. Like a datagram, it can get lost. Returns false if too many bytes wait. */
+  /** Sends a frame. Like a datagram, it can get lost. Returns false if no connection has room for it. */
   send(target: Target, frame: Uint8Array): boolean {
     let connection = live(this.#returns.get(keyOf(target)))
     if (connection === undefined) {
       const opened = this.#shared(target)
       if (opened !== undefined) opened.hasFrames = true
       const isOpen = opened?.connection.remote !== undefined
+      // While this node's connection is not open yet, use a `control` connection that the peer has opened, if any.
       const standIn = isOpen ? undefined : live(this.#returns.get(keyOf({ ...target, purpose: "control" })))
       connection = standIn ?? opened?.connection
     }
@@ -187,7 +204,8 @@ export class ProtocolConnections {
     const { onRequest } = this.#options
     const remote = connection.remote!
     const key = keyOf({ address: remote.address, name: remote.id, purpose })
-    // the peer closes the connection to an unnamed node after one request
+    // Keep the connection only if the peer has asked for this node by name. Otherwise the peer closes it after one
+    // request.
     if (isNamed) this.#accepted.set(key, connection)
     return {
       isBusy: constFalse,
@@ -208,11 +226,12 @@ export class ProtocolConnections {
     }
   }
 
-  /** Skips records of other types, which a later release may add. */
+  /** Handles a frame or a streamed message. Skips records of other types, which a later release may add. */
   #receive(connection: Connection, { body, type }: LinkRecord, isOpener: boolean): Effect.Effect<void> {
     if (body.length > maxFrameSize) return Effect.void
     if (type === RecordType.Message) return this.#options.onMessage(connection.remote!, body)
-    // copy the frame, because a view would keep a larger chunk in the mailbox
+    // Copy the frame, because a view would keep the whole received chunk in memory while the frame waits in the
+    // mailbox.
     if (type === RecordType.Frame) this.#options.onFrame(connection.remote!, body.slice(), isOpener)
     return Effect.void
   }

@@ -12,7 +12,10 @@ import { ByteQueue } from "../../../internal/byteQueue.ts"
 import { magic } from "../../../internal/formatVersion.ts"
 
 export const RecordType = {
-  /** A frame with one message of the handshake. A plain connection therefore begins like a plain datagram. */
+  /**
+   * A frame with one message of the handshake. The type is the magic byte of a frame, so an unencrypted connection
+   * begins with the same byte as an unencrypted datagram.
+   */
   Handshake: magic,
   /** Asks the peer for a `Pong`. */
   Ping: 1,
@@ -26,7 +29,10 @@ export const RecordType = {
   Response: 5,
   /** Bytes of a connection from `LocalNode.connect`. */
   Data: 6,
-  /** A message from `ProtocolContext.stream`, and its attachment. It says nothing about the path of datagrams. */
+  /**
+   * A message from `KernelContext.stream`, and its attachment. Unlike `Frame`, it does not mean that datagrams fail to
+   * arrive.
+   */
   Message: 7
 } as const
 

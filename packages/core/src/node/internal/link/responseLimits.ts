@@ -11,7 +11,10 @@ import { RecentMap } from "../../../internal/recentMap.ts"
 
 const mebibyte = 1024 * 1024
 
-/** Maximum number of strangers that have credit. The same limit applies to strangers that get a probe in a minute. */
+/**
+ * Maximum number of strangers for which the node stores a credit, which is the number of bytes that it may still send
+ * to them. The same limit applies to the strangers that get a probe within one minute.
+ */
 const maxStrangers = 1024
 
 /** Maximum credit of a stranger in bytes, so that an attacker cannot save credit for a burst. */

@@ -12,7 +12,7 @@ export interface Endpoint {
   readonly protocol: Traffic
   /** Whether the protocol gets messages. It does not before its start, or while it waits for a restart. */
   readonly isRunning: boolean
-  /** Handles a message in a separate step. */
+  /** Handles a message in a separate step, which is one call of the protocol's state machine. */
   readonly receive: (sender: Sender, message: AnyMessage, encoded: Uint8Array, attachment?: Uint8Array) => void
   /** Returns `undefined` if the bytes are not a message of the protocol. */
   readonly decode: (bytes: Uint8Array) => AnyMessage | undefined

@@ -46,8 +46,8 @@ export class SendQueue {
   }
 
   /**
-   * Whether the node may handle commands, which cause further datagrams. Half of the send queue is reserved for
-   * protocols.
+   * Whether the node may handle commands from the application, which cause further datagrams. Commands wait once the
+   * queue is half full, so that the other half stays free for the protocols' own messages.
    */
   get hasRoom(): boolean {
     return 2 * this.#queue.size < this.#options.capacity

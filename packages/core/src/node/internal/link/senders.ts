@@ -24,8 +24,9 @@ export class Senders {
   readonly #sources = new Map<Address, Address>()
   /** Advertised addresses of the peers that this node reaches through their source address instead. */
   readonly #detours = new Set<Address>()
+  /** Advertised addresses at which a peer has answered. */
   readonly #heard = new Set<Address>()
-  /** Advertised addresses from which no answer has ever arrived. */
+  /** The "missing" peers: advertised addresses that this node has tried to reach, but that have never answered. */
   readonly #missing = new Set<Address>()
   /** The time and the nonce of the last probe to each source. */
   readonly #inquiries = new Map<Address, { readonly nonce: number; readonly at: number }>()

@@ -3,14 +3,17 @@
  * about a message although they have the same version of the wire format, or if a protocol of the application has
  * changed its schema.
  *
- * A short burst is no problem, because it can come from an old process during a deploy. The `patience` of a diagnosis
- * does not fit here: it starts again after a pause of 15 s, and would miss a member that sends one such message in
- * each push-pull sync.
+ * A short burst is not reported, because it can come from an old process during a deploy. This class has its own rule
+ * for that instead of the option `Diagnosis.patience`. That option starts counting again after a pause of 15 s, so it
+ * would miss a member that sends only one such message in each push-pull sync.
  */
 import { RecentMap } from "../../../internal/recentMap.ts"
 import type { Warn } from "../../Status.ts"
 
-/** A series is a problem once it has this many messages, and has lasted for this many milliseconds. */
+/**
+ * The node reports a member once its series of undecodable messages has `minMessages` messages, and has lasted for
+ * `minDuration` milliseconds.
+ */
 const minMessages = 3
 const minDuration = 10_000
 

@@ -1,8 +1,9 @@
 /**
- * Connections that only show whether the process of a member still exists: see `DirectoryContext.watch`.
+ * Detects quickly that the process of a member has ended. A watch is an idle TCP connection to the member, which the
+ * member's operating system closes when the process ends. See `DirectoryContext.watch`.
  *
- * They carry no messages, because a firewall that rejects TCP answers any byte with a reset. That reset would look like
- * the end of the process.
+ * A watch carries no messages, because a firewall that rejects TCP answers any byte with a reset. That reset would look
+ * like the end of the process.
  */
 import * as Effect from "effect/Effect"
 import { constFalse } from "effect/Function"
@@ -13,7 +14,10 @@ import type { Connections } from "./connections.ts"
 import { watchPurpose } from "./handshake.ts"
 import { RecordType } from "./records.ts"
 
-/** Maximum number of accepted watches. Their openers can be strangers, which must not displace other connections. */
+/**
+ * Maximum number of accepted watches. Even a node that is not a member can open one, so without a limit, watches could
+ * displace other connections.
+ */
 const maxAccepted = 32
 
 const unwatched = ended("it is no longer watched")
@@ -40,7 +44,9 @@ export class Watches {
 
   watch(member: Peer, onEvent: (event: WatchEvent) => void): Timer {
     const eventOf = ({ isAbsent, kind }: End): WatchEvent => {
-      // a kernel closes all connections of a process. If the member still watches this node, only its proxy has gone
+      // Report a closed port as `Refused` only if the member has no watch on this node. The operating system closes all
+      // connections of an ended process. So if that watch is still open, the process runs, and only a proxy in front of
+      // it has gone.
       if (isAbsent === true) return this.#isWatchedBy(member) ? "Failed" : "Refused"
       return connection.remote !== undefined && kind === "Lost" && !connection.awaitsAnswer ? "Closed" : "Failed"
     }
@@ -50,11 +56,12 @@ export class Watches {
         isBusy: constFalse,
         isLasting: true,
         onOpen: () => {
-          // otherwise the next tick would answer the handshake with a `Pong`, and a reset could follow that unexpectedly
+          // Send a `Ping` now. Otherwise the next tick would answer the handshake with a `Pong`, which expects no
+          // answer. A reset in reply to that `Pong` would look like the end of the process.
           connection.send(RecordType.Ping, empty)
           onEvent("Opened")
         },
-        // the only record is that of `release`
+        // A member sends a record only in `release`, to say that it stops on purpose.
         onRecord: () => Effect.sync(() => connection.close(stopping)),
         onEnd: (end) => Effect.sync(() => void (this.#opened.delete(connection) && onEvent(eventOf(end))))
       }

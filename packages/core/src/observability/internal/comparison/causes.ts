@@ -1,4 +1,10 @@
-/** Joins the problems of all nodes with those of the comparison, so that each cause appears once. */
+/**
+ * Combines the problems that the nodes report about themselves with the problems that the comparison of their status
+ * documents has found.
+ *
+ * One fault usually causes many reports. For example, a node with a wrong key also reports that it has not joined. This
+ * module drops such symptoms, and merges equal reports, so that each cause appears once.
+ */
 import { describeAbsence, isAbsence } from "../../../internal/absence.ts"
 import type { Problem } from "../../../node/Status.ts"
 import { blame, type Documents, groupBy, isAboutLink, isAboutPath, list } from "./nodes.ts"
@@ -8,7 +14,7 @@ interface Reported extends Problem {
   readonly reporter: string
 }
 
-/** These causes keep nodes apart. */
+/** The kinds of problems that prevent nodes from forming one cluster. */
 export const separations: ReadonlySet<string> = new Set([
   "WrongCluster",
   "WrongTransport",
@@ -19,12 +25,13 @@ export const separations: ReadonlySet<string> = new Set([
   "NameConflict"
 ])
 
-/** Healthy nodes also report these kinds when they are kept apart from others. */
+/** The kinds of problems that even a healthy node reports if another fault separates it from other nodes. */
 const symptoms = new Set(["NotJoined", "Alone", "BlockedTcp"])
 
-/** A node speaks of itself as "this node". */
+/** Replaces "this node" and "this process" in a text with the name of the node that has written it. */
 const withName = (text: string, name: string): string => text.replaceAll(/\bthis (node|process)\b/gi, () => name)
 
+/** Merges the reports of one problem from several nodes into a single problem. */
 const merge = (group: ReadonlyArray<Reported>): Problem => {
   const nodes = isAboutLink(group[0]!)
     ? blame(group.flatMap(({ nodes, reporter }) => nodes.map((node) => [reporter, node] as const)))
@@ -42,14 +49,21 @@ const merge = (group: ReadonlyArray<Reported>): Problem => {
   }
 }
 
-/** Returns the problems of the nodes. A node on loopback reaches no peer, and must not blame the peers for that. */
+/**
+ * Returns the problems that the nodes report. Leaves out the problems about network paths to or from a node with the
+ * problem `Loopback`, because its address is the cause, and its peers are not to blame.
+ */
 export const reportedIn = (documents: Documents, compared: ReadonlyArray<Problem>): Array<Reported> => {
   const hidden = new Set(compared.filter(({ kind }) => kind === "Loopback").flatMap(({ nodes }) => nodes))
   return documents.flatMap(({ name, problems }) => problems.map((one) => ({ ...one, reporter: name })))
     .filter((one) => !isAboutPath(one) || ![one.reporter, ...one.nodes].some((name) => hidden.has(name)))
 }
 
-/** @param compared the problems that the comparison has found. They replace the reports of the same kind */
+/**
+ * Returns the final list of problems, with each cause once.
+ *
+ * @param compared the problems that the comparison has found. They replace the reports of the same kind
+ */
 export const joinCauses = (documents: Documents, compared: ReadonlyArray<Problem>): Array<Problem> => {
   const reported = reportedIn(documents, compared)
   const comparedKinds = new Set(compared.map(({ kind }) => kind))
@@ -58,6 +72,7 @@ export const joinCauses = (documents: Documents, compared: ReadonlyArray<Problem
       .filter(({ kind, severity }) => severity === "Error" && (separations.has(kind) || kind === "Split"))
       .flatMap(({ nodes }) => nodes)
   )
+  // The nodes whose lease store differs from that of the others.
   const rivals = new Set(compared.filter(({ kind }) => kind === "WrongLeases").flatMap(({ nodes }) => nodes))
   const stalled = new Set(reported.filter(({ kind }) => kind === "Stalled").map(({ reporter }) => reporter))
   const silent = compared.filter(({ kind }) => kind === "Silent").flatMap(({ nodes }) => nodes)
@@ -67,19 +82,22 @@ export const joinCauses = (documents: Documents, compared: ReadonlyArray<Problem
       .flatMap(({ nodes }) => nodes)
   )
 
+  /** Returns false if a report is only a symptom or a duplicate of another problem. */
   const isCause = (problem: Reported): boolean => {
     const { kind, nodes, reporter } = problem
     if (isAboutLink(problem) && [reporter, ...nodes].some((name) => apart.has(name))) return false
     if (comparedKinds.has(kind) || apart.size > 0 && symptoms.has(kind)) return false
     if (kind === "WrongKey" && comparedKinds.has("WrongTransport")) return false
     if (kind === "BlockedTcp") return !nodes.some((node) => silent.includes(node))
-    // a stall makes the requests of a node time out
+    // Do not blame the lease store if the node has stalled, because a stall makes its requests time out.
     if (kind === "LeaseStoreFails" && stalled.has(reporter)) return false
-    // a node that is cut off, or has another lease store, sees no owners
+    // A node that is separated from the cluster, or has another lease store, cannot see the owners of shards. So its
+    // report is only a symptom.
     if (kind === "ShardsWithoutOwner") return !apart.has(reporter) && !rivals.has(reporter)
     return kind !== "NotReady" || !explained.has(reporter)
   }
-  // the comparison says more about an absent member that still runs
+  // Removes the members that still run from a report about dead or suspected members. The comparison has a more precise
+  // problem for those members.
   const withoutRunning = (problem: Reported): Array<Reported> => {
     const { kind, nodes, reporter } = problem
     if (!isAbsence(kind)) return [problem]
@@ -87,7 +105,7 @@ export const joinCauses = (documents: Documents, compared: ReadonlyArray<Problem
   }
   const causes = reported.filter(isCause).flatMap(withoutRunning)
   const merged = groupBy(causes, ({ about, kind }) => `${kind} ${about}`).map(merge)
-  // shards lose their owners because of another problem, so that one comes first
+  // List `ShardsWithoutOwner` last, because shards lose their owners as a result of another problem.
   const isEffect = ({ kind }: Problem) => kind === "ShardsWithoutOwner"
   const all = [...compared, ...merged]
   return [...all.filter((one) => !isEffect(one)), ...all.filter(isEffect)]

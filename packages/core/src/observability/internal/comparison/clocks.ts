@@ -1,4 +1,9 @@
-/** Compares the clocks of the nodes. The clock of the observer is only a common reference, and breaks a tie. */
+/**
+ * Finds the nodes whose clock differs from the median of all clocks.
+ *
+ * The observer is the process that has fetched the status documents. Each clock is measured as an offset from the
+ * observer's clock, which may be wrong itself. If there are two medians, the one closer to the observer's clock counts.
+ */
 import type * as Status from "../../../node/Status.ts"
 import { list } from "./nodes.ts"
 
@@ -17,7 +22,8 @@ const describe = (offset: number): string => {
 }
 
 export const compareClocks = (reports: ReadonlyArray<Report>): Array<Status.Problem> => {
-  // a node has written its document at some time between the question and the answer
+  // A node has written its document at some time between the request and the response. Assume the middle, so that the
+  // error is at most half of the round trip.
   const clocks = reports.map(({ askedAt, document: { name, writtenAt }, receivedAt }) => ({
     name,
     offset: writtenAt - (askedAt + receivedAt) / 2,

@@ -1,14 +1,20 @@
-/** Compares the shards and the replicas of the nodes. Their documents are not written at the same moment. */
+/**
+ * Compares the status documents of the nodes, to find shards with no owner or several owners, and replicas that lag.
+ * The nodes write their documents at slightly different times, so the checks ignore recent changes.
+ */
 import type * as Status from "../../../node/Status.ts"
 import { type Documents, error, groupBy, isLive, isSettled, list, namesOf, settlingTime, subject } from "./nodes.ts"
 
-/** A replica that has differed for this many milliseconds lags. */
+/** A replica counts as lagging once it has differed from its peers for this many milliseconds. */
 const maxLag = 30_000
 
 const hasRecent = ({ events, writtenAt }: Status.Document, kinds: ReadonlyArray<string>): boolean =>
   events.some(({ at, kind }) => writtenAt - at < settlingTime && kinds.includes(kind))
 
-/** Returns whether all members have reported, and no shard is on its way to another one. */
+/**
+ * Returns whether all live members have sent a document, and neither members nor shards have changed recently.
+ * Otherwise a shard without an owner may only be moving to another node.
+ */
 const isQuiet = (documents: Documents): boolean => {
   const names = new Set(namesOf(documents))
   return documents.every((document) =>
@@ -22,7 +28,8 @@ export const compareShards = (documents: Documents): Array<Status.Problem> => {
   const mayLackOwners = rows.length > 0 && isQuiet(documents)
   return groupBy(rows, ({ group }) => group).flatMap((rows) => {
     const { group, total } = rows[0]!
-    // a shard that has moved between two answers appears in both
+    // Skip the nodes whose shards have just moved. A shard that moves between the writing of two documents appears in
+    // both, although it has only one owner.
     const claims = rows.filter(({ document }) => !hasRecent(document, ["ShardsMoved"]))
       .flatMap(({ document: { name }, hosted }) => [...new Set(hosted)].map((id) => ({ id, name })))
     const owners = groupBy(claims, ({ id }) => String(id))

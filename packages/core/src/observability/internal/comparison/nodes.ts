@@ -11,12 +11,15 @@ export const isLive = ({ status }: Status.Document["members"][number]): boolean 
 
 export const uptimeOf = ({ startedAt, writtenAt }: Status.Document): number => writtenAt - startedAt
 
-/** Returns whether a node neither starts nor leaves. */
+/** Returns whether a node has run for at least `settlingTime`, and still counts itself as a live member. */
 export const isSettled = (document: Status.Document): boolean =>
   uptimeOf(document) >= settlingTime &&
   !document.members.some((member) => member.name === document.name && !isLive(member))
 
-/** Each end of a bad link names the other end. */
+/**
+ * Returns whether a problem is about the network link between two nodes. Both nodes can report such a problem, and each
+ * report then names the other node.
+ */
 export const isAboutLink = ({ kind }: Status.Problem): boolean =>
   kind === "BlockedUdp" || kind === "BlockedTcp" || kind === "SmallDatagrams"
 
@@ -25,13 +28,13 @@ export const isAboutPath = (problem: Status.Problem): boolean => isAboutLink(pro
 
 export const namesOf = (documents: Documents): Array<string> => documents.map(({ name }) => name)
 
-/** Lists some names for a sentence. */
+/** Formats names for a sentence, as in "a, b and c". Five names become "a, b, c and 2 more". */
 export const list = (names: ReadonlyArray<string>): string => {
   if (names.length > 4) return `${names.slice(0, 3).join(", ")} and ${names.length - 3} more`
   return names.length < 2 ? names.join("") : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`
 }
 
-/** Returns some names with the right form of a verb. */
+/** Formats names with the matching form of a verb, as in "a has" or "a and b have". */
 export const subject = (names: ReadonlyArray<string>, singular: string, plural: string): string =>
   `${list(names)} ${names.length === 1 ? singular : plural}`
 
@@ -44,7 +47,10 @@ export const groupBy = <A>(items: Iterable<A>, keyOf: (item: A) => string): Arra
   return [...groups.values()]
 }
 
-/** Returns the nodes that are to blame for some bad links: of each link, the end with more bad links, or both ends. */
+/**
+ * Returns the nodes that probably cause the given broken links. For each link, this is the end that has more broken
+ * links, or both ends if they have equally many. For example, the links a-b and a-c give only a.
+ */
 export const blame = (links: ReadonlyArray<readonly [string, string]>): Array<string> => {
   const peers = new Map<string, Set<string>>()
   for (const [a, b] of links) {

@@ -14,9 +14,10 @@ import {
   uptimeOf
 } from "./nodes.ts"
 
+/** A setting on which all nodes must agree. `kind` is the kind of the problem if they do not. */
 interface Rule {
   readonly kind: string
-  /** Describes the setting of a node. A node without a description takes no part. */
+  /** Describes the setting of a node. Returns `undefined` to leave the node out of this comparison. */
   readonly describe: (document: Status.Document) => string | undefined
   /** Returns whether two nodes with different descriptions work together. */
   readonly fits?: (a: Status.Document, b: Status.Document) => boolean
@@ -25,7 +26,10 @@ interface Rule {
 
 const keysOf = ({ settings }: Status.Document): Array<string> => settings["keyIds"]?.split(", ") ?? []
 
-/** During a rotation of keys, or a migration to keys, the nodes differ on purpose. */
+/**
+ * Returns whether the receiver can read the messages of the sender. Equal settings are not required, because the nodes
+ * differ on purpose while a cluster rotates its keys, or introduces keys.
+ */
 const canRead = (receiver: Status.Document, sender: Status.Document): boolean => {
   const key = sender.settings["sealing"] === "accept" ? undefined : keysOf(sender)[0]
   return key === undefined ? receiver.settings["sealing"] !== "require" : keysOf(receiver).includes(key)
@@ -70,7 +74,7 @@ const rules: ReadonlyArray<Rule> = [
 const check = ({ describe, fits, kind, remedy }: Rule, documents: Documents): Array<Status.Problem> => {
   const groups = groupBy(documents.filter((document) => describe(document) !== undefined), (one) => describe(one)!)
   const agree = (a: Documents, b: Documents) => a === b || fits?.(a[0]!, b[0]!) === true
-  // if the votes are equal, the setting of the oldest node counts
+  // Each setting gets one vote from each node that works with it. In a tie, the setting of the oldest node wins.
   const [majority] = groups
     .map((group) => ({
       group,
@@ -89,13 +93,17 @@ const check = ({ describe, fits, kind, remedy }: Rule, documents: Documents): Ar
 const isLocal = ({ address, settings }: Status.Document) =>
   isLoopback(address as Address) || settings["reach"] === "loopback"
 
-/** A node on loopback is fine as long as it reaches the others, for example through a proxy. */
+/**
+ * Finds the nodes that other machines cannot reach because they use a loopback address. Such an address alone is not a
+ * problem, because it can work, for example through a proxy.
+ */
 const checkLoopback = (documents: Documents): Array<Status.Problem> => {
   const remote = new Set(namesOf(documents.filter((document) => !isLocal(document))))
   const onBadLinks = new Set(
     documents.flatMap(({ name, problems }) => problems.filter(isAboutPath).flatMap(({ nodes }) => [name, ...nodes]))
   )
-  // such a node can still join over the connections that it opens itself
+  // Also count a node with reports about broken links. Having remote members is no proof that it can be reached,
+  // because it can join over the connections that it opens itself.
   const isHidden = ({ members, name }: Status.Document) =>
     onBadLinks.has(name) || !members.some((one) => isLive(one) && remote.has(one.name))
   const hidden = documents.filter((document) => isLocal(document) && isSettled(document) && isHidden(document))
@@ -109,8 +117,11 @@ const checkLoopback = (documents: Documents): Array<Status.Problem> => {
 }
 
 /**
- * A node with a wrong address can still work over the connections that it opens itself. To its peers, that looks like
- * blocked UDP. NAT also makes a node advertise a foreign address, but then the connections of its peers arrive.
+ * Finds the nodes that advertise an address at which they cannot be reached.
+ *
+ * Such a node can still work over the connections that it opens itself, so its peers may report only blocked UDP. A
+ * node behind NAT also advertises an address that is not its own (`ownsAddress` is "no"). But that node accepts
+ * connections from its peers, which tells the two cases apart.
  */
 const checkAddresses = (documents: Documents): Array<Status.Problem> => {
   const problems = documents.flatMap(({ problems }) => problems)
@@ -142,7 +153,8 @@ const checkNames = (documents: Documents): Array<Status.Problem> =>
 
 export const compareSettings = (documents: Documents): Array<Status.Problem> => {
   const [clusters, ...others] = rules
-  // another cluster may also have its own key and its own store
+  // Compare the other settings only within the largest cluster, because another cluster may have its own key and its
+  // own lease store.
   const [largest = []] = groupBy(documents, ({ cluster }) => cluster).sort((a, b) => b.length - a.length)
   return [
     ...check(clusters!, documents),

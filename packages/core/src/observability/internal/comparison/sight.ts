@@ -1,4 +1,9 @@
-/** Compares the member lists of the nodes, and looks at the nodes that have sent no document. */
+/**
+ * Compares the member lists of the nodes, to find a split cluster and nodes that disagree about the members. One node
+ * "sees" another if it lists that node as a live member.
+ *
+ * This file also reports the "silent" nodes, which are those that have sent no status document.
+ */
 import type * as Status from "../../../node/Status.ts"
 import { blame, type Documents, error, isSettled, list, namesOf, settlingTime, subject } from "./nodes.ts"
 
@@ -7,7 +12,10 @@ type Sees = (observer: Status.Document, target: Status.Document) => boolean
 const recentEvents = ({ events, writtenAt }: Status.Document) =>
   events.filter(({ at }) => writtenAt - at < settlingTime)
 
-/** Only a new suspect counts as seen. In a split, a suspicion can last long, and with ClusterBus for ever. */
+/**
+ * Returns the names of the members that a node sees. A suspected member counts only if the suspicion is recent. During
+ * a split, a suspicion can last long, and with the membership protocol ClusterBus it can last forever.
+ */
 const seenBy = (document: Status.Document): ReadonlySet<string> => {
   const recent = new Set(recentEvents(document).filter(({ kind }) => kind === "Suspected").map(({ node }) => node))
   const seen = document.members.filter(({ name, status }) =>
@@ -16,12 +24,16 @@ const seenBy = (document: Status.Document): ReadonlySet<string> => {
   return new Set(seen.map(({ name }) => name))
 }
 
+/** Returns a test for whether one node sees another. A node whose member list was truncated counts as seeing all. */
 const sightOf = (documents: Documents): Sees => {
   const live = new Map(documents.map((one) => [one, seenBy(one)]))
   return (observer, { name }) => live.get(observer)!.has(name) || observer.omitted?.["members"] !== undefined
 }
 
-/** Returns the groups of nodes that see each other, the largest first. */
+/**
+ * Returns the connected components of the cluster, the largest first. Two nodes are connected if at least one of them
+ * sees the other.
+ */
 const partsOf = (documents: Documents, sees: Sees): Array<Documents> => {
   const rest = new Set(documents)
   const parts: Array<Documents> = []
@@ -48,6 +60,7 @@ const checkSplit = ([largest = [], ...others]: ReadonlyArray<Documents>): Array<
   )]
 }
 
+/** Reports the nodes that do not see each other in both directions, although they are in the same component. */
 const checkOneWay = (part: Documents, sees: Sees): Array<Status.Problem> => {
   const blind = part.flatMap((a) => part.filter((b) => a !== b && !sees(a, b)).map((b) => [a.name, b.name] as const))
   if (blind.length === 0) return []
@@ -62,7 +75,12 @@ const checkOneWay = (part: Documents, sees: Sees): Array<Status.Problem> => {
   )]
 }
 
-/** @param stalled the nodes whose own report explains why they come and go */
+/**
+ * Reports a split, and disagreements about the members.
+ *
+ * @param stalled the nodes that report a stalled event loop. They are left out of the check for disagreements, because
+ *   the stall already explains why they drop out of member lists
+ */
 export const compareSight = (documents: Documents, stalled: ReadonlySet<string>): Array<Status.Problem> => {
   const settled = documents.filter(isSettled)
   const sees = sightOf(settled)
@@ -81,6 +99,7 @@ const deployedIn = (documents: Documents): ReadonlySet<string> => {
   return new Set([...left.map(({ name }) => name), ...nodesWith("Joined").filter((name) => !failing.has(name))])
 }
 
+/** Reports the nodes that have sent no document, except those that have left or just joined, as in a deploy. */
 export const checkSilent = (
   documents: Documents,
   silent: ReadonlyArray<{ readonly name: string; readonly reason: string }>

@@ -1,9 +1,17 @@
-/** The answer of a member that has the canary. Times are in milliseconds. */
+/**
+ * Estimates when a canary has reached one member. A canary is a test message that one node, the origin, broadcasts to
+ * measure the propagation time.
+ *
+ * The origin learns of the arrival in two ways. The member may send an ack as soon as it gets the canary. The origin
+ * also sends queries, which ask for how long the member has had the canary. A reply with that time is a reading.
+ */
+/** The reply to a query, from a member that has the canary. Times are in milliseconds. */
 export interface Reading {
   readonly askedAt: number
   readonly answeredAt: number
   /** The time for which the member has had the canary, by its own clock. */
   readonly held: number
+  /** False if another member has relayed the query and the reply. */
   readonly isDirect: boolean
 }
 
@@ -13,9 +21,10 @@ const minBaseline = 250
 /** A measurement does not wait longer than this for the second reading, in milliseconds. */
 const maxBaseline = 2000
 
+/** Maximum number of readings for one member. */
 const maxReadings = 8
 
-/** Maximum number of readings for a round trip that does not fit the ack. */
+/** The origin stops repeating an implausibly slow query once it has this many readings: see `isDoubtful`. */
 const maxRepeats = 4
 
 const roundTripOf = ({ answeredAt, askedAt }: Reading): number => answeredAt - askedAt
@@ -24,11 +33,13 @@ const roundTripOf = ({ answeredAt, askedAt }: Reading): number => answeredAt - a
 const middleOf = ({ answeredAt, askedAt }: Reading): number => (askedAt + answeredAt) / 2
 
 /**
- * Estimates when a canary has reached one member. All times are milliseconds since its origin has sent it, by the clock
- * of the origin.
+ * The estimate for one member. All times are milliseconds since the origin has sent the canary, by the origin's clock.
  *
- * With an ack, the estimate needs no other clock: it is the time of the ack, minus half a round trip. Without an ack,
- * two readings show how fast the member's clock runs, and so when it showed 0.
+ * With an ack, the estimate needs no other clock: it is the time of the ack, minus half a round trip. For example, an
+ * ack at 50 ms and a round trip of 20 ms give an arrival at 40 ms.
+ *
+ * Without an ack, two readings show how fast the member's clock runs. The estimate extrapolates from them to the time
+ * at which `held` was 0.
  */
 export class Arrival {
   /** The time at which the origin has learned that the member has the canary. */
@@ -36,7 +47,10 @@ export class Arrival {
   #hasAck = false
   readonly #readings: Array<Reading> = []
 
-  /** Records an ack. An ack that another confirmation has overtaken was delayed, and says nothing about the time. */
+  /**
+   * Records an ack, and returns true. Returns false if the member has already confirmed the canary. Such an ack was
+   * delayed, and says nothing about the time of the arrival.
+   */
   addAck(at: number): boolean {
     if (this.#confirmedAt !== undefined) return false
     this.#confirmedAt = at
@@ -49,13 +63,20 @@ export class Arrival {
     if (this.#readings.length < maxReadings) this.#readings.push(reading)
   }
 
-  /** Returns the readings whose query or reply has not waited somewhere, for example at a paused member. */
+  /**
+   * Returns the readings whose round trip is at most about twice the fastest one. In the others, the query or the reply
+   * has waited somewhere, for example at a paused member.
+   */
   #prompt(): ReadonlyArray<Reading> {
     const fastest = Math.min(...this.#readings.map(roundTripOf))
     return this.#readings.filter((reading) => roundTripOf(reading) <= 2 * fastest + 1)
   }
 
-  /** Returns the direct round trip, if the ack needs nothing else. Earlier queries may have waited with the canary. */
+  /**
+   * Returns the fastest round trip without a relay. Returns `undefined` until the member has sent an ack, and has
+   * answered a direct query that was sent after the ack. Earlier queries may have been delayed together with the
+   * canary.
+   */
   #roundTrip(): number | undefined {
     const direct = this.#readings.filter(({ isDirect }) => isDirect)
     const isKnown = this.#hasAck && direct.some(({ askedAt }) => askedAt >= this.#confirmedAt!)
@@ -77,19 +98,24 @@ export class Arrival {
     const prompt = this.#prompt()
     if (prompt.length === 0) return 0
     const { askedAt, held } = prompt[0]!
-    // a baseline that is as long as the extrapolation keeps the jitter of the network from growing
+    // The baseline is the time between two readings. Make it as long as the time that the estimate extrapolates,
+    // because a shorter baseline would magnify the jitter of the network.
     const baseline = Math.min(maxBaseline, Math.max(minBaseline, held))
     const dueAt = Math.max(this.#confirmedAt!, askedAt + baseline)
     if (prompt.at(-1)!.askedAt >= dueAt) return Infinity
     return this.#hasAck && prompt[0]!.isDirect ? 0 : dueAt
   }
 
-  /** Returns `undefined` if the member has not confirmed the canary. The result stays within the measured times. */
+  /**
+   * The estimated time of the arrival, or `undefined` if the member has not confirmed the canary. The estimate is never
+   * negative, and never later than the confirmation.
+   */
   get estimate(): number | undefined {
     if (this.#confirmedAt === undefined) return undefined
     const estimate = this.#unbounded(this.#confirmedAt)
     if (estimate > 0) return Math.min(this.#confirmedAt, estimate)
-    // The queries have waited for a busy process. The canary has needed at least half of the fastest round trip.
+    // An estimate of 0 or less means that the queries have waited for a busy process. Return half of the fastest round
+    // trip instead, because the canary has needed at least that long.
     return Math.min(this.#confirmedAt, ...this.#readings.map(roundTripOf)) / 2
   }
 

@@ -1,4 +1,18 @@
-/** Sends canaries, and confirms the canaries of other nodes. An idle machine without an interval has no timer. */
+/**
+ * The protocol that measures how long a broadcast takes to reach each member. One node, the origin, broadcasts a test
+ * message called a canary, and the members tell it when the canary has arrived.
+ *
+ * ```text
+ * origin                             member
+ *   canary, as a broadcast     ->
+ *                              <-    CanaryAck, immediately (in a large cluster, only from some members)
+ *   CanaryQuery                ->
+ *                              <-    CanaryReply: "I have had the canary for 12 ms"
+ * ```
+ *
+ * If a member does not reply, another member relays the query and the reply. `measurement.ts` sends the queries, and
+ * `arrival.ts` calculates the times. Without an `interval`, the protocol sets no timer between two measurements.
+ */
 import { randomUint32 } from "../../../internal/hash.ts"
 import { RecentMap } from "../../../internal/recentMap.ts"
 import type { KernelContext, KernelMachine, KernelProtocol } from "../../../node/kernel.ts"
@@ -19,8 +33,9 @@ export interface Options {
 const minSpacing = 1000
 
 /**
- * The origin gets about this many acks at most. In a larger cluster, a burst of acks would delay itself, and a forged
- * canary would flood its supposed origin. The origin asks the other members at its own pace.
+ * In a cluster with more members than this, each member sends its ack only with a probability, so that the origin gets
+ * about this many. A larger burst of acks would queue up and distort the times, and a forged canary would flood its
+ * supposed origin. The origin queries the other members at its own pace.
  */
 const maxAcks = 128
 
@@ -32,6 +47,7 @@ const maxUint32 = 0xffff_ffff
 /** The latest canary of another node. */
 interface Received {
   readonly id: number
+  /** The time at which the origin has published the canary. */
   readonly bornAt: number
   readonly arrivedAt: number
 }
@@ -43,7 +59,7 @@ export class PropagationMachine implements KernelMachine<Message> {
   #running: Measurement | undefined
   #waiting: Array<(result: Summary) => void> = []
   #latest: { readonly startedAt: number; readonly result: Summary } | undefined
-  /** The time of the last periodic canary from a node with a lower name. */
+  /** The time of the last periodic canary from a node whose name sorts before the name of this node. */
   #outrankedAt = -Infinity
 
   constructor(context: KernelContext<Message>, options: Options) {
@@ -53,7 +69,8 @@ export class PropagationMachine implements KernelMachine<Message> {
 
   start(): void {
     const { interval } = this.#options
-    // with random phases, few nodes measure before they have heard from the one with the lowest name
+    // Delay the first canary by a random time. Most nodes then get the canary of the node with the lowest name first,
+    // and never send their own.
     if (interval !== Infinity) this.#repeat(interval * (1 + this.#context.random.nextDoubleUnsafe()))
   }
 
@@ -61,7 +78,10 @@ export class PropagationMachine implements KernelMachine<Message> {
   // the origin
   // ---------------------------------------------------------------------------
 
-  /** Of all nodes with an interval, only the one with the lowest name measures. So the cost of a node stays constant. */
+  /**
+   * Sets the timer for the next periodic canary. The node skips its canary if it has recently got one from a node with
+   * a lower name. So only one node measures, and the cost for each member does not grow with the cluster.
+   */
   #repeat(delay: number): void {
     const context = this.#context
     const { interval } = this.#options
@@ -115,7 +135,7 @@ export class PropagationMachine implements KernelMachine<Message> {
     const canary = unpackCanary(payload)
     if (canary === undefined) return context.drop("InvalidPayload")
     const previous = this.#received.get(origin)
-    // anti-entropy can deliver an old canary after a newer one
+    // Ignore an older canary, which anti-entropy can deliver after a newer one.
     if (previous !== undefined && bornAt < previous.bornAt) return
     this.#received.set(origin, { id: canary.id, bornAt, arrivedAt: context.now })
     const member = context.members.get(origin)

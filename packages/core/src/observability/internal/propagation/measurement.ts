@@ -1,3 +1,7 @@
+/**
+ * Runs one measurement of the propagation time. This node, the origin, has broadcast a test message called a canary. It
+ * now queries each member until it knows when the canary has arrived there. `machine.ts` shows the messages.
+ */
 import { randomUint32 } from "../../../internal/hash.ts"
 import type { KernelContext } from "../../../node/kernel.ts"
 import type { Peer, Timer } from "../../../node/Protocol.ts"
@@ -17,7 +21,7 @@ const queriesPerTick = 64
 /** Maps the name of each member to the milliseconds until it had the canary, or to `undefined` without confirmation. */
 export type Times = ReadonlyMap<string, number | undefined>
 
-/** The state of the origin for one member. */
+/** The progress of the measurement for one member. */
 interface Subject {
   readonly name: string
   readonly arrival: Arrival
@@ -37,7 +41,7 @@ export class Measurement {
   readonly #onDone: (times: Times) => void
   readonly #startedAt: number
   readonly #subjects = new Map<string, Subject>()
-  /** The members without a final estimate. The one that was asked last is at the end. */
+  /** The members without a final estimate, in the order of their latest query. The longest wait comes first. */
   readonly #open = new Set<Subject>()
   #timer: Timer | undefined
 
@@ -78,7 +82,10 @@ export class Measurement {
     else if (subject.arrival.nextQueryAt === Infinity) this.#close(subject)
   }
 
-  /** Stops waiting for a member. A member that has left in order does not count as late. */
+  /**
+   * Stops waiting for a member that has died or left. A member that has left before it confirmed the canary is removed
+   * from the result, so that it does not count as late.
+   */
   remove(name: string, hasLeft: boolean): void {
     const subject = this.#subjects.get(name)
     if (subject === undefined) return
@@ -103,7 +110,10 @@ export class Measurement {
     this.#timer = this.#context.setTimer(tickInterval, () => this.#tick())
   }
 
-  /** After two unanswered queries, every second one goes through another member. The direct link may be missing. */
+  /**
+   * Returns the node to which the next query for a member goes. After two unanswered queries, every second query goes
+   * through a random member as a relay, because the direct link may be broken.
+   */
   #routeTo({ misses, name, via }: Subject): Peer | undefined {
     const { members, random } = this.#context
     if (members.get(name) === undefined) return undefined

@@ -1,4 +1,7 @@
-/** The canary, and the messages with which its origin learns when it has reached each member. */
+/**
+ * The messages that measure the propagation time. One node, the origin, broadcasts a test message called a canary. The
+ * other messages tell the origin when the canary has reached each member. `machine.ts` shows the exchange.
+ */
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
 import { attempt, Writer } from "../../../internal/bytes.ts"

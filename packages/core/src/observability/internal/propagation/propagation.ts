@@ -1,4 +1,7 @@
-/** Provides `Propagation`, and adds its results to the status document and to the metrics. */
+/**
+ * Provides the service `Propagation`, which measures how long a test message (a canary) takes to reach all members.
+ * Adds the results to the status document and to the metrics.
+ */
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Metric from "effect/Metric"
@@ -36,7 +39,7 @@ export const layer = ({ canaryInterval }: { readonly canaryInterval: number }) =
           for (const millis of times.values()) if (millis !== undefined) histogram.updateUnsafe(millis, context)
         }
       }))
-      // no other subscriber exists yet
+      // `subscribe` cannot fail here, because the topic has no other subscriber yet.
       yield* Effect.orDie(
         broadcast.subscribe(canaryTopic, { onRumor: (rumor) => tell((machine) => machine.receiveRumor(rumor)) })
       )

@@ -1,9 +1,11 @@
+/** Summarizes one measurement of the time that a broadcast has needed to reach each member. */
 import type { Times } from "./measurement.ts"
 
 /** A member is late if it needs more than `lateFactor` times the median, plus `lateMargin` milliseconds. */
 const lateFactor = 3
 const lateMargin = 100
 
+/** Maximum number of late members in a summary. The members that have not confirmed the broadcast come first. */
 const maxLate = 16
 
 /** Returns the percentiles and the late members of a measurement, rounded to 10 µs. */

@@ -1,10 +1,21 @@
 /**
- * Anti-entropy (Demers et al. 1987, §1.3). In each interval a node sends a summary of its collections to a peer, in a
- * datagram. If a collection differs, the receiver opens a session. If all collections are equal, the receiver does not
- * answer. When the node is idle, the summary is piggybacked on a probe or an ack from the membership protocol.
+ * Anti-entropy (Demers et al. 1987, §1.3): nodes regularly compare their collections, and repair the differences.
  *
- * If only the receiver has entries, the sender opens the session instead. The sender then gets all entries without a
- * comparison.
+ * ```text
+ * node                                    peer
+ *   ReplicaSummary, in each interval  ->
+ *                                          nothing, if all collections are equal
+ *                                     <-   SessionOpen, if a collection differs
+ *                                     <-   ReplicaSummary, if only the peer has entries
+ *   SessionOpen, in that last case    ->
+ * ```
+ *
+ * A *summary* contains checksums of the sender's collections, and travels in a datagram. When the node is idle, the
+ * summary is piggybacked on a probe or an ack from the membership protocol. In a *session*, the two nodes exchange the
+ * entries that differ (`session.ts`).
+ *
+ * Usually the receiver of a summary opens the session. If only the receiver has entries, the sender opens the session
+ * instead. The sender then gets all entries without a comparison.
  */
 import type { Address } from "../../../Address.ts"
 import { Reader, Writer } from "../../../internal/bytes.ts"
@@ -24,7 +35,7 @@ const maxSessions = 8
 /** Number of peers to which a node sends a summary after a clock correction. */
 const defaultGreeted = 4
 
-/** Maximum number of entries in each table of collections and peers. */
+/** Maximum size of each map below whose keys are pairs of a collection and a peer. */
 const maxPairs = 1024
 
 /**
@@ -103,7 +114,9 @@ export class AntiEntropy {
   piggyback(room: number, to: Address): Uint8Array | undefined {
     const { members } = this.#context.node
     if (!this.canPiggyback || !members.hasAddress(to)) return undefined
-    // a write in transit causes a useless session, so the selector of a busy node decides when to leave its zone
+    // In a cluster with zones, do not piggyback if there were writes since the last summary. A write that is still in
+    // transit would cause a useless session, possibly with another zone. So a busy node lets its peer selector choose
+    // the recipient.
     if (members.zone !== undefined && this.#summarized !== this.#hashWrites()) return undefined
     const summary = this.#nextSummary(room)
     return summary && codecOf(Message).encode(summary)
@@ -152,7 +165,7 @@ export class AntiEntropy {
       if (collection === undefined) continue
       // compare each collection only once, because an attacker can list it many times in one summary
       byHash.delete(collection.nameHash)
-      // the peer may have just removed old tombstones
+      // Remove old tombstones before the comparison, because the peer may have just removed them too.
       collection.tombstones.sweep()
       const own = summaryOf(collection)
       const hasSameEntries = own.subarray(0, summarySize - 4).every((byte, index) => byte === theirs[index])
@@ -175,7 +188,11 @@ export class AntiEntropy {
     if (offered.length > 0 || needsClock) this.#context.node.send(peer.address, this.#summary(offered))
   }
 
-  /** Compares differing version vectors again, because a new member can confirm only claims that come after it. */
+  /**
+   * Called when a member is reported alive. Allows new sessions with peers that have equal entries but a different
+   * version vector. A node adopts the vector of a peer only as far as a second member confirms it, and a new member can
+   * confirm only the vectors that arrive after it has appeared.
+   */
   onAlive(): void {
     this.#equalPairs.clear()
   }
@@ -209,8 +226,9 @@ export class AntiEntropy {
   }
 
   /**
-   * Opens a session because a peer's session shows that this node is behind, at most once per interval. Two nodes can
-   * each be behind the other until a third member confirms their claims. They must not take turns without a pause.
+   * Opens a session with a peer whose own session has shown that this node lacks writes. This happens at most once per
+   * interval. Two nodes can each appear to be behind the other until a third member confirms their version vectors.
+   * Without the limit, they would open sessions in turn without a pause.
    */
   openInReturn(collection: ReplicatedCollection, peer: Member): void {
     const { now, settings: { antiEntropy } } = this.#context

@@ -1,6 +1,9 @@
-/** Measures for how long a replica has differed from its peers, by the comparisons of anti-entropy. */
+/** Measures for how long this node's copy of a collection has differed from its peers, as seen by anti-entropy. */
 
-/** A difference that no peer has confirmed for this many milliseconds has ended, for example with its peer. */
+/**
+ * A difference counts as ended if no comparison has shown it again for this many milliseconds. For example, the peer
+ * with the different entries may have stopped.
+ */
 const validity = 20_000
 
 export class Lag {

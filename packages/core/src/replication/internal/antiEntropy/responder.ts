@@ -1,6 +1,7 @@
 /**
- * Answers requests in sessions that peers have opened. A responder stores nothing between two requests, so that peers
- * cannot fill its memory.
+ * Answers requests in sessions that peers have opened. In a session, two nodes compare a collection and exchange the
+ * entries that differ: see `session.ts`. A responder stores nothing between two requests, so that peers cannot fill its
+ * memory.
  */
 import { chunkSize } from "../../../node/Protocol.ts"
 import { EntryPacker } from "../../../reconciliation/entryPacker.ts"
@@ -107,7 +108,8 @@ export class Responder {
     const { instance, missed } = collection.entries.index
     const received = message.versions && collection.readVersions(message.versions, from.id)
     if (message.versions !== undefined && received === undefined) return undefined
-    // if the omitted rows have changed during this session, a later session transfers the vector
+    // The peer omits the rows of its vector that it expects this node to have. If those rows have changed during the
+    // session, `theirs` is undefined, and a later session transfers the vector.
     const theirs = received && completeVersions(received, message.versionsHash, collection.writes.committed)
     if (theirs !== undefined) {
       const watermark = timeOfField(message.watermark)

@@ -1,5 +1,16 @@
 /**
- * A session, in which two nodes compare a collection. This module implements the side that opens the session.
+ * A session, in which two nodes compare a collection. This module implements the side that opens the session, and
+ * `responder.ts` the other side.
+ *
+ * ```text
+ * this node                  peer
+ *   SessionOpen         ->
+ *                       <-   SessionOpened
+ *   ReconcileRequest    ->                       as often as necessary
+ *                       <-   ReconcileResponse
+ *   SessionClose        ->
+ *                       <-   SessionClosed
+ * ```
  *
  * 1. `SessionOpen`: both nodes exchange their version vectors. If they have the same entries, each node takes over the
  *    version vector of the other, and the session ends.
@@ -35,8 +46,8 @@ const maxDeleted = 8192
 const maxOpen = 4
 
 /**
- * A link is fast if it brings a full response within this many milliseconds. On any other link, a session has only one
- * open request. More of them would gain nothing, and would delay the other requests to the peer.
+ * A link counts as fast if it delivers a response of the maximum size within this many milliseconds. On any other link,
+ * a session has only one open request. More of them would gain nothing, and would delay the other requests to the peer.
  */
 const fastResponse = 500
 
@@ -83,9 +94,12 @@ export class Session {
   /** Whether this node had no entries at the start. */
   readonly isFirst: boolean
   /**
-   * The reason why the copies may still differ at the end. The peer has `Restarted`, or has `Refused` entries, or one
-   * node has `Missed` entries that vanished before their transfer. `Premature`: this node has refused entries before
-   * it could check its own clock.
+   * The reason why the two copies may still differ after the session:
+   *
+   * - `Restarted`: the peer has opened the collection again during the session.
+   * - `Premature`: this node has refused entries before it could check its own clock.
+   * - `Refused`: the peer has refused entries.
+   * - `Missed`: one of the nodes no longer had an entry that it was to transfer.
    */
   gap: "Restarted" | "Premature" | "Refused" | "Missed" | undefined
   readonly #context: ReplicaContext
@@ -107,7 +121,10 @@ export class Session {
   #isPremature = false
   #hasPostponed = false
 
-  /** @param mode a direction that only the deletes of this node can widen. Default: that of anti-entropy */
+  /**
+   * @param mode the direction in which entries travel. If it is given, it changes in only one case: `push` becomes
+   * `pushPull` if the peer may still have entries that this node has deleted. Default: the mode of anti-entropy
+   */
   constructor(
     context: ReplicaContext,
     collection: ReplicatedCollection,
@@ -127,7 +144,7 @@ export class Session {
     this.#reconciliation = new Reconciliation(
       {
         index: collection.entries.index,
-        // if the entry has come from the peer in the meantime, the peer does not lack it
+        // Do not send an entry back that has come from the peer during this session.
         read: (entry) => this.#received.has(entry) ? undefined : collection.entries.packed(entry, context.now),
         write: (entry) => this.#receiveEntry(entry)
       },
@@ -151,7 +168,7 @@ export class Session {
     const send = (message: Message): void => {
       const sentAt = this.#context.now
       this.#context.node.request(this.member.address, message, (response) => {
-        // another request of this session has failed
+        // Ignore the response if the session has already ended, because another of its requests has failed.
         if (this.#hasEnded) return
         this.#maxOpen = this.#showsFastLink(response, this.#context.now - sentAt) ? maxOpen : 1
         const next = onResponse(response) ? this.#receive(message, response) : broken
@@ -163,7 +180,10 @@ export class Session {
     send(this.#open())
   }
 
-  /** Considers the size of the response, because a small one is quick on a slow link too. */
+  /**
+   * Returns whether a response shows that the link is fast. The allowed time is proportional to the size of the
+   * response, because a small response arrives quickly on a slow link too.
+   */
   #showsFastLink(message: Message | undefined, millis: number): boolean {
     if (message === undefined || !("response" in message) || !("entries" in message.response)) return false
     const fullSize = Math.min(chunkSize, maxBytesOf(this.#context))
@@ -226,7 +246,8 @@ export class Session {
   compare(theirs: PeerState): void {
     const { collection } = this
     this.#theirs = theirs
-    // A peer that is behind may have deleted entries. This node can report them only if the peer sends them.
+    // A peer that is behind may still have entries that this node has deleted. Pull its entries too, because this node
+    // can report a delete only after it has received the entry.
     const isPeerBehind = !theirs.versions.holds(this.#versions, collection.tombstones.watermark)
     if (isPeerBehind && this.#reconciliation.mode === "push") this.#reconciliation.mode = "pushPull"
     if (this.#isModeFixed) return

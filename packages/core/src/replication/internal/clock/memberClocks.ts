@@ -29,6 +29,7 @@ const quorum = 4
 /** How long a node waits to learn the times of enough members before it relies on its own clock, in milliseconds. */
 const lonelyTime = 2000
 
+/** The last clock sample from a member: the offset of its clock, and whether that clock is tentative. */
 interface Heard {
   readonly clock: number
   readonly isTentative: boolean
@@ -85,7 +86,8 @@ export class MemberClocks {
 
   /** Records the clock of a member. */
   receive(member: string, clock: number, isTentative: boolean): void {
-    // a member with a wrong clock must not count twice if it restarts under a new name
+    // If this clock is wrong, forget the other wrong clocks that may belong to the same member. Otherwise a member that
+    // restarts under a new name would count twice.
     for (const [id, other] of this.#isNear(clock, this.latest) ? [] : this.#heard) {
       if (!this.#isNear(other.clock, this.latest) && !this.#members.areIndependent(id, member)) this.#heard.delete(id)
     }
@@ -98,8 +100,8 @@ export class MemberClocks {
     const change = own - this.#own
     this.#own = own
     if (change > this.tolerance) {
-      // The computer may have slept. The monotonic clock can stop during sleep, so the offsets of the other clocks may
-      // be wrong now.
+      // The clock has jumped forward, so the computer may have slept. Forget the other clocks: the monotonic clock can
+      // stop during sleep, so their offsets may be wrong now.
       this.#heard.clear()
       this.isKnown = false
       this.isTentative = true

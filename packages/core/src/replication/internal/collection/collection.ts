@@ -2,7 +2,9 @@
  * A replicated collection: its entries, the writes that this node has observed, and the merge rules for writes from
  * peers.
  *
- * The rules for deleted entries are in `../deletes/tombstoneCollector.ts`.
+ * Each process writes as a *replica* with its own id, which consists of the node's name and an incarnation. New writes
+ * spread as rumors, and anti-entropy sessions repair losses. The *watermark* is the time of the latest removed
+ * tombstone. The rules for deleted entries are in `../deletes/tombstoneCollector.ts`.
  */
 import type { State } from "../../../crdt/state.ts"
 import type { States } from "../../../crdt/states.ts"
@@ -118,7 +120,9 @@ export class ReplicatedCollection {
     this.limits = limits
     this.entries = new Entries(name, kind, limits, context.random, context.clock)
     this.writes = new ObservedWrites(isDurable)
-    // a node that is alone may run on a copy of a store, and meet the original cluster after its first delete
+    // A map with deletes keeps more old rows in its version vector. A durable map that has never been compared with a
+    // peer keeps them too, even without deletes. The reason is that its node may run alone on a copy of a store, delete
+    // a key later, and then meet the original cluster.
     const mayBeCopy = (): boolean => isDurable && this.entries.isMap && !this.folding.hasCompared
     this.folding = new VectorFolding(context, this.writes, () => this.hasDeletes || mayBeCopy())
     this.persistence = isDurable ? new Persistence((versions) => (this.writes.committed = versions)) : undefined
@@ -219,8 +223,8 @@ export class ReplicatedCollection {
       time = next(time, Math.min(millis - ahead, now.millis))
       this.#put(id, versioned(time, this.replica, value, lifetime))
     }
-    // the application may still be waiting for the former replica's writes to become stable, so record one write that
-    // represents them all
+    // Record one more write, which represents all corrected ones. The application may still be waiting for the writes
+    // of the former replica to become stable, and now waits for this write instead.
     time = next(time, now.millis)
     this.recordWrite(time)
     this.batch.restart(time)
@@ -284,7 +288,11 @@ export class ReplicatedCollection {
     return "New"
   }
 
-  /** Handles a report that an entry was deleted. Writes the entry again if the reporter cannot have known it. */
+  /**
+   * Handles a peer's report that an entry was deleted. Usually this node drops the entry. But if this node wrote the
+   * entry while it was cut off from all peers, the peer cannot have known the entry, and the report is a mistake. The
+   * node then writes the entry again.
+   */
   #receiveReport(held: StoredEntry, from: string): Received {
     if (!this.#isOwn(held) || !this.folding.isUnshared(held)) {
       this.tombstones.drop(held, from)
@@ -296,7 +304,9 @@ export class ReplicatedCollection {
     return this.tombstones.postpone()
   }
 
-  /** Returns the entry with a corrected lifetime, and without its value if it has expired. */
+  /**
+   * Limits the remaining lifetime of an entry to its time to live. If the entry has expired, the result has no value.
+   */
   #present(entry: VersionedValue): VersionedValue {
     const { now } = this.#context
     const { lifetime, value } = entry
@@ -338,7 +348,13 @@ export class ReplicatedCollection {
     return "New"
   }
 
-  /** Merges the state of a peer. Repeats the writes that this node has made alone with a retired incarnation. */
+  /**
+   * Merges the CRDT state of a peer into this node's state.
+   *
+   * There is one special case. A process whose clock is behind can start with an incarnation that the cluster has
+   * already retired (`retirement.ts`), and write before it meets a peer. The merge would lose those writes. So the node
+   * switches to a new incarnation, and repeats the writes under it.
+   */
   #mergeStates(states: States<unknown>, own: unknown, theirs: unknown): unknown {
     const merged = states.merge(own, theirs) as State<unknown>
     const retirement = this.retirement!
@@ -399,8 +415,8 @@ export class ReplicatedCollection {
     const settled = lifetime === undefined || this.persistence === undefined
       ? lifetime
       : { ...lifetime, settledAt: now + lifetime.timeToLive }
-    // `hidesLasting` must be true, because the store does not show whether this write replaced an entry without a time
-    // to live
+    // Assume that this write has replaced an entry without a time to live (`hidesLasting`), because the store does not
+    // show whether it did.
     this.entries.put(id, this.#present({ ...entry, lifetime: settled && { ...settled, hidesLasting: true } }))
     return true
   }
@@ -552,7 +568,10 @@ export class ReplicatedCollection {
   }
 }
 
-/** Lists the fields, because spread syntax would take a tenth of the time of a write. */
+/**
+ * Builds a `VersionedValue`. The fields are listed one by one, because spread syntax would take a tenth of a write's
+ * time.
+ */
 const versioned = (
   { counter, millis }: Time,
   replica: ReplicaId,

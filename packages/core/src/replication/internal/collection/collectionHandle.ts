@@ -1,6 +1,11 @@
 /**
- * The application's handle to a collection. The handle survives a restart of the node: it serves reads from the former
- * entries until the new state machine has opened it again. Reads may run at any time, all else only within a step.
+ * The application's handle to a collection.
+ *
+ * After a defect, the node restarts with a new state machine. The handle survives this restart: it serves reads from
+ * the former entries until the new state machine has opened the collection again.
+ *
+ * Reads may run at any time. All other methods may run only within a *step*, in which the state machine handles one
+ * event.
  */
 import type { Time } from "../clock/timestamp.ts"
 import type { CollectionSize, DroppedEntry, Entry, Progress, Version, Write, WriteResult } from "../model.ts"
@@ -82,7 +87,10 @@ export class CollectionHandle {
     return this.collection?.entries.size ?? { keys: 0, tombstones: 0, bytes: 0 }
   }
 
-  /** Returns whether this node has nothing that others may need. A stored collection also knows of past deletes. */
+  /**
+   * Returns whether this node has no data that other members may need. A durable collection without entries is not
+   * empty if it has had deletes, because it knows which writes were deleted.
+   */
   isEmpty(): boolean {
     const { collection } = this
     if (collection === undefined) return true
@@ -118,7 +126,7 @@ export class CollectionHandle {
     this.#open?.collection.receiveRumor(batch, origin, publishedAt)
   }
 
-  /** Reports the progress of a write, also after a restart. Call {@link unwatch} at the end. */
+  /** Reports the progress of a write, and continues to do so after a restart. Call {@link unwatch} at the end. */
   watch(version: Version, onProgress: (progress: Progress) => void): void {
     this.#watches.set(onProgress, version)
     this.#open?.stability.watch(version, onProgress)

@@ -129,8 +129,9 @@ export const packEntry = (key: Uint8Array, record: Uint8Array): Uint8Array =>
   new Writer(sizeOf(key) + record.length).bytes(key).raw(record).done()
 
 /**
- * Packs an entry of a map. Its key and value are strings from `toText`. The function allocates one array instead of four,
- * because these arrays would take most of the time of a node that answers a joiner.
+ * Packs an entry of a map. Its key and value are strings from `toText`. The function allocates only one array. With
+ * four arrays for each entry, a node that sends its entries to a joining node would spend most of its time on
+ * allocations.
  */
 export const packTextEntry = (key: string, value: string | undefined, head: RecordHead, base: number): Uint8Array => {
   const size = numberSize(key.length) + key.length + recordOverhead + head.replica.bytes.length + (value?.length ?? 0)

@@ -1,4 +1,9 @@
-/** Stores the entries of a collection, and an index of their items for reconciliation. A write takes constant time. */
+/**
+ * Stores the entries of a collection in memory. A write takes constant time.
+ *
+ * The module also maintains the index that reconciliation uses to compare two copies. The index has one *item* for each
+ * entry. An item is a hash that identifies the key and its current version.
+ */
 import { fromText, toText, Writer } from "../../../internal/bytes.ts"
 import { fnv1a, fnv1aBytes, mix, randomUint32 } from "../../../internal/hash.ts"
 import { keyOf } from "../../../internal/idMap.ts"
@@ -18,7 +23,10 @@ import { Writers } from "./writers.ts"
 interface Details {
   /** The time of the remote write that this entry replaced. Set only if this process wrote the entry. */
   readonly after?: Time | undefined
-  /** The latest out-of-order write that this entry has replaced. */
+  /**
+   * A write that this entry has replaced, and that the version vector did not cover yet, because it arrived out of
+   * order.
+   */
   readonly replaced?: Dot | undefined
 }
 

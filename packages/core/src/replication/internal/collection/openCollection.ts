@@ -1,6 +1,7 @@
 /**
- * An open collection, which runs the operations of the application. After each step, an open collection publishes and
- * stores the changes, and reports them to the application.
+ * An open collection (a replicated map or CRDT), which runs the operations of the application. The node's state machine
+ * works in *steps*, each of which handles one message, timer or command. After each step, an open collection publishes
+ * and stores the changes, and reports them to the application.
  */
 import * as Schema from "effect/Schema"
 import type { State } from "../../../crdt/state.ts"
@@ -70,7 +71,7 @@ export class OpenCollection {
     former: Former
   ) {
     this.#context = context
-    // the other options contain the stored entries
+    // Keep only these two options, so that the stored entries in `recovered` can be garbage collected.
     this.#options = { commit, onChanges }
     this.#former = former
     this.collection = collection
@@ -110,7 +111,8 @@ export class OpenCollection {
     }
     let incarnation = Math.max(minIncarnation, Math.floor(node.wallClock))
     if (metadata?.replica.node === node.id && metadata.replica.incarnation >= incarnation) {
-      // The clock is behind. Another process may have started from a copy of this store, and must have another id.
+      // The clock is behind the stored incarnation, so continue above that incarnation. Add a random amount, because
+      // another process may have started from a copy of this store, and the two must have different ids.
       incarnation = metadata.replica.incarnation + 1 + Math.floor(context.random.nextDoubleUnsafe() * incarnationSpread)
     }
     const collection = new ReplicatedCollection(context, {
@@ -205,8 +207,8 @@ export class OpenCollection {
   }
 
   /**
-   * Returns whether a key has the value that a write expects. A write can run twice because of a defect, so the check
-   * also passes if the key already has the new value.
+   * Returns whether a key has the value that a write expects. A write can run twice if the node restarts after a
+   * defect, so the check also passes if the key already has the new value.
    */
   #isExpected({ expects, key, value }: Write): boolean {
     if (expects === undefined) return true
@@ -305,12 +307,15 @@ export class OpenCollection {
     return { _tag: "Written", version: collection.versionOf(time) }
   }
 
-  /** Frees the space of former writers. Ignores the size limit, because a full CRDT must be able to shrink. */
+  /**
+   * Frees the space that ended processes take in the version vector and in a CRDT: see `retirement.ts`. The function
+   * ignores the size limit when it writes, because a full CRDT must be able to shrink.
+   */
   retire(): void {
     const { entries, folding, kind, limits, retirement } = this.collection
     folding.fold()
     if (kind._tag === "lww") return
-    // makes the sizes exact
+    // Encode the changed states, so that `size` below is exact and not an estimate.
     if (!kind.states.hasCounters) entries.refresh()
     for (const { id, key, size, state } of entries.all()) {
       const step = retirement!.next(state as State<unknown>, limits.maxValueSize - size)
@@ -319,7 +324,7 @@ export class OpenCollection {
         this.#writeDelta(key, delta, kind.states.encode(delta)!)
         if (!this.#isBatching) this.#publish()
       } else if (step?._tag === "Retire") {
-        // no rumor is necessary, because the other nodes take the same step
+        // No rumor is necessary, because each node calculates the same retirement itself.
         this.collection.merge(id, kind.states.retire(state, step.below) ?? state, 0)
       }
     }
@@ -389,7 +394,9 @@ export class OpenCollection {
   }
 }
 
-/** Changes with the parts of the metadata that need a commit of their own. */
+/**
+ * Hashes the version vector and the watermark. If the hash changes, a commit is necessary even if no entry has changed.
+ */
 const metadataHash = ({ tombstones: { watermark }, writes }: ReplicatedCollection): number =>
   mix(mix(writes.observed.hash, watermark.millis), watermark.counter)
 

@@ -1,19 +1,23 @@
 /**
  * Retires the former writers of a CRDT, so that its state does not grow with each new process.
  *
- * A retirement (`Crdt.retire`) loses the writes that the retiring node lacks. It therefore has three steps. Any node can
- * take each step, and several nodes can take it at once.
+ * Each process writes as a *replica*, whose *incarnation* is normally its start time. The state of a CRDT has metadata
+ * for each replica. A *retirement* (`Crdt.retire`) removes the separate metadata of all incarnations below a bound. It
+ * loses those of their writes that the retiring node lacks. It therefore has three steps. Any node can take each step,
+ * and several nodes can take it at once.
  *
- * 1. **Seal.** If the state has many former writers, a node seals all incarnations below a bound. A running process
- *    that sees the seal continues as a new replica above the bound.
- * 2. **Wait.** The seal contains a digest of the sealed writes. Nodes that have exactly these writes raise the age of
- *    the seal. If another sealed write appears, the wait starts again. The age is part of the state, so it outlasts
- *    each process. It comes from monotonic clocks, so neither a wrong clock nor a stopped cluster shortens the wait.
+ * 1. **Seal.** If the state has many former writers, a node adds a *seal* to the state. The seal announces that all
+ *    incarnations below a bound must stop writing. A running process that sees the seal continues as a new replica
+ *    above the bound.
+ * 2. **Wait.** The seal contains an age, and a digest of the writes below the bound. Nodes that have exactly these
+ *    writes raise the age. If another write below the bound appears, the wait starts again. The age is part of the
+ *    state, so it survives the end of any process. It is measured with monotonic clocks, so neither a wrong clock nor a
+ *    stopped cluster shortens the wait.
  * 3. **Retire.** The wait lasts for more than two retention periods. In the first, the seal reaches each writer. In the
  *    second, the last sealed write reaches each node. All nodes then calculate the same retirement.
  *
- * A node that is cut off for the whole wait loses its unshared writes. Only counters take this risk to stay small. Other
- * CRDTs keep their former writers until they run out of space.
+ * A node that is cut off for the whole wait loses the writes that it has not shared. Only counters take this risk to
+ * stay small. Other CRDTs keep their former writers until they run out of space.
  */
 import {
   digestBelow,
@@ -86,8 +90,10 @@ export class Retirement {
   }
 
   /**
-   * Returns whether `theirs` had retired the incarnation of this process before it started, because its clock is behind.
-   * A retirement takes longer than the retention, so it cannot contain the writes of a younger process.
+   * Returns whether this process has written with an incarnation that `theirs` had already retired when the process
+   * started. That can happen if the clock of the process is behind. The function requires that the collection has been
+   * open for less than the retention. A retirement takes longer than that, so it cannot include the writes of this
+   * process.
    */
   wasBornRetired(replica: Replica, own: State<unknown>, theirs: State<unknown>): boolean {
     const { now, settings: { retention } } = this.#context
@@ -114,7 +120,10 @@ export class Retirement {
     return node.members.size === 0 && members.size > 0
   }
 
-  /** Returns the incarnations of the writers that have probably ended. A mistake costs only a new replica. */
+  /**
+   * Returns the incarnations of the writers that have probably ended. It is harmless to include a running writer,
+   * because that writer just continues as a new replica.
+   */
   #formerWriters({ context }: State<unknown>): ReadonlyArray<number> {
     const { clock, members, node } = this.#context
     const lowest = retiredBelow(context)
@@ -144,7 +153,7 @@ export class Retirement {
     const { now, random, settings: { retention } } = this.#context
     const former = this.#watched && compareSeals(this.#watched.seal, seal) === 0 ? this.#watched : undefined
     if (former?.seal.age === seal.age) return former
-    // a young process takes short steps, because it may end soon
+    // A process that has just started raises the age after a short time, because it may also end soon.
     const step = Math.min(Math.max(firstStep, now - this.#openedAt), retention / stepsPerRetention)
     return this.#watched = {
       seal,

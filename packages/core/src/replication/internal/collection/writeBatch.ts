@@ -1,8 +1,9 @@
 /**
  * Collects new local writes into batches. Each batch becomes a rumor.
  *
- * A few writes travel in datagrams, which need no connection. Many writes share a large rumor, because a rumor costs each
- * node more than the writes in one datagram do.
+ * If there are only a few writes, they are split into batches that fit into datagrams, which need no connection. If
+ * there are many, they share one large batch. This saves work, because handling a rumor costs a node more than merging
+ * the writes that fit into one datagram.
  */
 import { type Time, zero } from "../clock/timestamp.ts"
 import { type BatchedWrite, batchHeadSize, packBatch, writeSize } from "./encoding.ts"
@@ -34,7 +35,7 @@ export class WriteBatch {
     return this.#writes.length === 0
   }
 
-  /** If this function returns false, call {@link take} before you add the write. */
+  /** Returns whether a write fits into the current batch. If it does not, call `take` before you add the write. */
   hasRoom(write: BatchedWrite): boolean {
     return this.#size + writeSize(write) <= this.#maxSize
   }

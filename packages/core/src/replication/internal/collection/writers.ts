@@ -1,9 +1,9 @@
 /**
- * The replicas that have written the entries of a map. All entries of a replica share one id, because an id for each
- * entry would double the memory.
+ * Interns the ids of the replicas that have written the entries of a map. All entries of a replica share one id object,
+ * because a separate object for each entry would double the memory.
  *
- * The version vector cannot provide the ids. It lacks a writer during a first sync, while a store is loaded, and after
- * the floor has replaced its row.
+ * The version vector also has such objects, but it does not contain every writer. A writer can be missing while the
+ * node loads entries from a peer or from its store, and after the vector has pruned the writer's row.
  */
 import type { ReplicaId } from "../versions/versionVector.ts"
 
@@ -23,7 +23,7 @@ export class Writers {
     return row.replica
   }
 
-  /** Forgets a replica with its last entry. */
+  /** Subtracts one entry from the count of a replica. Forgets the replica if that was its last entry. */
   remove({ key }: ReplicaId): void {
     if (--this.#rows.get(key)!.entries === 0) this.#rows.delete(key)
   }

@@ -1,6 +1,7 @@
 /**
- * The deletes that a node remembers after it has removed their tombstones. Unlike tombstones, they take no room in the
- * map, and peers do not compare them. A durable collection stores them.
+ * The deletes that a node remembers after it has removed their tombstones. With them, the node can still reject an
+ * earlier write to a deleted key. Unlike tombstones, they do not count towards the limits of the map, and peers do not
+ * compare them. A durable collection stores them.
  */
 import { fromText } from "../../../internal/bytes.ts"
 import { compareTimes } from "../../../internal/hybridLogicalClock.ts"
@@ -57,7 +58,10 @@ export class RememberedDeletes {
     this.#restored.push(deleteOf(id, version, replica))
   }
 
-  /** Keeps the latest of the restored deletes. A store has no order, and a merged store can exceed the limit. */
+  /**
+   * Adds the restored deletes, the oldest first, so that the latest ones remain if there are too many. A store returns
+   * its records in any order, and a store that was merged with another one can exceed the limit.
+   */
   finishRestore(): void {
     for (const restored of this.#restored.splice(0).sort(compareTimes)) this.#deletes.set(restored.id, restored)
     this.#replicas.clear()

@@ -29,7 +29,8 @@
  * **Why no live key is deleted.** One report is enough, so V must never cover a write that the node has not observed.
  * Each commit stores V together with the entries, so an old copy of a store has an equally old V. Each process writes
  * under a new replica id, so its writes never make V cover those of another process that has used the same store. A
- * store that has lost entries loses its V too. The one exception is the floor of V: see `../versions/vectorFolding.ts`.
+ * store that has lost entries loses its V too. The one exception is the floor of V, a single time that replaces the
+ * rows of former writers: see `../versions/vectorFolding.ts`.
  */
 import { RecentMap } from "../../../internal/recentMap.ts"
 import { atMillis, earlier, isAfter, isZero, later, type Time, timeOf, zero } from "../clock/timestamp.ts"
@@ -72,6 +73,7 @@ export interface Parts {
   readonly onDropped: (key: Uint8Array) => void
 }
 
+/** The times at which a peer has first and last sent an entry that was probably deleted. */
 interface Doubt {
   readonly since: number
   readonly last: number
@@ -122,7 +124,8 @@ export class TombstoneCollector {
   isDeleted(id: string, write: VersionedValue): boolean {
     const { entries, writes } = this.#parts
     const held = entries.get(id)
-    // a key with a value is not deleted, even if the correction of a clock has moved the value before other writes
+    // A key that has a value is not deleted. This holds even if a clock correction has given the value an earlier time
+    // than other writes.
     if (held?.isTombstone === false) return false
     const known = held === undefined ? this.dropped.get(id)?.entry ?? this.remembered.get(id) : undefined
     if (known !== undefined && !isNewer(write, known)) return true
@@ -138,10 +141,12 @@ export class TombstoneCollector {
     if (writes.observed.covers(entry.replica.key, entry) || !writes.isReported(entry, peer)) return false
     const { now, settings: { antiEntropy } } = this.#context
     const former = this.#doubted.get(peer)
-    // allow long pauses, because in a large cluster the same two nodes compare their data only rarely
+    // Continue the wait that began with an earlier entry of this peer, even after a long pause. In a large cluster, the
+    // same two nodes compare their data only rarely.
     const since = former !== undefined && now - former.last < 100 * antiEntropy.interval ? former.since : now
     this.#doubted.set(peer, { since, last: now })
-    // The third member may be unable to reach the peer. It then reports the delete to this node, which passes it on.
+    // Wait only for a limited time, because the third member may be unable to reach the peer. This node then accepts
+    // the entry. The third member later reports the delete to this node, which passes the report on.
     return now - since < doubtTime * antiEntropy.interval
   }
 
@@ -221,7 +226,8 @@ export class TombstoneCollector {
       if (count >= limit) break
       if ((tombstone.lifetime?.settledAt ?? 0) > this.#context.now || !canGo(tombstone)) continue
       this.watermark = timeOf(later(this.watermark, tombstone))
-      // remember the delete, unless the entry has expired and so has every entry that it replaced
+      // Remember the delete. That is unnecessary only if the entry has expired, and so has every entry that it
+      // replaced.
       if (tombstone.lifetime === undefined || tombstone.lifetime.hidesLasting || !this.isSettled(tombstone)) {
         this.remembered.add(tombstone.id, tombstone.versioned)
       }
@@ -323,7 +329,8 @@ export class TombstoneCollector {
     const { oldest } = this
     if (isZero(oldest)) return
     for (const { entry, id } of this.dropped.expire(oldest, now)) this.remembered.add(id, entry)
-    // the second condition selects the same expired entries at all nodes, whenever they sweep
+    // The second condition applies the cutoff to the time of expiry. All nodes then select the same expired entries, no
+    // matter when they sweep.
     const isOld = ({ lifetime, millis }: StoredEntry) =>
       millis < cutoff && millis + (lifetime?.timeToLive ?? 0) < cutoff + maxTombstoneAge
     this.#collectInSteps((tombstone) => isOld(tombstone) && (isAfter(oldest, tombstone) || this.isSettled(tombstone)))
@@ -334,8 +341,9 @@ export class TombstoneCollector {
   }
 
   /**
-   * Returns the Unix time before which tombstones are old. It moves in steps that all nodes share, so that their
-   * replicas stay equal. A node whose clock is behind follows the watermark of its peers, by at most two steps.
+   * Returns the Unix time before which tombstones are old. This time advances in fixed steps (7.5 s by default). So all
+   * nodes remove the same tombstones, and their replicas stay equal. A node whose clock is behind follows the watermark
+   * of its peers, by at most two steps.
    */
   cutoff(): number {
     const { clock, settings: { maxTombstoneAge } } = this.#context

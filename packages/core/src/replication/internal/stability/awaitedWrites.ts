@@ -1,8 +1,9 @@
 /**
- * The writes of one replica that the application waits for, and the acknowledgements of the members.
+ * Tracks the writes of one replica for which the application waits, until they are *stable*: all live members have
+ * acknowledged them. `stability.ts` describes the protocol.
  *
- * The node asks for the oldest write only. An acknowledgement also covers the later writes that the member has, so
- * concurrent waits share their messages.
+ * At first, the node asks the members only for the oldest awaited write. A member acknowledges all writes of the
+ * replica that it has, including later ones. So several concurrent waits share their messages.
  */
 import type { LaggingMember } from "../../errors.ts"
 import { earlier, isAfter, type Time, zero } from "../clock/timestamp.ts"
@@ -18,6 +19,7 @@ const maxNamed = 8
 
 export type OnProgress = (progress: Progress) => void
 
+/** One wait of the application for a write. */
 interface Watch {
   readonly write: Dot
   readonly onProgress: OnProgress
@@ -62,7 +64,8 @@ export class AwaitedWrites {
   receive(member: Member, acknowledgement: Acknowledgement): void {
     this.#acknowledgements.set(member.id, acknowledgement)
     this.#update(member)
-    // name the last member at once, because the wait may end before the next interval
+    // If only one member is left, report its name immediately, because the wait may time out before the next periodic
+    // report.
     if (this.#lacking.size === 1 && this.watches.length > 0) this.#report(this.watches[0]!)
   }
 
@@ -88,7 +91,7 @@ export class AwaitedWrites {
     this.#endStable(oldest)
     this.#asked = this.watches[0]?.write
     if (this.#asked === undefined) return
-    // the write must not wait for `batchInterval`
+    // Publish the pending writes now, so that the awaited write is not delayed by `batchInterval`.
     this.#collection.publishBatch()
     for (const member of this.#context.members.live.values()) this.#update(member)
   }
@@ -133,7 +136,7 @@ export class AwaitedWrites {
     }
   }
 
-  /** Records whether a member lacks the asked write. Asks the member, unless a request is already on its way. */
+  /** Records whether a member lacks the write `#asked`. If so, sends it a request, unless one is already on its way. */
   #update(member: Member): void {
     if (this.#asked === undefined || !isAfter(this.#asked, this.acknowledgedUntil(member))) {
       this.#lacking.delete(member.id)

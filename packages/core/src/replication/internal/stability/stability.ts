@@ -1,9 +1,15 @@
 /**
  * Finds out when a write is stable, which means that all live members have it.
  *
- * The node that waits asks each member directly. A member answers as soon as it has stored the write. The link to a
- * live member can be missing, so the node repeats its request through two other members. The protocol is silent
- * while no node waits.
+ * ```text
+ * waiting node                           member
+ *   StabilityRequest: replica, time  ->
+ *                                    <-  StabilityResponse: "I have all writes of this replica up to this time"
+ * ```
+ *
+ * The waiting node asks each member directly. A member answers as soon as it has stored the write. The direct link to a
+ * live member can be broken, so the node also sends its repeated requests through two other members. The protocol sends
+ * no messages while no node waits. `awaitedWrites.ts` tracks the answers.
  */
 import { attempt } from "../../../internal/bytes.ts"
 import { RecentMap } from "../../../internal/recentMap.ts"
@@ -23,7 +29,9 @@ type Answer = typeof StabilityResponse.Type
 /** Milliseconds after which a node asks a member again whether it has a write. */
 const askInterval = 250
 
-/** Maximum number of requests that wait for a write. A member repeats a request that this node has dropped. */
+/**
+ * Maximum number of requests that wait for a write to arrive. It is safe to drop one, because its sender repeats it.
+ */
 const maxPending = 1024
 
 /** A node reports `Refusing` for this many milliseconds after it has refused an entry. */
@@ -88,7 +96,10 @@ export class Stability {
     for (const awaited of this.#awaited.values()) awaited.remove(onProgress)
   }
 
-  /** Waits for the corrected writes instead, after this node has corrected the times of its writes. */
+  /**
+   * Moves each watch to the write that replaces the watched one. Call it after this node has written its entries again
+   * with corrected times, because its clock was wrong.
+   */
   replaceSuccessors(): void {
     const watches = [...this.#awaited.values()].flatMap(({ watches }) => watches)
     this.#awaited.clear()
@@ -130,7 +141,8 @@ export class Stability {
     const key = `${member.id} ${request.from} ${write.replica.key}`
     const copy = { ...request, replica: write.replica.bytes }
     const pending = { member, request: copy, write, expiresAt: now + 4 * askInterval }
-    // the write is usually on its way, so explain the delay only when the member asks again
+    // A missing write is usually on its way, so do not answer the first request for it yet. If the member asks again,
+    // tell it which writes this node has so far, and why the others may be missing.
     if (this.#pending.has(key) && !this.#has(write)) this.#answer(pending)
     this.#pending.set(key, pending)
   }

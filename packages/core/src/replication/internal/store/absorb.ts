@@ -1,4 +1,7 @@
-/** Merges another store of a collection into the store that the node is about to open. */
+/**
+ * Merges ("absorbs") another store of a collection into the store that the node is about to open. The other store is
+ * typically the copy of a process that has ended.
+ */
 import * as Array from "effect/Array"
 import * as Effect from "effect/Effect"
 import { fromText, toText } from "../../../internal/bytes.ts"
@@ -12,14 +15,14 @@ import { mergeMetadata, mergeRecords } from "./storeMerge.ts"
 /** Number of keys after which other fibers can run. It also limits the size of a commit. */
 const chunkSize = 1024
 
-/** Returns undefined for damaged metadata, and for another kind of collection. */
+/** Decodes the metadata of a store. Returns undefined if they are damaged, or belong to another kind of collection. */
 const metadataOf = ({ isConsistent, meta }: Recovered, kind: CollectionKind): Metadata | undefined => {
   const isMap = kind._tag === "lww"
   const versions = new VersionVector()
   if (meta === undefined) return { isMap, versions, watermark: zero, clock: zero, replica: replicaId("none", 0) }
   const metadata = unpackMetadata(meta)
   if (metadata?.isMap !== isMap) return undefined
-  // a lost entry must not look like a deleted one
+  // Use an empty version vector if the store has lost entries. Otherwise a lost entry would look like a deleted one.
   return isConsistent ? metadata : { ...metadata, versions }
 }
 
@@ -31,7 +34,9 @@ const recordsOf = Effect.fnUntraced(function*({ entries }: Recovered) {
   return records
 })
 
-/** Returns whether `target` now contains all of `other`. It is safe to repeat this after a crash. */
+/**
+ * Merges `other` into `target`, and returns whether that has succeeded. It is safe to repeat the merge after a crash.
+ */
 export const absorb = Effect.fnUntraced(function*(kind: CollectionKind, target: CollectionStore, other: Recovered) {
   const own = yield* target.load
   const ours = metadataOf(own, kind)

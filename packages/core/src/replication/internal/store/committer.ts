@@ -12,7 +12,7 @@ const retries = Schedule.min([Schedule.exponential(100), Schedule.spaced("1 seco
  * Starts a fiber that stores commits until the scope closes. Returns a function that adds a commit. A commit that fails
  * is retried until it succeeds.
  *
- * @param done runs `commit.done` within a step
+ * @param done calls `commit.done` inside the node's state machine
  */
 export const makeCommitter = Effect.fnUntraced(function*(
   collection: string,

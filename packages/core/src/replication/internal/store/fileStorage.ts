@@ -1,5 +1,9 @@
 /**
- * Stores the frames of a collection in files. A directory contains logs, to which commits are appended, and snapshots.
+ * Stores the write-ahead log of a collection in files. A directory contains logs, to which commits are appended, and
+ * snapshots. Both consist of frames (`frames.ts`).
+ *
+ * Each log ends with an *end mark*, a frame which proves that the file was not truncated. The next commit overwrites
+ * the mark, and writes a new one after itself. A finished log is *sealed*: its end mark says that another log follows.
  */
 import * as ByteSize from "effect/ByteSize"
 import * as Effect from "effect/Effect"
@@ -77,7 +81,8 @@ export const make = Effect.fnUntraced(function*(
   const logName = (number: number) => `${prefix}${digits(number)}.log`
   const snapshotName = (number: number) => `${prefix}${digits(number)}.snapshot`
   const lock = yield* FileLock.make(fs, pathOf(`${prefix}lock`))
-  // the logs stay open until the write-ahead log has made its last check
+  // Open the logs in a scope that is created now, and so closes late. They must stay open until the write-ahead log has
+  // checked them in its finalizer.
   const scope = yield* Scope.fork(yield* Effect.scope)
   let log: OpenLog | undefined
 
@@ -156,7 +161,7 @@ export const make = Effect.fnUntraced(function*(
   return {
     marksEnd: true,
     read: Effect.gen(function*() {
-      // a node must be able to start even if the disk is full
+      // Ignore a full disk here, because a node must be able to start and read its data even then.
       yield* Effect.catchIf(prepare, isFull, () => Effect.void)
       const pieces = yield* listed
       const read = (kind: string) =>

@@ -1,4 +1,7 @@
-/** Stores the frames of a collection in a `KeyValueStore`. Each commit and each part of a snapshot has its own key. */
+/**
+ * Stores the write-ahead log of a collection in a `KeyValueStore`. Each commit and each part of a snapshot is one frame
+ * (`frames.ts`), and has its own key.
+ */
 import * as Bytes from "effect/Bytes"
 import * as Effect from "effect/Effect"
 import type { KeyValueStore, KeyValueStoreError } from "effect/persistence/KeyValueStore"
@@ -29,9 +32,12 @@ export const make = (
   /** The highest commit number that this process has found in the store, or has tried to write. */
   let last = 0
   let hasRead = false
-  /** The keys that the store must have. Each inspection checks the first one, and moves it to the end. */
+  /**
+   * The keys that the store must have. Each call of `inspect` checks that the first one exists, and moves it to the
+   * end.
+   */
   const expected = new Set<string>()
-  /** The last key that was written. An older copy of the store lacks this key, so each inspection checks it. */
+  /** The last key that was written. An older copy of the store lacks this key, so each call of `inspect` checks it. */
   let latest: { readonly number: number; readonly key: string } | undefined
 
   const expect = (number: number, key: string) => {

@@ -19,13 +19,19 @@ const setGroupBit = 0o2000
 
 const isStoreFile = (name: string): boolean => /@(lock|\d{15}\.(log|snapshot|tmp)(\.damaged)?)$/.test(name)
 
-/** The volume of a container, such as an `emptyDir`, is open to all users, but other containers cannot reach it. */
+/**
+ * Returns whether a directory looks like the volume of a container, such as an `emptyDir`. All users can write to such
+ * a volume, but that is safe, because other containers cannot reach it.
+ */
 const isVolume = ({ dev, mode, uid }: FileSystem.File.Info, parent: FileSystem.File.Info): boolean =>
   Option.contains(uid, 0) && ((mode & setGroupBit) !== 0 || dev !== parent.dev && (mode & stickyBit) === 0)
 
-/** Fails if each user of the machine could add data to the store, which the node would pass on to its cluster. */
+/**
+ * Fails if all users of the machine can write to the directory. Any of them could then add data to the store, and the
+ * node would pass those data on to its cluster.
+ */
 export const refuseOpen = Effect.fnUntraced(function*(fs: FileSystem.FileSystem, path: Path.Path, directory: string) {
-  // on Windows, the mode says nothing about other users
+  // Skip the check on Windows, where the mode says nothing about other users.
   if (path.sep === "\\") return
   const isOpen = yield* Effect.match(Effect.all([fs.stat(directory), fs.stat(path.join(directory, ".."))]), {
     onFailure: () => false,
@@ -43,8 +49,9 @@ export const refuseOpen = Effect.fnUntraced(function*(fs: FileSystem.FileSystem,
 })
 
 /**
- * Takes all permissions of other users from existing files, for example from a restored backup. The directory keeps
- * its mode if it also has other files, or if it belongs to another user, as a mounted volume does.
+ * Removes all permissions of other users from the existing files of a store, which may come from a restored backup. The
+ * function does the same for the directory, unless it also has other files or belongs to another user, as a mounted
+ * volume does.
  */
 export const restrict = Effect.fnUntraced(function*(fs: FileSystem.FileSystem, path: Path.Path, directory: string) {
   const restrictOne = Effect.fnUntraced(function*(file: string) {

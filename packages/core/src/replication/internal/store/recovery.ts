@@ -1,6 +1,7 @@
 /**
  * Restores the contents of a collection from the latest intact snapshot, and from the commits after it. Uses all data
- * that are intact, and reports everything that is missing or damaged.
+ * that are intact, and reports everything that is missing or damaged. `frames.ts` defines the frames of logs and
+ * snapshots, including the *end mark*, which is the last frame of a log file.
  */
 import { Malformed } from "../../../internal/bytes.ts"
 import { isReadable, storeVersion } from "../../../internal/formatVersion.ts"

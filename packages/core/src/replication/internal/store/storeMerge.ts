@@ -1,5 +1,6 @@
 /**
- * Merges two stores of one collection, by the same rules for deletes as two members: see `../deletes/tombstoneCollector.ts`.
+ * Merges two stores of one collection. Deletes follow the same rules as between two members: see
+ * `../deletes/tombstoneCollector.ts`.
  *
  * @pure
  */
@@ -30,7 +31,10 @@ const mergeStates = (states: States<unknown>): MergeRecords => (own, other) => {
   return merged === decoded[0] ? own : states.encode(merged) ?? "Malformed"
 }
 
-/** A dropped entry and a remembered delete count as tombstones with the same version. */
+/**
+ * Decodes a record of a map. Two special records also stand for a deleted key: a dropped entry and a remembered delete.
+ * The function returns them as tombstones with the same version.
+ */
 const readValue = (record: Uint8Array, { versions }: Metadata): VersionedValue | "Malformed" => {
   const dropped = unpackDropped(record, versions, 0)
   if (dropped !== undefined) return { ...dropped.entry, value: undefined }
@@ -54,7 +58,10 @@ const mergeValues = (ours: Metadata, theirs: Metadata): MergeRecords => {
 export const mergeRecords = (kind: CollectionKind, ours: Metadata, theirs: Metadata): MergeRecords =>
   kind._tag === "crdt" ? mergeStates(kind.states) : mergeValues(ours, theirs)
 
-/** Store the result only after all merged records, because it claims the writes of both stores. */
+/**
+ * Merges the metadata of two stores. Commit the result only after all merged records, because its version vector claims
+ * that the store has the writes of both.
+ */
 export const mergeMetadata = (ours: Metadata, theirs: Metadata): Uint8Array => {
   const versions = ours.versions.clone()
   versions.merge(theirs.versions)

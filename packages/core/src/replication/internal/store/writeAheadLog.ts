@@ -13,7 +13,10 @@ import { findForeign, type Found, type Loss, recover } from "./recovery.ts"
 
 /** Storage for the frames of one collection. */
 export interface LogStorage<E> {
-  /** Whether a log can have several commits, and ends with an end mark. If false, each commit is a separate log. */
+  /**
+   * Whether a log can have several commits, and ends with an *end mark*: a frame which proves that nothing was cut off.
+   * If false, each commit is a separate log.
+   */
   readonly marksEnd: boolean
   /** Reads all pieces. Fails if the storage detects that another process uses it. */
   readonly read: Effect.Effect<Found, E>
@@ -22,7 +25,9 @@ export interface LogStorage<E> {
    * overwrite the end mark.
    */
   readonly resume: (name: string, size: number, next: number) => Effect.Effect<void, E>
-  /** Starts a new log, and seals the previous one. The first commit in the new log will have this number. */
+  /**
+   * Starts a new log, and marks the previous one as finished. The first commit in the new log will have this number.
+   */
   readonly begin: (number: number) => Effect.Effect<void, E>
   /**
    * Appends a commit, and completes when it is durable. After a failure, the next commit overwrites the incomplete one.
@@ -163,7 +168,10 @@ export const open = Effect.fnUntraced(function*<E>(
     changed = undefined
   }).pipe(Effect.retry({ times: maxRepeats, while: isMissing }))
 
-  /** Checks that the next process will get all commits. An inspection does not see each change within a piece. */
+  /**
+   * Reads all pieces back and repairs them if necessary, so that the next process will get all commits. `inspect` alone
+   * is not enough, because it does not detect every change within a piece.
+   */
   const verify = Effect.gen(function*() {
     yield* repair
     const stored = yield* recoverFrom(collection, yield* storage.read, storage.marksEnd)

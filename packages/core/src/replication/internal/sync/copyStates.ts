@@ -1,4 +1,14 @@
-/** Asks members for the state of their copies of collections. A question travels in a datagram, or in a shared request. */
+/**
+ * Asks members for the state of their copy of a collection, and answers the same question from other members. The state
+ * tells whether the copy is absent, still syncing or synced. It also has a digest, which is equal for equal copies.
+ *
+ * ```text
+ * in a datagram:      ReplicaStateQuery (one collection)          ->   <- ReplicaStateReply
+ * over a connection:  ReplicaStatesRequest (several collections)  ->   <- ReplicaStatesResponse
+ * ```
+ *
+ * The node has at most one open request for each member. Questions that arise in the meantime share the next request.
+ */
 import { Writer } from "../../../internal/bytes.ts"
 import { RecentMap } from "../../../internal/recentMap.ts"
 import type { KernelContext } from "../../../node/kernel.ts"
@@ -27,7 +37,7 @@ export class CopyStates {
   readonly #node: KernelContext<Message>
   /** Returns a collection, unless the node is still loading it. */
   readonly #loaded: (name: string) => ReplicatedCollection | undefined
-  /** The last question in a datagram, by collection and member. */
+  /** The callback of the last unanswered `ReplicaStateQuery`, by collection and member. */
   readonly #unanswered = new RecentMap<string, Question["complete"]>(maxUnanswered, (complete) => complete(undefined))
   /** For each member with an open request: the questions for the next request. */
   readonly #waiting = new Map<string, Array<Question>>()
@@ -43,8 +53,10 @@ export class CopyStates {
   }
 
   /**
-   * Returns the summary of this node's copy, with the watermark in place of the version vector. Vectors can stay
-   * different although the entries are equal. The watermark shows whether a copy knows of further deletes.
+   * Returns the digest of this node's copy. The digest is the summary that anti-entropy uses, with one change: the hash
+   * of the version vector is replaced by the watermark, which is the time of the latest removed tombstone. The vector
+   * is left out because vectors can stay different although the entries are equal. The watermark shows whether one copy
+   * knows of more deletes than the other.
    */
   #digestOf(name: string): Uint8Array | undefined {
     const collection = this.#loaded(name)
@@ -63,7 +75,10 @@ export class CopyStates {
     return state && { ...state, isEqual: own?.every((byte, index) => byte === state.digest![index]) === true }
   }
 
-  /** Sends one datagram, and has no timeout. A late answer completes the next question about the same copy. */
+  /**
+   * Asks a member in a single datagram. This function has no timeout. If the caller asks again about the same copy, a
+   * late answer to the first question completes the second one.
+   */
   askByDatagram(name: string, peer: Peer, complete: Question["complete"]): void {
     this.#unanswered.get(`${name} ${peer.id}`)?.(undefined)
     this.#unanswered.set(`${name} ${peer.id}`, complete)
@@ -79,7 +94,7 @@ export class CopyStates {
     this.#unanswered.delete(`${collection} ${peer.id}`)
   }
 
-  /** The state is undefined if the member does not answer. */
+  /** Asks a member over a connection. `complete` gets `undefined` if the member does not answer. */
   ask(name: string, peer: Peer, complete: Question["complete"]): void {
     const waiting = this.#waiting.get(peer.id)
     if (waiting === undefined) this.#send(peer, [{ name, complete }])

@@ -1,13 +1,21 @@
 /**
- * The sessions of a first sync and of a hand-over. Unlike those of anti-entropy, they are never skipped, and they
- * report whether they were complete.
+ * Runs the *exchanges* of a first sync and of a hand-over. An exchange is a session in which two nodes reconcile a
+ * collection (`../antiEntropy/session.ts`), and which is repeated if necessary. Unlike a session of anti-entropy, an
+ * exchange is never skipped, and it reports whether it was complete.
  */
 import type { Peer } from "../../../node/Protocol.ts"
 import { Session } from "../antiEntropy/session.ts"
 import type { ReplicatedCollection } from "../collection/collection.ts"
 import type { ReplicaContext } from "../context.ts"
 
-/** `Fetch` needs a synced peer, and `Merge` any peer. `Give` needs a peer that refuses no entry. */
+/**
+ * The purpose of an exchange:
+ *
+ * - `Fetch` loads the data for a first sync. It fails if the peer has not completed its own first sync.
+ * - `Merge` merges the copies of two nodes during a first sync. The peer does not have to be synced.
+ * - `Give` hands this node's data over to the peer, before the collection closes. It fails if the peer refuses an
+ *   entry.
+ */
 export type Purpose = "Fetch" | "Merge" | "Give"
 
 export interface Exchange {
@@ -17,11 +25,13 @@ export interface Exchange {
   readonly complete: (isComplete: boolean) => void
 }
 
+/** Maximum number of exchanges that run at the same time. Further ones wait in a queue. */
 const maxRunning = 16
 
 /**
- * A session is repeated if entries have vanished before their transfer. In a map whose entries expire all the time,
- * that can happen in each session. So the last one counts as complete.
+ * Maximum number of sessions in one exchange. A session is repeated if the peer has refused entries, or if entries were
+ * removed before they could be transferred. In a map whose entries expire all the time, that can happen in every
+ * session. So the exchange counts as complete after the last one.
  */
 const maxSessions = 3
 
@@ -48,11 +58,15 @@ export class Exchanges {
     return [...this.#running.keys()].some((exchange) => exchange.name === name && exchange.purpose === "Fetch")
   }
 
-  /** Returns whether any exchange has advanced in the last milliseconds. All count, because they share the links. */
+  /**
+   * Returns whether any exchange has made progress in the last `millis` milliseconds. The exchanges of all collections
+   * count, because they share the network links.
+   */
   hasProgressed(millis: number): boolean {
     const { node, now } = this.#context
     const since = now - millis
-    // on a slow link, one response can take minutes
+    // On a slow link, one response can take minutes. So it also counts as progress if bytes arrive from a peer whose
+    // response is still outstanding.
     return this.#progressAt > since
       || [...this.#running].some(([{ peer }, sentAt]) => sentAt < since && node.isHeardSince(peer, since))
   }
@@ -71,9 +85,10 @@ export class Exchanges {
     this.#running.set(exchange, this.#context.now)
     session.run((response) => {
       this.#running.set(exchange, this.#context.now)
-      // a peer that only opens sessions makes no progress
+      // Do not count `SessionOpened` as progress, because a peer may open one session after another, and never send
+      // entries.
       if (response?._tag === "ReconcileResponse") this.#progressAt = this.#context.now
-      // the peer may have restarted since it has reported its state
+      // Abort a fetch if the peer is no longer synced. It may have restarted since it reported its state.
       const isUseless = exchange.purpose === "Fetch" && response?._tag === "SessionOpened" && response.syncing === true
       return !isUseless && this.#collections.get(exchange.name) === collection
     }, (outcome) => {

@@ -1,4 +1,10 @@
-/** The life of this node's copies of collections, from the first sync to the hand-over. */
+/**
+ * Manages the start and the end of this node's copies of collections.
+ *
+ * A copy begins with the *first sync*, which loads the data of the cluster. Reads wait at a `SyncGate` until it is
+ * complete. A copy ends with the *hand-over*, which gives its data to a member that stays in the cluster. This module
+ * also provides the state of each copy, for which other members ask during their own first sync and hand-over.
+ */
 import * as Effect from "effect/Effect"
 import { within } from "../../../internal/pause.ts"
 import { RecentMap } from "../../../internal/recentMap.ts"
@@ -12,9 +18,13 @@ import type { CollectionHandle } from "../collection/collectionHandle.ts"
 import type { ReplicaMachine } from "../machine.ts"
 import type { CopyState } from "./copyStates.ts"
 
+/** Maximum number of closed collections whose names the node remembers. */
 const maxClosed = 4096
 
-/** A restart that discards the entries also discards the members. They have this many milliseconds to return. */
+/**
+ * How long the node waits for another member before it repeats a first sync, in milliseconds. The wait is necessary
+ * because a restart that discards the entries also discards the list of members.
+ */
 const rejoinTimeout = 2000
 
 export const makeLocalCopies = Effect.gen(function*() {
@@ -24,12 +34,15 @@ export const makeLocalCopies = Effect.gen(function*() {
   const membership = yield* Membership
   const rejoined = within(rejoinTimeout, Effect.ignore(membership.awaitMembers(2)))
   const gates = new Map<string, SyncGate>()
-  /** The number of times that this node has told a member the state of each collection. */
+  /**
+   * How often this node has told a member the state of each collection. The count is part of `revision`, so that the
+   * node repeats an early hand-over if it has answered a member since then.
+   */
   const answers = new WeakMap<SyncGate, number>()
   /** The collections that are closing or closed. Usually the node leaves soon afterwards. */
   const closed = new RecentMap<string, true>(maxClosed)
 
-  /** Call this function before the store loads, so that other members wait for the stored data. */
+  /** Registers a copy. Call this function before the store loads, so that other members wait for the stored data. */
   const add = Effect.fnUntraced(function*(handle: CollectionHandle, attached: Attached<ReplicaMachine>) {
     const { name } = handle
     const scope = yield* Effect.scope
@@ -76,6 +89,9 @@ export const makeLocalCopies = Effect.gen(function*() {
       const copy = gate === undefined ? "Absent" : gate.isSynced() ? "Synced" : "Syncing"
       return { copy, isLeaving: lifecycle.isLeaving() || closed.has(name), ...lifecycle.isPlain && { isPlain: true } }
     },
+    /**
+     * Returns whether the first sync of a collection is running and not failing. Anti-entropy then opens no session.
+     */
     isReserved: (name: string): boolean => {
       const gate = gates.get(name)
       return gate !== undefined && !gate.isSynced() && !gate.isFailing()

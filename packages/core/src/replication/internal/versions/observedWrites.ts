@@ -1,5 +1,5 @@
 /**
- * Tracks which writes of each replica a node has observed.
+ * Tracks which writes of each replica a node has observed. A replica is one process of a node.
  *
  * For each replica, the version vector `observed` holds the time up to which the node has observed *all* of that
  * replica's writes. A write counts as observed if the node has it, has a later write to the same key, or has already
@@ -9,8 +9,8 @@
  * - A rumor continues the known writes of its replica without a gap. Each rumor contains the time of the write before
  *   it. If a rumor arrives out of order, the node remembers it until the missing rumors have arrived or anti-entropy
  *   has filled the gap.
- * - A session with a peer has ended, and this node has accepted all of the peer's entries: see
- *   {@link ObservedWrites.confirm}.
+ * - A session with a peer has ended, and this node has accepted all of the peer's entries: see {@link
+ *   ObservedWrites.confirm}.
  *
  * The node sends the vector `committed` to other nodes. With a durable store, this vector includes only writes that are
  * stored, so that it is still true after a crash.
@@ -82,15 +82,17 @@ export class ObservedWrites {
    * Returns the part of a peer's version vector that this node can trust. Call it after a session in which this node
    * has accepted all of the peer's entries.
    *
-   * Members do not lie, but a vector can be wrong: its floor also covers old writes that the peer has never received
-   * (`vectorFolding.ts`). A node that adopted such a vector would report live entries as deleted, and would pass the
-   * mistake on. This node therefore accepts a time only if a second member has reported the same time or a later one.
+   * Members do not lie, but a vector can be wrong. Its *floor* is a single time that replaces the rows of former
+   * writers (`vectorFolding.ts`), and it also covers old writes that the peer has never received. A node that adopted
+   * such a vector would report live entries as deleted, and would pass the mistake on. This node therefore accepts a
+   * time only if a second member has reported the same time or a later one.
    *
-   * A deleted key could return if this node waited for a second member that does not exist. So the peer alone is
-   * enough in these cases, except for times in the future:
+   * A deleted key could return if this node waited for a second member that does not exist. So the peer alone is enough
+   * in these cases, except for times in the future:
    *
    * - The peer is the writer.
-   * - The writer is no longer a member, or is a former process of this node. Only the peer may still know it.
+   * - The writer is no longer a member, or is a former process of this node. The peer may then be the only node that
+   *   still knows the writer.
    * - The cluster has no third member.
    *
    * @param self the replica of this node

@@ -1,5 +1,6 @@
 /**
- * Shortens the version vectors in session messages. Most rows belong to former writers, and are equal at all nodes.
+ * Shortens the version vectors in session messages. A vector has one row for each replica that has written. Most rows
+ * belong to processes that have ended, and are equal at all nodes.
  *
  * A partial vector contains the rows that may differ, and the hash of the whole vector. The receiver takes the other
  * rows from its own vector. It uses the result only if the hash matches.
@@ -11,7 +12,10 @@ import { type Dot, packDots, VersionVector } from "./versionVector.ts"
 /** A replica that has written within this many milliseconds may have writes in transit. */
 const activeTime = 60_000
 
-/** Minimum number of omitted rows. A smaller saving is not worth the risk of a second request. */
+/**
+ * Minimum number of omitted rows. If the receiver cannot complete a partial vector, it needs a second request. A
+ * smaller saving is not worth that risk.
+ */
 const minOmitted = 8
 
 /** The fields of a message that contain a version vector. */
@@ -21,7 +25,11 @@ export interface PackedVersions {
   readonly versionsHash?: number
 }
 
-/** @param theirs the vector of the receiver. If it is unknown, this function assumes that it equals `own` */
+/**
+ * Encodes a vector, as a partial vector if that omits enough rows.
+ *
+ * @param theirs the vector of the receiver. If it is unknown, this function assumes that it equals `own`
+ */
 export const packVersions = (own: VersionVector, clock: ReplicaClock, theirs = own): PackedVersions => {
   if (theirs.size < minOmitted) return { versions: own.pack() }
   const activeSince = clock.ago(activeTime)

@@ -1,12 +1,16 @@
 /**
- * Removes former writers from the version vector, so that sessions and commits do not grow with the age of the cluster.
+ * Prunes the version vector, so that sessions and commits do not grow with the age of the cluster.
+ *
+ * The vector has one row for each process that has written. To *fold* the vector means to replace its oldest rows with
+ * a single time, the *floor*. All writes up to the floor count as observed. For example, folding the first two rows of
+ * `{ a: 10, b: 20, c: 90 }` gives the floor 20 and the row `{ c: 90 }`.
  *
  * The wall clock is divided into periods. In each period, a node folds the rows that were older than the retention when
  * the period began (`VersionVector.fold`). Nodes with equal vectors get equal results, so they need no messages.
  *
- * The floor of a folded vector also covers old writes that the node has never received. If such a write arrives after
- * all, the node can mistake it for a deleted one. So a map that has had deletes keeps the rows of the last
- * `formerWriters`. Beyond those, {@link VectorFolding.isUnshared} lets the writer correct the mistake.
+ * The floor also covers old writes that the node has never received. If such a write arrives after all, the node can
+ * mistake it for a deleted one. So a map that has had deletes keeps its latest old rows, as many as the setting
+ * `formerWriters` says. If the mistake still happens, `VectorFolding.isUnshared` lets the writer notice and correct it.
  */
 import { atMillis, isAfter, later, type Time, zero } from "../clock/timestamp.ts"
 import type { ReplicaContext } from "../context.ts"
@@ -35,7 +39,7 @@ export class VectorFolding {
   /** The highest floor that a peer has reported since then. */
   #peerFloor: Time = zero
 
-  /** @param needsRows returns whether the vector must keep the rows of the last `formerWriters` */
+  /** @param needsRows returns whether the vector must keep `formerWriters` old rows, instead of only `minKeptRows` */
   constructor(context: ReplicaContext, writes: ObservedWrites, needsRows: () => boolean) {
     this.#needsRows = needsRows
     this.#context = context
@@ -49,7 +53,7 @@ export class VectorFolding {
     const { clock, members, now, settings: { retention } } = this.#context
     const period = this.#periodOf(clock.ago(0).millis)
     if (period === this.#period || now < this.#startsAt) return
-    // a node that has members needs their clocks to check its own
+    // Do not fold before this node has checked its clock against the clocks of the members, if there are any.
     if (!clock.members.isKnown && members.size > 0) return
     this.#period = period
     const { hash } = this.#writes.observed
@@ -90,7 +94,10 @@ export class VectorFolding {
     this.#peerFloor = later(this.#peerFloor, floor)
   }
 
-  /** Returns whether peers have folded past a write that this node made while it was cut off from all of them. */
+  /**
+   * Returns whether a write of this node is covered by the floor of a peer, although no peer may have received it. This
+   * happens if the node made the write while it was cut off from all peers for longer than the retention.
+   */
   isUnshared(write: Time): boolean {
     const { clock, settings: { retention } } = this.#context
     return isAfter(write, this.#comparedAt) && !isAfter(write, this.#peerFloor) && isAfter(clock.ago(retention), write)

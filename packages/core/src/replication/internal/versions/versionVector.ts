@@ -203,7 +203,10 @@ export class VersionVector {
     for (const row of this.#rows.values()) if (isAfter(row, limit)) this.#set(row, to)
   }
 
-  /** Replaces the replicas that have not written after `since` with a floor, except the last `keptRows`. */
+  /**
+   * Prunes the vector: removes the replicas that have not written after `since`, and raises the floor to their last
+   * write. The `keptRows` most recent of these replicas stay in the vector.
+   */
   fold(since: Time, keptRows: number): void {
     const last = this.#byTime().filter((row) => !isAfter(row, since)).at(-keptRows - 1)
     if (last !== undefined) this.raiseFloor(last)

@@ -1,4 +1,8 @@
-/** Hands the batches and gaps of a topic to the subscribers of each channel. */
+/**
+ * Hands the batches and gaps of a topic to the subscribers of each channel. A _batch_ is a group of messages that has
+ * arrived as one rumor. A _gap_ tells a subscriber that it may have missed messages. A _channel_ is a named part of a
+ * topic, such as one chat room. Each subscriber has its own buffer, an `Inbox`.
+ */
 import * as Effect from "effect/Effect"
 import type * as Scope from "effect/Scope"
 import type * as Stream from "effect/Stream"
@@ -74,7 +78,10 @@ export class Channels<A> {
     }
   }
 
-  /** Reports batches that have not arrived. They can have had messages of any channel. */
+  /**
+   * Reports batches that have not arrived. All channels get the gap, because the batches can have had messages of any
+   * channel.
+   */
   reportGap(bornAt: number, cause: GapCause): void {
     if (bornAt < this.since) return
     const { node, topic } = this.#options
@@ -134,7 +141,7 @@ export class Channels<A> {
       (): Effect.Effect<ReadonlyArray<Element.Message<A> | B>, E, R> => {
         const [kind] = ready
         if (typeof kind === "string") {
-          // the gap stays until its handler has succeeded
+          // Remove the gap only after its handler has succeeded, so that a retry of the stream runs the handler again.
           const remove = Effect.sync(() => ready.splice(0, countWhile((part) => part === kind)))
           return Effect.tap(onGap({ _tag: "Gap", kind }), remove)
         }

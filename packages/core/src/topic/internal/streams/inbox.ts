@@ -1,4 +1,7 @@
-/** The buffer of one subscriber of a topic. */
+/**
+ * The buffer of one subscriber of a topic. It holds _batches_, which are groups of messages that have arrived together,
+ * and _gaps_, which tell the subscriber that it may have missed messages.
+ */
 import type * as Effect from "effect/Effect"
 import type { Rumor } from "../../../broadcast/Strategy.ts"
 import { RingBuffer } from "../../../internal/ringBuffer.ts"
@@ -31,10 +34,13 @@ export type Part<A> = ReadonlyArray<Element.Message<A>> | Element.Gap["kind"]
 
 export const countOf = ({ runs }: Delivery<unknown>): number => runs.reduce((sum, { count }) => sum + count, 0)
 
-/** A subscriber takes no further batch at once if it already has this number of messages. */
+/** One call of `take` adds no further batch once its result has this number of messages. */
 const maxTaken = 1024
 
-/** A subscriber is behind if its buffer is filled to this fraction. The rest is for the batches that are on their way. */
+/**
+ * A subscriber is _behind_ if its buffer is filled to this fraction, and `Watcher` may then slow the publishers down.
+ * The rest of the buffer is for the batches that are already on their way.
+ */
 const behindShare = 1 / 8
 
 const overflow: Gap = { _tag: "Gap", bornAt: Infinity, kind: "BufferFull" }
@@ -45,7 +51,7 @@ export interface Limits {
   /** Maximum total size of the batches, in bytes. The buffer always keeps the newest one, even if it is larger. */
   readonly maxBytes: number
   readonly onDrop: (delivery: Delivery<unknown>) => void
-  /** See `Watcher`. */
+  /** Runs an effect, and makes publishers wait until it has ended (back-pressure). See `Watcher`. */
   readonly holdBack: (effect: Effect.Effect<void>) => void
 }
 

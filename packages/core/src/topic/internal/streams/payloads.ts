@@ -38,9 +38,9 @@ export const makePayloads = <A>(schema: Schema.Codec<A, unknown>) => {
       const payloads = reader.feedSync(batch.subarray(start, end))
       if (payloads.length === count) return payloads
     } catch {
-      // the caller finds the invalid frame
+      // Ignore the error. The caller then decodes the frames one by one, and finds the invalid one.
     }
-    // a parser refuses all input after a failure
+    // Replace the parser, because it refuses all input after a failure.
     reader = parser(schema)
     return undefined
   }

@@ -1,18 +1,26 @@
 import * as Effect from "effect/Effect"
 
-/** A subscriber waits for something else than the CPU if it takes no batch in this many turns of the event loop. */
+/**
+ * If a subscriber takes no batch of messages in this many turns of the event loop, the watcher concludes that it waits
+ * for I/O or a timer, and not for the CPU.
+ */
 const maxIdleTurns = 1024
 
 /**
- * Slows publishers down while a subscriber is behind only because it needs the CPU. A node accepts a batch much faster
- * than a subscriber handles it, so a flood would otherwise fill the buffer of a healthy subscriber.
+ * Applies back-pressure: slows the publishers of a topic down while a subscriber is behind only because it needs the
+ * CPU. A node accepts a batch of messages much faster than a subscriber handles it, so a flood would otherwise fill the
+ * buffer (the _inbox_) of a healthy subscriber.
  *
- * A subscriber that waits for I/O or a timer delays nobody. The watcher counts turns, so it needs no clock.
+ * A subscriber that waits for I/O or a timer delays nobody. The watcher counts turns of the event loop, so it needs no
+ * clock.
  */
 export class Watcher {
   readonly #holdBack: (effect: Effect.Effect<void>) => void
   #isWatching = false
-  /** The value of `takes` at which the subscriber was last found waiting. */
+  /**
+   * `takes` counts how often the subscriber has read from its inbox. This is its value when the subscriber was last
+   * found waiting for I/O or a timer. The watcher ignores the subscriber until it has read again.
+   */
   #waitsAt = -1
 
   /** @param holdBack runs an effect, and makes publishers wait until it has ended */

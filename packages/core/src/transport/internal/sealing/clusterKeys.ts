@@ -1,4 +1,7 @@
-/** The cluster keys of a node. Only the configuration of the node changes them. */
+/**
+ * Parses and stores the cluster keys of a node. These are the shared secrets with which nodes seal (encrypt and
+ * authenticate) their traffic. Only the configuration of the node can change them, and never a peer.
+ */
 import { hkdf } from "@noble/hashes/hkdf.js"
 import { sha256 } from "@noble/hashes/sha2.js"
 import * as Arr from "effect/Array"
@@ -34,7 +37,8 @@ export const derive = (secret: Key["secret"], purpose: string, salt?: Uint8Array
 export const makeKey = (bytes: Uint8Array): Key => {
   const secret = Redacted.make(bytes)
   const hash = derive(secret, "key id")
-  // clear the first bit, so that a sealed datagram never begins with the magic byte of a plain frame
+  // A sealed datagram begins with the key id. Clear the first bit of the id, so that such a datagram never begins with
+  // 0xE6, the byte that marks an unencrypted datagram.
   return { id: Uint8Array.of(hash[0]! & 0x7f, hash[1]!), fingerprint: Hex.encode(hash.subarray(0, 16)), secret }
 }
 

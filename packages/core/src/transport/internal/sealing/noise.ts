@@ -13,13 +13,16 @@ import * as Bytes from "effect/Bytes"
 import { toUtf8 } from "../../../internal/bytes.ts"
 import type { Cipher, Keyed, KeyPair } from "../../Cipher.ts"
 
-/** The name has exactly the size of a hash, so it needs no padding. */
+/** Noise uses this name as the first handshake hash. It has exactly 32 bytes, so it needs no padding. */
 const protocolName = "Noise_NNpsk0_25519_AESGCM_SHA256"
 
 /** The size of all keys and hashes, in bytes. */
 export const keySize = 32
 
-/** A key encrypts this many messages, or at most 4 GiB. This is far below the limit of AES-GCM. */
+/**
+ * The key is replaced after this number of messages, which hold at most 4 GiB. This is far below the amount that
+ * AES-GCM can safely encrypt with one key.
+ */
 const rekeyAfter = 2 ** 16
 
 const noBytes = new Uint8Array(0)
@@ -78,7 +81,8 @@ export class Handshake {
   constructor(cipher: Cipher["Service"], prologue: Uint8Array, psk: Uint8Array) {
     this.#cipher = cipher
     this.#mixHash(prologue)
-    // this is MixKeyAndHash without its third output, which the token `e` replaces before any use
+    // This is `MixKeyAndHash` of the specification. Its third output, a cipher key, is not computed, because the token
+    // `e` replaces that key before it is used.
     this.#mixHash(this.#mixKey(psk))
   }
 

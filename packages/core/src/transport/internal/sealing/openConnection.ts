@@ -1,4 +1,7 @@
-/** A connection of the inner transport whose reader and writer have been acquired, so that a handshake can use them. */
+/**
+ * Helpers for a connection of the inner transport, which is the one that `SealedTransport` wraps. The reader and the
+ * writer are acquired only once, so that the handshake and the later traffic can both use them.
+ */
 import type { NonEmptyReadonlyArray } from "effect/Array"
 import * as Effect from "effect/Effect"
 import * as Socket from "effect/socket/Socket"
@@ -43,7 +46,10 @@ export const toSocket = (pull: Socket.Reader["pull"], writer: Socket.Writer): So
     writer: Effect.succeed(writer)
   })
 
-/** Returns the connection as a plain socket, which begins with the bytes that the caller has already read. */
+/**
+ * Returns the connection without encryption. Puts `bytes`, which the caller has already read, back in front of the
+ * unread bytes.
+ */
 export const unread = ({ certifies, pull, received, writer }: OpenConnection, bytes: Uint8Array): Connection => {
   const batches: Array<NonEmptyReadonlyArray<Uint8Array>> = [[bytes, received.take(received.size)]]
   const socket = toSocket(Effect.suspend(() => batches.length > 0 ? Effect.succeed(batches.pop()!) : pull), writer)

@@ -1,11 +1,19 @@
-/** The records of a sealed connection, without I/O. See "Records" and "Key proofs" in `docs/protocol.md`. */
+/**
+ * Encrypts and decrypts the bytes of a connection after its Noise handshake. This file does no I/O.
+ *
+ * The bytes travel in records. A record is a length of 2 bytes and an encrypted Noise message. It contains either data
+ * or key proofs. A key proof shows that its sender holds a certain cluster key, without revealing that key. With these
+ * proofs, a connection can stay open after the key of its handshake was removed.
+ *
+ * See "Records" and "Key proofs" in `docs/protocol.md`.
+ */
 import { timingSafeEqual } from "effect/crypto/Mac"
 import { ByteQueue } from "../../../internal/byteQueue.ts"
 import { tagSize } from "../../Cipher.ts"
 import { derive, type Key, keySize, maxKeys } from "./clusterKeys.ts"
 import type { Established, Role } from "./noise.ts"
 
-/** The first byte of a plaintext. */
+/** The types of records. The type is the first byte of the plaintext. */
 const types = { data: 0, keyProofs: 1 }
 
 const lengthSize = 2
@@ -18,7 +26,7 @@ const maxBodySize = maxMessageSize - tagSize - 1
 /** Holds a record during one synchronous call of the cipher. All connections share it, to avoid an allocation. */
 const scratch = new Uint8Array(maxMessageSize)
 
-/** Fills the range from `start` to `end` with bytes from the queue. Returns all bytes before `end`. */
+/** Moves bytes from the queue into `scratch`, from `start` to `end`. Returns the first `end` bytes of `scratch`. */
 const fillScratch = (queue: ByteQueue, start: number, end: number): Uint8Array => {
   for (let at = start; at < end;) {
     const piece = queue.takeUpTo(end - at)
@@ -28,7 +36,7 @@ const fillScratch = (queue: ByteQueue, start: number, end: number): Uint8Array =
   return scratch.subarray(0, end)
 }
 
-/** Removes `count` bytes from the queue. The result is valid only until the next use of `scratch`. */
+/** Removes `count` bytes from the queue and returns them. The result is valid only until the next use of `scratch`. */
 const borrow = (queue: ByteQueue, count: number): Uint8Array => {
   if (count === 0) return scratch.subarray(0, 0)
   const first = queue.takeUpTo(count)
@@ -95,7 +103,8 @@ export class Records {
     return false
   }
 
-  // with the hash and the role, a peer can neither relay a proof from another connection nor send one back
+  // Derives the proof of a key. The proof depends on the handshake hash, so a peer cannot reuse a proof from another
+  // connection. It also depends on the role, so a peer cannot send this node's own proof back.
   #proofOf(key: Key, role: Role): Uint8Array {
     return derive(key.secret, `${role} proof`, this.#noise.hash)
   }
@@ -104,7 +113,8 @@ export class Records {
     const queue = this.#unsealed
     for (const chunk of chunks) {
       queue.push(chunk)
-      // a large chunk ends its record, so that the peer need not join the next large chunk from two records
+      // End the record after a large chunk. Otherwise the next large chunk would begin in this record, and the peer
+      // would have to join it from two records.
       if (chunk.length > maxBodySize / 2) this.#drain(output, type)
     }
     this.#drain(output, type)

@@ -4,7 +4,10 @@ const capacity = 4096
 /** A message counts as a replay if it is this much older than the newest message, in microseconds. */
 const maxDelay = 30_000_000
 
-/** Accepts each timestamp of a session only once, in any order. */
+/**
+ * Detects replayed datagrams of one sender, by accepting each timestamp only once. The timestamps may arrive in any
+ * order, within the two limits above.
+ */
 export class ReplayWindow {
   /** All timestamps up to this one are refused. */
   #floor = -Infinity

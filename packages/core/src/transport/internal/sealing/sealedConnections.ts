@@ -1,4 +1,17 @@
-/** Opens and accepts sealed connections. See "Sealed handshake" in `docs/protocol.md`. */
+/**
+ * Opens and accepts sealed connections, which are encrypted and authenticated with a cluster key.
+ *
+ * A connection begins with a Noise handshake (see `noise.ts`):
+ *
+ * ```text
+ * initiator                                      responder
+ *   marker, version, key id, Noise message 1 ->
+ *                                            <-  marker, `accepted`, Noise message 2; or a refusal of 2 bytes
+ *   confirmation: an empty encrypted message ->
+ * ```
+ *
+ * `sealedSocket.ts` then carries the data. See "Sealed handshake" in `docs/protocol.md`.
+ */
 import * as Bytes from "effect/Bytes"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -28,7 +41,7 @@ import { refuse, type Sealing } from "./sealing.ts"
 /** The size of a Noise message with an ephemeral key and no payload. */
 const messageSize = keySize + tagSize
 
-/** The second byte of an answer that is no refusal. */
+/** The second byte of the responder's answer, if the responder does not refuse the connection. */
 const accepted = 0
 
 /** Tells the peer why this node refuses it. */
@@ -72,7 +85,10 @@ const initiate = Effect.fnUntraced(function*(sealing: Sealing, to: Address) {
   return yield* SealedSocket.make(sealing, to, inner, key, noise)
 })
 
-/** Closes the inner connection as soon as the handshake fails, because the scope of the caller may last. */
+/**
+ * Opens a sealed connection in a child scope. If the handshake fails, the child scope closes the underlying connection
+ * immediately, because the scope of the caller may stay open for a long time.
+ */
 const connect = (sealing: Sealing, to: Address) =>
   Effect.acquireUseRelease(
     Effect.flatMap(Effect.scope, (scope) => Scope.fork(scope)),
@@ -86,7 +102,10 @@ const connect = (sealing: Sealing, to: Address) =>
 // responder
 // -----------------------------------------------------------------------------
 
-/** Runs the handshake after its first byte. Returns `undefined` for a refused peer. */
+/**
+ * Runs the responder's side of the handshake. The caller has already read the first byte. Returns `undefined` if the
+ * peer is refused.
+ */
 const respond = Effect.fnUntraced(function*(sealing: Sealing, from: Address, inner: OpenConnection, tell: Tell) {
   const sendRefusal = (reason: "UnknownKey" | "ForeignVersion", detail: string, mayBeScan: boolean) => {
     refuse(sealing, reason, from, { detail, mayBeScan })
@@ -106,11 +125,11 @@ const respond = Effect.fnUntraced(function*(sealing: Sealing, from: Address, inn
     if (answer === undefined) return refuse(sealing, "BadSeal", from)
     yield* inner.writer.writeAll([Uint8Array.of(marker, accepted), answer])
     const noise = handshake.split("responder")
-    // the first message can be a replay, so only the confirmation proves that the peer has the key
+    // Wait for the confirmation. Only it proves that the peer has the key, because the first message can be a replay.
     if (noise.receiving.decrypt(yield* read(inner, tagSize)) === undefined) return refuse(sealing, "BadSeal", from)
     return yield* SealedSocket.make(sealing, from, inner, key, noise)
   }
-  // a node sends nothing more before the answer
+  // No key fits. A real node waits for the answer before it sends more, so further bytes suggest a port scan.
   return yield* sendRefusal("UnknownKey", describeKey(keyId), inner.received.size > 0)
 })
 
@@ -124,7 +143,9 @@ const admit = Effect.fnUntraced(
     if (first[0] === marker) return yield* respond(sealing, from, inner, tell)
     if (sealing.mode !== "require") return unread(inner, first)
     if (first[0] !== magic) return refuse(sealing, "PlainPeer", from, { mayBeScan: true })
-    // wait for a second byte, so that the refusal is not larger than its cause. The size of a small record begins with 0
+    // The peer begins like a node that does not encrypt. Wait for a second byte, so that the refusal of 2 bytes is not
+    // larger than the request. A node sends 0 here, as the first byte of the size of a small record. Any other value
+    // suggests a port scan.
     const [second] = yield* read(inner, 1)
     refuse(sealing, "PlainPeer", from, { mayBeScan: second !== 0 })
     return yield* tell("PlainPeer")

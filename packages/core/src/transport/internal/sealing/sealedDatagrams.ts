@@ -1,6 +1,16 @@
 /**
- * Sends each datagram as one envelope. The receiver holds a datagram back while it waits for the sender to answer a
- * challenge.
+ * Seals (encrypts and authenticates) datagrams, and refuses replays. `sessions.ts` does the cryptography.
+ *
+ * A datagram is usually delivered immediately. But its timestamp cannot rule out a replay if the receiver has just
+ * started, or if the two clocks differ by more than 30 s. The receiver then asks the sender to prove that it is running
+ * now:
+ *
+ * ```text
+ * sender                          receiver
+ *   datagram                 ->   queues the datagram
+ *                            <-   challenge, with a random cookie
+ *   proof, with that cookie  ->   checks the queued datagrams again, and delivers or drops them
+ * ```
  */
 import * as Effect from "effect/Effect"
 import type { Address } from "../../../Address.ts"
@@ -19,7 +29,7 @@ const controls = { challenge: 0, proof: 1 }
 
 const controlSize = 1 + cookieSize
 
-/** A datagram that no key opens looks like random bytes. */
+/** Marks a refusal as a possible port scan. A datagram that no key can decrypt may not come from a node at all. */
 const unsure = { mayBeScan: true }
 
 export const make = (
@@ -36,11 +46,13 @@ export const make = (
 
   const challenge = (from: Address, opened: Opened, isStale: boolean): void => {
     if (waiting.push({ from, opened, isStale }) > maxWaiting) {
-      // drop a stale datagram first, because an attacker can replay any number of those
+      // The queue is full. Prefer to drop a datagram whose timestamp is wrong by more than 30 s, because an attacker
+      // can replay any number of those.
       const [dropped] = waiting.splice(Math.max(0, waiting.findIndex(({ isStale }) => isStale)), 1)
       refuse(sealing, "Unproven", dropped!.from)
     }
-    // the source can be forged, so the answer must not be larger than the datagram
+    // Send no challenge that is larger than the datagram. The source address can be forged, so an attacker could
+    // otherwise use this node to amplify traffic.
     if (opened.plaintext.length < controlSize) return
     const cookie = sessions.challenge(opened.session, from)
     if (cookie !== undefined) sendControl(from, opened.session, controls.challenge, cookie)
@@ -59,7 +71,8 @@ export const make = (
     const { plaintext, session } = opened
     if (plaintext.length !== controlSize) return
     const cookie = plaintext.subarray(1)
-    // answer without checking freshness, because two new nodes would otherwise wait for each other's answers
+    // Answer a challenge without checking whether it is a replay. Otherwise two nodes that have just started would each
+    // wait for the other's proof.
     if (plaintext[0] === controls.challenge) sendControl(from, session, controls.proof, cookie)
     if (plaintext[0] === controls.proof && sessions.prove(opened, cookie)) deliverWaiting(session, receive)
   }

@@ -1,4 +1,9 @@
-/** A connection after its handshake. It stays open while the peer holds one of the keys of this node. */
+/**
+ * Wraps a connection after its handshake, so that writes are encrypted and reads are decrypted.
+ *
+ * The connection stays open while the peer holds at least one of the cluster keys of this node. When this node gets a
+ * new key, it sends proofs that it holds its keys (see `records.ts`).
+ */
 import * as Arr from "effect/Array"
 import * as Effect from "effect/Effect"
 import * as Semaphore from "effect/Semaphore"
@@ -41,7 +46,7 @@ export const make = Effect.fnUntraced(function*(
     return Effect.succeed(Arr.isArrayNonEmpty(data) ? data : signOfLife)
   }
 
-  // records can arrive together with the end of the handshake
+  // The handshake may already have received the first records. If so, the first read decrypts them without waiting.
   let hasEarlyBytes = inner.received.size > 0
   const pull = Effect.suspend(() => {
     if (!hasEarlyBytes) return Effect.flatMap(inner.pull, open)
@@ -49,7 +54,7 @@ export const make = Effect.fnUntraced(function*(
     return open([])
   })
 
-  // records must reach the inner connection in the order of their nonces
+  // Allow one write at a time, because the peer can decrypt records only in the order in which they were encrypted.
   const writing = Semaphore.makeUnsafe(1)
   const writeAll = (chunks: ReadonlyArray<Uint8Array | string>) =>
     writing.withPermit(Effect.suspend(() => {
@@ -60,14 +65,15 @@ export const make = Effect.fnUntraced(function*(
   const write: Socket.Writer["write"] = (chunk) =>
     Socket.isCloseEvent(chunk) ? inner.writer.write(chunk) : writeAll([chunk])
 
-  // fork, because a peer that does not read must not delay a change of the keys
+  // A write without data sends only the proofs of new keys. It runs in a separate fiber, so that a peer that does not
+  // read cannot delay a change of the keys.
   const sendProofs = Effect.asVoid(Effect.forkIn(Effect.ignore(writeAll([])), scope, { startImmediately: true }))
   yield* keys.watch(
     Effect.suspend(() =>
       keys.all.some((key) => records.peerHolds(key)) ? sendProofs : Effect.ignore(abort("RemovedKey"))
     )
   )
-  // the key may have been removed during the handshake
+  // `watch` has already run the check once. It has failed if the key was removed during the handshake.
   if (failure !== undefined) return yield* failure
 
   const connection: Connection = {

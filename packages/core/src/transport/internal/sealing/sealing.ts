@@ -1,4 +1,7 @@
-/** The state that sealed datagrams and sealed connections share. */
+/**
+ * The state that the datagrams and the connections of a `SealedTransport` share, and the reporting of refused traffic.
+ * To seal a message means to encrypt and authenticate it with a cluster key.
+ */
 import type * as Effect from "effect/Effect"
 import type { Address } from "../../../Address.ts"
 import type { Cipher } from "../../Cipher.ts"
@@ -32,7 +35,10 @@ const explanations = {
   ForeignVersion: "the peer seals with another version than 1. Upgrade this node"
 }
 
-/** Reports a refusal. `mayBeScan` means that the bytes do not show that their sender is a node. */
+/**
+ * Reports that this node has refused traffic. Set `mayBeScan` if the bytes could come from a port scan instead of a
+ * node. The node then logs the refusal only if a member has the address `from`.
+ */
 export const refuse = (
   sealing: Sealing,
   reason: keyof typeof explanations,

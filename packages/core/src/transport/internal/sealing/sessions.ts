@@ -1,10 +1,20 @@
 /**
- * Seals and opens the envelopes of datagrams, and decides whether an envelope is fresh. See "Sealed datagrams" in
+ * Encrypts ("seals") and decrypts ("opens") datagrams, and detects replays. See "Sealed datagrams" in
  * `docs/protocol.md`.
  *
- * A process has one session for each cluster key. HKDF derives the key of the session from the cluster key and the
- * random id. The timestamp is Unix time in microseconds, modulo 2^48. The timestamp grows with each envelope, so it
- * serves as the nonce. An odd timestamp marks a control message.
+ * An encrypted datagram is called an envelope:
+ *
+ * ```text
+ * key id (2 bytes) | session id (8) | timestamp (6) | ciphertext | tag (16)
+ * ```
+ *
+ * A process has one session for each cluster key, and uses it for all peers. HKDF derives the key of the session from
+ * the cluster key and the random session id. The timestamp is Unix time in microseconds, modulo 2^48. It grows with
+ * each envelope, so it also serves as the nonce.
+ *
+ * An envelope is fresh if this node cannot have accepted it before. If the timestamp does not show that, the node sends
+ * a challenge with a random cookie, and the peer sends the cookie back as a proof. Challenges and proofs are control
+ * messages, which have an odd timestamp.
  */
 import type { Clock } from "effect/Clock"
 import { timingSafeEqual } from "effect/crypto/Mac"
@@ -25,7 +35,10 @@ export const overhead = headerSize + tagSize
 
 export const cookieSize = 8
 
-/** The purpose is the last bit of the nonce, so an envelope cannot be used for the other purpose. */
+/**
+ * Whether an envelope contains a datagram or a control message. The last bit of the nonce encodes this, so an attacker
+ * cannot pass off one as the other.
+ */
 export type Purpose = "data" | "control"
 
 /** Largest accepted difference between a timestamp and the expected time, in microseconds. */
@@ -44,7 +57,7 @@ const maxSessions = 20_000
 interface OwnSession {
   readonly id: Uint8Array
   readonly cipher: Keyed
-  /** The timestamp at time 0 of the monotonic clock. */
+  /** Converts the monotonic time to a timestamp: `timestamp = offset + now`. */
   readonly offset: number
   timestamp: number
 }
@@ -54,7 +67,10 @@ export interface Session {
   readonly key: Key
   readonly cipher: Keyed
   readonly window: ReplayWindow
-  /** The timestamp of the session at time 0 of this node's monotonic clock. Undefined until the session is accepted. */
+  /**
+   * Converts this node's monotonic time to a timestamp of the session: `timestamp = offset + now`. It is undefined
+   * until the first fresh envelope or proof.
+   */
   offset: number | undefined
   /** Envelopes older than this timestamp are refused, because this node may have received them before it restarted. */
   notBefore: number
@@ -69,7 +85,12 @@ export interface Opened {
   readonly plaintext: Uint8Array
 }
 
-/** `Unproven` and `StaleClock` mean that the sender must first answer a challenge. */
+/**
+ * The result of the check for replays. In two cases, the sender must first answer a challenge:
+ *
+ * - `Unproven`: the session is new to this node, which may have accepted the envelope before a restart.
+ * - `StaleClock`: the timestamp differs from the expected time by more than 30 s.
+ */
 export type Freshness = "Fresh" | "Replay" | "Unproven" | "StaleClock"
 
 export class Sessions {
@@ -81,7 +102,10 @@ export class Sessions {
   readonly #own = new RecentMap<string, OwnSession>(maxKeys)
   readonly #peers = new Map<string, Session>()
   readonly #nonce = new Uint8Array(12)
-  /** The replay windows cover all envelopes that have arrived since this time. */
+  /**
+   * The monotonic time since which this node has recorded the envelopes that it accepts. This is its start, or the last
+   * time that it has forgotten all sessions.
+   */
   #completeSince: number
 
   /**
@@ -157,7 +181,8 @@ export class Sessions {
     const id = envelope.subarray(keyIdSize, timestampAt)
     const timestamp = readTimestamp(envelope, timestampAt)
     for (const key of keys) {
-      // the name contains the key, so that the holder of a removed key cannot continue its session
+      // Look the session up by both the cluster key and the session id, so that the holder of a removed key cannot
+      // continue its session.
       const name = key.fingerprint + toText(id)
       const known = this.#peers.get(name)
       const cipher = known?.cipher ?? this.#cipherOf(key, id)
@@ -197,8 +222,8 @@ export class Sessions {
     const offset = session.offset ?? this.#wallClock() - now
     if (Math.abs(timestamp - offset - now) > tolerance) return "StaleClock"
     if (session.offset === undefined) {
-      // the clock of the peer may be ahead, so envelopes up to this timestamp may have been sent before this node began
-      // to track replays
+      // The peer's clock may be ahead by up to `tolerance`. So an envelope with a timestamp before `notBefore` may have
+      // been sent before this node began to record envelopes, and needs a challenge.
       const notBefore = offset + this.#completeSince + tolerance
       if (timestamp < notBefore || now < this.#completeSince + tolerance) return "Unproven"
       session.offset = offset
@@ -208,8 +233,8 @@ export class Sessions {
   }
 
   /**
-   * Returns whether a slow proof explains the refusal of an envelope that has waited for it. Such an envelope seems to
-   * be newer than this process, so it is no sign of an attack.
+   * Returns whether a queued envelope was refused only because the proof took long to arrive. Such an envelope seems to
+   * have been sent after this process started, so it is no sign of an attack.
    */
   isLate({ session: { notBefore, offset }, timestamp }: Opened): boolean {
     if (offset === undefined || timestamp - offset < this.#completeSince) return false
@@ -239,8 +264,9 @@ export class Sessions {
     const { challenge } = session
     if (challenge === undefined || now - challenge.at > challengeTimeout) return false
     if (!timingSafeEqual(challenge.cookie, cookie)) return false
-    // the peer sealed its answer after `challenge.at`, so envelopes from `notBefore` onwards were sealed after
-    // `completeSince`
+    // The peer has sealed this proof after `challenge.at`. Go back from its timestamp by the time between
+    // `completeSince` and the challenge. All envelopes from that timestamp onwards were sealed after this node began to
+    // record envelopes.
     if (session.offset === undefined) session.notBefore = timestamp - (challenge.at - this.#completeSince)
     session.offset = timestamp - now
     session.challenge = undefined
