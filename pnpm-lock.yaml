@@ -178,6 +178,49 @@ importers:
         specifier: 'catalog:'
         version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
 
+  lab:
+    dependencies:
+      '@effect-gossip/cluster':
+        specifier: workspace:^
+        version: link:../packages/cluster
+      '@effect-gossip/core':
+        specifier: workspace:^
+        version: link:../packages/core
+      '@effect-gossip/node':
+        specifier: workspace:^
+        version: link:../packages/node
+      '@effect-gossip/services':
+        specifier: workspace:^
+        version: link:../packages/services
+      '@effect-gossip/testkit':
+        specifier: workspace:^
+        version: link:../packages/testkit
+      '@effect-gossip/transport-udp':
+        specifier: workspace:^
+        version: link:../packages/transport-udp
+      '@effect/platform-node':
+        specifier: 'catalog:'
+        version: 4.2.1(effect@4.2.1)(redis@6.3.1)
+      '@effect/sql-pg':
+        specifier: 'catalog:'
+        version: 4.2.1(effect@4.2.1)
+      '@effect/sql-sqlite-node':
+        specifier: 'catalog:'
+        version: 4.2.1(effect@4.2.1)
+      effect:
+        specifier: 'catalog:'
+        version: 4.2.1
+      rolldown:
+        specifier: 1.5.0
+        version: 1.5.0
+    devDependencies:
+      '@effect/vitest':
+        specifier: 'catalog:'
+        version: 4.2.1(effect@4.2.1)(vitest@5.1.2)
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
+
   packages/cli:
     devDependencies:
       '@effect-gossip/cluster':
@@ -308,49 +351,6 @@ importers:
         specifier: 'catalog:'
         version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
 
-  packages/lab:
-    dependencies:
-      '@effect-gossip/cluster':
-        specifier: workspace:^
-        version: link:../cluster
-      '@effect-gossip/core':
-        specifier: workspace:^
-        version: link:../core
-      '@effect-gossip/node':
-        specifier: workspace:^
-        version: link:../node
-      '@effect-gossip/services':
-        specifier: workspace:^
-        version: link:../services
-      '@effect-gossip/testkit':
-        specifier: workspace:^
-        version: link:../testkit
-      '@effect-gossip/transport-udp':
-        specifier: workspace:^
-        version: link:../transport-udp
-      '@effect/platform-node':
-        specifier: 'catalog:'
-        version: 4.2.1(effect@4.2.1)(redis@6.3.1)
-      '@effect/sql-pg':
-        specifier: 'catalog:'
-        version: 4.2.1(effect@4.2.1)
-      '@effect/sql-sqlite-node':
-        specifier: 'catalog:'
-        version: 4.2.1(effect@4.2.1)
-      effect:
-        specifier: 'catalog:'
-        version: 4.2.1
-      rolldown:
-        specifier: 1.5.0
-        version: 1.5.0
-    devDependencies:
-      '@effect/vitest':
-        specifier: 'catalog:'
-        version: 4.2.1(effect@4.2.1)(vitest@5.1.2)
-      vitest:
-        specifier: 'catalog:'
-        version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
-
   packages/node:
     devDependencies:
       '@effect-gossip/core':
@@ -374,46 +374,6 @@ importers:
       effect:
         specifier: 'catalog:'
         version: 4.2.1
-      vitest:
-        specifier: 'catalog:'
-        version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
-
-  packages/playground:
-    dependencies:
-      '@effect-gossip/core':
-        specifier: workspace:^
-        version: link:../core
-      '@effect-gossip/testkit':
-        specifier: workspace:^
-        version: link:../testkit
-      '@effect/platform-node':
-        specifier: 'catalog:'
-        version: 4.2.1(effect@4.2.1)(redis@6.3.1)
-      effect:
-        specifier: 'catalog:'
-        version: 4.2.1
-      open:
-        specifier: 11.0.4
-        version: 11.0.4
-      react:
-        specifier: 'catalog:'
-        version: 19.3.1
-      react-dom:
-        specifier: 'catalog:'
-        version: 19.3.1(react@19.3.1)
-    devDependencies:
-      '@effect/vitest':
-        specifier: 'catalog:'
-        version: 4.2.1(effect@4.2.1)(vitest@5.1.2)
-      '@types/react':
-        specifier: 'catalog:'
-        version: 19.3.4
-      '@types/react-dom':
-        specifier: 'catalog:'
-        version: 19.3.0(@types/react@19.3.4)
-      playwright-core:
-        specifier: 1.64.1
-        version: 1.64.1
       vitest:
         specifier: 'catalog:'
         version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
@@ -471,6 +431,46 @@ importers:
       effect:
         specifier: 'catalog:'
         version: 4.2.1
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))
+
+  playground:
+    dependencies:
+      '@effect-gossip/core':
+        specifier: workspace:^
+        version: link:../packages/core
+      '@effect-gossip/testkit':
+        specifier: workspace:^
+        version: link:../packages/testkit
+      '@effect/platform-node':
+        specifier: 'catalog:'
+        version: 4.2.1(effect@4.2.1)(redis@6.3.1)
+      effect:
+        specifier: 'catalog:'
+        version: 4.2.1
+      open:
+        specifier: 11.0.4
+        version: 11.0.4
+      react:
+        specifier: 'catalog:'
+        version: 19.3.1
+      react-dom:
+        specifier: 'catalog:'
+        version: 19.3.1(react@19.3.1)
+    devDependencies:
+      '@effect/vitest':
+        specifier: 'catalog:'
+        version: 4.2.1(effect@4.2.1)(vitest@5.1.2)
+      '@types/react':
+        specifier: 'catalog:'
+        version: 19.3.4
+      '@types/react-dom':
+        specifier: 'catalog:'
+        version: 19.3.0(@types/react@19.3.4)
+      playwright-core:
+        specifier: 1.64.1
+        version: 1.64.1
       vitest:
         specifier: 'catalog:'
         version: 5.1.2(@types/node@24.19.5)(@vitest/coverage-v8@5.1.2)(vite@8.3.8(@types/node@24.19.5)(yaml@2.9.1))

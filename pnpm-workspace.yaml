@@ -1,6 +1,8 @@
 packages:
   - packages/*
   - examples
+  - lab
+  - playground
 
 catalog:
   "@effect/atom-react": 4.2.1

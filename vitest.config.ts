@@ -2,7 +2,10 @@
 import * as fs from "node:fs"
 import { defineConfig, type TestProjectInlineConfiguration as Project } from "vitest/config"
 
-const tests = ["packages/*/test/**/*.test.ts", "examples/**/*.test.ts", "scripts/**/*.test.ts"]
+/** The folders at the top of the repository that have tests, apart from `packages` and `site`. */
+const folders = "examples,lab,playground,scripts,tests"
+
+const tests = ["packages/*/test/**/*.test.ts", `{${folders}}/**/*.test.ts`]
 const systemTests = "**/*.system.test.ts"
 
 // the fixtures of the testkit are tests that fail on purpose
@@ -13,13 +16,13 @@ const testsThatContain = (pattern: RegExp) =>
 
 const unit: Project = { test: { name: "unit", include: tests, exclude: [systemTests] } }
 
-const system: Project = { test: { name: "system", include: [`{packages,examples,scripts}/${systemTests}`] } }
+const system: Project = { test: { name: "system", include: [`{packages,${folders}}/${systemTests}`] } }
 
 /** Long searches, large clusters and full suites. `TEST_SCALE` enlarges the ordinary files among these. */
 const scale: Project = {
   test: {
     name: "scale",
-    include: ["{packages,examples}/*/test/**/*.scale.ts", ...testsThatContain(/support\/scale\.ts|TEST_SCALE/)],
+    include: [`{packages,${folders}}/**/*.scale.ts`, ...testsThatContain(/support\/scale\.ts|TEST_SCALE/)],
     env: { TEST_SCALE: "true" },
     testTimeout: 3_600_000,
     hookTimeout: 600_000
@@ -54,7 +57,7 @@ export default defineConfig(({ mode }) => ({
     exclude,
     // `it.effect` and `assert.deepStrictEqual` compare Effect's data types by value.
     setupFiles: ["./scripts/vitest.setup.ts"],
-    coverage: { include: ["packages/*/src/**/*.ts"], exclude: ["packages/lab/**"], reporter: ["text-summary", "html"] },
+    coverage: { include: ["packages/*/src/**/*.ts"], reporter: ["text-summary", "html"] },
     testTimeout: 180_000,
     hookTimeout: 180_000,
     maxWorkers: 2,

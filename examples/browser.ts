@@ -1,4 +1,4 @@
-/** Chromium, for tests. */
+/** Starts Chromium for the tests of the web pages. */
 import * as Effect from "effect/Effect"
 import { existsSync } from "node:fs"
 import * as Path from "node:path"
@@ -9,7 +9,7 @@ const executablePath = process.env["PATH"]?.split(Path.delimiter).map((folder) =
 
 export const hasBrowser = executablePath !== undefined
 
-// without this error, CI would skip all tests of the pages and still pass
+// Fail in CI if the browser is missing. Otherwise CI would skip all tests of the pages, and still pass.
 if (!hasBrowser && process.env["CI"] !== undefined) {
   throw new Error("CI needs a browser, but PATH has no program `chromium`. Install Chromium")
 }
@@ -18,7 +18,7 @@ if (!hasBrowser && process.env["CI"] !== undefined) {
 export const launchBrowser = Effect.acquireRelease(
   Effect.promise(() => chromium.launch({
     executablePath: executablePath!,
-    // the sandbox does not start for root
+    // For the user root, turn off the sandbox of Chromium, because it would not start.
     chromiumSandbox: process.getuid?.() !== 0,
     args: ["--disable-background-networking", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE localhost, EXCLUDE 127.*"]
   })),

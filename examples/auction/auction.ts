@@ -37,7 +37,7 @@ export const AuctionsLive = Auctions.toLayer((state) => ({
     if (bid.amount <= amount) return yield* new Refused({ message: `bid more than ${amount}` })
     yield* state.update((auction) => ({ ...auction, ...bid }))
     yield* state.emit({ _tag: "Raised", ...bid })
-    // replaces the timer of the previous bid, because it has the same name
+    // This timer replaces the timer of the previous bid, because both have the same name.
     yield* state.setTimer({ _tag: "Close" }, { after: "10 seconds", name: "close" })
   }),
 

@@ -24,7 +24,7 @@ const statuses: Record<string, number> = {
   TooLarge: 413
 }
 
-/** After 503, the result is unknown, so the page repeats its request with the same key. */
+/** Turns an error into a response. After 503 the result is unknown, so the page retries with the same key. */
 const refuse = (error: Error & { readonly _tag: string }) => {
   const { _tag, message } = DurableEntity.reasonOf(error) ?? error
   return Effect.succeed(HttpServerResponse.text(message, { status: statuses[_tag] ?? 503 }))
@@ -40,13 +40,13 @@ const live = Effect.gen(function*() {
   const { item } = yield* HttpRouter.schemaPathParams(Params)
   const { headers } = yield* HttpServerRequest.HttpServerRequest
   const viewers = yield* Viewers
-  // the entry ends with this response, or with this process
+  // List this tab as a viewer. The entry is removed when this response or this process ends.
   yield* viewers.track({ item, tab: crypto.randomUUID() }, null)
 
   const body = (yield* Auctions.reader).follow(item, { after: headers["last-event-id"] }).pipe(
     Stream.map((update) => `id: ${update.cursor}\ndata: ${JSON.stringify(update)}\n\n`),
     Stream.merge(Stream.map(viewers.group(item).liveCount, (count) => `event: viewers\ndata: ${count}\n\n`)),
-    // keeps proxies from closing an idle stream, and lets the browser reconnect after 0.5 s
+    // Send a line every 15 s, so that proxies keep the stream open. It sets the reconnection delay to 0.5 s.
     Stream.merge(Stream.map(Stream.tick("15 seconds"), () => "retry: 500\n\n")),
     Stream.encodeText
   )
@@ -62,7 +62,7 @@ const Routes = Layer.mergeAll(
 const Server = NodeHttpServer.layerConfig(createServer, {
   host: Config.String("HOST").pipe(Config.withDefault("127.0.0.1")),
   port: Config.Int("PORT").pipe(Config.withDefault(3000)),
-  // the streams of open pages never end by themselves
+  // Wait only 1 s at shutdown, because the streams of open pages never end by themselves.
   gracefulShutdownTimeout: Config.succeed("1 second")
 })
 

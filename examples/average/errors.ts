@@ -5,7 +5,7 @@ import * as NodeRuntime from "@effect/platform-node/NodeRuntime"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Array, Console, Effect, FileSystem, Number, Option } from "effect"
 import { Command, Flag } from "effect/cli"
-import { colored, render } from "../../packages/lab/src/output/vega.ts"
+import { colored, render } from "../../lab/src/output/vega.ts"
 import { interval, pushSum, roundsPerEpoch } from "./pushSum.ts"
 
 const nodes = 64
@@ -24,7 +24,7 @@ const measure = (loss: number, seed: number) =>
       )
       const mean = (nodes - 1) / 2
       const error = () => Math.max(...attached.map(({ machine }) => Math.abs(machine().estimate() - mean) / mean))
-      // measure between two rounds, when no share is on its way
+      // Measure between two rounds, when no message is in flight.
       yield* sim.advance(interval / 2)
       return yield* Effect.replicateEffect(Effect.tap(Effect.sync(error), () => sim.advance(interval)), roundsPerEpoch)
     }))

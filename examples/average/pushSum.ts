@@ -27,7 +27,7 @@ export const pushSum = (read: () => number) =>
       let members = context.members.version
 
       const beginEpoch = (epoch: number) => {
-        // an epoch gives no result if this node has missed most of it, or if the members have changed
+        // Use the result only if this node has taken part in most of the epoch, and the members have not changed.
         const isComplete = state.round > roundsPerEpoch / 2 && members === context.members.version
         if (isComplete) mean = state.sum / state.weight
         members = context.members.version

@@ -1,4 +1,4 @@
-/** The chat. It knows neither HTTP nor sockets, so the same layer runs in production and in the simulator. */
+/** The logic of the chat. It uses no HTTP or sockets, so the same layer runs in production and in the simulator. */
 import { DurableEntity } from "@effect-gossip/cluster"
 import { Lease, Membership, Presence, ReplicatedCrdt, ReplicatedMap, Topic } from "@effect-gossip/core"
 import { GCounter } from "@effect-gossip/core/crdt/Crdt"
@@ -10,7 +10,10 @@ import { Hosts, Room, Rooms, RoomsLive } from "./rooms.ts"
 import { Settings } from "./settings.ts"
 import { Whispers } from "./whispers.ts"
 
-/** A user is typing. This news is useful only for a moment, so it needs no store and no order. Each room has a channel. */
+/**
+ * Announces that a user is typing, on one channel for each room. The announcement matters only for a moment, so it is
+ * neither stored nor ordered.
+ */
 export class Typing extends Topic.Service<Typing>()("chat/Typing", { payload: Name, ordered: false }) {}
 
 export class Online extends Presence.Service<Online>()("chat/Online", {
@@ -25,7 +28,7 @@ export class Subjects extends ReplicatedMap.Service<Subjects>()("chat/Subjects",
 /** How often users have entered a room. */
 export class Visits extends ReplicatedCrdt.Service<Visits>()("chat/Visits", { crdt: GCounter }) {}
 
-/** The user who tells the time. */
+/** The name of the user that posts the time in the lobby. */
 export const clock = "clock"
 
 const make = Effect.gen(function*() {
@@ -41,11 +44,11 @@ const make = Effect.gen(function*() {
   const rooms = yield* Rooms.reader
   const self = yield* Membership.Membership.use(({ self }) => self)
 
-  // the key lets the room recognise a message that is sent again
+  // Send the message with an idempotency key, so that the room stores a repeated message only once.
   const send = (message: Message) =>
     roomOf(message.room).Say(message).pipe(DurableEntity.withKey(`${message.user}/${message.id}`))
 
-  // all processes start this job, and one of them runs it
+  // Post the time in the lobby. All processes start this job, but only the holder of its lease runs it.
   yield* Effect.forkScoped(Lease.cron("chime", settings.chimes, ({ scheduledAt }) => {
     const id = DateTime.formatIso(scheduledAt)
     return send({ room: "lobby", user: clock, id, text: `It is ${id.slice(11, 16)} UTC.` })
@@ -58,7 +61,7 @@ const make = Effect.gen(function*() {
       )
     )
 
-  // nobody needs to know of a missed signal
+  // Follows who is typing in a room. It ignores gaps, because a lost announcement does no harm.
   const typingIn = Effect.fnUntraced(function*(room: string) {
     const signals = yield* typing.channel(room).subscribe({ onGap: () => Effect.void })
     return Stream.map(signals, ({ payload: user }): Update => ({ _tag: "Typing", user }))
@@ -100,7 +103,8 @@ const make = Effect.gen(function*() {
      */
     enter: Effect.fn("Chat.enter")(function*(seat: Seat, after?: string) {
       const { room, user } = seat
-      // in a new process, `get` waits for the data of the cluster
+      // Give a new room its first subject. In a process that has just started, `get` first waits for the data of the
+      // cluster.
       if (Option.isNone(yield* subjects.get(room))) yield* subjects.set(room, `Opened by ${user}`)
       yield* visits.update(GCounter.increment)
       yield* online.track(seat, null)

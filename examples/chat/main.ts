@@ -15,11 +15,14 @@ import { Routes } from "./routes.ts"
 const Server = NodeHttpServer.layerConfig(createServer, {
   host: Config.String("HOST").pipe(Config.withDefault("127.0.0.1")),
   port: Config.Int("PORT").pipe(Config.withDefault(0)),
-  // the streams of open pages never end by themselves
+  // Wait only 1 s at shutdown, because the streams of open pages never end by themselves.
   gracefulShutdownTimeout: Config.succeed("1 second")
 })
 
-/** Workers of `node:cluster` and PM2 share their port, so they listen only when they are ready. */
+/**
+ * Makes a worker of `node:cluster` or PM2 wait until its node is ready, before it listens. The workers share one port,
+ * so a worker gets requests as soon as it listens.
+ */
 const WorkerReady = Layer.effectDiscard(Readiness.use((readiness) => cluster.isWorker ? readiness.await : Effect.void))
 
 HttpRouter.serve(Layer.merge(Routes, GossipHttp.layer()), { disableLogger: true }).pipe(

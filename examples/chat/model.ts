@@ -9,7 +9,7 @@ const Id = Schema.String.check(Schema.isBetweenLength(1, 64))
 export const Seat = Schema.Struct({ room: Name, user: Name })
 export type Seat = typeof Seat.Type
 
-/** The sender chooses the `id`. A repeat of a message has the same one. */
+/** A message that a user sends to a room. The sender chooses the `id`, and uses the same one if it retries. */
 export const Message = Schema.Struct({ ...Seat.fields, id: Id, text: Text })
 export type Message = typeof Message.Type
 

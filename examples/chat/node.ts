@@ -4,7 +4,7 @@ import { NodeGossip } from "@effect-gossip/node"
 import { PgClient } from "@effect/sql-pg"
 import { Config, Effect, Layer, Option, type Redacted } from "effect"
 
-/** With local discovery, the rooms need no store of ours: the default is a SQLite file. */
+/** The node, with support for entities. With local discovery, entities are stored in a SQLite file by default. */
 const Cluster = GossipCluster.layer({ storage: "none" }).pipe(Layer.provideMerge(NodeGossip.layer({ cluster: "chat" })))
 
 const withPostgres = (url: Redacted.Redacted) =>

@@ -19,7 +19,10 @@ export const Rooms = DurableEntity.make(Room, {
   maxEvents: 1000
 })
 
-/** The pid of the process that hosts a room. A crashed host stays listed for a moment, so the newest one counts. */
+/**
+ * The id of the process that hosts each room. After a crash, the old host stays listed for a moment, so readers use the
+ * entry with the latest `since`.
+ */
 export class Hosts extends Presence.Service<Hosts>()("chat/Hosts", {
   key: Schema.Struct({ room: Name, since: Schema.Int }),
   value: Schema.Int,
@@ -32,7 +35,7 @@ export const RoomsLive = Rooms.toLayer(Effect.fnUntraced(function*(state) {
   yield* Effect.ignore(hosts.track({ room: state.id, since: yield* Clock.currentTimeMillis }, pid))
 
   return Rooms.of({
-    // the reply and the event leave only after the store has them
+    // The reply and the event are sent only after the store has committed the change.
     Say: Effect.fnUntraced(function*({ payload: { id, text, user } }) {
       const { count } = yield* state.update(({ count }) => ({ count: count + 1 }))
       yield* state.emit({ number: count, at: yield* Clock.currentTimeMillis, id, user, text })

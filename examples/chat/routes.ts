@@ -16,13 +16,16 @@ const statuses: Record<string, number> = {
   RateLimiterError: 429
 }
 
-/** After 503, the result of a request is unknown. */
+/** Turns an error into a response. The status 503 means that the request may or may not have taken effect. */
 const refuse = (error: Failure) => {
   const { _tag, message } = DurableEntity.reasonOf(error) ?? error
   return Effect.succeed(HttpServerResponse.text(message, { status: statuses[_tag] ?? 503 }))
 }
 
-/** During a deploy, a call can wait for seconds while its room moves. So a stopping process completes these requests. */
+/**
+ * Adds a POST route. Its handler is uninterruptible, so that a stopping process still completes its requests. This
+ * matters during a deploy, when a call can wait for seconds while its room moves to another process.
+ */
 const post = <A>(path: `/${string}`, body: Schema.Codec<A>, handle: (body: A) => Effect.Effect<void, Failure>) =>
   HttpRouter.add(
     "POST",
@@ -38,7 +41,10 @@ const post = <A>(path: `/${string}`, body: Schema.Codec<A>, handle: (body: A) =>
 
 const file = (name: string) => HttpServerResponse.file(Path.join(import.meta.dirname, name))
 
-/** A browser that has lost its stream reconnects after `retry` milliseconds, and sends the last `id`. */
+/**
+ * Formats an update as a server-sent event. A browser that has lost its stream reconnects after `retry` milliseconds,
+ * and sends the last `id` that it has received.
+ */
 const toServerSentEvent = (update: Update) =>
   `${update._tag === "Said" ? `id: ${update.cursor}` : "retry: 500"}\ndata: ${JSON.stringify(update)}\n\n`
 
@@ -48,7 +54,7 @@ export const Routes = Layer.unwrap(Effect.gen(function*() {
   const chat = yield* Chat
   const heartbeat = Stream.map(Stream.tick("1 second"), (): Update => ({ _tag: "Server", ...chat.process }))
 
-  // the user is in the room as long as this response is open
+  // Streams the updates of a page. The user stays in the room for as long as this response is open.
   const updates = Effect.gen(function*() {
     const { headers } = yield* HttpServerRequest.HttpServerRequest
     const { after, ...seat } = yield* HttpServerRequest.schemaSearchParams(Query)

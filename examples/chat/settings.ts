@@ -1,9 +1,10 @@
+/** The settings of the chat. They are a reference with defaults, so that tests can replace them. */
 import { Context } from "effect"
 
 export const defaults = {
-  /** The limit for each user, over all processes. */
+  /** The rate limit for each user, counted over all processes. */
   messagesPerMinute: 60,
-  /** The cron schedule on which the lobby is told the time. */
+  /** The cron schedule on which the chat posts the time in the lobby. */
   chimes: "0 * * * *",
   /** The page shows the id of this process, so that a visitor can kill it. */
   pid: process.pid

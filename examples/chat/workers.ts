@@ -5,7 +5,8 @@ import * as Path from "node:path"
 cluster.setupPrimary({ exec: Path.join(import.meta.dirname, "main.ts") })
 const workers = Array.from({ length: 3 }, () => cluster.fork())
 
-// workers exit at once without their primary, so it stays until they have handed their data over
+// Forward these signals to the workers, and keep running until they have handed their data over. If this primary
+// process ended first, the workers would exit at once.
 for (const signal of ["SIGINT", "SIGTERM"] as const) {
   process.on(signal, () => workers.forEach((worker) => worker.process.kill(signal)))
 }

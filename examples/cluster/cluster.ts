@@ -55,7 +55,7 @@ export const running = (processes: Processes): ReadonlyArray<Process> =>
 
 export type Signal = "SIGKILL" | "SIGSTOP" | "SIGCONT" | "SIGTERM"
 
-// state of a process after it has received the signal
+// The state of a process after it has received each signal.
 const conditionAfter = { SIGKILL: "killed", SIGSTOP: "paused", SIGCONT: "running", SIGTERM: "leaving" } as const
 
 // -----------------------------------------------------------------------------
@@ -85,7 +85,10 @@ export class Cluster extends Context.Service<Cluster, {
 // -----------------------------------------------------------------------------
 
 const entry = NodePath.join(import.meta.dirname, "node.ts")
-/** With this cache, only the first process compiles the modules, which takes most of its startup time. */
+/**
+ * The directory of the compile cache of Node.js. With it, only the first process compiles the modules, which takes most
+ * of the startup time.
+ */
 const compiled = NodePath.join(import.meta.dirname, "../node_modules/.cache/demo")
 const maxErrors = 20
 
@@ -97,13 +100,13 @@ export const layer = (protocol: Name, nodes: number) =>
       const key = yield* SealedTransport.generateKey
       const spawner = yield* ChildProcessSpawner
       const processes = yield* SubscriptionRef.make<Processes>(new Map())
-      // all processes end together with the demo
+      // All processes end together with the demo.
       const scope = yield* Effect.acquireRelease(Scope.make("parallel"), Scope.close)
 
       const update = (name: string, pid: number, change: (process: Process) => Partial<Process>) =>
         SubscriptionRef.update(processes, (all) => {
           const process = all.get(name)
-          // ignore updates from an earlier process with this name
+          // Ignore updates from an earlier process with this name.
           if (process?.pid !== pid) return all
           return new Map(all).set(name, { ...process, ...change(process) })
         })
@@ -148,7 +151,7 @@ export const layer = (protocol: Name, nodes: number) =>
           ChildProcess.make(process.execPath, [entry, name, String(port), protocol, String(nodes), ...addresses], {
             env: { NODE_COMPILE_CACHE: compiled, GOSSIP_KEYS: Redacted.value(key) },
             extendEnv: true,
-            // the process ends when this stream closes, which also happens if the demo is killed
+            // The process ends when this stream closes, which also happens if the demo is killed.
             stdin: Stream.fromQueue(orders).pipe(Stream.pipeThroughChannel(Ndjson.encodeSchema(Order)()), Stream.orDie),
             killSignal: "SIGKILL" // the only signal that ends a paused process
           })
@@ -213,7 +216,8 @@ export const layer = (protocol: Name, nodes: number) =>
           )
         ))
 
-      // `ChildProcessHandle.kill` waits until the process has ended, but a paused process does not end
+      // Sends a signal with `process.kill`. `ChildProcessHandle.kill` would wait until the process has ended, but a
+      // paused process does not end.
       const send = (name: string, pid: number, signal: Signal) =>
         Effect.try({
           try: () => process.kill(pid, signal),
@@ -222,13 +226,13 @@ export const layer = (protocol: Name, nodes: number) =>
 
       const signal = Effect.fnUntraced(function*(name: string, signal: Signal) {
         const { pid } = yield* get(name)
-        // change the condition first, so that the end of the process does not count as a failure
+        // Record the new state before sending the signal, so that the end of the process is not taken for a failure.
         yield* update(name, pid, () => ({ condition: conditionAfter[signal] }))
         yield* send(name, pid, signal)
       })
 
-      // A paused process cannot notice that the demo has ended. This shell resumes the process when the standard input
-      // of the shell closes.
+      // Starts a shell that resumes the process when the standard input of that shell closes, as it does when the demo
+      // ends. A paused process cannot notice the end of the demo itself.
       const guard = (pid: number) =>
         spawner.spawn(
           ChildProcess.make("sh", ["-c", "read -r line; kill -s CONT \"$0\"", String(pid)], { stdin: "pipe" })

@@ -41,7 +41,10 @@ const demo = Effect.fnUntraced(function*({ json, nodes, protocol }: {
   readonly protocol: Protocols.Name
 }) {
   let result = emptyResult(nodes, protocol)
-  const took = yield* run(nodes, protocol, (measured) => result = { ...result, ...measured }).pipe(
+  const addToResult = (measured: Partial<typeof result>) => {
+    result = { ...result, ...measured }
+  }
+  const took = yield* run(nodes, protocol, addToResult).pipe(
     Effect.provide(Layer.provideMerge(Display.layer(namesOf(nodes), json), Cluster.layer(protocol, nodes))),
     Effect.tapError(() => json ? printJson(result) : Effect.void),
     Effect.onInterrupt(() => Console.error("\nInterrupted. All processes have ended."))

@@ -17,14 +17,14 @@ export interface Lane {
   readonly stroke: Stroke
 }
 
-/** An event. */
+/** One line of the diagram, which shows one event. */
 export interface Row {
   /** At most 38 characters. */
   readonly text: string
   readonly color: Color
   /** The processes that get the `mark`. */
   readonly at: ReadonlyArray<string>
-  /** Default: a dot. */
+  /** The symbol that is drawn in the lanes of `at`. Default: a dot. */
   readonly mark?: string
   /** The process at which an arrow to the mark begins. */
   readonly from?: string
@@ -43,7 +43,7 @@ const margin = 8
 export const heading = (title: string, about: string): string =>
   `${paint("bold", title.padStart(margin))}  ${about.replaceAll("\n", `\n${" ".repeat(margin + 2)}`)}`
 
-/** Returns the columns for each lane. The margin and the text need 50 of the terminal's columns. */
+/** Returns the width of one lane, in columns. The margin and the text need 50 of the terminal's columns. */
 export const widthOf = (lanes: number, columns: number): number =>
   Math.min(5, Math.floor((Math.max(80, columns) - 50) / (lanes - 0.5)))
 
@@ -74,8 +74,9 @@ export const line = (lanes: ReadonlyArray<Lane>, width: number, time: number, ro
     const [start, end] = [columnOf(from), columnOf(at[0]!)]
     const step = Math.sign(end - start)
     cells[start] = paint(color, step > 0 ? "┠" : "┨")
+    const arrowhead = step > 0 ? "►" : "◄"
     for (let column = start + step; column !== end; column += step) {
-      cells[column] = paint(color, column + step !== end ? "─" : step > 0 ? "►" : "◄")
+      cells[column] = paint(color, column + step === end ? arrowhead : "─")
     }
   }
   const drawing = cells.slice(0, (lanes.length - 1) * width + 1).join("")

@@ -55,7 +55,9 @@ describe("the diagram of the demo", () => {
           Layer.mock(Terminal.Terminal, {
             "~effect/Terminal": "~effect/Terminal",
             columns: Effect.succeed(80),
-            display: (text) => Effect.sync(() => void (output += text))
+            display: (text) => Effect.sync(() => {
+              output += text
+            })
           })
         ])),
         Effect.provideService(TerminalCapabilities.TerminalCapabilities, {

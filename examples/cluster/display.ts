@@ -13,7 +13,7 @@ import { Cluster, type Process, type Processes } from "./cluster.ts"
 import { header, heading, type Lane, line, type Row, type Stroke, widthOf } from "./diagram.ts"
 
 const clearLine = "\r\x1b[K"
-/** A line that has wrapped in a narrow terminal could not be replaced. */
+/** Prints a text with line wrapping turned off, because a line that has wrapped cannot be overwritten later. */
 const withoutWrap = (text: string) => `\x1b[?7l${text}\x1b[?7h`
 
 const now = Effect.map(Clock.monotonicTimeNanos, (nanos) => Number(nanos) / 1e6)
@@ -66,11 +66,16 @@ const make = Effect.fnUntraced(function*(names: ReadonlyArray<string>, toStderr:
     /** Keeps a row up to date in the last line while an effect runs. */
     showing: (row: (processes: Processes) => Row) => <A, E, R>(use: Effect.Effect<A, E, R>) =>
       Effect.acquireUseRelease(
-        Effect.sync(() => awaited = row),
+        Effect.sync(() => {
+          awaited = row
+        }),
         () => use,
-        () => Effect.sync(() => awaited = undefined)
+        () =>
+          Effect.sync(() => {
+            awaited = undefined
+          })
       ),
-    /** Gives a viewer the time to read, unless the processes have been slow. */
+    /** Pauses so that a viewer can read. Skips the pause without a terminal, or once the demo has run for 18 s. */
     rest: (millis: number) =>
       Effect.flatMap(elapsed, (time) => isLive && time < 18_000 ? Effect.sleep(millis) : Effect.void)
   }

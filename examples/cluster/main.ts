@@ -9,10 +9,10 @@ import * as Effect from "effect/Effect"
 import * as Runtime from "effect/Runtime"
 import { command, Services } from "./command.ts"
 
-/** Ctrl-C is a normal way to end the demo, so a package manager must not report an error. */
+/** Treats Ctrl-C as a normal end of the demo, so that a package manager does not report an error. */
 const teardown: Runtime.Teardown = (exit, end) => Runtime.defaultTeardown(exit, (code) => end(code === 130 ? 0 : code))
 
-// a closed pipe, as in `demo | head`, ends the demo as Ctrl-C does
+// A closed pipe, as in `demo | head`, ends the demo as Ctrl-C does.
 for (const stream of [process.stdout, process.stderr]) stream.on("error", () => process.emit("SIGINT"))
 
 command.pipe(Command.run({ version: "0.1.0" }), Effect.provide(Services), NodeRuntime.runMain({ teardown }))

@@ -44,10 +44,10 @@ const viewOf = ({ id, incarnation, status }: Member): View => ({ id, incarnation
 const same = (a: View | undefined, b: View) =>
   a !== undefined && a.status === b.status && a.incarnation === b.incarnation
 
-/** The state of all members, and later changes. */
+/** Reports the state of all members, and then each change. */
 const members = Stream.unwrap(Effect.map(Membership, (membership) => {
   const reported = new Map<string, View>()
-  // a new incarnation of a live member causes no event, so check the members at intervals as well
+  // Also poll the members, because a new incarnation of a live member causes no event.
   return Stream.merge(membership.changes, Stream.tick("250 millis")).pipe(
     Stream.mapEffect(() => membership.members),
     Stream.map((all) => {
@@ -59,7 +59,10 @@ const members = Stream.unwrap(Effect.map(Membership, (membership) => {
   )
 }))
 
-/** Reports the write, and whether anti-entropy has brought it. The node counts an entry when the exchange has ended. */
+/**
+ * Reports that the write has arrived, and how many entries anti-entropy has brought. It polls that metric for 10 s,
+ * because the node counts an entry only when the exchange has ended.
+ */
 const write = (node: string) =>
   Stream.unwrap(Effect.map(Flags, ({ changes }) => Stream.take(changes, 1))).pipe(
     Stream.flatMap(() => Stream.take(Stream.tick("100 millis"), 100)),
@@ -81,7 +84,7 @@ const serve = Effect.gen(function*() {
   const { address, id } = yield* (yield* Membership).self
   const rumorEvents = yield* Queue.dropping<Report>(1024)
   yield* Rumor.subscribe((event) => Queue.offerUnsafe(rumorEvents, event))
-  // write the compile cache now, because a killed process does not write it when it ends
+  // Write the compile cache now, because a process that is killed cannot write it at its end.
   yield* Effect.sync(NodeModule.flushCompileCache)
 
   const report = Stream.succeed<Report>({ _tag: "Ready", address }).pipe(
@@ -99,7 +102,7 @@ const program = Effect.gen(function*() {
 
   const Network = Layer.effectContext(
     Layer.build(UdpTransport.layer({ host: "127.0.0.1", port })).pipe(
-      // when a node restarts, its port may still be in use for a moment
+      // Retry, because the port of a restarted node may still be in use for a moment.
       Effect.retry({
         while: ({ reason }) => reason._tag === "AddressInUse",
         schedule: Schedule.spaced("200 millis"),
@@ -117,7 +120,7 @@ const program = Effect.gen(function*() {
 program.pipe(
   Effect.provide(Layer.mergeAll(NodeStdio.layer, Layer.succeed(Logger.LogToStderr, true))),
   NodeRuntime.runMain({
-    // SIGTERM is the normal way to stop this process
+    // SIGTERM is the normal way to stop this process.
     teardown: (exit, onExit) =>
       Exit.isFailure(exit) && Cause.hasInterruptsOnly(exit.cause) ? onExit(0) : Runtime.defaultTeardown(exit, onExit)
   })

@@ -23,7 +23,8 @@ export const protocols = {
   swim: {
     about: "probes, suspicion and gossip",
     layer: Swim.layer(),
-    // a suspicion lasts at least `suspicionMultiplier` probe intervals, so the process can still refute it
+    // Resume the process early enough to refute the suspicion, which lasts at least `suspicionMultiplier` probe
+    // intervals.
     pauseTimeout: Duration.times(
       Duration.fromInputUnsafe(Swim.defaults.probeInterval),
       Swim.defaults.suspicionMultiplier / 2
@@ -40,7 +41,7 @@ export const protocols = {
     about: "pings, a majority decides",
     layer: ClusterBus.layer({ nodeTimeout: "2 seconds" }),
     pauseTimeout: "1 second",
-    // without a majority, the suspicion ends when the member responds
+    // Until a majority agrees, a suspicion ends as soon as the member responds. This needs no new incarnation.
     refutes: false
   }
 } satisfies { readonly [name: string]: Protocol }

@@ -32,34 +32,34 @@ export const publish = Broadcast.use(({ publish }) => publish(topic, new TextEnc
 export const subscribe = Effect.fnUntraced(function*(report: (event: RumorEvent) => void) {
   const broadcast = yield* Broadcast
   const mongering = yield* RumorMongering.make({ interest: "feedback", k: 1, roundInterval, eager: false })
-  /** The round in which the strategy got the rumor. */
+  /** The round in which this node received the rumor by rumor mongering, or published it. */
   let arrivedIn: number | undefined
 
   const make: Strategy["make"] = (host) => {
     // Normally the rounds of two nodes begin at different times. Here, all nodes count them from the publication of the
     // rumor, as in a textbook. Their clocks differ by the latency, so a copy can arrive just before its round.
-    let bornAt = 0
-    const round = () => Math.floor((host.now - bornAt) / roundInterval + 0.25)
+    let localPublishTime = 0
+    const round = () => Math.floor((host.now - localPublishTime) / roundInterval + 0.25)
     const instance = mongering.make(withRound(host, round))
 
     const awaitRound = () =>
-      host.setTimer(bornAt + (round() + 1) * roundInterval - host.now, () => {
+      host.setTimer(localPublishTime + (round() + 1) * roundInterval - host.now, () => {
         const isSpreading = instance.onRound()
         if (isSpreading) awaitRound()
-        // a node judges the feedback of a round when the next round begins
+        // Report the previous round, because a node evaluates the feedback of a round when the next one begins.
         else report({ _tag: "LostInterest", round: round() - 1 })
       })
 
     return {
       onRumor: (rumor, from, counter, requested) => {
-        bornAt = rumor.bornAt
+        localPublishTime = rumor.localPublishTime
         arrivedIn = round()
         if (from !== undefined) report({ _tag: "Heard", from, round: arrivedIn })
         instance.onRumor(rumor, from, counter, requested)
         awaitRound()
       },
       onDuplicate: (rumor, from, counter) => {
-        bornAt = rumor.bornAt
+        localPublishTime = rumor.localPublishTime
         report({ _tag: "HeardAgain", from, round: round(), isInSameRound: round() === arrivedIn })
         instance.onDuplicate(rumor, from, counter)
       },
@@ -71,10 +71,11 @@ export const subscribe = Effect.fnUntraced(function*(report: (event: RumorEvent)
 
   yield* broadcast.subscribe(topic, {
     strategy: { ...mongering, make },
-    // a node delivers a rumor from anti-entropy without giving it to the strategy, so it does not spread that rumor
-    onRumor: ({ bornAt }) => {
+    // Report a rumor that the strategy has not seen as repaired. A node delivers a rumor from anti-entropy without
+    // giving it to the strategy, and so does not spread that rumor.
+    onRumor: ({ localPublishTime }) => {
       if (arrivedIn !== undefined) return
-      report({ _tag: "Repaired", round: Math.floor((broadcast.now() - bornAt) / roundInterval) })
+      report({ _tag: "Repaired", round: Math.floor((broadcast.now() - localPublishTime) / roundInterval) })
     }
   })
 })

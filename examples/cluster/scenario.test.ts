@@ -16,7 +16,12 @@ it.effect("the demo goes on while slow processes start, and fails if one never s
         Layer.mock(Cluster, {
           processes: yield* SubscriptionRef.make<Processes>(new Map()),
           start: (name) =>
-            name === "n3" ? Effect.never : Effect.delay(Effect.sync(() => void started.push(name)), "29 seconds")
+            name === "n3" ? Effect.never : Effect.delay(
+              Effect.sync(() => {
+                started.push(name)
+              }),
+              "29 seconds"
+            )
         }),
         Layer.mock(Display, {
           elapsed: Effect.succeed(0),

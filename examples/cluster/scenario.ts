@@ -86,7 +86,7 @@ const until = (holds: (processes: Processes) => boolean) => inTime(eventually(ho
 
 const start = (name: string, seeds: ReadonlyArray<string>) => inTime(Cluster.use(({ start }) => start(name, seeds)))
 
-/** Returns an effect that reads the milliseconds from now on. */
+/** Starts a stopwatch. Returns an effect that reads the milliseconds since that start. */
 const stopwatch = Display.use(({ elapsed }) =>
   Effect.map(elapsed, (start) => Effect.map(elapsed, (time) => time - start))
 )
@@ -124,7 +124,7 @@ const sees = (id: string, holds: (view: View) => boolean) => (observer: Process)
 const isAlive = ({ status }: View) => status === "Alive"
 const isDead = ({ status }: View) => status === "Dead"
 
-/** The ending of a verb with these subjects. */
+/** Returns the ending of an English verb: "s" for one subject ("suspects"), and nothing for several ("suspect"). */
 const sFor = (subjects: ReadonlyArray<unknown>) => subjects.length === 1 ? "s" : ""
 
 const doubt = (name: string): Expectation => ({
@@ -143,7 +143,7 @@ const highestIncarnation = (processes: Processes, id: string): number =>
 
 export const namesOf = (nodes: number) => Array.from({ length: nodes }, (_, index) => `n${index + 1}`)
 
-// the seed leaves at the end, which shows that a cluster no longer needs its seed once it has formed
+// The seed leaves at the end, which shows that a cluster no longer needs its seed once it has formed.
 const [seed, victim, sleeper] = ["n1", "n2", "n3"]
 
 const form = Effect.fnUntraced(function*(names: ReadonlyArray<string>) {
@@ -156,7 +156,7 @@ const form = Effect.fnUntraced(function*(names: ReadonlyArray<string>) {
   })
   yield* Effect.andThen(
     start(seed, []),
-    // starting more processes at the same time would only slow all of them down
+    // Limit how many processes start at the same time, because more would only slow all of them down.
     Effect.forEach(names.slice(1), (name) => start(name, [seed]), {
       concurrency: Math.max(2, NodeOS.availableParallelism())
     })
@@ -229,7 +229,7 @@ export const rumor = Effect.fnUntraced(function*(names: ReadonlyArray<string>) {
         return yield* printIn(event.round, { text, color: "dim", at, from, mark: "○" })
       }
       case "LostInterest": {
-        // the processes that lose interest in the same round share one row
+        // Print one row for all processes that lose interest in the same round.
         const together = news(all).filter((other) =>
           other.event._tag === event._tag && other.event.round === event.round
         )
@@ -255,7 +255,7 @@ export const rumor = Effect.fnUntraced(function*(names: ReadonlyArray<string>) {
   yield* display.row({ text: `${seed} starts a rumor, in slow motion`, color: "cyan", at: [seed] })
   while (knowing.size < names.length || spreading.size > 0) {
     yield* until((all) => news(all).length > 0).pipe(display.showing(waitingRow))
-    // let the other reports of this round arrive
+    // Wait for the other reports of this round.
     yield* Effect.sleep("150 millis")
     const all = yield* current
     const events = news(all).sort((a, b) =>
@@ -294,7 +294,8 @@ const repair = Effect.fnUntraced(function*() {
     color: "cyan",
     holds: ({ hasWrite }) => hasWrite
   })
-  // the write has spread as a rumor, which must end before the restart, so that only anti-entropy can bring it
+  // Wait until the rumor of the write has died out, so that only anti-entropy can bring the write to the restarted
+  // process.
   yield* Effect.sleep("1500 millis")
 
   const elapsed = yield* stopwatch

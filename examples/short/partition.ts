@@ -33,7 +33,7 @@ Simulation.runUnsafe({ nodes, seed: 1, layer: Menu.layer }, (sim) =>
     yield* sim.advance("1 second")
     yield* set("e", "dessert", "cake")
     yield* set("e", "soup", "miso")
-    // after one minute, nodes drop the rumors of these writes, so anti-entropy must find the differences
+    // Nodes drop the rumors of these writes after one minute, so anti-entropy must find the differences.
     yield* sim.advance("2 minutes")
     yield* show("a partition, and both sides have written")
 

@@ -48,7 +48,7 @@ await Effect.gen(function*() {
   const inMemory = (index: number) => ({ address: Address.fromStringUnsafe(`10.0.0.${index}:7946`) })
   yield* program("Memory: no sockets", (index) => MemoryTransport.layer(inMemory(index)))
 
-  // outside of loopback, UDP also needs a cluster key
+  // Outside of loopback, UDP also needs a cluster key.
   const loopback = { host: "127.0.0.1", port: 0 }
   yield* program("UDP: datagrams, and TCP for large data", () => UdpTransport.layer(loopback))
 

@@ -1,4 +1,8 @@
-/** A node's epochs, vote and claims. The node stores them like Redis's `nodes.conf`, and gossips them as `Metadata`. */
+/**
+ * The state of the cluster as one node knows it: the current epoch, the epoch of its last vote, and which primary
+ * claims each range of slots. Each election begins a new epoch. The node stores this state like Redis's `nodes.conf`,
+ * and gossips the current epoch and the claims as `Metadata`.
+ */
 import { isLive, Membership } from "@effect-gossip/core/membership/Membership"
 import * as Metadata from "@effect-gossip/core/membership/Metadata"
 import * as Context from "effect/Context"
@@ -22,7 +26,7 @@ export type State = typeof State.Type
 
 export const firstState: State = { currentEpoch: 3, claims: firstClaims, lastVoteEpoch: 0 }
 
-/** A node does not start with a file that it cannot read, because it could then vote twice in an epoch. */
+/** The state file cannot be read. The node then refuses to start, because it could vote twice in an epoch. */
 export class BrokenFile
   extends Schema.TaggedError<BrokenFile>()("BrokenFile", { file: Schema.String, problem: Schema.String })
 {
@@ -50,7 +54,10 @@ const make = Effect.gen(function*() {
     )
   if (Option.isNone(stored)) yield* store(firstState)
 
-  /** Runs one change at a time. A change is in the file before any node sees it, so a crash cannot take it back. */
+  /**
+   * Changes the state, one change at a time. Writes the file before other nodes can see the change, so that a crash
+   * cannot undo what they have seen.
+   */
   const modify = <A>(change: (state: State) => readonly [A, State]) =>
     SubscriptionRef.modifyEffect(state, (before) => {
       const [result, after] = change(before)
@@ -64,7 +71,7 @@ const make = Effect.gen(function*() {
       claims: merge(state.claims, view.claims)
     }])
 
-  // this is all the gossip: publish the own view, and learn from the view of each member
+  // The gossip has two parts: publish this node's view, and merge the view of each member into it.
   yield* SubscriptionRef.changes(state).pipe(Stream.changes, Stream.runForEach(views.set), Effect.forkScoped)
   yield* membership.changes.pipe(
     Stream.map((event) => event._tag === "Conflict" ? Option.none() : views.of(event.member)),
@@ -78,7 +85,7 @@ const make = Effect.gen(function*() {
     get: SubscriptionRef.get(state),
     /** The claim to the slots of this node's pair. It says which of the two is the primary. */
     ownClaim: Effect.map(SubscriptionRef.get(state), ({ claims }) => claimOfPair(claims, self)),
-    /** Whether a node is FAIL, has left, or is unknown. PFAIL is not enough. */
+    /** Whether a node is FAIL (declared dead), has left, or is unknown. PFAIL (only suspected) does not count. */
     isDown: (name: Name) => !Option.exists(Option.fromUndefinedOr(membership.getUnsafe(name)), isLive),
     modify,
     learn

@@ -1,4 +1,13 @@
-/** The keys in a node's memory, and their asynchronous replication from the primary to its replica. */
+/**
+ * The keys in a node's memory, and their asynchronous replication from the primary to its replica.
+ *
+ * ```text
+ * replica                 primary
+ *   Follow          ->
+ *                   <-    all entries, and then `Copied`
+ *                   <-    one entry for each later write
+ * ```
+ */
 import * as MemberRpc from "@effect-gossip/core/rpc/MemberRpc"
 import type * as Cause from "effect/Cause"
 import * as Context from "effect/Context"
@@ -29,7 +38,8 @@ const maxBacklog = 1000
 const make = Effect.gen(function*() {
   const { isRestarted, ownClaim, self } = yield* ClusterState
   const client = yield* MemberRpc.client(Replication)
-  // a new process has no keys, which differs from an empty map: its partner may still have them
+  // The keys are `undefined` in a new process. This differs from an empty map, because the other node of the pair may
+  // still have them.
   let entries: Map<string, string> | undefined
   let backlog: Queue.Queue<Update, Cause.Done> | undefined
 

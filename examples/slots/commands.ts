@@ -1,4 +1,4 @@
-/** The commands of a client. */
+/** Executes the Redis commands that clients send. */
 import { Quorum } from "@effect-gossip/core/membership/ClusterBus"
 import { Membership } from "@effect-gossip/core/membership/Membership"
 import * as Context from "effect/Context"
@@ -8,7 +8,7 @@ import { Keys } from "./Keys.ts"
 import * as Resp from "./resp.ts"
 import { claimOfPair, claimOfSlot, type Name, names, partnerOf, slotOf } from "./slots.ts"
 
-/** The port of the first node for clients. The other nodes follow. */
+/** The port on which the first node serves clients. The other nodes use the following ports. */
 export const FirstPort = Context.Reference("examples/slots/FirstPort", { defaultValue: () => 7001 })
 export const host = "127.0.0.1"
 export const portOf = (name: Name, firstPort: number) => firstPort + names.indexOf(name)
@@ -20,7 +20,7 @@ export const maxKeys = 10_000
 const withKey = Effect.fnUntraced(
   function*(key: string, run: (entries: ReadonlyMap<string, string>) => Effect.Effect<string>) {
     const { get, isDown, self } = yield* ClusterState
-    // a primary in the minority must stop, because the majority may have replaced it
+    // Refuse the command without a quorum, because the majority may have replaced this primary.
     const quorum = yield* Quorum.use(({ state }) => state)
     if (quorum.status === "Lost") return Resp.error(`CLUSTERDOWN ${self} does not reach a majority of the nodes`)
 
@@ -75,14 +75,20 @@ const clusterSlots = Effect.gen(function*() {
 const infoReply = (fields: Record<string, string | number>) =>
   Resp.bulk(Object.entries(fields).map(([name, value]) => `${name}:${value}\r\n`).join(""))
 
-/** ioredis sends `INFO` on each new connection, and waits if the server is still loading its keys from a disk. */
+/**
+ * The reply to `INFO`. ioredis sends this command on each new connection, and waits if the server is still loading its
+ * keys from a disk.
+ */
 const info = Effect.gen(function*() {
   const { ownClaim, self } = yield* ClusterState
   const role = (yield* ownClaim).primary === self ? "master" : "slave"
   return infoReply({ redis_version: Resp.redisVersion, redis_mode: "cluster", loading: 0, role })
 })
 
-/** The state is `ok` while this node reaches a majority, because the other pairs go on serving while one is down. */
+/**
+ * The reply to `CLUSTER INFO`. The state is `ok` while this node reaches a majority, even if one pair is down, because
+ * the other pairs still serve their slots.
+ */
 const clusterInfo = Effect.gen(function*() {
   const { currentEpoch } = yield* ClusterState.use(({ get }) => get)
   const quorum = yield* Quorum.use(({ state }) => state)

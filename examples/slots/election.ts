@@ -1,4 +1,14 @@
-/** The failover: a replica asks the primaries for their votes, and claims the slots of its primary in a new epoch. */
+/**
+ * The failover: a replica asks the primaries for their votes, and claims the slots of its primary in a new epoch.
+ *
+ * ```text
+ * replica                      each primary
+ *   Vote { epoch, claim }  ->  checks `mayVote`, and stores its vote
+ *                          <-  true or false
+ * ```
+ *
+ * With the votes of most primaries, the replica stores its new claim, and gossip spreads that claim.
+ */
 import * as MemberRpc from "@effect-gossip/core/rpc/MemberRpc"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -16,21 +26,21 @@ export type Request = typeof Request.Type
 export class Election extends RpcGroup.make(Rpc.make("Vote", { payload: Request, success: Schema.Boolean })) {}
 export const endpoint = "election"
 
-/** The rules of a voter. */
+/** Returns whether this node may vote for a request. `isDown` says whether it sees the old primary as down. */
 export const mayVote = (self: Name, state: State, { claim, epoch, reason }: Request, isDown: boolean): boolean =>
-  // only primaries vote
+  // Only primaries vote.
   claimOfPair(state.claims, self).primary === self &&
-  // a primary has one vote for each epoch, and none for a past epoch
+  // A primary has one vote for each epoch, and none for a past epoch.
   epoch > state.lastVoteEpoch && epoch >= state.currentEpoch &&
-  // the replica must know the latest claim to its slots
+  // The replica must know the latest claim to its slots.
   claim.epoch >= claimOfPair(state.claims, claim.primary).epoch &&
-  // the voter must have seen the FAIL too
+  // The voter must also see the old primary as down, unless that primary has lost its keys.
   (isDown || reason === "has lost its keys")
 
 const vote = Effect.fnUntraced(function*(request: Request) {
   const { isDown, modify, self } = yield* ClusterState
   const { epoch } = request
-  // `modify` stores the vote before the answer leaves. Otherwise a restarted node could vote again in this epoch
+  // `modify` stores the vote before the answer is sent. Otherwise a restarted node could vote again in this epoch.
   return yield* modify((state) =>
     mayVote(self, state, request, isDown(request.claim.primary))
       ? [true, { ...state, currentEpoch: epoch, lastVoteEpoch: epoch }]

@@ -34,7 +34,7 @@ const program = Effect.fnUntraced(function*({ port }: { readonly port: number })
       yield* Deferred.fail(ready, new CliError.UserError({ cause: name, userMessage }))
     })
     yield* Stream.splitLines(Stream.decodeText(child.all)).pipe(
-      Stream.runForEach((line) => line === "is ready" ? Deferred.succeed(ready, void 0) : Console.log(name, line)),
+      Stream.runForEach((line) => line === "is ready" ? Deferred.succeed(ready, undefined) : Console.log(name, line)),
       Effect.andThen(onEnd),
       Effect.forkScoped
     )
@@ -71,7 +71,7 @@ const port = Flag.Int("port").pipe(
   Flag.withDefault(7001)
 )
 
-/** Ctrl-C is the normal way to end, so a package manager must not report an error. */
+/** Treats Ctrl-C as a normal end, so that a package manager does not report an error. */
 const teardown: Runtime.Teardown = (exit, end) => Runtime.defaultTeardown(exit, (code) => end(code === 130 ? 0 : code))
 
 Command.make("example:slots", { port }, program).pipe(

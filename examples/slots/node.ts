@@ -8,7 +8,7 @@ import { layerVoter, runElection } from "./election.ts"
 import { Keys } from "./Keys.ts"
 import { names } from "./slots.ts"
 
-/** All six nodes are voters of the bus, so FAIL and the quorum need four of them. */
+/** The membership protocol. All six nodes vote, so it takes four to declare a node dead (FAIL) or to have a quorum. */
 export const layerBus = ClusterBus.layer({
   nodeTimeout: "2 seconds",
   reconnectInterval: "2 seconds",
@@ -19,7 +19,8 @@ export const layerBus = ClusterBus.layer({
 const actAsReplica = Effect.gen(function*() {
   const { isDown, ownClaim, self } = yield* ClusterState
   const keys = yield* Keys
-  // the pause lets a FAIL reach the voters. It is random, so that two candidates seldom split the votes of an epoch
+  // Wait first, so that the voters also learn that the primary is down. The time is random, so that two candidates
+  // seldom split the votes of an epoch.
   yield* Effect.sleep(yield* Random.nextIntBetween(250, 750))
   const claim = yield* ownClaim
   if (claim.primary === self) return

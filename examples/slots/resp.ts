@@ -9,7 +9,7 @@ export const status = (text: string) => `+${text}\r\n`
 export const error = (text: string) => `-${text.replaceAll(/[\r\n]/g, " ")}\r\n`
 export const integer = (value: number) => `:${value}\r\n`
 export const bulk = (text: string | undefined) => text === undefined ? "$-1\r\n" : `$${text.length}\r\n${text}\r\n`
-/** The elements are replies in RESP. */
+/** Encodes an array. Its elements must already be encoded in RESP. */
 export const array = (elements: ReadonlyArray<string>) => `*${elements.length}\r\n${elements.join("")}`
 
 /** The version of Redis that this server states. Clients choose their commands by it. */
@@ -25,7 +25,10 @@ const helloReply = (version: Version): string => {
   return version === 2 ? array(elements) : `%${elements.length / 2}\r\n${elements.join("")}`
 }
 
-/** Converts a reply of version 2. Among the replies of this server, only that for a missing key differs in version 3. */
+/**
+ * Converts a reply from version 2 of RESP to the client's version. Among the replies of this server, only the one for a
+ * missing key differs in version 3.
+ */
 const inVersion = (version: Version, reply: string): string =>
   version === 3 && reply === bulk(undefined) ? "_\r\n" : reply
 

@@ -24,7 +24,10 @@ import { Name, names, partnerOf } from "./slots.ts"
 const Arguments = Schema.Tuple([Name, Schema.FiniteFromString, Schema.String])
 const [name, firstPort, directory] = Schema.decodeUnknownSync(Arguments)(process.argv.slice(2))
 
-/** Effect's store overwrites a file in place. This one replaces it, so a process that is killed leaves no half file. */
+/**
+ * Stores a value by writing a new file and renaming it, so that a killed process leaves no half-written file. Effect's
+ * own store would overwrite the file in place.
+ */
 const Files = Layer.effect(
   KeyValueStore.KeyValueStore,
   KeyValueStore.KeyValueStore.useSync((files) => ({
@@ -43,12 +46,12 @@ const Files = Layer.effect(
 const Bus = Gossip.layer({ name, seeds: names.map((seed) => `${host}:${busPortOf(seed, firstPort)}`) }).pipe(
   Layer.provideMerge(layerBus),
   Layer.provide(UdpTransport.layer({ host, port: busPortOf(name, firstPort) })),
-  // each of the six nodes would log each change of a member
+  // Log only errors, because otherwise all six nodes would log each change of a member.
   Layer.provide(Layer.succeed(References.MinimumLogLevel, "Error"))
 )
 
 const program = Effect.gen(function*() {
-  // with `allowHalfOpen`, a client that has sent its last command still gets all replies
+  // With `allowHalfOpen`, a client that has sent its last command still gets all replies.
   const server = yield* NodeSocketServer.make({ host, port: portOf(name, firstPort), allowHalfOpen: true })
   yield* Effect.forkScoped(server.run((socket) => Resp.serve(socket, execute)))
 
@@ -57,7 +60,7 @@ const program = Effect.gen(function*() {
   yield* Effect.repeat((yield* Keys).entries, { until: (keys) => keys !== undefined, schedule: Schedule.spaced(100) })
   yield* Effect.log("is ready")
 
-  // only the partner reports a failure, so that it appears once
+  // Log only the failures of the other node of this pair, so that each failure appears once.
   const partner = partnerOf(name)
   yield* Stream.runForEach(
     membership.changes,
@@ -68,14 +71,14 @@ const program = Effect.gen(function*() {
   )
 })
 
-// standard input closes when `main.ts` ends, even if it is killed
+// Waits for the end of `main.ts`. Standard input closes then, even if that process is killed.
 const parentEnded = Stdio.Stdio.use(({ stdin }) => Stream.runDrain(stdin))
 
 program.pipe(
   Effect.scoped,
   Effect.provide(Layer.provideMerge(layerNode, [Bus, Files])),
   Effect.raceFirst(parentEnded),
-  // a port in use or a broken file needs no stack trace
+  // Log only the message, because a port in use or a broken file needs no stack trace.
   Effect.catch((error) => {
     process.exitCode = 1
     return Effect.logError(error._tag === "SocketServerError" ? error.reason.cause : error.message)

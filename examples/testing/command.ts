@@ -81,7 +81,7 @@ const program = Effect.fnUntraced(function*(input: Input) {
     const error = Cause.squash(exit.cause)
     const problem = error instanceof Error ? error.message : String(error)
     const isViolation = error instanceof Simulation.SimulationError && error.reason._tag === "Violated"
-    // a run can also fail for other reasons, for example if a fault names an unknown node
+    // A run can also fail for other reasons, for example if a fault names an unknown node.
     if (!isViolation) return yield* new Unexpected({ problem: `cannot replay the run: ${problem}` })
     yield* output.broken(problem)
     return { held: false, timeline }

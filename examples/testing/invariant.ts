@@ -11,7 +11,7 @@ import { Leader } from "./leader.ts"
 export const leaders = (sim: Simulation.Simulation<Leader>): Effect.Effect<ReadonlyArray<string>> =>
   Effect.filter(sim.running(), (name) =>
     sim.on(name, Leader.use(({ leads }) => leads)).pipe(
-      // the node crashed before it answered
+      // The node has crashed before it answered.
       Effect.orElseSucceed(() => false)
     ))
 

@@ -107,8 +107,8 @@ export const layerByLease = (options: Options): Layer.Layer<Leader, never, Membe
         return told._tag === "Some" ? told.value : undefined
       }
 
-      // a restarted process does not know what it promised before the restart, so it waits until all such promises have
-      // expired
+      // A restarted process does not know what it promised before the restart. So it does not vote until all such
+      // promises have expired.
       const process = yield* Random.nextInt
       let vote: typeof Bid.Type | undefined
       let promisedUntil = (yield* now) + promise
@@ -116,7 +116,7 @@ export const layerByLease = (options: Options): Layer.Layer<Leader, never, Membe
       const voteAndBid = Effect.gen(function*() {
         const { id } = yield* membership.self
         const chosen = candidate(yield* membership.members, options)
-        // read the time after reading the members, so that a promise never starts before its bid
+        // Read the time after reading the members, so that a promise never starts before its bid.
         const at = yield* now
         const bid = chosen?.id === id ? { by: process, at } : undefined
         const latest = bid ?? ballotOf(chosen)?.bid
@@ -127,7 +127,7 @@ export const layerByLease = (options: Options): Layer.Layer<Leader, never, Membe
         }
         yield* ballot.set({ ...(bid !== undefined && { bid }), ...(vote !== undefined && { vote }) })
       })
-      // ignore an error, because the next round repeats the ballot
+      // Ignore an error, because the next round publishes the ballot again.
       yield* Effect.forkScoped(Effect.repeat(Effect.ignore(voteAndBid), Schedule.spaced("800 millis")))
 
       return {
@@ -137,7 +137,7 @@ export const layerByLease = (options: Options): Layer.Layer<Leader, never, Membe
             .filter(({ by }) => by === process)
             .map(({ at }) => at)
             .toSorted((a, b) => b - a)
-          // the latest bid that has a majority; a vote for a later bid also counts for the earlier ones
+          // Find the latest bid that has a majority. A vote for a later bid also counts for the earlier ones.
           const granted = bids.find((_, index) => isMajority(index + 1, options))
           return granted !== undefined && (yield* now) < granted + lease
         })

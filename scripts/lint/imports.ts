@@ -172,7 +172,8 @@ const plainValues = new Set([
 ].flatMap((names) => names.split(" ").map((name) => `effect/${name}`)))
 
 /** The types of such a module say nothing about the code behind them. */
-const isInterface = (file: string): boolean => isPublic(file) || /\/(errors|node\/(directory|kernel))\.ts$/.test(file)
+const isInterface = (file: string): boolean =>
+  isPublic(file) || /\/(errors|node\/(directory|kernel)|replication\/internal\/settings)\.ts$/.test(file)
 
 /**
  * Returns the chain of imports from `file` to a module that is not pure, or `undefined`. The type of an internal file

@@ -35,7 +35,12 @@ const messagesOnce = always("no message appears twice", ({ messages }) => {
 
 const oneOrder = always("all tabs show the same messages, without a gap", ({ hasMissed, messages }, { order }) => {
   if (hasMissed) return "was told that it has missed messages"
-  const index = messages.findIndex(({ id, number }, index) => number !== index + 1 || id !== (order[index] ??= id))
+  const index = messages.findIndex(({ id, number }, index) => {
+    if (number !== index + 1) return true
+    // The first tab that shows a place decides which message all tabs must show there.
+    order[index] ??= id
+    return id !== order[index]
+  })
   return index >= 0 && `sees ${messages[index]!.id} at place ${index + 1}, but another tab has seen ${order[index]}`
 })
 

@@ -89,7 +89,7 @@ const faults: Fault.Bounds = {
   from: "6 seconds",
   within: "30 seconds",
   longest: "12 seconds",
-  stayAway: false,
+  stayDown: false,
   loseDisks: false
 }
 

@@ -25,7 +25,7 @@ import * as ShardStatus from "./internal/status/shardStatus.ts"
 // models
 // -----------------------------------------------------------------------------
 
-const Holdings = Schema.Struct({
+const HostedShards = Schema.Struct({
   /** The ids of the runner's shards, such as `default:17`. */
   shards: Schema.Array(Schema.String)
 })
@@ -42,7 +42,7 @@ export const Runner = Schema.Struct({
   status: MemberStatus,
   /** The groups of shards that the runner hosts. */
   groups: Schema.Array(Schema.String),
-  ...Holdings.fields
+  ...HostedShards.fields
 })
 
 /**
@@ -92,7 +92,7 @@ export const shardsWithoutOwner = Metric.gauge("gossip_shards_without_owner", {
 
 class Published extends Presence.Service<Published>()("@effect-gossip/cluster/Status", {
   key: Schema.Literal("runner"),
-  value: Holdings,
+  value: HostedShards,
   waitForSync: false
 }) {}
 
@@ -143,18 +143,18 @@ const make = Effect.gen(function*() {
   })
 
   // `orDie` is safe, because the read does not wait for the first sync, and so cannot fail.
-  const readHoldings = Effect.map(
+  const readHostedShards = Effect.map(
     Effect.orDie(published.entries),
     (entries) => new Map(entries.map(({ owner, value }) => [owner, value] as const))
   )
 
   const runners = Effect.gen(function*() {
-    const holdings = yield* readHoldings
+    const hostedShards = yield* readHostedShards
     const addresses = SubscriptionRef.getUnsafe(registered)
     return (yield* membership.members).flatMap((member): Array<Runner> => {
       const runner = formerRunnerOf(info, member)
       if (runner === undefined || !addresses.some(Equal.equals(runner.address))) return []
-      const { shards = [] } = holdings.get(member.id) ?? {}
+      const { shards = [] } = hostedShards.get(member.id) ?? {}
       return [{ name: member.id, status: member.status, groups: runner.groups, shards }]
     }).toSorted((a, b) => a.name < b.name ? -1 : 1)
   })
@@ -164,9 +164,9 @@ const make = Effect.gen(function*() {
 
   const isReplaced = Effect.fnUntraced(function*(member: string) {
     if (!lacks(member)(SubscriptionRef.getUnsafe(registered))) return false
-    const { shards = [] } = (yield* readHoldings).get(member) ?? {}
-    const hasOwner = new Set((yield* runners).flatMap((runner) => runner.shards))
-    return shards.every((shard) => hasOwner.has(shard))
+    const { shards = [] } = (yield* readHostedShards).get(member) ?? {}
+    const ownedShards = new Set((yield* runners).flatMap((runner) => runner.shards))
+    return shards.every((shard) => ownedShards.has(shard))
   })
 
   return Context.make(ClusterStatus, {

@@ -263,7 +263,7 @@ export const faults: Fault.Bounds = {
   from: "2 seconds",
   within: "20 seconds",
   longest: "6 seconds",
-  stayAway: false,
+  stayDown: false,
   clockJumps: ["-5 seconds", "5 seconds"],
   // The drift is small, because leases assume that all clocks run at similar speeds.
   driftRates: [0.96, 1.04]

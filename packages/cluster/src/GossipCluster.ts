@@ -32,8 +32,8 @@ import type { OpenError } from "@effect-gossip/core/replication/Replication"
 import type { EndpointTaken, MemberRpcError } from "@effect-gossip/core/rpc/MemberRpc"
 import * as MessageStorage from "effect/cluster/MessageStorage"
 import type * as Runners from "effect/cluster/Runners"
-import type { RunnerStorage } from "effect/cluster/RunnerStorage"
-import type { Sharding } from "effect/cluster/Sharding"
+import { RunnerStorage } from "effect/cluster/RunnerStorage"
+import { Sharding } from "effect/cluster/Sharding"
 import type * as ShardingConfig from "effect/cluster/ShardingConfig"
 import type { ConfigError } from "effect/Config"
 import type * as Duration from "effect/Duration"
@@ -45,9 +45,7 @@ import * as Stream from "effect/Stream"
 import * as ClusterStatus from "./ClusterStatus.ts"
 import * as GossipRunnerStorage from "./GossipRunnerStorage.ts"
 import * as SqlDatabase from "./internal/database/sqlDatabase.ts"
-import * as SqlMessages from "./internal/database/sqlMessages.ts"
 import * as SqlRunners from "./internal/database/sqlRunners.ts"
-import { refuseIgnored } from "./internal/runner/providedStorage.ts"
 import { layerDatabase, layerLeases } from "./internal/runner/runner.ts"
 
 // -----------------------------------------------------------------------------
@@ -137,6 +135,17 @@ const providedOrNewLease = Layer.unwrap(Effect.map(
   Option.match({ onNone: () => Lease.layer(), onSome: (lease) => Layer.succeed(Lease.Lease, lease) })
 ))
 
+/** Fails if the application provides a storage that the option `storage` would replace. */
+const refuseIgnoredStorage = Effect.fnUntraced(function*(storage: string) {
+  // If the context also has a `Sharding`, the storage belongs to that other runner, and is no mistake.
+  if (storage === "byo" || Option.isSome(yield* Effect.serviceOption(Sharding))) return
+  const hasMessages = Option.isSome(yield* Effect.serviceOption(MessageStorage.MessageStorage))
+  if (!hasMessages && Option.isNone(yield* Effect.serviceOption(RunnerStorage))) return
+  const service = hasMessages ? "MessageStorage" : "RunnerStorage"
+  const problem = `got ${storage}, which would ignore the provided ${service}. Remove its layer, or set storage to byo`
+  return yield* fail(new InvalidOption({ option: "storage", problem }))
+})
+
 const layerOf = (options: Options<"sql"> | Options<"none"> | Options<"byo">) => {
   switch (options.storage) {
     case "sql": {
@@ -144,7 +153,7 @@ const layerOf = (options: Options<"sql"> | Options<"none"> | Options<"byo">) => 
       return layerDatabase(
         options,
         withDatabase(SqlRunners.layer({ isMixed: false })),
-        withDatabase(SqlMessages.layer)
+        withDatabase(SqlDatabase.layerMessages)
       ) satisfies FailsWith<never>
     }
     case "none":
@@ -185,7 +194,7 @@ export const layer = <S extends Storage>(
     Error,
     Gossip.Services | SqlClient | RunnerStorage | MessageStorage.MessageStorage
   > = layerOf(options as never)
-  return Layer.provide(runner, Layer.effectDiscard(refuseIgnored(options.storage))) as never
+  return Layer.provide(runner, Layer.effectDiscard(refuseIgnoredStorage(options.storage))) as never
 }
 
 // -----------------------------------------------------------------------------

@@ -4,12 +4,12 @@
  *
  * @since 0.1.0
  */
-export { warnOnceOfEffect } from "./internal/changedEffect.ts"
+export { warnOnceOfEffectChange } from "./internal/changedEffect.ts"
 export { fail } from "./internal/errors.ts"
 export { entityVersion, type FormatVersion } from "./internal/formatVersion.ts"
 export * as Names from "./internal/names.ts"
 export * as OptionSchema from "./internal/optionSchema.ts"
-export { layerPart, takePart } from "./internal/parts.ts"
+export { layerPart, markAsUsed } from "./internal/parts.ts"
 export * as StoredRecords from "./internal/storedRecords.ts"
 export { DefaultTracer } from "./internal/traceContext.ts"
 export * as Variables from "./internal/variables.ts"

@@ -10,7 +10,7 @@ import { TokenForm } from "./components/TokenForm.tsx"
 import * as Format from "./format.ts"
 
 /** The data is stale if an answer is this many milliseconds late. */
-const patience = 5000
+const gracePeriod = 5000
 
 export const App = () => {
   useAtomMount(Atoms.polling)
@@ -28,7 +28,7 @@ export const App = () => {
   }), [measure, measured])
 
   const needsToken = error?.reason === "Unauthorized"
-  const isStale = history !== undefined && (error !== undefined || age > Atoms.intervalOf(feed) + patience)
+  const isStale = history !== undefined && (error !== undefined || age > Atoms.intervalOf(feed) + gracePeriod)
   const cluster = history?.reports.values().next().value?.document.cluster
   const problems = history?.overview.problems.length ?? 0
 

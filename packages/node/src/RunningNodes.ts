@@ -30,5 +30,5 @@ export interface RunningNode {
  */
 export const list = (localDirectory?: string): Effect.Effect<ReadonlyArray<RunningNode>> =>
   Effect.suspend(() =>
-    Effect.filter(SocketFolder.entries(localDirectory), SocketFolder.keepIfOpen, { concurrency: 64 })
+    Effect.filter(SocketFolder.entries(localDirectory), SocketFolder.keepIfRunning, { concurrency: 64 })
   )

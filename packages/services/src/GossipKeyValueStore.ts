@@ -26,7 +26,7 @@ class Values extends ReplicatedMap.Service<Values>()("@effect-gossip/services/Ke
   value: Schema.Union([Schema.String, Schema.Uint8Array])
 }) {}
 
-const refail = (method: string, key?: string) =>
+const mapToStoreError = (method: string, key?: string) =>
   Effect.mapError((cause: Error) =>
     new KeyValueStore.KeyValueStoreError({ method, ...key !== undefined && { key }, message: cause.message, cause })
   )
@@ -35,18 +35,21 @@ const make = Effect.gen(function*() {
   const values = yield* Values
   const encoder = new TextEncoder()
   const read = <A>(method: string, convert: (value: string | Uint8Array) => A) => (key: string) =>
-    values.get(key).pipe(Effect.map((value) => Option.getOrUndefined(Option.map(value, convert))), refail(method, key))
-  const remove = (key: string) => values.delete(key).pipe(Effect.asVoid, refail("remove", key))
+    values.get(key).pipe(
+      Effect.map((value) => Option.getOrUndefined(Option.map(value, convert))),
+      mapToStoreError(method, key)
+    )
+  const remove = (key: string) => values.delete(key).pipe(Effect.asVoid, mapToStoreError("remove", key))
   const keys = Effect.map(values.entries, (entries) => entries.filter(ReplicatedMap.isReadable).map(([key]) => key))
-    .pipe(refail("keys"))
+    .pipe(mapToStoreError("keys"))
 
   return KeyValueStore.make({
     get: read("get", (value) => typeof value === "string" ? value : Base64.encode(value)),
     getUint8Array: read("getUint8Array", (value) => typeof value === "string" ? encoder.encode(value) : value),
-    set: (key, value) => values.set(key, value).pipe(Effect.asVoid, refail("set", key)),
+    set: (key, value) => values.set(key, value).pipe(Effect.asVoid, mapToStoreError("set", key)),
     remove,
     clear: Effect.flatMap(keys, (keys) => Effect.forEach(keys, remove, { discard: true })),
-    size: values.size.pipe(refail("size")),
+    size: values.size.pipe(mapToStoreError("size")),
     keys
   })
 })

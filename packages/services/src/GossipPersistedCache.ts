@@ -92,7 +92,7 @@ export const make = <K extends Persistable.Any, R = never, ServiceMode extends "
     // nodes.
     const evict = (selection: CacheStore.Selection, isNew: boolean) =>
       Effect.suspend(() => {
-        store.voidLookups(selection)
+        store.markLookupsStale(selection)
         if (selection === "All" && options.store === "shared") return Effect.void
         return store.remove(isNew ? store.writtenOf(selection) : selection)
       }).pipe(Effect.ensuring(clearMemory(selection)), Effect.retry(retry))
@@ -107,7 +107,7 @@ export const make = <K extends Persistable.Any, R = never, ServiceMode extends "
       invalidate: (key) =>
         Effect.suspend(() => {
           const id = PrimaryKey.value(key)
-          store.voidLookups(new Set([id]))
+          store.markLookupsStale(new Set([id]))
           // tell the other nodes even after an error or an interruption
           return Effect.ensuring(cache.invalidate(key), Effect.sync(() => send(id)))
         })

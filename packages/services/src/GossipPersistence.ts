@@ -30,7 +30,9 @@ class Values extends ReplicatedMap.Service<Values>()("@effect-gossip/services/Pe
 const timeToLiveOf = (duration: Duration.Duration): Duration.Duration =>
   Duration.clamp(duration, { minimum: Duration.millis(1), maximum: Duration.days(3650) })
 
-const refail = Effect.mapError((cause: Error) => new Persistence.PersistenceError({ message: cause.message, cause }))
+const mapToStoreError = Effect.mapError((cause: Error) =>
+  new Persistence.PersistenceError({ message: cause.message, cause })
+)
 
 const doesNotFit = ({ reason }: ReplicatedMap.SetError) =>
   reason._tag === "EntryTooLarge" || reason._tag === "ReplicaFull"
@@ -42,11 +44,11 @@ const makeStore = Effect.fnUntraced(function*(values: Values["Service"], storeId
     ),
     "1 minute"
   )
-  const get = (key: string) => refail(Effect.map(values.get({ storeId, key }), Option.getOrUndefined))
+  const get = (key: string) => mapToStoreError(Effect.map(values.get({ storeId, key }), Option.getOrUndefined))
   // A delete writes a tombstone. If the map has no room for it, the map does not contain the key, so ignore the error.
   const erase = (key: string) =>
     Effect.catchIf(Effect.asVoid(values.delete({ storeId, key })), doesNotFit, () => Effect.void)
-  const remove = (key: string) => refail(erase(key))
+  const remove = (key: string) => mapToStoreError(erase(key))
   const set = (key: string, value: object, ttl: Duration.Duration | undefined) =>
     ttl !== undefined && Duration.toMillis(ttl) <= 0
       ? remove(key)
@@ -54,7 +56,7 @@ const makeStore = Effect.fnUntraced(function*(values: Values["Service"], storeId
         Effect.asVoid,
         // If the value does not fit, delete the key, so that readers do not get an older value.
         Effect.catchIf(doesNotFit, () => Effect.andThen(warn, erase(key))),
-        refail
+        mapToStoreError
       )
   return {
     get,
@@ -63,7 +65,7 @@ const makeStore = Effect.fnUntraced(function*(values: Values["Service"], storeId
     setMany: (entries) => Effect.forEach(entries, (entry) => set(...entry), { discard: true }),
     remove,
     clear: Effect.gen(function*() {
-      for (const [id] of (yield* refail(values.entries)).filter(ReplicatedMap.isReadable)) {
+      for (const [id] of (yield* mapToStoreError(values.entries)).filter(ReplicatedMap.isReadable)) {
         if (id.storeId === storeId) yield* remove(id.key)
       }
     })

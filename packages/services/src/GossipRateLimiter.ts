@@ -27,7 +27,7 @@ import * as Layer from "effect/Layer"
 import { layerStoreMemory, RateLimiterStore } from "effect/persistence/RateLimiter"
 import * as Schema from "effect/Schema"
 import { Counts, keyOf } from "./internal/limiter/counts.ts"
-import * as HandOver from "./internal/limiter/handOver.ts"
+import * as Handoff from "./internal/limiter/handoff.ts"
 import * as Peers from "./internal/limiter/peers.ts"
 import * as Router from "./internal/limiter/router.ts"
 import * as Server from "./internal/limiter/server.ts"
@@ -72,30 +72,30 @@ const makeCounts = Effect.gen(function*() {
  * Makes this node the owner of a share of the keys until the scope closes. The node is not ready until it has the
  * counts of these keys. When the scope closes, it hands the counts over to the next owners.
  */
-const takePart = Effect.fnUntraced(
-  function*(peers: Peers.Peers, handOver: HandOver.HandOver, drain: Effect.Effect<void>) {
+const joinOwners = Effect.fnUntraced(
+  function*(peers: Peers.Peers, handoff: Handoff.Handoff, drain: Effect.Effect<void>) {
     const condition = yield* (yield* Readiness).add("rate limits", "the counts of this node's keys have not arrived")
     yield* peers.become("Joining")
     yield* Effect.addFinalizer(() =>
-      Effect.timeoutOrElse(Effect.andThen(handOver.leave, drain), {
-        duration: HandOver.handOverTimeout,
+      Effect.timeoutOrElse(Effect.andThen(handoff.leave, drain), {
+        duration: Handoff.handoffTimeout,
         orElse: () => Effect.logWarning("could not hand over all rate limits in time, so some of them may reset")
       })
     )
-    yield* Effect.forkScoped(Effect.all([peers.awaitSynced, handOver.join, condition.met]))
+    yield* Effect.forkScoped(Effect.all([peers.awaitSynced, handoff.join, condition.met]))
   }
 )
 
 const make = Effect.fnUntraced(function*(options: Options) {
   const { timeout } = yield* OptionSchema.decode(Options, options)
-  const callTime = Router.shares.call * timeout
+  const callTime = Router.timeoutFractions.call * timeout
   const adaptive = yield* RateLimiterStore
   const counts = yield* makeCounts
   const peers = yield* Peers.make(callTime)
-  const handOver = yield* HandOver.make(counts, peers, timeout)
-  const router = yield* Router.make(counts, peers, handOver, timeout)
-  const server = yield* Server.make({ adaptive, counts, handOver, peers, router })
-  yield* takePart(peers, handOver, server.drain)
+  const handoff = yield* Handoff.make(counts, peers, timeout)
+  const router = yield* Router.make(counts, peers, handoff, timeout)
+  const server = yield* Server.make({ adaptive, counts, handoff, peers, router })
+  yield* joinOwners(peers, handoff, server.drain)
 
   /**
    * Runs an operation of an adaptive limit at the owner of its key. After a failure, it looks the owner up again and

@@ -29,13 +29,42 @@ import * as Option from "effect/Option"
 import * as Reactivity from "effect/reactivity/Reactivity"
 import * as Schema from "effect/Schema"
 import * as Invalidations from "./internal/invalidations.ts"
-import * as QueryTracking from "./internal/queryTracking.ts"
 
-type Keys = QueryTracking.Keys
+type Keys = Parameters<Reactivity.Reactivity["invalidate"]>[0]
+
+/**
+ * An invalidation of this key reruns all tracked queries. Effect has no operation that reruns all queries, so `track`
+ * adds this key to each query.
+ */
+const everyQuery = "@effect-gossip/services/everyQuery"
+
+const tracked = (keys: Keys): Keys => Array.isArray(keys) ? [...keys, everyQuery] : { ...keys, [everyQuery]: [] }
+
+const track = (reactivity: Reactivity.Reactivity) => {
+  const { query, registerUnsafe, stream } = reactivity
+  const tracking: Partial<Reactivity.Reactivity> = {
+    query: (keys, effect) => query(tracked(keys), effect),
+    registerUnsafe: (keys, handler) => registerUnsafe(tracked(keys), handler),
+    stream: (keys, effect) => stream(tracked(keys), effect)
+  }
+  return Effect.acquireRelease(
+    Effect.sync(() => Object.assign(reactivity, tracking)),
+    () => Effect.sync(() => Object.assign(reactivity, { query, registerUnsafe, stream }))
+  )
+}
+
+/**
+ * Provides `Reactivity.layer`, and patches its instance in place. A wrapper would not work, because SQL clients and
+ * atoms always use the instance of `Reactivity.layer` in their graph of layers.
+ */
+const layerTrackedReactivity = Layer.provideMerge(
+  Layer.effectDiscard(Reactivity.Reactivity.use(track)),
+  Reactivity.layer
+)
 
 /**
  * Maximum number of received keys that a node remembers. After missed invalidations, it invalidates these keys again.
- * This reaches the queries that began before this layer, and that `queryTracking.ts` therefore does not know.
+ * This reaches the queries that began before this layer, and that `track` therefore does not know.
  */
 const maxRecentKeys = 1024
 
@@ -78,7 +107,7 @@ const make = Effect.gen(function*() {
   const send = yield* Invalidations.make("Reactivity", {
     // Only log a failure. Otherwise `Invalidations` would call `onMissed` again, and the same handler would throw
     // again.
-    onMissed: () => Effect.ignoreCause(rerun([JSON.stringify([QueryTracking.everyQuery]), ...recent]), { log: "Warn" }),
+    onMissed: () => Effect.ignoreCause(rerun([JSON.stringify([everyQuery]), ...recent]), { log: "Warn" }),
     onKeys: (texts) => {
       texts.forEach(remember)
       return rerun(texts)
@@ -135,7 +164,7 @@ export const layer: Layer.Layer<
   LocalNode | PresenceLists | Membership | Broadcast
 > = Layer.provide(
   Layer.effect(Reactivity.Reactivity, make),
-  QueryTracking.layer
+  layerTrackedReactivity
 )
 
 /**
@@ -145,4 +174,4 @@ export const layer: Layer.Layer<
  * @category layers
  * @since 0.1.0
  */
-export const layerTracking: Layer.Layer<never> = Layer.provide(Layer.empty, QueryTracking.layer)
+export const layerTracking: Layer.Layer<never> = Layer.provide(Layer.empty, layerTrackedReactivity)

@@ -382,7 +382,7 @@ export interface At {
  * @category options
  * @since 0.1.0
  */
-export interface Lasting extends At {
+export interface Period extends At {
   /** Duration. Default: until the end of the run. */
   readonly for?: Duration.Input | undefined
 }
@@ -393,7 +393,7 @@ export interface Lasting extends At {
  * @category options
  * @since 0.1.0
  */
-export interface OnLinks extends Lasting {
+export interface OnLinks extends Period {
   /** The nodes at the other end of the links. Default: all nodes. */
   readonly to?: Group | undefined
   /** Whether the fault affects only the group's outgoing packets. Default: false. */
@@ -406,7 +406,7 @@ export interface OnLinks extends Lasting {
  * @category options
  * @since 0.1.0
  */
-export interface Restart extends Lasting {
+export interface Restart extends Period {
   /** With `lost`, the node restarts with an empty disk. Default: `kept`. */
   readonly disk?: "kept" | "lost" | undefined
   /** With `new`, the node restarts at an unused address. */
@@ -415,7 +415,7 @@ export interface Restart extends Lasting {
   readonly id?: "new" | undefined
 }
 
-const span = (options: Lasting | undefined): { readonly at: number; readonly for?: number } => ({
+const span = (options: Period | undefined): { readonly at: number; readonly for?: number } => ({
   ...start(options),
   ...(options?.for === undefined ? undefined : { for: millis(options.for) })
 })
@@ -452,7 +452,7 @@ export const kill = (node: string, options?: Restart): Fault => ({ _tag: "Kill",
  * @category constructors
  * @since 0.1.0
  */
-export const join = (node: string, options?: Lasting): Fault => ({ _tag: "Join", node, ...span(options) })
+export const join = (node: string, options?: Period): Fault => ({ _tag: "Join", node, ...span(options) })
 
 /**
  * Pauses the process of a node, as a long garbage collection does. The node handles no timers or messages until the
@@ -461,7 +461,7 @@ export const join = (node: string, options?: Lasting): Fault => ({ _tag: "Join",
  * @category constructors
  * @since 0.1.0
  */
-export const pause = (node: string, options?: Lasting): Fault => ({ _tag: "Pause", node, ...span(options) })
+export const pause = (node: string, options?: Period): Fault => ({ _tag: "Pause", node, ...span(options) })
 
 /**
  * Slows down a node's processor, so that each fiber step lasts for the duration `step`. Without this fault, steps take
@@ -473,7 +473,7 @@ export const pause = (node: string, options?: Lasting): Fault => ({ _tag: "Pause
  * @category constructors
  * @since 0.1.0
  */
-export const slow = (node: string, step: Duration.Input, options?: Lasting): Fault => ({
+export const slow = (node: string, step: Duration.Input, options?: Period): Fault => ({
   _tag: "Slow",
   node,
   step: millis(step),
@@ -499,7 +499,7 @@ export const clockJump = (node: string, by: Duration.Input, options?: At): Fault
  * @category constructors
  * @since 0.1.0
  */
-export const clockDrift = (node: string, rate: number, options?: Lasting): Fault => ({
+export const clockDrift = (node: string, rate: number, options?: Period): Fault => ({
   _tag: "ClockDrift",
   node,
   rate,
@@ -513,7 +513,7 @@ export const clockDrift = (node: string, rate: number, options?: Lasting): Fault
  * @category constructors
  * @since 0.1.0
  */
-export const partition = (group: Group, from?: Group | Lasting, options?: Lasting): Fault =>
+export const partition = (group: Group, from?: Group | Period, options?: Period): Fault =>
   isGroup(from)
     ? { _tag: "Partition", group, from, ...span(options) }
     : { _tag: "Partition", group, ...span({ ...from, ...options }) }
@@ -524,8 +524,7 @@ export const partition = (group: Group, from?: Group | Lasting, options?: Lastin
  * @category constructors
  * @since 0.1.0
  */
-export const missingLink = (node: string, other: string, options?: Lasting): Fault =>
-  partition([node], [other], options)
+export const missingLink = (node: string, other: string, options?: Period): Fault => partition([node], [other], options)
 
 /**
  * Drops all messages from a group to another group, or to all other nodes. Messages in the opposite direction arrive.
@@ -534,7 +533,7 @@ export const missingLink = (node: string, other: string, options?: Lasting): Fau
  * @category constructors
  * @since 0.1.0
  */
-export const oneWayPartition = (from: Group, to?: Group | Lasting, options?: Lasting): Fault =>
+export const oneWayPartition = (from: Group, to?: Group | Period, options?: Period): Fault =>
   isGroup(to)
     ? { _tag: "OneWayPartition", from, to, ...span(options) }
     : { _tag: "OneWayPartition", from, ...span({ ...to, ...options }) }
@@ -628,7 +627,7 @@ export const resetConnections = (group: Group, options?: At & { readonly from?: 
  * @category constructors
  * @since 0.1.0
  */
-export const nat = (node: string, options?: Lasting & { readonly reachable?: boolean | undefined }): Fault => ({
+export const nat = (node: string, options?: Period & { readonly reachable?: boolean | undefined }): Fault => ({
   _tag: "Nat",
   node,
   reachable: options?.reachable ?? true,
@@ -643,7 +642,7 @@ export const nat = (node: string, options?: Lasting & { readonly reachable?: boo
  */
 export const lookups = (
   lookups: Partial<SimulatedNetwork.Lookups>,
-  options?: Lasting & { readonly group?: Group | undefined }
+  options?: Period & { readonly group?: Group | undefined }
 ): Fault => {
   const { latency, ...rest } = lookups
   return {
@@ -663,7 +662,7 @@ export const lookups = (
  */
 export const disk = (
   node: string,
-  options?: Lasting & { readonly writes?: number | undefined; readonly reads?: number | undefined }
+  options?: Period & { readonly writes?: number | undefined; readonly reads?: number | undefined }
 ): Fault => ({
   _tag: "Disk",
   node,
@@ -681,7 +680,7 @@ export const disk = (
  * @since 0.1.0
  */
 export const storeOutage = (
-  options?: Lasting & {
+  options?: Period & {
     readonly group?: Group | undefined
     readonly store?: Store | undefined
     readonly mode?: OutageMode | undefined
@@ -736,7 +735,7 @@ export interface Bounds {
   /** Longest duration of a fault. Without this bound, a quarter of the faults last 61 s to 3 minutes. */
   readonly longest?: Duration.Input | undefined
   /** Whether a crashed node may stay down. */
-  readonly stayAway?: boolean | undefined
+  readonly stayDown?: boolean | undefined
   /** Whether a crash may empty the disk. */
   readonly loseDisks?: boolean | undefined
   /**
@@ -772,7 +771,7 @@ export const defaultBounds = {
   within: Duration.seconds(60),
   shortest: Duration.millis(100),
   longest: Duration.seconds(30),
-  stayAway: true,
+  stayDown: true,
   loseDisks: true,
   moves: true,
   clockJumps: ["-1 hour", "-1 minute", "-1 second", "1 second", "1 minute", "1 hour"],
@@ -835,7 +834,7 @@ export const arbitraryUnsafe = (nodes: Group, bounds?: Bounds): Arbitrary.Arbitr
     within,
     shortest,
     longest,
-    stayAway: bounds?.stayAway ?? defaultBounds.stayAway,
+    stayDown: bounds?.stayDown ?? defaultBounds.stayDown,
     loseDisks: bounds?.loseDisks ?? defaultBounds.loseDisks,
     moves,
     clockJumps,
@@ -933,4 +932,4 @@ const wholeMillis = (bound: string, input: Duration.Input): number => {
   return value
 }
 
-const isGroup = (value: Group | Lasting | undefined): value is Group => Array.isArray(value)
+const isGroup = (value: Group | Period | undefined): value is Group => Array.isArray(value)

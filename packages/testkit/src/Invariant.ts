@@ -82,7 +82,7 @@ export interface Invariant<out R = never> {
    * Called after all nodes have ended, with the resources that are left. Returns a description of the problem, or
    * `undefined`.
    */
-  readonly ended: ((remains: Remains) => string | undefined) | undefined
+  readonly ended: ((leaked: LeakedResources) => string | undefined) | undefined
 }
 
 /**
@@ -91,7 +91,7 @@ export interface Invariant<out R = never> {
  * @category models
  * @since 0.1.0
  */
-export interface Remains {
+export interface LeakedResources {
   /** Number of fibers that are still running. */
   readonly fibers: number
   /** Addresses of open transports. */
@@ -343,8 +343,8 @@ export const convergence = (options: { readonly within: Duration.Input }): Invar
           if (isElsewhere) return yield* Effect.fail(`${name} sees ${other} at ${seen.address}, not at ${self.address}`)
           if (seen?.status === "Alive" && seen.incarnation === self?.incarnation) continue
           return yield* Effect.fail(
-            `${name} sees ${other} ${seen === undefined ? "as not there" : `as ${standing(seen)}`}` +
-              (self === undefined ? "" : `, which is ${standing(self)}`)
+            `${name} sees ${other} ${seen === undefined ? "as not there" : `as ${formatStatus(seen)}`}` +
+              (self === undefined ? "" : `, which is ${formatStatus(self)}`)
           )
         }
         if (views.length !== simulation.running().length) return yield* Effect.fail("the nodes see different members")
@@ -365,7 +365,10 @@ export const incarnations: Invariant = watching("incarnations never go back", (s
         const life = simulation.lifeOf(name)
         let view = views.get(name)
         // a new process remembers nothing
-        if (view?.life !== life) views.set(name, view = { life, seen: new Map() })
+        if (view?.life !== life) {
+          view = { life, seen: new Map() }
+          views.set(name, view)
+        }
         const { seen } = view
         const members = yield* simulation.members(name)
         for (const member of members) {
@@ -398,7 +401,7 @@ const rank = { Joined: 0, Refuted: 0, Updated: 0, Suspected: 1, Died: 2, Left: 3
  * @category membership
  * @since 0.1.0
  */
-export const standings: Invariant = ofEvents("membership updates never go back", () => {
+export const monotonicUpdates: Invariant = ofEvents("membership updates never go back", () => {
   const views = new Map<string, Map<string, { readonly incarnation: number; readonly rank: number }>>()
   return (event) => {
     // a new process remembers nothing
@@ -417,7 +420,7 @@ export const standings: Invariant = ofEvents("membership updates never go back",
     const isSame = before?.incarnation === incarnation
     // Ignore a change of metadata within one incarnation, because it may also happen while the member is suspected.
     if (change === "Updated" && isSame) return undefined
-    if (before === undefined || before.incarnation < incarnation || isSame && before.rank <= rank[change]) {
+    if (before === undefined || before.incarnation < incarnation || (isSame && before.rank <= rank[change])) {
       view.set(member, { incarnation, rank: rank[change] })
       return undefined
     }
@@ -464,7 +467,7 @@ export const forgetting = (retention: Duration.Input): Invariant =>
     const key = (id: string, incarnation: number | undefined) => `${id} in incarnation ${incarnation}`
     return Effect.as(
       simulation.observe((event) => {
-        if (event._tag !== "MemberChanged" || event.change !== "Died" && event.change !== "Left") return
+        if (event._tag !== "MemberChanged" || (event.change !== "Died" && event.change !== "Left")) return
         const gone = key(event.member, event.incarnation)
         if (!goneSince.has(gone)) goneSince.set(gone, event.at)
       }),
@@ -590,12 +593,11 @@ export const capacities = (options?: {
  */
 export const noLeaks: Invariant = {
   ...always("nodes release their resources", () => Effect.void),
-  ended: ({ addresses, fibers }) =>
-    fibers > 0
-      ? `${fibers} fibers are still running after all nodes have ended`
-      : addresses.length > 0
-      ? `transports are still open at ${addresses.join(", ")}`
-      : undefined
+  ended: ({ addresses, fibers }) => {
+    if (fibers > 0) return `${fibers} fibers are still running after all nodes have ended`
+    if (addresses.length > 0) return `transports are still open at ${addresses.join(", ")}`
+    return undefined
+  }
 }
 
 /**
@@ -652,4 +654,4 @@ const runningNodes = (simulation: Simulation) => {
   return simulation.nodes.filter(({ name }) => running.has(name))
 }
 
-const standing = (member: Member): string => `${member.status.toLowerCase()} in incarnation ${member.incarnation}`
+const formatStatus = (member: Member): string => `${member.status.toLowerCase()} in incarnation ${member.incarnation}`

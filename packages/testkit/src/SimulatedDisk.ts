@@ -331,13 +331,19 @@ class Disk implements SimulatedDisk {
   readonly entries = () => new Map(Array.from(this.values, ([key, value]) => [key, copy(value)]))
 
   readonly setFaults = (faults: Partial<Faults>) =>
-    Effect.suspend(() => Effect.fromResult(Result.map(compile(faults), (compiled) => void (this.faults = compiled))))
+    Effect.suspend(() =>
+      Effect.fromResult(Result.map(compile(faults), (compiled) => {
+        this.faults = compiled
+      }))
+    )
 
   readonly setFaultsUnsafe = (faults: Partial<Faults>) => {
     this.faults = Result.getOrThrow(compile(faults))
   }
 
-  readonly resetFaults = Effect.sync(() => void (this.faults = noFaults))
+  readonly resetFaults = Effect.sync(() => {
+    this.faults = noFaults
+  })
 
   readonly crashUnsafe = () => {
     for (const process of Array.from(this.processes)) this.end(process)
@@ -372,10 +378,14 @@ class Disk implements SimulatedDisk {
             method: "set",
             key,
             grows: true,
-            run: () => void this.values.set(key, written)
+            run: () => {
+              this.values.set(key, written)
+            }
           })
         }),
-      remove: (key) => write("remove", key, () => void this.values.delete(key)),
+      remove: (key) => write("remove", key, () => {
+        this.values.delete(key)
+      }),
       clear: write("clear", undefined, () => this.values.clear()),
       clearPrefix: (prefix) =>
         write("clearPrefix", undefined, () => {

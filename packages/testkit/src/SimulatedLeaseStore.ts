@@ -118,7 +118,11 @@ export const make: (options?: { readonly seed?: string }) => Effect.Effect<Simul
 
     const link = Effect.fnUntraced(function*(node: string, store: Store) {
       let isClosed = false
-      yield* Effect.addFinalizer(() => Effect.sync(() => isClosed = true))
+      yield* Effect.addFinalizer(() =>
+        Effect.sync(() => {
+          isClosed = true
+        })
+      )
       const applies = (outage: Outage) => (outage.nodes?.includes(node) ?? true) && (outage.store ?? store) === store
       const latest = (mode: OutageMode) => [...outages].findLast((each) => each.mode === mode && applies(each))
       const has = (mode: OutageMode) => latest(mode) !== undefined

@@ -58,7 +58,7 @@ export interface TcpSocket {
   /** Declares that the peer has finished the handshake. */
   admit(): void
   /** Whether the endpoint has reset the socket, because the peer had not finished the handshake. */
-  readonly isExpelled: boolean
+  readonly isHandshakeAborted: boolean
   /** Admits the peer, begins to read, and returns the connection. Call it at most once. */
   open(): Connection
   /** Sends a TCP reset, and discards the unsent bytes. */

@@ -10,7 +10,7 @@ export type Change =
   | { readonly _tag: "Problem" | "Solved"; readonly at: number } & Problem
 
 /** An event is shown only once if other nodes report it too within this many milliseconds. */
-const echoTime = 30_000
+const duplicateWindow = 30_000
 
 /** Identifies a problem across overviews. The key leaves out the message, which can contain figures that change. */
 const keyOfProblem = ({ about, kind, nodes }: Problem): string => JSON.stringify([kind, about, nodes])
@@ -29,7 +29,8 @@ export class Changes {
    */
   next(overview: Overview.Document, now: number): Array<Change> {
     const before = this.#problems
-    const after = this.#problems = new Map(overview.problems.map((problem) => [keyOfProblem(problem), problem]))
+    const after = new Map(overview.problems.map((problem) => [keyOfProblem(problem), problem]))
+    this.#problems = after
     const only = (_tag: "Problem" | "Solved", these: typeof after, others: typeof after): Array<Change> =>
       [...these].flatMap(([key, problem]) => others.has(key) ? [] : [{ _tag, at: now, ...problem }])
     return [...this.#events(overview, now), ...only("Solved", before, after), ...only("Problem", after, before)]
@@ -37,9 +38,10 @@ export class Changes {
 
   #events({ reports, silent }: Overview.Document, now: number): Array<Change> {
     const before = this.#known
-    const known = this.#known = new Map<string, ReadonlySet<string>>()
+    const known = new Map<string, ReadonlySet<string>>()
+    this.#known = known
     for (const { name } of silent) if (before?.has(name)) known.set(name, before.get(name)!)
-    for (const [key, { at }] of this.#shown) if (now - at > echoTime) this.#shown.delete(key)
+    for (const [key, { at }] of this.#shown) if (now - at > duplicateWindow) this.#shown.delete(key)
     const fresh = reports.flatMap(({ document: { events, name, writtenAt }, receivedAt }) => {
       const keys = events.map((event) => `${event.at} ${keyOfEvent(event)}`)
       const old = before?.get(name)
@@ -54,7 +56,10 @@ export class Changes {
     })
     return fresh.sort((a, b) => a.at - b.at).filter((event) => {
       const shown = this.#shown.get(keyOfEvent(event))
-      if (shown !== undefined && !shown.by.has(event.seenBy)) return !shown.by.add(event.seenBy)
+      if (shown !== undefined && !shown.by.has(event.seenBy)) {
+        shown.by.add(event.seenBy)
+        return false
+      }
       this.#shown.set(keyOfEvent(event), { at: now, by: new Set([event.seenBy]) })
       return true
     })

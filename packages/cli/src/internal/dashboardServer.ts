@@ -16,11 +16,11 @@ import { measure } from "./measure.ts"
 import type { Source } from "./targets.ts"
 
 /** The default port. It is fixed, so that an open page that needs no token still works after the command restarts. */
-const usualPort = 7950
+const defaultPort = 7950
 
 export const portFlag = (name: string) =>
   Flag.Int(name).pipe(
-    Flag.withDescription(`The port of the dashboard on 127.0.0.1. Default: ${usualPort}, or a free one`),
+    Flag.withDescription(`The port of the dashboard on 127.0.0.1. Default: ${defaultPort}, or a free one`),
     Flag.withSchema(Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 65_535 }))),
     Flag.optional
   )
@@ -41,13 +41,14 @@ const listen = (port: number) =>
 /**
  * Serves the dashboard until the scope closes, and returns its URL.
  *
- * With `isGuarded`, the page requires a newly generated token, which the URL contains. The token of the nodes is never
- * used for this, because an open page keeps sending its token to the port, where another program may listen later.
+ * With `requiresToken`, the page requires a newly generated token, which the URL contains. The token of the nodes is
+ * never used for this, because an open page keeps sending its token to the port, where another program may listen
+ * later.
  */
 export const serve = Effect.fnUntraced(
-  function*(source: Source, port: Option.Option<number>, { isGuarded }: { readonly isGuarded: boolean }) {
-    const token = isGuarded ? randomBytes(18).toString("base64url") : undefined
-    const server = yield* Option.isSome(port) ? listen(port.value) : Effect.catch(listen(usualPort), () => listen(0))
+  function*(source: Source, port: Option.Option<number>, { requiresToken }: { readonly requiresToken: boolean }) {
+    const token = requiresToken ? randomBytes(18).toString("base64url") : undefined
+    const server = yield* Option.isSome(port) ? listen(port.value) : Effect.catch(listen(defaultPort), () => listen(0))
     const Page = Dashboard.layerFrom({ overview: overviewOf(source), measure: measure(source) }, { prefix: "", token })
     yield* HttpRouter.serve(Page, { disableLogger: true, disableListenLog: true }).pipe(
       Layer.provide(Layer.succeed(HttpServer.HttpServer, server)),

@@ -40,14 +40,17 @@ const colors: ReadonlyArray<Style> = [
  */
 const nodeAnnotations = / \{ node: '[^']*'(, (event|member|seed): '[^']*')* \}$/
 
+const styleOfLevel = (level: string): Style => {
+  if (level === "WARN") return "yellow"
+  return /ERROR|FATAL/.test(level) ? "red" : "dim"
+}
+
 /** Shortens the start of a line of Effect's default logger, and marks its level. */
 const showLine = (line: string, { paint }: Screen): string =>
   line.replace(nodeAnnotations, "").replace(
     /^\[([\d:]{8})\.\d+\] ([A-Z]+) \(#\d+\):?/,
     (_, time: string, level: string) => {
-      const mark = level === "INFO"
-        ? ""
-        : ` ${paint(level === "WARN" ? "yellow" : /ERROR|FATAL/.test(level) ? "red" : "dim", level)}`
+      const mark = level === "INFO" ? "" : ` ${paint(styleOfLevel(level), level)}`
       return paint("dim", time) + mark
     }
   )

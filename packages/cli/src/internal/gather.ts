@@ -25,7 +25,7 @@ export const concurrency = 256
 const maxRelays = 4
 
 /** The time that a relay waits for the answers of its members, in milliseconds. */
-const relayTime = 2000
+const relayTimeout = 2000
 
 /** Asks each target for its own document. */
 export const askAll = Effect.fnUntraced(function*({ targets, timeout }: Source) {
@@ -98,18 +98,32 @@ export const gather = Effect.fnUntraced(function*(source: Source) {
   const reports: Array<Overview.Report> = answers.map(({ target: _, ...report }) => report)
   const silent: Array<Overview.Silent> = errors.map(({ problem, target }) => ({ name: target, reason: problem }))
   const covered = new Set([...reports.map(({ document }) => document.name), ...silent.map(({ name }) => name)])
-  const cover = (name: string) => !covered.has(name) && covered.add(name)
   let relays = 0
   for (const relay of answers) {
     const missing = relay.document.members.filter(({ name, status }) => isLive(status) && !covered.has(name))
-    if (missing.length === 0 || ++relays > maxRelays) continue
-    const request = { path: "/overview", answer: Overview.Document, timeout: source.timeout + relayTime, maxSize: 96 }
+    if (missing.length === 0) continue
+    relays++
+    if (relays > maxRelays) continue
+    const request = {
+      path: "/overview",
+      answer: Overview.Document,
+      timeout: source.timeout + relayTimeout,
+      maxSize: 96
+    }
     const relayed = yield* Effect.catch(send(relay.target, request), ({ problem }) => {
       const reason = `${relay.document.name} should have asked it, but ${problem}`
       return Effect.succeed({ reports: [], silent: missing.map(({ name }) => ({ name, reason })) })
     })
-    for (const report of relayed.reports) if (cover(report.document.name)) reports.push(throughRelay(relay, report))
-    for (const entry of relayed.silent) if (cover(entry.name)) silent.push(entry)
+    for (const report of relayed.reports) {
+      if (covered.has(report.document.name)) continue
+      covered.add(report.document.name)
+      reports.push(throughRelay(relay, report))
+    }
+    for (const entry of relayed.silent) {
+      if (covered.has(entry.name)) continue
+      covered.add(entry.name)
+      silent.push(entry)
+    }
   }
   return { answers, overview: Overview.compare(reports, withNames(silent, reports)) }
 })

@@ -34,7 +34,7 @@ export const shorten = (name: string, length = 48): string => {
 export const count = (number: number, noun: string): string => `${number} ${noun}${number === 1 ? "" : "s"}`
 
 /** Lists the first `limit` names and counts the others, as in `a, b, c and 2 more`. */
-export const some = (names: ReadonlyArray<string>, limit = 3): string => {
+export const listNames = (names: ReadonlyArray<string>, limit = 3): string => {
   const shown = names.slice(0, names.length > limit + 1 ? limit : undefined).map((name) => shorten(name))
   return shown.join(", ") + (shown.length < names.length ? ` and ${names.length - shown.length} more` : "")
 }

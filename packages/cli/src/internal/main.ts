@@ -20,10 +20,9 @@ process.once("SIGINT", () => process.once("SIGINT", () => {}))
 const exitAfterOutput = (code: number) => process.stdout.write("", () => process.exit(code))
 
 NodeRuntime.runMain(Effect.provide(Cli.run(process.argv.slice(2)), NodeServices.layer), {
-  teardown: (exit) =>
-    Exit.isSuccess(exit)
-      ? exitAfterOutput(Number(exit.value))
-      : Interruption.isNormalEnd(exit)
-      ? exitAfterOutput(0)
-      : Runtime.defaultTeardown(exit, exitAfterOutput)
+  teardown: (exit) => {
+    if (Exit.isSuccess(exit)) exitAfterOutput(Number(exit.value))
+    else if (Interruption.isNormalEnd(exit)) exitAfterOutput(0)
+    else Runtime.defaultTeardown(exit, exitAfterOutput)
+  }
 })

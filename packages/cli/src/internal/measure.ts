@@ -3,12 +3,12 @@ import { Propagation } from "@effect-gossip/core/node/Status"
 import * as Effect from "effect/Effect"
 import { Failure } from "./failure.ts"
 import { askAll } from "./gather.ts"
-import { some } from "./layout.ts"
+import { listNames } from "./layout.ts"
 import { send, toFailure } from "./request.ts"
 import type { Source } from "./targets.ts"
 
 /** The time that a node waits for the members to confirm its test message (the "canary"), in milliseconds. */
-const canaryTime = 10_000
+const canaryTimeout = 10_000
 
 /** Asks one node to measure the propagation time: the node named `from`, or else the first of those that answer. */
 export const measure = Effect.fnUntraced(function*(source: Source, from?: string) {
@@ -18,10 +18,10 @@ export const measure = Effect.fnUntraced(function*(source: Source, from?: string
     return yield* new Failure({
       reason: "NoAnswer",
       error: `No node with the name ${from} has answered.`,
-      remedy: `Give --from one of these names: ${some(answers.map(({ document }) => document.name), 10)}.`
+      remedy: `Give --from one of these names: ${listNames(answers.map(({ document }) => document.name), 10)}.`
     })
   }
-  const timeout = source.timeout + canaryTime
+  const timeout = source.timeout + canaryTimeout
   const result = send(sender.target, { method: "POST", path: "/propagation", answer: Propagation, timeout })
   return { from: sender.document.name, ...yield* Effect.mapError(result, toFailure) }
 })

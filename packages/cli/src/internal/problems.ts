@@ -2,7 +2,7 @@
 import type { Problem } from "@effect-gossip/core/node/Status"
 import type * as Overview from "@effect-gossip/core/observability/Overview"
 import * as Effect from "effect/Effect"
-import { type Screen, shorten, some, wrap } from "./layout.ts"
+import { listNames, type Screen, shorten, wrap } from "./layout.ts"
 import * as Output from "./output.ts"
 
 /** Turns `WrongKey` into "Wrong key". */
@@ -12,17 +12,19 @@ export const titleOf = (kind: string): string =>
 export const showProblem = ({ kind, message, nodes, remedy, severity }: Problem, screen: Screen): Array<string> => {
   const [color, sign] = severity === "Error" ? ["red", "✗"] as const : ["yellow", "!"] as const
   return [
-    `${screen.paint([color, "bold"], `${sign} ${titleOf(kind)}`)}  ${screen.paint("dim", some(nodes))}`,
+    `${screen.paint([color, "bold"], `${sign} ${titleOf(kind)}`)}  ${screen.paint("dim", listNames(nodes))}`,
     ...wrap(screen, "  ", message),
     ...wrap(screen, screen.paint("cyan", "  → "), remedy)
   ]
 }
 
 /** Warns that a result may be incomplete, if some nodes have not answered. */
-export const noteSilent = ({ silent }: Overview.Document) =>
+export const warnIfIncomplete = ({ silent }: Overview.Document) =>
   silent.length === 0 ? Effect.void : Output.note({ silent }, ({ silent }, screen) =>
     wrap(
       screen,
       screen.paint("yellow", "! "),
-      `No answer from ${some(silent.map(({ name }) => name))}, so this may be incomplete. Run "effect-gossip doctor".`
+      `No answer from ${
+        listNames(silent.map(({ name }) => name))
+      }, so this may be incomplete. Run "effect-gossip doctor".`
     ))

@@ -47,7 +47,7 @@ export const start = Effect.fnUntraced(function*<R>({ args, env, hasInput, onLin
 const stopTimeout = "25 seconds"
 
 /** Waits for another Ctrl-C. Package managers repeat the first one, so signals in the first second do not count. */
-const impatience = Effect.andThen(
+const awaitSecondCtrlC = Effect.andThen(
   Effect.sleep("1 second"),
   Effect.callback<void>((resume) => {
     const onSignal = () => resume(Effect.void)
@@ -68,4 +68,4 @@ export const stop = (processes: ReadonlyArray<Process>) =>
     // Also send SIGCONT, because a suspended process cannot handle SIGTERM until it continues.
     (child) => Effect.all([signal(child, "SIGTERM"), signal(child, "SIGCONT"), child.ended]),
     { concurrency: "unbounded", discard: true }
-  ).pipe(Effect.as(true), Effect.raceFirst(Effect.as(Effect.timeoutOption(impatience, stopTimeout), false)))
+  ).pipe(Effect.as(true), Effect.raceFirst(Effect.as(Effect.timeoutOption(awaitSecondCtrlC, stopTimeout), false)))

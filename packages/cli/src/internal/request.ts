@@ -52,7 +52,11 @@ const exchange = (target: Target, { maxSize = 4, method, path }: Request<unknown
       const chunks: Array<Buffer> = []
       let size = 0
       response.on("error", onError).on("data", (chunk: Buffer) => {
-        if ((size += chunk.length) <= maxSize * 1024 * 1024) return void chunks.push(chunk)
+        size += chunk.length
+        if (size <= maxSize * 1024 * 1024) {
+          chunks.push(chunk)
+          return
+        }
         fail(`its answer is larger than ${maxSize} MiB`)
         response.destroy()
       })

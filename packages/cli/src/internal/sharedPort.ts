@@ -30,11 +30,17 @@ export const targetOf = (link: string): Target | undefined => {
 
 /** Connects a client to the first of the targets that listens. */
 const forward = (client: Net.Socket, [target, ...others]: ReadonlyArray<Target>): void => {
-  if (target === undefined || client.destroyed) return void client.destroy()
+  if (target === undefined || client.destroyed) {
+    client.destroy()
+    return
+  }
   const server = Net.connect({ ...target, ...socketOptions })
   // When the client closes, destroy the connection to the server, unless both sides have ended normally. In that case
   // the pipe still has to deliver the last bytes.
-  const abort = () => client.readableEnded && server.readableEnded || server.destroy()
+  const abort = () => {
+    const haveBothEnded = client.readableEnded && server.readableEnded
+    if (!haveBothEnded) server.destroy()
+  }
   const tryOthers = () => {
     client.off("close", abort)
     forward(client, others)

@@ -11,7 +11,7 @@ import type * as Redacted from "effect/Redacted"
 import * as Schema from "effect/Schema"
 import { promises as Dns } from "node:dns"
 import { Failure } from "./failure.ts"
-import { compareNames, some } from "./layout.ts"
+import { compareNames, listNames } from "./layout.ts"
 
 export type Target =
   | { readonly _tag: "Local" } & RunningNodes.RunningNode
@@ -74,11 +74,11 @@ export const localNodes: Effect.Effect<Array<Target & { readonly _tag: "Local" }
   return nodes.map((node) => ({ _tag: "Local" as const, ...node })).sort((a, b) => compareNames(a.name, b.name))
 })
 
-const findLocal = Effect.fnUntraced(function*(cluster: string | undefined, mayMix: boolean) {
+const findLocal = Effect.fnUntraced(function*(cluster: string | undefined, allowSeveralClusters: boolean) {
   const all = yield* localNodes
   const clusters = [...new Set(all.map((node) => node.cluster))].sort()
   const chosen = all.filter((node) => cluster === undefined || node.cluster === cluster)
-  const remedy = `Add --cluster with one of these names: ${some(clusters, 10)}.`
+  const remedy = `Add --cluster with one of these names: ${listNames(clusters, 10)}.`
   if (all.length === 0) {
     return yield* new Failure({
       reason: "NoAnswer",
@@ -90,7 +90,7 @@ const findLocal = Effect.fnUntraced(function*(cluster: string | undefined, mayMi
   if (chosen.length === 0) {
     return yield* new Failure({ reason: "NoAnswer", error: `No node of the cluster "${cluster}" runs here.`, remedy })
   }
-  if (cluster === undefined && clusters.length > 1 && !mayMix) {
+  if (cluster === undefined && clusters.length > 1 && !allowSeveralClusters) {
     return yield* new Failure({ reason: "Usage", error: "Several clusters run on this machine.", remedy })
   }
   return chosen
@@ -115,16 +115,16 @@ const resolve = Effect.fnUntraced(function*(url: URL, token: Redacted.Redacted<s
   })
 })
 
-/** @param mayMix whether the command accepts the local nodes of several clusters */
+/** @param allowSeveralClusters whether the command accepts the local nodes of several clusters */
 export const source = Effect.fnUntraced(
-  function*(flags: Flags, { mayMix = false } = {}): Effect.fn.Return<Source, Failure> {
+  function*(flags: Flags, { allowSeveralClusters = false } = {}): Effect.fn.Return<Source, Failure> {
     const timeout = flags.timeout * 1000
     const cluster = Option.getOrUndefined(flags.cluster)
     if (flags.urls.length === 0) {
       // Keep using the cluster that is found now, even if another cluster starts on this machine while the command
       // runs.
-      const first = yield* findLocal(cluster, mayMix)
-      return { timeout, targets: findLocal(mayMix ? cluster : first[0]!.cluster, mayMix) }
+      const first = yield* findLocal(cluster, allowSeveralClusters)
+      return { timeout, targets: findLocal(allowSeveralClusters ? cluster : first[0]!.cluster, allowSeveralClusters) }
     }
     if (cluster !== undefined) {
       return yield* new Failure({

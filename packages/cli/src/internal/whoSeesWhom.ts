@@ -1,7 +1,7 @@
 /** Shows how each node sees the others: as a matrix if that fits, and otherwise as groups of nodes that agree. */
 import type * as Overview from "@effect-gossip/core/observability/Overview"
 import * as Arr from "effect/Array"
-import { compareNames, count, padEnd, type Screen, shorten, some, widest, wrap } from "./layout.ts"
+import { compareNames, count, listNames, padEnd, type Screen, shorten, widest, wrap } from "./layout.ts"
 import { isLive, label, type Seen, sign, statuses } from "./memberStatus.ts"
 
 const maxMatrixSize = 24
@@ -43,9 +43,15 @@ const groups = (screen: Screen, names: ReadonlyArray<string>, rows: ReadonlyArra
       const lead = `    ${String(seen.length).padStart(digits)} ${padEnd(label(screen, status), 11)}`
       if (seen.length === names.length) return [`${lead}all nodes`]
       // Name the members only if at most half of them have this status, because the exceptions matter most.
-      return seen.length === 0 ? [] : wrap(screen, lead, 2 * seen.length > names.length ? "all others" : some(seen))
+      return seen.length === 0
+        ? []
+        : wrap(screen, lead, 2 * seen.length > names.length ? "all others" : listNames(seen))
     })
-    return ["", ...wrap(screen, `  ${screen.paint("bold", title)} `, some(group.map(({ name }) => name))), ...lines]
+    return [
+      "",
+      ...wrap(screen, `  ${screen.paint("bold", title)} `, listNames(group.map(({ name }) => name))),
+      ...lines
+    ]
   }
   const rest = all.slice(maxGroups).flat()
   const more = `  ${count(rest.length, "more node")} with other views. --json shows all of them.`

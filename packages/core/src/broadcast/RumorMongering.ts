@@ -52,7 +52,7 @@ import { makeStrategy } from "./internal/strategies/rumorMongering.ts"
 import { Strategy } from "./Strategy.ts"
 
 const isConnectionLimit = (value: number): boolean =>
-  value === Infinity || Number.isInteger(value) && value >= 1 && value <= 1000
+  value === Infinity || (Number.isInteger(value) && value >= 1 && value <= 1000)
 
 /**
  * The options of rumor mongering. The defaults are the variant in the paper's Table 1, with a counter of 4. Without

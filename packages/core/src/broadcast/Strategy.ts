@@ -77,7 +77,7 @@ export interface Rumor {
   /** The time of publication as Unix time in milliseconds, according to the clock of `origin`. */
   readonly publishedAt: number
   /** The time of publication on this node's monotonic clock, calculated from the age of the rumor. */
-  readonly bornAt: number
+  readonly localPublishTime: number
   /** Number of hops from the origin: 0 at the origin, 1 at a node that got the rumor directly from the origin. */
   readonly hops: number
   /** The kind of the strategy that spreads the rumor. */
@@ -144,7 +144,7 @@ export interface Host {
    * Returns whether a peer does not acknowledge this node's topic messages, or lags far behind them. Such a peer is a
    * poor relay.
    */
-  readonly isBehind: (peer: Peer) => boolean
+  readonly isSlow: (peer: Peer) => boolean
   /** Tells a peer that this node has some rumors. The peer requests the rumors that it lacks. */
   readonly announce: (to: Address, rumors: ReadonlyArray<Rumor>) => void
   /**
@@ -152,10 +152,10 @@ export interface Host {
    * order. This guarantees that every node has a predecessor that announces every rumor to it. Rumors that arrive
    * within a short time are announced together.
    *
-   * With `isNear`, the node chooses these peers in its own zone. It adds the node with the next name if that has no
+   * With `inOwnZone`, the node chooses these peers in its own zone. It adds the node with the next name if that has no
    * zone.
    */
-  readonly lazyPush: (rumor: Rumor, peers: number, isNear?: boolean) => void
+  readonly lazyPush: (rumor: Rumor, peers: number, inOwnZone?: boolean) => void
   readonly send: (to: Address, message: StrategyMessage) => void
   /**
    * Sends a datagram that contains only messages from {@link StrategyInstance.piggyback}. Sends nothing if there are

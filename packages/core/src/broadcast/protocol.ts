@@ -2,8 +2,8 @@
  * The parts of the broadcast protocol from which the folder `topic` builds the protocol of a node: see `upperLayer.ts`.
  */
 export type { Options } from "./internal/environment.ts"
-export { BroadcastMachine, type Kept, routing } from "./internal/machine.ts"
+export { isFireAndForget } from "./internal/fireAndForget.ts"
+export { BroadcastMachine, routing, type SavedState } from "./internal/machine.ts"
 export { Message, TopicName } from "./internal/messages.ts"
 export { maxStreamedSize } from "./internal/messageSizes.ts"
-export { isOneShot } from "./internal/oneShot.ts"
 export type { Limits } from "./internal/rumorStore.ts"

@@ -8,23 +8,65 @@ import { Kernel, type KernelAttached, type KernelProtocol } from "../node/kernel
 import type { AnyMessage } from "../node/Protocol.ts"
 import { Cipher } from "../transport/Cipher.ts"
 import { Broadcast, type Settings, type Subscription } from "./Broadcast.ts"
+import * as DirectMail from "./DirectMail.ts"
+import * as DirectMailWithRepair from "./DirectMailWithRepair.ts"
 import { fail, PayloadTooLarge, TopicTaken } from "./errors.ts"
 import type { Options } from "./internal/environment.ts"
-import { handoffCargo } from "./internal/handoffCargo.ts"
+import { lifecycleHandoff } from "./internal/lifecycleHandoff.ts"
 import type { BroadcastMachine, OuterMachine } from "./internal/machine.ts"
 import { Pacing } from "./internal/pacing.ts"
-import { builtIn } from "./internal/strategies/strategies.ts"
-import { strategyMetrics } from "./internal/strategies/strategyMetrics.ts"
+import { empty, type SpreadReport } from "./internal/strategies/spreadReport.ts"
 import * as BroadcastMetrics from "./metrics.ts"
 import { PeerSelection, spatial, uniform } from "./PeerSelection.ts"
+import * as PushThenPull from "./PushThenPull.ts"
+import * as RumorMongering from "./RumorMongering.ts"
 import { type Rumor, Strategy } from "./Strategy.ts"
+
+/**
+ * The strategies of this library with default options. A node uses them to relay rumors from other nodes. The first one
+ * is the default strategy.
+ */
+const builtInStrategies = Effect.orDie(
+  Effect.all([DirectMailWithRepair.make(), DirectMail.make(), RumorMongering.make(), PushThenPull.make()])
+)
+
+const counters = [
+  ["published", BroadcastMetrics.rumorsPublished],
+  ["delivered", BroadcastMetrics.rumorsDelivered],
+  ["payloadMessages", BroadcastMetrics.payloadMessages],
+  ["payloadBytes", BroadcastMetrics.payloadBytes],
+  ["redundant", BroadcastMetrics.payloadsRedundant],
+  ["controlMessages", BroadcastMetrics.controlMessages],
+  ["controlBytes", BroadcastMetrics.controlBytes],
+  ["delaySumMillis", BroadcastMetrics.deliveryDelay]
+] as const
+
+const gauges = [
+  ["delayMaxMillis", BroadcastMetrics.deliveryDelayMax],
+  ["hopsMax", BroadcastMetrics.deliveryHopsMax]
+] as const
+
+/** Returns a function that registers the metrics of a strategy. Further calls for the same strategy have no effect. */
+const strategyMetrics = (
+  node: Kernel,
+  reports: () => ReadonlyMap<string, SpreadReport>
+): (strategy: string) => void => {
+  const registered = new Set<string>()
+  return (strategy) => {
+    if (registered.has(strategy)) return
+    registered.add(strategy)
+    const read = (field: keyof SpreadReport) => () => (reports().get(strategy) ?? empty)[field]
+    for (const [field, metric] of counters) node.counter(metric, { strategy }, read(field))
+    for (const [field, metric] of gauges) node.gauge(metric, { strategy }, read(field))
+  }
+}
 
 /**
  * Runs the broadcast protocol until the scope closes.
  *
  * @param makeProtocol returns the protocol that contains both the broadcast machine and the layer that adds order and
- *   reliability (see `upperLayer.ts`). Its argument `now` reads the clock of `Rumor.bornAt`, and also works while the
- *   state machine is not handling an event
+ *   reliability (see `upperLayer.ts`). Its argument `now` reads the clock of `Rumor.localPublishTime`, and also
+ *   works while the state machine is not handling an event
  */
 export const make = Effect.fnUntraced(
   function*<In extends AnyMessage, M extends OuterMachine<In>>(
@@ -36,12 +78,12 @@ export const make = Effect.fnUntraced(
     const clock = yield* Clock.Clock
     const fork = Effect.runForkWith(yield* Effect.context<never>())
     const selection = Option.getOrUndefined(yield* Effect.serviceOption(PeerSelection))
-    const strategies = yield* builtIn
+    const strategies = yield* builtInStrategies
     const subscriptions = new Map<string, Subscription>()
     const topicStrategies = new Map<string, Strategy>()
 
     const machine = (): BroadcastMachine => attached.machine().broadcast
-    const now = (): number => monotonicMillis(clock) + machine().slept
+    const now = (): number => monotonicMillis(clock) + machine().suspendOffset
 
     const deliver = (rumor: Rumor): void => {
       // Catch the defect of a subscriber, because it would otherwise restart the protocol for all topics.
@@ -73,7 +115,7 @@ export const make = Effect.fnUntraced(
     const run = <A>(action: (machine: BroadcastMachine, complete: (result: A) => void) => void) =>
       attached.run<A>(({ broadcast }, complete) => action(broadcast, complete))
 
-    yield* lifecycle.addCargo(handoffCargo({ machine, run }))
+    yield* lifecycle.addHandoff(lifecycleHandoff({ machine, run }))
     node.gauge(BroadcastMetrics.rumorsHeld, {}, () => machine().held.rumors)
     node.gauge(BroadcastMetrics.rumorBytesHeld, {}, () => machine().held.bytes)
     node.gauge(BroadcastMetrics.rumorsWanted, {}, () => machine().pendingRequests)

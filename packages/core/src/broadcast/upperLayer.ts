@@ -11,7 +11,7 @@ import type { Rumor } from "./Strategy.ts"
 
 /** The operations of the broadcast protocol that the upper layer calls. */
 export interface LowerLayer {
-  /** The time of the event that the node is handling, in milliseconds, on the clock of `Rumor.bornAt`. */
+  /** The time of the event that the node is handling, in milliseconds, on the clock of `Rumor.localPublishTime`. */
   readonly now: number
   /**
    * Whether the cluster publishes so many messages that the upper layer should collect all of them in batches, instead

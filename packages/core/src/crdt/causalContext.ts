@@ -30,13 +30,13 @@ export interface Dot extends Replica {
  */
 export type Runs = ReadonlyArray<number>
 
-/** Maps each incarnation ("life") of one node to its write numbers. Incarnations without writes are left out. */
-export type Lives = IdMap<Runs>
+/** Maps each incarnation of one node to its write numbers. Incarnations without writes are left out. */
+export type RunsByIncarnation = IdMap<Runs>
 
 /** A set of dots. */
 export interface Context {
   /** The dots of the replicas that are not retired, by the name of the node. Nodes without such dots are left out. */
-  readonly nodes: ReadonlyMap<string, Lives>
+  readonly nodes: ReadonlyMap<string, RunsByIncarnation>
   /** The retired incarnations. The set contains every dot with such an incarnation, for all nodes. */
   readonly retired: Runs
   /** A hash of the retired writes, as far as they were known at the latest retirement: see {@link digestBelow}. */
@@ -84,7 +84,7 @@ const uniteRuns = (a: Runs, b: Runs): Runs => {
   if (includes(a, b)) return a
   const united: Array<number> = []
   for (let i = 0, j = 0; i < a.length || j < b.length;) {
-    const first = j === b.length || i < a.length && a[i]! <= b[j]!
+    const first = j === b.length || (i < a.length && a[i]! <= b[j]!)
     const start = first ? a[i]! : b[j]!
     const end = first ? a[i + 1]! : b[j + 1]!
     if (first) i += 2
@@ -118,12 +118,10 @@ const isSameRuns = (a: Runs, b: Runs): boolean => a.length === b.length && a.eve
 // -----------------------------------------------------------------------------
 
 /** Orders dots by node, incarnation and number. */
-export const compareDots = (a: Dot, b: Dot): number =>
-  a.node === b.node
-    ? a.incarnation - b.incarnation || a.counter - b.counter
-    : a.node < b.node
-    ? -1
-    : 1
+export const compareDots = (a: Dot, b: Dot): number => {
+  if (a.node === b.node) return a.incarnation - b.incarnation || a.counter - b.counter
+  return a.node < b.node ? -1 : 1
+}
 
 export const isSameReplica = (a: Replica, b: Replica): boolean => a.incarnation === b.incarnation && a.node === b.node
 
@@ -155,10 +153,13 @@ const toRuns = (numbers: Array<number>): Runs => {
 export const of = (dots: Iterable<Dot>): Context => {
   const nodes = new Map<string, IdMap<Array<number>>>()
   for (const { counter, incarnation, node } of dots) {
-    let lives = nodes.get(node)
-    if (lives === undefined) nodes.set(node, lives = new IdMap())
-    const numbers = lives.get(incarnation)
-    if (numbers === undefined) lives.set(incarnation, [counter])
+    let byIncarnation = nodes.get(node)
+    if (byIncarnation === undefined) {
+      byIncarnation = new IdMap()
+      nodes.set(node, byIncarnation)
+    }
+    const numbers = byIncarnation.get(incarnation)
+    if (numbers === undefined) byIncarnation.set(incarnation, [counter])
     else numbers.push(counter)
   }
   return { ...empty, nodes: mapRuns(nodes, (numbers) => toRuns([...numbers])) }
@@ -166,10 +167,10 @@ export const of = (dots: Iterable<Dot>): Context => {
 
 /** Changes the runs of each replica, and leaves out the replicas and nodes that then have no dots. */
 const mapRuns = (nodes: Context["nodes"], change: (runs: Runs, replica: Replica) => Runs): Context["nodes"] => {
-  const changed = new Map<string, Lives>()
-  for (const [node, lives] of nodes) {
+  const changed = new Map<string, RunsByIncarnation>()
+  for (const [node, byIncarnation] of nodes) {
     const kept = new IdMap<Runs>()
-    for (const [incarnation, runs] of lives) {
+    for (const [incarnation, runs] of byIncarnation) {
       const rest = change(runs, { node, incarnation })
       if (rest.length > 0) kept.set(incarnation, rest)
     }
@@ -181,22 +182,28 @@ const mapRuns = (nodes: Context["nodes"], change: (runs: Runs, replica: Replica)
 const withoutRetired = (nodes: Context["nodes"], retired: Runs): Context["nodes"] =>
   mapRuns(nodes, (runs, { incarnation }) => hasNumber(retired, incarnation) ? [] : runs)
 
-const uniteLives = (a: Lives, b: Lives): Lives => {
-  let lives: Lives | undefined
+const uniteIncarnations = (a: RunsByIncarnation, b: RunsByIncarnation): RunsByIncarnation => {
+  let byIncarnation: RunsByIncarnation | undefined
   for (const [incarnation, more] of b) {
     const held = a.get(incarnation)
     const united = held === undefined ? more : uniteRuns(held, more)
-    if (united !== held) (lives ??= a.copy()).set(incarnation, united)
+    if (united !== held) {
+      byIncarnation ??= a.copy()
+      byIncarnation.set(incarnation, united)
+    }
   }
-  return lives ?? a
+  return byIncarnation ?? a
 }
 
 const uniteNodes = (a: Context["nodes"], b: Context["nodes"]): Context["nodes"] => {
-  let united: Map<string, Lives> | undefined
+  let united: Map<string, RunsByIncarnation> | undefined
   for (const [node, more] of b) {
     const held = a.get(node)
-    const lives = held === undefined ? more : uniteLives(held, more)
-    if (lives !== held) (united ??= new Map(a)).set(node, lives)
+    const byIncarnation = held === undefined ? more : uniteIncarnations(held, more)
+    if (byIncarnation !== held) {
+      united ??= new Map(a)
+      united.set(node, byIncarnation)
+    }
   }
   return united ?? a
 }
@@ -221,7 +228,7 @@ export const subtract = (a: Context, b: Context): Context => ({
   )
 })
 
-const isSameLives = (a: Lives, b: Lives): boolean => {
+const isSameIncarnations = (a: RunsByIncarnation, b: RunsByIncarnation): boolean => {
   if (a === b) return true
   if (a.size !== b.size) return false
   for (const [incarnation, runs] of a) {
@@ -234,9 +241,9 @@ const isSameLives = (a: Lives, b: Lives): boolean => {
 export const isEqual = (a: Context, b: Context): boolean => {
   if (a === b) return true
   if (a.nodes.size !== b.nodes.size || a.digest !== b.digest || !isSameRuns(a.retired, b.retired)) return false
-  for (const [node, lives] of a.nodes) {
+  for (const [node, byIncarnation] of a.nodes) {
     const others = b.nodes.get(node)
-    if (others === undefined || !isSameLives(lives, others)) return false
+    if (others === undefined || !isSameIncarnations(byIncarnation, others)) return false
   }
   return true
 }
@@ -251,8 +258,8 @@ export const retiredBelow = ({ retired }: Context): number => (retired.at(-1) ??
 /** Returns a hash of the known writes of all incarnations below a bound. A retirement does not change this hash. */
 export const digestBelow = (context: Context, bound: number): number => {
   let { digest } = context
-  for (const [node, lives] of context.nodes) {
-    for (const [incarnation, runs] of lives) {
+  for (const [node, byIncarnation] of context.nodes) {
+    for (const [incarnation, runs] of byIncarnation) {
       if (incarnation < bound) digest = (digest + runs.reduce(mix, mix(fnv1a(node), incarnation))) >>> 0
     }
   }
@@ -268,8 +275,8 @@ export const digestBelow = (context: Context, bound: number): number => {
  */
 export const retirement = (context: Context, bound: number): Context | undefined => {
   let oldest = context.retired[0] ?? bound
-  for (const lives of context.nodes.values()) {
-    for (const incarnation of lives.keys()) oldest = Math.min(oldest, incarnation)
+  for (const byIncarnation of context.nodes.values()) {
+    for (const incarnation of byIncarnation.keys()) oldest = Math.min(oldest, incarnation)
   }
   if (oldest >= bound || bound <= retiredBelow(context)) return undefined
   return { ...empty, retired: [oldest, bound - 1], digest: digestBelow(context, bound) }

@@ -32,7 +32,6 @@ import {
   isEqual as isEqualContext,
   isRetired,
   lastCounter,
-  type Lives,
   maxCounter,
   maxIncarnation,
   of,
@@ -40,6 +39,7 @@ import {
   retiredBelow,
   retirement,
   type Runs,
+  type RunsByIncarnation,
   unite
 } from "./causalContext.ts"
 import { maxStateSize, StateReader, StateWriter } from "./internal/codec.ts"
@@ -71,7 +71,7 @@ export const merge = <S>(kind: DotStore<S>, a: State<S>, b: State<S>): State<S> 
 }
 
 export const isEqual = <S>(kind: DotStore<S>, a: State<S>, b: State<S>): boolean =>
-  a === b || isEqualContext(a.context, b.context) && isSameSeal(a.seal, b.seal) && kind.isEqual(a.store, b.store)
+  a === b || (isEqualContext(a.context, b.context) && isSameSeal(a.seal, b.seal) && kind.isEqual(a.store, b.store))
 
 /** Returns all dots of a store. */
 export const dotsOf = <S>(kind: DotStore<S>, store: S): ReadonlyArray<Dot> => {
@@ -89,7 +89,7 @@ export const removal = <S, T>(kind: DotStore<S>, held: S, empty: State<T>): Stat
 /** Returns the delta that retires all incarnations below a bound, or undefined if there is nothing to retire. */
 export const retire = <S>(kind: DotStore<S>, state: State<S>, bound: number): State<S> | undefined => {
   const context = isIncarnation(bound) ? retirement(state.context, bound) : undefined
-  return context && { store: kind.fold(state.store, bound), context }
+  return context && { store: kind.compact(state.store, bound), context }
 }
 
 /**
@@ -137,7 +137,7 @@ const incarnationsOf = <S>(
   { context, store }: State<S>
 ): ReadonlyMap<string, ReadonlyArray<number>> => {
   const named = new Map<string, IdSet>()
-  for (const [node, lives] of context.nodes) named.set(node, new IdSet(lives.keys()))
+  for (const [node, byIncarnation] of context.nodes) named.set(node, new IdSet(byIncarnation.keys()))
   if (context.retired.length > 0) {
     kind.forEachDot(store, ({ incarnation, node }) => {
       if (!named.has(node)) named.set(node, new IdSet())
@@ -182,7 +182,9 @@ export const encode = <S>(kind: DotStore<S>, kinds: ReadonlyArray<number>, state
     for (const incarnation of incarnations) {
       writer.number(incarnation - last)
       writeRuns(writer, nodes.get(node)?.get(incarnation) ?? none)
-      indexes.set(last = incarnation, index++)
+      indexes.set(incarnation, index)
+      index++
+      last = incarnation
     }
   }
   kind.write(writer, state.store, { indexOf: ({ incarnation, node }) => table.get(node)!.get(incarnation)! })
@@ -201,7 +203,12 @@ const readRuns = (reader: StateReader, first = 1): Runs => {
   return runs
 }
 
-const readLives = (reader: StateReader, node: string, retired: Runs, table: Array<Replica>): Lives => {
+const readIncarnations = (
+  reader: StateReader,
+  node: string,
+  retired: Runs,
+  table: Array<Replica>
+): RunsByIncarnation => {
   const runs = new IdMap<Runs>()
   let count = reader.number()
   if (count === 0) throw new Malformed("no nodes without writes")
@@ -237,15 +244,15 @@ const read = <S>(kind: DotStore<S>, kinds: ReadonlyArray<number>, reader: StateR
   }
   const table: Array<Replica> = []
   const { digest, retired, seal } = readRetirement(reader)
-  const nodes = new Map<string, Lives>()
+  const nodes = new Map<string, RunsByIncarnation>()
   const context = { nodes, retired, digest }
   let last = ""
   for (let count = reader.number(); count > 0; count--) {
     const node = reader.name(last)
     if (node <= last) throw new Malformed("nodes in ascending order")
     if (!isNodeId(node)) throw new Malformed("names of nodes")
-    const lives = readLives(reader, node, retired, table)
-    if (lives.size > 0) nodes.set(node, lives)
+    const byIncarnation = readIncarnations(reader, node, retired, table)
+    if (byIncarnation.size > 0) nodes.set(node, byIncarnation)
     last = node
   }
   const isNamed = table.map(() => false)

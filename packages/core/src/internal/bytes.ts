@@ -187,7 +187,8 @@ export class Reader {
       const byte = this.byte()
       value += (byte & 0x7f) * factor
       if (byte >= 0x80) continue
-      if (byte === 0 && factor > 1 || value > Number.MAX_SAFE_INTEGER) break
+      const hasTrailingZero = byte === 0 && factor > 1
+      if (hasTrailingZero || value > Number.MAX_SAFE_INTEGER) break
       return value
     }
     throw new Malformed("a whole number in its shortest form")

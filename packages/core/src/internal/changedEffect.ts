@@ -11,7 +11,7 @@ const testedVersions = "~4.2.1"
  * Makes an effect that logs a warning the first time that it runs. `change` says which detail of Effect has changed,
  * and what the consequence is.
  */
-export const warnOnceOfEffect = (change: string): Effect.Effect<void> => {
+export const warnOnceOfEffectChange = (change: string): Effect.Effect<void> => {
   let hasWarned = false
   return Effect.suspend(() => {
     if (hasWarned) return Effect.void

@@ -62,7 +62,8 @@ export class ConnectionEnd implements Wire {
 
   /** @param window the maximum number of unread bytes. Both ends must use the same value. */
   constructor(window: number, peer?: Wire) {
-    this.#window = this.#credit = window
+    this.#window = window
+    this.#credit = window
     this.peer = peer
     const reader: Socket.Reader = { pull: this.#pull, upgrade: Socket.SocketUpgradeError.unsupported }
     this.socket = Socket.make({

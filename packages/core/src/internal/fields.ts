@@ -50,11 +50,14 @@ export const Uint32 = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 0
  */
 export const Incarnation = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 0xffff_ffff_ffff }))
 
+/** A whole number that fits into 48 bits, such as a time in milliseconds or a sequence number. */
+export const Uint48 = Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 0xffff_ffff_ffff }))
+
 /**
  * The sender's current time, in an answer to a joining node. Present only if the sender refuses the join because the
  * joining node's incarnation is too far in the future.
  */
-export const refusingClock = Schema.optionalKey(Incarnation)
+export const ClockOnRefusal = Schema.optionalKey(Incarnation)
 
 export const bytesOfSize = (size: number) =>
   Schema.Uint8Array.check(Schema.makeFilter((bytes: Uint8Array) => bytes.length === size || `${size} bytes`))

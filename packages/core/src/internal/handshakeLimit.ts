@@ -69,7 +69,9 @@ export class HandshakeLimit {
     if (this.#entries.size >= capacity) this.displace()
     const entry = { host, close, isBusy }
     this.#entries.add(entry)
-    return () => void this.#entries.delete(entry)
+    return () => {
+      this.#entries.delete(entry)
+    }
   }
 
   /** Displaces one connection. Returns false if there is none. */

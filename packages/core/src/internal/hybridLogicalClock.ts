@@ -48,7 +48,10 @@ export const Timestamp = Schema.Struct({ ...Time.fields, node: NodeId })
 
 export type Timestamp = typeof Timestamp.Type
 
-const sign = (difference: number) => difference < 0 ? -1 : difference > 0 ? 1 : 0
+const sign = (difference: number) => {
+  if (difference < 0) return -1
+  return difference > 0 ? 1 : 0
+}
 
 /** Orders times. The times of two nodes may be equal. */
 export const compareTimes: Order.Order<Time> = (a, b) =>

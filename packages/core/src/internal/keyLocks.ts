@@ -29,7 +29,9 @@ export class KeyLocks {
         const acquire = Effect.whileLoop({
           while: () => held < sorted.length,
           body: () => this.#acquire(sorted[held]!, restore),
-          step: () => void held++
+          step: () => {
+            held++
+          }
         })
         const release = Effect.suspend(() =>
           Effect.forEach(sorted.slice(0, held), (key) => this.#release(key), { discard: true })

@@ -147,7 +147,7 @@ export const requiredDuration = ({ maximum, minimum, orInfinity = false }: Durat
     orInfinity ? " or Infinity" : ""
   }, such as "5 seconds"`
   const isValid = (input: Duration.Duration) =>
-    Duration.between(input, bounds) || orInfinity && Duration.equals(input, Duration.infinity)
+    Duration.between(input, bounds) || (orInfinity && Duration.equals(input, Duration.infinity))
   return DurationInput.annotate({ expected }).check(
     Schema.makeFilter((input) => isValid(Duration.fromInputUnsafe(input)), { expected })
   ).pipe(Schema.decodeTo(Schema.Number, {

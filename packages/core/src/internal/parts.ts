@@ -19,7 +19,7 @@ import { currentBuilds } from "./application.ts"
  * The delay of the warning in a program without `Gossip.provideNode`, in milliseconds. Such a program does not report
  * the end of its build.
  */
-const patience = 10_000
+const warningDelay = 10_000
 
 declare const setTimeout: (action: () => void, millis: number) => { readonly unref?: () => void }
 declare const clearTimeout: (timer: unknown) => void
@@ -29,7 +29,7 @@ declare const clearTimeout: (timer: unknown) => void
  * with the real clock, so it does not affect programs in virtual time.
  */
 const sleepInBackground = Effect.callback<void>((resume) => {
-  const timer = setTimeout(() => resume(Effect.void), patience)
+  const timer = setTimeout(() => resume(Effect.void), warningDelay)
   timer.unref?.()
   return Effect.sync(() => clearTimeout(timer))
 })
@@ -39,7 +39,7 @@ const untilStarted = Effect.gen(function*() {
   const [build] = yield* currentBuilds
   if (build !== undefined) return yield* Effect.callback<void>((resume) => build.onEnd(() => resume(Effect.void)))
   const isHostClock = (yield* Clock.Clock) === Context.get(Context.empty(), Clock.Clock)
-  return yield* isHostClock ? sleepInBackground : Effect.sleep(patience)
+  return yield* isHostClock ? sleepInBackground : Effect.sleep(warningDelay)
 })
 
 const describe = (name: string): string =>
@@ -80,7 +80,7 @@ export const layerPart = <I, S extends object, E, R>(
  * Marks a part as used, by reading a property of its proxy. Call it when a node stores a part that it may call only
  * much later, or never. Otherwise that part would cause a false warning.
  */
-export const takePart = <S extends object>(service: S): S => {
+export const markAsUsed = <S extends object>(service: S): S => {
   Reflect.get(service, "taken")
   return service
 }

@@ -22,7 +22,8 @@ export class RateLimit {
     let period = this.#periods.get(key)
     if (period === undefined) {
       if (this.#periods.size >= this.#maxKeys) return false
-      this.#periods.set(key, period = { endsAt: now + this.#period, used: 0 })
+      period = { endsAt: now + this.#period, used: 0 }
+      this.#periods.set(key, period)
     }
     if (period.used >= this.#limit) return false
     period.used += amount

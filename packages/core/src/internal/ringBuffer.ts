@@ -1,5 +1,5 @@
 /** The capacity of a new buffer. Every capacity is a power of two. */
-const leastCapacity = 16
+const minCapacity = 16
 
 const allocate = <A>(capacity: number): Array<A | undefined> => new Array<A | undefined>(capacity).fill(undefined)
 
@@ -10,7 +10,7 @@ const allocate = <A>(capacity: number): Array<A | undefined> => new Array<A | un
  * then stay in memory until the next full garbage collection.
  */
 export class RingBuffer<A extends object> {
-  #items = allocate<A>(leastCapacity)
+  #items = allocate<A>(minCapacity)
   #head = 0
   #size = 0
   #peak = 0
@@ -43,7 +43,7 @@ export class RingBuffer<A extends object> {
     this.#items[this.#head] = undefined
     this.#head = (this.#head + 1) & (this.#items.length - 1)
     this.#size--
-    if (this.#size === 0 && this.#items.length > leastCapacity) this.#resize(leastCapacity)
+    if (this.#size === 0 && this.#items.length > minCapacity) this.#resize(minCapacity)
     return item
   }
 

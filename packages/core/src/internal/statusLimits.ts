@@ -16,9 +16,10 @@ export const clip = <A>(value: A): A => {
  * Returns whether a JSON value is nested at most `levels` deep. A very deep value would overflow the stack in
  * `JSON.stringify`.
  */
-export const isShallow = (value: unknown, levels = 32): boolean =>
-  typeof value !== "object" || value === null ||
-  levels > 0 && Object.values(value).every((field) => isShallow(field, levels - 1))
+export const isShallow = (value: unknown, levels = 32): boolean => {
+  if (typeof value !== "object" || value === null) return true
+  return levels > 0 && Object.values(value).every((field) => isShallow(field, levels - 1))
+}
 
 /** Shortens the long lists of a document, and counts the missing rows in `omitted`. */
 export const limitRows = <Name extends string, A extends Record<Name, ReadonlyArray<unknown>>>(

@@ -45,7 +45,9 @@ class Subscriber<A> {
     // Check again before sleeping, because the fiber may have yielded since it found the buffer empty.
     if (this.buffer.size > 0 || this.#hasEnded()) return resume(Effect.void)
     this.#resume = resume
-    return Effect.sync(() => this.#resume = undefined)
+    return Effect.sync(() => {
+      this.#resume = undefined
+    })
   })
 
   /** Resumes the subscriber in a separate task, so that application code does not run in the node's call stack. */

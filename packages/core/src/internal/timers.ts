@@ -20,7 +20,7 @@ class Timed<A> {
   }
 }
 
-const before = <A>(a: Timed<A>, b: Timed<A>): boolean => a.at < b.at || a.at === b.at && a.sequence < b.sequence
+const before = <A>(a: Timed<A>, b: Timed<A>): boolean => a.at < b.at || (a.at === b.at && a.sequence < b.sequence)
 
 export class Timers<A> {
   #heap: Array<Timed<A>> = []

@@ -47,7 +47,7 @@ const clean = (provider: ConfigProvider.ConfigProvider): ConfigProvider.ConfigPr
     Effect.map(provider.load(path), (node) => {
       if (node?.value === undefined) return node
       const value = node.value.replace(/[\r\n]+$/, "")
-      const isUnset = value === "" || path.join("_").endsWith("PORT") && isServiceUrl(value)
+      const isUnset = value === "" || (path.join("_").endsWith("PORT") && isServiceUrl(value))
       return isUnset ? undefined : { ...node, value }
     })
   )
@@ -68,7 +68,8 @@ const below = (provider: ConfigProvider.ConfigProvider, path: Array<string>): Ef
   Effect.gen(function*() {
     const node = yield* Effect.orElseSucceed(provider.load(path), () => undefined)
     // A missing node also counts as a variable: the parent lists the key of an empty variable, but has no node for it.
-    const own = node === undefined || node.value !== undefined && !isServiceUrl(node.value) ? [path.join("_")] : []
+    const isVariable = node === undefined || (node.value !== undefined && !isServiceUrl(node.value))
+    const own = isVariable ? [path.join("_")] : []
     if (node?._tag !== "Record") return own
     const keys = [...node.keys].filter((key) => path.length > 0 || key.startsWith(prefix))
     return [...own, ...(yield* Effect.forEach(keys, (key) => below(provider, [...path, key]))).flat()]

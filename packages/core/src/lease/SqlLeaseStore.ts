@@ -58,7 +58,7 @@ const make = Effect.fnUntraced(function*(settings: typeof Options.Type) {
   const table = sql(settings.table)
   const withConnection = yield* sql.onDialectOrElse({
     // Reserve a connection only if the pool has more than two, because Effect Cluster can reserve one too.
-    pg: () => Effect.map(SqlConnections.postgres(client, { spare: 2 }), ({ kept }) => kept),
+    pg: () => Effect.map(SqlConnections.postgres(client, { spare: 2 }), ({ dedicated }) => dedicated),
     sqlite: () => Effect.succeed(SqlConnections.sqlite(client)),
     orElse: () =>
       fail(new LeaseStoreFailed({ operation: "open", cause: `use PostgreSQL or SQLite instead of ${client.driver}` }))

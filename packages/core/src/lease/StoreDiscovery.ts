@@ -23,7 +23,7 @@ import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import { Address } from "../Address.ts"
 import { NodeId } from "../internal/fields.ts"
-import { layerPart, takePart } from "../internal/parts.ts"
+import { layerPart, markAsUsed } from "../internal/parts.ts"
 import { within } from "../internal/pause.ts"
 import { makeWarn } from "../internal/warnings.ts"
 import { Discovery, type Registration, type Self } from "../membership/Discovery.ts"
@@ -93,10 +93,16 @@ const ownRecord = Effect.fnUntraced(function*(store: LeaseStore["Service"], addr
   const key = prefix + (yield* randomId)
   let version: string | undefined
   let renewal = 0
-  const reload = Effect.map(store.read(key), (entry) => version = Option.getOrUndefined(entry)?.version)
+  const reload = Effect.map(store.read(key), (entry) => {
+    version = Option.getOrUndefined(entry)?.version
+    return version
+  })
   const nextValue = () => encode({ address, renewal: renewal++, ...self?.hasBeenReady() && { ready: self.name } })
   const write = Effect.suspend(() => store.compareAndSet(key, version, nextValue())).pipe(
-    Effect.map((written) => version = Option.getOrUndefined(written))
+    Effect.map((written) => {
+      version = Option.getOrUndefined(written)
+      return version
+    })
   )
   const remove = Effect.flatMap(
     reload,
@@ -171,7 +177,7 @@ const register = Effect.fnUntraced(function*(unlimited: LeaseStore["Service"], a
  * @since 0.1.0
  */
 export const make: Effect.Effect<Discovery["Service"], never, LeaseStore> = LeaseStore.useSync((store) => {
-  takePart(store)
+  markAsUsed(store)
   return { register: (address: Address, self?: Self) => register(store, address, self), listsOnlyRunningNodes: true }
 })
 

@@ -19,7 +19,7 @@ import * as PostgresPool from "./internal/store/postgresPool.ts"
  * The number of connections in the pool that ordinary statements must leave free: one for the session that holds
  * database locks, one for a lease store, and one for the search for the primary.
  */
-const spare = 3
+const spareConnections = 3
 
 /**
  * Creates the client. It returns the given client if that is not a pool of PostgreSQL connections.
@@ -27,8 +27,9 @@ const spare = 3
  * **Details**
  *
  * - A statement that a read-only server refuses closes its connection. So does an interrupted statement.
- * - If a statement fails in this way, or takes longer than `patience` milliseconds, the client tries the idle connections
- *   of the pool. It closes those that lead to a read-only or a former server, or do not answer within `patience`.
+ * - If a statement fails in this way, or takes longer than `probeTimeout` milliseconds, the client probes the idle
+ *   connections of the pool. It closes those that lead to a read-only or a former server, or do not answer within
+ *   `probeTimeout`.
  * - Once another server accepts writes, the statements that wait for the former server fail with a `ConnectionError`.
  *   They may have been committed. For the next 30 s, the client checks the server of each connection before it uses it.
  *
@@ -39,12 +40,12 @@ const spare = 3
  */
 export const make: (
   client: SqlClient.SqlClient,
-  options: { readonly patience: number }
-) => Effect.Effect<SqlClient.SqlClient, never, Scope.Scope> = Effect.fnUntraced(function*(client, { patience }) {
+  options: { readonly probeTimeout: number }
+) => Effect.Effect<SqlClient.SqlClient, never, Scope.Scope> = Effect.fnUntraced(function*(client, { probeTimeout }) {
   if (client.driver !== "pg" || !(yield* PostgresPool.isPool(client))) return client
   const sql = client.withoutTransforms()
-  const pool = yield* PostgresPool.make(client, patience)
-  const permits = yield* Semaphore.make(Math.max(1, (yield* PostgresPool.statsOf(client)).max - spare))
+  const pool = yield* PostgresPool.make(client, probeTimeout)
+  const permits = yield* Semaphore.make(Math.max(1, (yield* PostgresPool.statsOf(client)).max - spareConnections))
   const compiler: Compiler = {
     dialect: "pg",
     compile: (statement) => sql`${statement}`.compile(),

@@ -68,7 +68,7 @@ export const sqlite = (sql: SqlClient, options?: { readonly fsync?: boolean }): 
  * The timeout after which a connection to PostgreSQL counts as unresponsive, in milliseconds. It is longer than the 1.5
  * s that a call of the store may take with the default lease duration.
  */
-const patience = 2000
+const probeTimeout = 2000
 
 /** A statement that has waited this many milliseconds for the reserved connection also asks the pool for one. */
 const maxQueueTime = 50
@@ -83,21 +83,22 @@ const onConflict = { times: 10, while: (error: SqlError) => error.reason._tag ==
  * Lends connections to PostgreSQL. After a failover, it closes the pool's idle connections to the former server. After a
  * serialization failure, `use` runs again at once, up to 10 times.
  *
- * - `kept` keeps one connection until it fails or hangs, so it also works while the application uses the whole pool. If
- *   the pool has no more than `spare` connections, it keeps none.
+ * - `dedicated` keeps one connection until it fails or hangs, so it also works while the application uses the whole
+ *   pool. If the pool has no more than `spare` connections, it keeps none.
  * - `pooled` takes a connection from the pool for each use.
  */
 export const postgres: (
   sql: SqlClient,
   options: { readonly spare: number }
-) => Effect.Effect<{ readonly kept: WithConnection; readonly pooled: WithConnection }, never, Scope.Scope> = Effect
+) => Effect.Effect<{ readonly dedicated: WithConnection; readonly pooled: WithConnection }, never, Scope.Scope> = Effect
   .fnUntraced(function*(sql, { spare }) {
-    const connect = (yield* PostgresPool.isPool(sql)) ? (yield* PostgresPool.make(sql, patience)).connect : sql.reserve
-    const kept = yield* RcRef.make({ acquire: connect, idleTimeToLive: Duration.infinity })
+    const isPool = yield* PostgresPool.isPool(sql)
+    const connect = isPool ? (yield* PostgresPool.make(sql, probeTimeout)).connect : sql.reserve
+    const dedicated = yield* RcRef.make({ acquire: connect, idleTimeToLive: Duration.infinity })
     const turn = yield* Semaphore.make(1)
-    const own = Effect.map(Effect.andThen(turn.takeScoped(1), RcRef.get(kept)), (connection) => ({
+    const own = Effect.map(Effect.andThen(turn.takeScoped(1), RcRef.get(dedicated)), (connection) => ({
       connection,
-      drop: RcRef.invalidate(kept)
+      drop: RcRef.invalidate(dedicated)
     }))
     const pooled = Effect.map(connect, (connection) => ({ connection, drop: Effect.void }))
     // If the reserved connection is busy, also ask the pool, and use the connection that is free first. A connection
@@ -108,5 +109,5 @@ export const postgres: (
         reserve,
         ({ connection, drop }) => use(connection).pipe(Effect.retry(onConflict), Effect.onError(() => drop))
       ))
-    return { kept: lend((yield* PostgresPool.statsOf(sql)).max > spare ? either : pooled), pooled: lend(pooled) }
+    return { dedicated: lend((yield* PostgresPool.statsOf(sql)).max > spare ? either : pooled), pooled: lend(pooled) }
   })

@@ -11,14 +11,14 @@
  * import { Effect, Layer } from "effect"
  *
  * declare const fetchFrom: (member: string | undefined) => Effect.Effect<void>
- * declare const cargo: Lifecycle.Cargo
+ * declare const handoff: Lifecycle.Handoff
  *
  * const Counts = Layer.effectDiscard(Effect.gen(function*() {
  *   const lifecycle = yield* Lifecycle.Lifecycle
  *   yield* Effect.forkScoped(Effect.andThen(lifecycle.joined, () => fetchFrom(lifecycle.source())))
- *   yield* lifecycle.addCargo(cargo)
+ *   yield* lifecycle.addHandoff(handoff)
  *   // this layer closes before the node leaves
- *   yield* Effect.addFinalizer(() => lifecycle.handOver(cargo))
+ *   yield* Effect.addFinalizer(() => lifecycle.runHandoff(handoff))
  * }))
  * ```
  *
@@ -33,7 +33,7 @@ import type { Peer } from "../node/Protocol.ts"
 import type { Missing } from "../node/Readiness.ts"
 
 /**
- * The answer of a member to the question whether it can take a `Cargo`, which is the data of a leaving node.
+ * The answer of a member to the question whether it can take the data of a leaving node.
  *
  * - `Staying`: the member can take it.
  * - `Leaving`: the member leaves too, or closes its own copy of the data.
@@ -43,25 +43,25 @@ import type { Missing } from "../node/Readiness.ts"
  * @category models
  * @since 0.1.0
  */
-export type Standing = "Staying" | "Leaving" | "Unable" | "Silent"
+export type HandoffStatus = "Staying" | "Leaving" | "Unable" | "Silent"
 
 /**
- * Data that a leaving node gives to one member that stays.
+ * Describes how a leaving node transfers one piece of its data to a member that stays.
  *
  * **Details**
  *
- * The node finds a member whose standing is `Staying`, calls `give`, and asks for the standing again. It tries other
+ * The node finds a member whose status is `Staying`, calls `transfer`, and asks for the status again. It tries other
  * members until one has the data and still stays, or until `leaveTimeout` has passed.
  *
- * A member must answer `Leaving` from the moment at which its own hand-over begins: see `Lifecycle.isLeaving`. Otherwise
+ * A member must answer `Leaving` from the moment at which its own handoff begins: see `Lifecycle.isLeaving`. Otherwise
  * two nodes that leave together can give their data to each other, and lose it.
  *
- * A defect in a cargo ends only its own hand-over, and the node logs an error.
+ * A defect in one of these functions ends only this handoff, and the node logs an error.
  *
  * @category models
  * @since 0.1.0
  */
-export interface Cargo {
+export interface Handoff {
   /** The name of the data in log lines, as in "could not hand over the topic messages". */
   readonly name: string
   /**
@@ -69,18 +69,18 @@ export interface Cargo {
    * node skips a zone that does not answer within a second, and stops after half of `leaveTimeout`. Default: false.
    */
   readonly isForEachZone?: boolean
-  /** Returns whether there is nothing to give. The node then skips the hand-over. */
+  /** Returns whether there is nothing to give. The node then skips the handoff. */
   readonly isEmpty: () => boolean
   /**
-   * Returns a text that identifies the state of the cargo. The text must change when this node writes to the data, and
-   * when it answers `Staying` to a member. If the cargo has this function, the node can deliver it early, while other
+   * Returns a text that identifies the state of the data. The text must change when this node writes to the data, and
+   * when it answers `Staying` to a member. With this function, the node can deliver the data early, while other
    * layers close. The node delivers it again if the text has changed since then.
    */
   readonly revision?: () => string
-  /** Asks a member whether it can take the cargo. The effect must return `Silent` if the member does not answer. */
-  readonly standingOf: (peer: Peer) => Effect.Effect<Standing>
+  /** Asks a member whether it can take the data. The effect must return `Silent` if the member does not answer. */
+  readonly statusOf: (peer: Peer) => Effect.Effect<HandoffStatus>
   /** Sends the data, and returns true when the member has all of it. A member can get the same data several times. */
-  readonly give: (peer: Peer) => Effect.Effect<boolean>
+  readonly transfer: (peer: Peer) => Effect.Effect<boolean>
 }
 
 /**
@@ -94,8 +94,8 @@ export interface ReadyNodes {
   /** Whether such nodes run, or may run. After this node has been ready, it is true only during `consult`. */
   readonly mayRun: boolean
   /**
-   * Reads the list, and keeps it current until the scope closes. If `Lifecycle.isPlain` is true, call this before each
-   * first sync of data, because the node may already have been ready.
+   * Reads the list, and keeps it current until the scope closes. If `Lifecycle.mayBeReadyEarly` is true, call this
+   * before each first sync of data, because the node may already have been ready.
    */
   readonly consult: Effect.Effect<void, never, Scope.Scope>
   /** Returns whether a member is one of these nodes. */
@@ -110,7 +110,7 @@ export interface ReadyNodes {
 }
 
 /**
- * Tells when a node has joined, and hands over its data when it leaves.
+ * Tells when a node has joined, and hands off its data when it leaves.
  *
  * @category services
  * @stability unstable
@@ -143,11 +143,11 @@ export class Lifecycle extends Context.Service<Lifecycle, {
   readonly resolveSeeds: (timeout: number) => Effect.Effect<ReadonlyArray<Address>>
 
   /** Whether the node was provided without `Gossip.provideNode`. It can then be ready before it has opened its data. */
-  readonly isPlain: boolean
+  readonly mayBeReadyEarly: boolean
 
   /**
    * Returns the missing conditions, as the answer to `/ready`. After an empty list, a deploy can stop old nodes. If
-   * `isPlain` is true, the list always contains the condition `started`, and the node logs the remedy.
+   * `mayBeReadyEarly` is true, the list always contains the condition `started`, and the node logs the remedy.
    */
   readonly probe: Effect.Effect<ReadonlyArray<Missing>>
 
@@ -158,11 +158,11 @@ export class Lifecycle extends Context.Service<Lifecycle, {
   readonly isLeaving: () => boolean
 
   /**
-   * Hands over a cargo in each `Membership.leave`, until the scope closes. Also call `handOver` in a finalizer: in a
-   * shutdown, your layer closes before the node leaves, so the cargo is no longer registered by then.
+   * Runs a handoff in each `Membership.leave`, until the scope closes. Also call `runHandoff` in a finalizer: in a
+   * shutdown, your layer closes before the node leaves, so the handoff is no longer registered by then.
    */
-  readonly addCargo: (cargo: Cargo) => Effect.Effect<void, never, Scope.Scope>
+  readonly addHandoff: (handoff: Handoff) => Effect.Effect<void, never, Scope.Scope>
 
-  /** Hands over one cargo now, and logs an error if that fails. All hand-overs share the node's `leaveTimeout`. */
-  readonly handOver: (cargo: Cargo) => Effect.Effect<void>
+  /** Runs one handoff now, and logs an error if that fails. All handoffs share the node's `leaveTimeout`. */
+  readonly runHandoff: (handoff: Handoff) => Effect.Effect<void>
 }>()("@effect-gossip/core/lifecycle/Lifecycle") {}

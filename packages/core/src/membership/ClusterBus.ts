@@ -30,14 +30,14 @@ import * as Context from "effect/Context"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
+import * as PubSub from "effect/PubSub"
 import * as Schema from "effect/Schema"
-import type * as Stream from "effect/Stream"
+import * as Stream from "effect/Stream"
 import type { GaveUp, GossipError, InvalidOption } from "../internal/errors.ts"
 import { boolean, decode, defaultsOf, duration, integer, toConfig } from "../internal/optionSchema.ts"
 import { watchPart } from "../internal/parts.ts"
 import { type BusMachine, makeProtocol } from "./internal/bus/busMachine.ts"
 import type { QuorumState } from "./internal/bus/quorum.ts"
-import { makeQuorum } from "./internal/bus/quorumService.ts"
 import { detectionTime } from "./internal/bus/settings.ts"
 import { deadRetention, maxMembers, reconnectInterval } from "./internal/options.ts"
 import { ProtocolHandle } from "./internal/protocolHandle.ts"
@@ -179,6 +179,33 @@ export class Quorum extends Context.Service<Quorum, {
    */
   readonly changes: Stream.Stream<QuorumState, GossipError<GaveUp>>
 }>()("@effect-gossip/core/membership/ClusterBus/Quorum") {}
+
+const isSameQuorum = (a: QuorumState, b: QuorumState): boolean =>
+  a.status === b.status && a.voters === b.voters && a.reachable === b.reachable
+
+/** Makes the `Quorum` service of a node. Call `onChange` when the quorum may have changed. */
+const makeQuorum = Effect.fnUntraced(function*(running: ProtocolHandle<BusMachine>) {
+  const state = (): QuorumState => running.current?.quorum ?? { status: "Lost", voters: 0, reachable: 0 }
+  // a capacity of one signal is enough, because a subscriber then reads the current quorum
+  const signals = yield* PubSub.sliding<void>(1)
+  const quorum: Quorum["Service"] = {
+    state: Effect.sync(state),
+    changes: Stream.unwrap(
+      Effect.map(
+        PubSub.subscribe(signals),
+        (signals) => Stream.concat(Stream.make(undefined), Stream.fromSubscription(signals))
+      )
+    ).pipe(
+      Stream.map(state),
+      Stream.changesWith(isSameQuorum),
+      Stream.interruptWhen(running.ended)
+    )
+  }
+  const onChange = (): void => {
+    PubSub.publishUnsafe(signals, undefined)
+  }
+  return { quorum, onChange }
+})
 
 // -----------------------------------------------------------------------------
 // layers

@@ -18,22 +18,23 @@
  *
  * @since 0.1.0
  */
+import * as Clock from "effect/Clock"
 import * as Config from "effect/Config"
 import * as Context from "effect/Context"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import type * as Option from "effect/Option"
+import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
-import type * as Stream from "effect/Stream"
+import * as Stream from "effect/Stream"
 import type { GaveUp, GossipError, InvalidOption } from "../internal/errors.ts"
+import { monotonicMillis } from "../internal/monotonicTime.ts"
 import { decode, defaultsOf, duration, number, toConfig, withDefault } from "../internal/optionSchema.ts"
 import { watchPart } from "../internal/parts.ts"
 import { suspicionTimeout } from "./internal/detection/suspicion.ts"
 import type { DetectorMachine } from "./internal/detectorMachine.ts"
 import { silenceAt } from "./internal/heartbeat/arrivalWindow.ts"
 import { type AccrualDetector, makeProtocol } from "./internal/heartbeat/detector.ts"
-import { makePhiDetector } from "./internal/heartbeat/phiDetector.ts"
 import { gossipSettings, maxInterval, roundsForAll, spreadRounds } from "./internal/heartbeat/settings.ts"
 import { deadRetention, maxMembers, reconnectInterval } from "./internal/options.ts"
 import { ProtocolHandle } from "./internal/protocolHandle.ts"
@@ -173,6 +174,20 @@ export class PhiDetector extends Context.Service<PhiDetector, {
    */
   readonly phis: Stream.Stream<Phis, GossipError<GaveUp>>
 }>()("@effect-gossip/core/membership/Heartbeat/PhiDetector") {}
+
+/** Makes the `PhiDetector` service of a node. */
+const makePhiDetector = (
+  running: ProtocolHandle<DetectorMachine<AccrualDetector>>,
+  interval: number
+): PhiDetector["Service"] => {
+  const phis: Effect.Effect<Phis> = Clock.clockWith((clock) =>
+    Effect.succeed(running.current?.detector.phis(monotonicMillis(clock)) ?? new Map())
+  )
+  return {
+    phi: (id) => Effect.map(phis, (phis) => Option.fromUndefinedOr(phis.get(id))),
+    phis: Stream.tick(interval).pipe(Stream.mapEffect(() => phis), Stream.interruptWhen(running.ended))
+  }
+}
 
 // -----------------------------------------------------------------------------
 // layers

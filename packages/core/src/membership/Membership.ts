@@ -160,7 +160,7 @@ export class Membership extends Context.Service<Membership, {
    * Use it when the seeds may be unavailable, for example after a power failure. A node with a durable `ReplicaStore`
    * does this automatically.
    */
-  readonly recall: (
+  readonly contactFormerMembers: (
     members: ReadonlyArray<{ readonly id: string; readonly address: Address }>
   ) => Effect.Effect<void, GossipError<Ended | Broken>>
 
@@ -267,12 +267,14 @@ const make = Effect.fnUntraced(function*(options: Options) {
     membersStatus.onEvent(event)
     if (event._tag === "Conflict" || event.member.id === node.id) return
     const { address, id, incarnation, status, zone } = event.member
+    // for other protocols, a suspect is still alive
+    const directoryStatus = status === "Suspect" ? "Alive" : status
     node.directory.update({
       id,
       address,
       ...zone && { zone },
       incarnation,
-      status: event._tag === "Reaped" ? "Forgotten" : status === "Suspect" ? "Alive" : status,
+      status: event._tag === "Reaped" ? "Forgotten" : directoryStatus,
       ...(status === "Suspect" ? { isSuspect: true } : undefined)
     })
   }
@@ -353,7 +355,8 @@ const make = Effect.fnUntraced(function*(options: Options) {
         // the stream ends early only if the node ends
         Effect.flatMap((event) => Option.isSome(event) ? Effect.void : failure)
       ),
-    recall: (members) => command<void>((machine, complete) => complete(machine.recall(members))),
+    contactFormerMembers: (members) =>
+      command<void>((machine, complete) => complete(machine.contactFormerMembers(members))),
     setMetadata: Effect.fn("Membership.setMetadata")(function*(section, content) {
       yield* setSection(section, content)
       // read the sections when the command runs, so that it never undoes a later change

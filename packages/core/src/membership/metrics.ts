@@ -6,8 +6,7 @@
  * This feature adds the following reasons to `gossip_drops`:
  *
  * - a table is full: `TableFull`, `NameTaken`, `RelaysFull`, `HandshakesFull`, `ReportsFull`;
- * - a message cannot be used: `LateAck`, `LatePong`, `FutureIncarnation`, `Unknown` (from or about an unknown node),
- *   `Forgotten` (about a process that this node has forgotten).
+ * - a message cannot be used: `LateAck`, `LatePong`, `FutureIncarnation`, `Unknown` (from or about an unknown node).
  *
  * @since 0.1.0
  */

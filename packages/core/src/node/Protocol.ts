@@ -120,9 +120,9 @@ export interface LiveMembers {
    * The members whose `zone` equals that of this node. They are sorted by name, but begin with the successor of this
    * node, and wrap around.
    */
-  readonly near: ReadonlyArray<Peer>
+  readonly localZone: ReadonlyArray<Peer>
   /** The other members by zone, sorted by name. Members without a zone have the key `undefined`. No list is empty. */
-  readonly far: ReadonlyMap<string | undefined, ReadonlyArray<Peer>>
+  readonly remoteZones: ReadonlyMap<string | undefined, ReadonlyArray<Peer>>
 }
 
 /**
@@ -268,16 +268,16 @@ export interface Machine<In = AnyMessage> {
    * @param isRepeated whether the defect has followed soon after another one. The state may then be the cause, so return
    *   only the part that must survive, such as a sequence number
    */
-  readonly keep?: (isRepeated: boolean) => unknown
+  readonly saveState?: (isRepeated: boolean) => unknown
 }
 
 /**
- * The result of {@link Machine.keep} of a state machine.
+ * The result of {@link Machine.saveState} of a state machine.
  *
  * @category models
  * @since 0.1.0
  */
-export type Kept<M extends Pick<Machine, "keep">> = ReturnType<NonNullable<M["keep"]>>
+export type SavedState<M extends Pick<Machine, "saveState">> = ReturnType<NonNullable<M["saveState"]>>
 
 /**
  * A protocol that a node can run.
@@ -296,9 +296,9 @@ export interface Protocol<In extends AnyMessage = AnyMessage, M extends Machine<
   /**
    * Makes the state machine, at the start and after each defect.
    *
-   * @param kept the result of {@link Machine.keep} after a defect. State its type, because TypeScript cannot infer it
+   * @param saved the result of {@link Machine.saveState} after a defect. State its type, because TypeScript cannot infer it
    */
-  readonly make: (context: ProtocolContext<In>, kept: Kept<M> | undefined) => M
+  readonly make: (context: ProtocolContext<In>, saved: SavedState<M> | undefined) => M
 }
 
 /**

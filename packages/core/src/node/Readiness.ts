@@ -93,7 +93,7 @@ export class Readiness extends Context.Service<Readiness, {
 }>()("@effect-gossip/core/node/Readiness") {}
 
 /** The node reports a problem once a condition has been missing for this many milliseconds. */
-const patience = 30_000
+const warningDelay = 30_000
 
 const notReady = { kind: "NotReady", severity: "Error" } as const
 
@@ -129,7 +129,10 @@ export const make: (
     return (reason: string | undefined) => {
       if (reason === undefined) missing.delete(key)
       else missing.set(key, { name, reason, since: missing.get(key)?.since ?? monotonicMillis(clock) })
-      if (mustWait()) return void ready.closeUnsafe()
+      if (mustWait()) {
+        ready.closeUnsafe()
+        return
+      }
       hasBeenReady ||= isReadyUnsafe()
       ready.openUnsafe()
     }
@@ -155,9 +158,9 @@ export const make: (
   yield* Effect.forkScoped(Effect.catch(failure, ({ message }) => Effect.sync(() => setRunning(message))))
 
   const problemsOf = (self: string) => {
-    const overdue = allMissing().find(({ since }) => monotonicMillis(clock) - since >= patience)
+    const overdue = allMissing().find(({ since }) => monotonicMillis(clock) - since >= warningDelay)
     if (overdue === undefined) return []
-    const text = `this node has not been ready for over ${patience / 1000} s (${overdue.name}): ${overdue.reason}`
+    const text = `this node has not been ready for over ${warningDelay / 1000} s (${overdue.name}): ${overdue.reason}`
     return [toProblem(self, text, { ...notReady, about: overdue.name })]
   }
   if (node !== undefined) {
@@ -168,10 +171,10 @@ export const make: (
   yield* Effect.forkScoped(Effect.delay(
     Effect.suspend(() =>
       isBuilding()
-        ? Effect.logWarning(`this node is not ready after ${patience / 1000} s, because ${started.reason}`)
+        ? Effect.logWarning(`this node is not ready after ${warningDelay / 1000} s, because ${started.reason}`)
         : Effect.void
     ).pipe(Effect.annotateLogs(node === undefined ? {} : { node: node.id })),
-    patience
+    warningDelay
   ))
 
   // Yield after the latch has opened. A protocol can open it, and the waiting application code would otherwise run in

@@ -67,12 +67,12 @@ export interface Diagnosis {
   /** Default: the text after its first sentence. */
   readonly remedy?: string
   /** Returns whether the problem is still active. Default: it is active as long as the warning recurs. */
-  readonly lasts?: () => boolean
+  readonly isActive?: () => boolean
   /**
    * The warning becomes a problem only after it has recurred for this many milliseconds. Use it for a warning that a
    * normal deploy can cause for a moment.
    */
-  readonly patience?: number
+  readonly gracePeriod?: number
 }
 
 /**

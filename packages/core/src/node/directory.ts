@@ -8,7 +8,7 @@ import type * as Scope from "effect/Scope"
 import type { Address } from "../Address.ts"
 import type { FastCodec } from "../internal/codec.ts"
 import type { AttachOptions, KernelAttached, KernelContext, KernelMachine, KernelProtocol } from "./kernel.ts"
-import type { AnyMessage, Kept, MemberChange, OnResponse, Peer, Timer } from "./Protocol.ts"
+import type { AnyMessage, MemberChange, OnResponse, Peer, SavedState, Timer } from "./Protocol.ts"
 
 export type { FastCodec } from "../internal/codec.ts"
 
@@ -86,7 +86,7 @@ export interface DirectoryMachine<In = AnyMessage> extends KernelMachine<In> {
 export interface DirectoryProtocol<In extends AnyMessage, M extends KernelMachine<In>>
   extends Omit<KernelProtocol<In, M>, "make">
 {
-  readonly make: (context: DirectoryContext<In>, kept: Kept<M> | undefined) => M
+  readonly make: (context: DirectoryContext<In>, saved: SavedState<M> | undefined) => M
   readonly fastCodec?: FastCodec<In>
   /** The tags of messages for which a second copy has no effect. The node drops such copies without decoding them. */
   readonly idempotent?: ReadonlyArray<In["_tag"]>

@@ -118,7 +118,10 @@ export const layer = (
     const overview = yield* Overview
     const { read, write } = yield* makeGuard(options)
     let problem: string | undefined
-    yield* Effect.forkScoped(Effect.catch(membership.failure, ({ message }) => Effect.sync(() => (problem = message))))
+    yield* Effect.forkScoped(Effect.catch(membership.failure, ({ message }) =>
+      Effect.sync(() => {
+        problem = message
+      })))
 
     const status = (isWell: boolean, text: string) =>
       HttpServerResponse.text(`${text}\n`, { status: isWell ? 200 : 503 })

@@ -411,7 +411,9 @@ const make = Effect.fnUntraced(function*<K, V, G extends string | number>(
   yield* subscriptions.endWith(node.failure)
   const groups = new Groups(readers, yield* Effect.scope)
   if (options.group !== undefined) yield* groups.start(node.failure)
-  const addToGroups = (change: SlotChange) => options.group && groups.add(change)
+  const addToGroups = (change: SlotChange) => {
+    if (options.group) groups.add(change)
+  }
   let changes = 0
   const onChange = (before: Slot | undefined, after: Slot | undefined) => {
     changes++
@@ -483,7 +485,8 @@ const makeReaders = <K, V, G>(parts: Parts<K, V>, group: ((key: K, value: V) => 
   const readable = (slot: Slot | undefined) => slot && Result.getOrUndefined(read(slot))
 
   const toChanges = (change: SlotChange): ReadonlyArray<Change<K, V>> => {
-    const [before, after] = [readable(change.before), readable(change.after)]
+    const before = readable(change.before)
+    const after = readable(change.after)
     if (after !== undefined) return [{ _tag: before === undefined ? "Joined" : "Updated", ...after }]
     return before === undefined ? [] : [{ _tag: "Left", owner: before.owner, key: before.key }]
   }
@@ -562,7 +565,10 @@ const makeWrites = Effect.fnUntraced(function*<K, V>(parts: Parts<K, V>) {
   const own = new OwnEntries(table, service, settings)
 
   let ended: End | undefined
-  yield* Effect.forkScoped(Effect.catch(node.failure, (error) => Effect.sync(() => (ended = error))))
+  yield* Effect.forkScoped(Effect.catch(node.failure, (error) =>
+    Effect.sync(() => {
+      ended = error
+    })))
   yield* Effect.addFinalizer(() => {
     ended ??= new ReplicationError({ reason: new CollectionClosed({ collection: name }) })
     own.clear()

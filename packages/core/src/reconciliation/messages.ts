@@ -12,7 +12,7 @@
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
 import { attempt, Malformed, numberSize, Writer } from "../internal/bytes.ts"
-import { Incarnation, Uint32 } from "../internal/fields.ts"
+import { Uint32, Uint48 } from "../internal/fields.ts"
 
 // -----------------------------------------------------------------------------
 // items
@@ -158,7 +158,10 @@ export const rangeSize = (range: Range): number =>
 
 /** Returns the group of 4 bits at the given index of a path. */
 export const nibble = (path: Path, index: number): number => {
-  const word = index < 8 ? path.position : index < 16 ? path.high : index < 24 ? path.low : 0
+  let word = 0
+  if (index < 8) word = path.position
+  else if (index < 16) word = path.high
+  else if (index < 24) word = path.low
   return (word >>> (28 - 4 * (index & 7))) & 15
 }
 
@@ -206,7 +209,7 @@ export const unpackRanges = (bytes: Uint8Array): ReadonlyArray<Range> | undefine
         for (let child = 0; child < children; child++) {
           const kind = (packed >>> (2 * child)) & 3
           if (kind === empty) continue
-          if (kind > several || depth === maxDepth || kind === several && depth === maxDepth - 1) {
+          if (kind > several || depth === maxDepth || (kind === several && depth === maxDepth - 1)) {
             throw new Malformed("parts that can exist")
           }
           kinds[child] = kind
@@ -323,7 +326,7 @@ export const GetSymbols = Schema.TaggedStruct("GetSymbols", {
    */
   instance: Uint32.pipe(fieldId(1)),
   /** The sequence number of the responder's latest change that the requester knows about. */
-  sequence: Incarnation.pipe(fieldId(2)),
+  sequence: Uint48.pipe(fieldId(2)),
   from: Count.pipe(fieldId(3)),
   count: Count.pipe(fieldId(4))
 })
@@ -363,7 +366,7 @@ export const CodedSymbols = Schema.TaggedStruct("CodedSymbols", {
   count: Count.pipe(fieldId(1)),
   symbols: Schema.Uint8Array.pipe(fieldId(2)),
   /** The number of changes made to the responder's set so far. */
-  sequence: Incarnation.pipe(fieldId(3)),
+  sequence: Uint48.pipe(fieldId(3)),
   /**
    * The items that the responder has added since the `sequence` of the request. `removed` contains those that it has
    * removed.

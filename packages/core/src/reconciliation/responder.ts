@@ -171,7 +171,10 @@ class RangeResponse<Key> {
   #send(path: Path, theirs: ReadonlySet<string>): void {
     if (this.#mode === 1) return
     const { index, read } = this.#set
-    if (this.#isFull || this.#isOverBudget()) return void this.#ranges.push({ _tag: "Unsent", path })
+    if (this.#isFull || this.#isOverBudget()) {
+      this.#ranges.push({ _tag: "Unsent", path })
+      return
+    }
     if (index.count(path) > few && path.depth < maxDepth) {
       for (let child = 0; child < children; child++) {
         const part = childOf(path, child)

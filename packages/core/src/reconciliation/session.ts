@@ -185,7 +185,7 @@ export class Session<Key> {
     if (response._tag === "SetsEqual") return request._tag === "CompareSets"
     if ("entries" in response && response.entries !== undefined && !this.#merge(response.entries)) return false
     if (request._tag === "TransferEntries") {
-      return response._tag === "EntriesTransferred" && this.#isServed(request.wants, response.served)
+      return response._tag === "EntriesTransferred" && this.#requeueUnserved(request.wants, response.served)
     }
     if (response._tag === "RangesCompared" && response.wants !== undefined) {
       forEachItem(unpackItems(response.wants), this.#found.surplus)
@@ -260,10 +260,10 @@ export class Session<Key> {
    *
    * @param served number of requested items that the peer has handled. Undefined if it has handled all
    */
-  #isServed(wants: Uint8Array = new Uint8Array(0), served?: number): boolean {
+  #requeueUnserved(wants: Uint8Array = new Uint8Array(0), served?: number): boolean {
     const all = wants.length / itemSize
     const count = served ?? all
-    if (count > all || count === 0 && all > 0) return false
+    if (count > all || (count === 0 && all > 0)) return false
     forEachItem(unpackItems(wants.subarray(count * itemSize)), this.#lacking.push)
     return true
   }

@@ -163,7 +163,7 @@ export interface OpenOptions {
    * Merges another copy of the collection into `target`. A store that finds copies of ended processes can call this
    * function before `open` returns. The result is false if the data cannot be merged. Otherwise the copy may be deleted.
    */
-  readonly absorb?:
+  readonly mergeStores?:
     | ((target: CollectionStore, copy: Recovered) => Effect.Effect<boolean, ReplicationError<NotStored>>)
     | undefined
 }

@@ -321,7 +321,8 @@ const make = Effect.fnUntraced(function*<C extends Crdt.Any>(id: string, { crdt,
     // Advance the clock past the latest write of the register. The clock ignores a timestamp that is too far in the
     // future, so a write with such a timestamp still wins over the new write.
     if (Option.isSome(seen)) last = HybridLogicalClock.receive(last, seen.value, now)
-    return last = HybridLogicalClock.send(last, now)
+    last = HybridLogicalClock.send(last, now)
+    return last
   }
 
   const currentState = (): State => (collection.read(stateKey)?.state as State | undefined) ?? crdt.empty
@@ -387,7 +388,9 @@ const make = Effect.fnUntraced(function*<C extends Crdt.Any>(id: string, { crdt,
         const merged = crdt.merge(state, change)
         if (merged === state) return undefined
         problem = findProblem(state, merged, overwriteUnreadable)
-        return problem === undefined ? delta = change : undefined
+        if (problem !== undefined) return undefined
+        delta = change
+        return change
       })
       if (problem !== undefined) return yield* refuse(problem)
       return Option.fromUndefinedOr(version)

@@ -57,7 +57,7 @@ import * as Schema from "effect/Schema"
 import type * as Stream from "effect/Stream"
 import { Strategy } from "../broadcast/Strategy.ts"
 import { ActionObserver, first, observed } from "../internal/actions.ts"
-import { binary, shorten } from "../internal/binary.ts"
+import { type Binary, binary, shorten } from "../internal/binary.ts"
 import { toText } from "../internal/bytes.ts"
 import type { Ended, GaveUp, GossipError, InvalidOption } from "../internal/errors.ts"
 import { KeyLocks } from "../internal/keyLocks.ts"
@@ -80,7 +80,7 @@ import {
 } from "./errors.ts"
 import { ChangedKeys, type KeyEvent } from "./internal/collection/changedKeys.ts"
 import { defaultLimits, type Entry, type Version, type Write } from "./internal/model.ts"
-import type { Progress } from "./internal/replica.ts"
+import type { CollectionService, Progress } from "./internal/replica.ts"
 import { awaitStable } from "./internal/stability/awaitStable.ts"
 import { ReplicaStore } from "./ReplicaStore.ts"
 import { Replication } from "./Replication.ts"
@@ -427,6 +427,19 @@ const Lifetime = Schema.Struct({ timeToLive: duration(Infinity, lifetimeBounds) 
 /** Converts a time to live for the replica. Returns undefined for an entry that does not expire. */
 const finite = (timeToLive: number): number | undefined => timeToLive === Infinity ? undefined : Math.ceil(timeToLive)
 
+/** What the reading and the writing functions of a map share. */
+interface MapParts<K, V> {
+  readonly id: string
+  readonly node: Kernel
+  readonly settings: typeof Settings.Type
+  readonly keys: Binary<K>
+  readonly values: Binary<V>
+  /** Lets only one write to each key run at a time. */
+  readonly locks: KeyLocks
+  readonly collection: CollectionService
+}
+
+/** Opens the collection of a map, and builds the service on top of it. */
 const make = Effect.fnUntraced(function*<K, V>(
   id: string,
   options: Options<Schema.Codec<K, unknown, never, never>, Schema.Codec<V, unknown, never, never>>
@@ -461,157 +474,10 @@ const make = Effect.fnUntraced(function*<K, V>(
       onLag: () => node.drop("ReplicaFeedLagged")
     })
 
-  // ---------------------------------------------------------------------------
-  // reading
-  // ---------------------------------------------------------------------------
-
-  const find = (key: Uint8Array): Present | undefined => {
-    const entry = collection.read(key)
-    return entry?.value === undefined ? undefined : entry as Present
-  }
-
-  const keyText = (key: Uint8Array): string =>
-    Result.match(keys.decode(key), {
-      onFailure: () => `the bytes ${shorten(Hex.encode(key), 64)}`,
-      onSuccess: (key) => shorten(Formatter.format(key), 100)
-    })
-  const unreadable = (key: Uint8Array, problem: string) => new UnreadableEntry({ map: id, key: keyText(key), problem })
-
-  /** Maps the key of each unreadable entry to the version that has already been reported. */
-  const reported = new Map<string, string>()
-  /** Logs and counts an unreadable entry, but only once for each version of the entry. */
-  const report = <A>(entry: Present, result: Result.Result<A, string>): Result.Result<A, string> => {
-    if (Result.isSuccess(result)) {
-      if (reported.size > 0) reported.delete(toText(entry.key))
-      return result
-    }
-    const { incarnation, timestamp: { counter, millis, node: writer } } = entry.version
-    const version = `${millis} ${counter} ${incarnation} ${writer}`
-    if (reported.get(toText(entry.key)) !== version) {
-      reported.set(toText(entry.key), version)
-      node.drop("InvalidEntry")
-      node.warn(
-        `UnreadableEntry ${id}`,
-        unreadable(entry.key, result.failure).message,
-        unreadableData(id, `the schema of ${id} cannot read an entry`)
-      )
-    }
-    return result
-  }
-
-  const valueOf = (entry: Present | undefined): Effect.Effect<Option.Option<V>, ReplicationError<UnreadableEntry>> => {
-    if (entry === undefined) return Effect.succeedNone
-    const value = report(entry, values.decode(entry.value))
-    return Result.isSuccess(value)
-      ? Effect.succeedSome(value.success)
-      : fail(unreadable(entry.key, value.failure))
-  }
-
-  const toChange = (entry: Present): Extract<Change<K, V>, { readonly version: Version }> => {
-    const key = keys.decode(entry.key)
-    const value = report(entry, Result.andThen(key, () => values.decode(entry.value)))
-    return Result.isSuccess(key) && Result.isSuccess(value)
-      ? { _tag: "Set", key: key.success, value: value.success, version: entry.version }
-      : {
-        _tag: "Unreadable",
-        key: Result.getSuccess(key),
-        version: entry.version,
-        problem: Result.isFailure(value) ? value.failure : ""
-      }
-  }
-
-  const readEvents = (events: ReadonlyArray<KeyEvent>): ReadonlyArray<Change<K, V>> =>
-    events.flatMap((event): ReadonlyArray<Change<K, V>> => {
-      if (event._tag === "Lagged") return [event]
-      const entry = find(event.key)
-      if (entry !== undefined) return [toChange(entry)]
-      return Result.match(keys.decode(event.key), {
-        // skip the event if the key cannot be read, because `Deleted` must contain the key
-        onFailure: () => [],
-        onSuccess: (key) => [{ _tag: "Deleted", key }]
-      })
-    })
-
-  const readAll = (entries: () => Iterable<Entry>) =>
-    Effect.gen(function*() {
-      const all: Array<readonly [K, V] | Unreadable<K>> = []
-      for (const entry of Array.from(entries())) {
-        if (all.length % yieldAfter === yieldAfter - 1) yield* Effect.yieldNow
-        const change = toChange(entry as Present)
-        all.push(change._tag === "Set" ? [change.key, change.value] : change)
-      }
-      return all
-    })
-
-  // ---------------------------------------------------------------------------
-  // writing
-  // ---------------------------------------------------------------------------
-
-  const encodeKey = (key: K) =>
-    Effect.suspend(() =>
-      Result.match(keys.encode(key), {
-        onFailure: (problem) => fail(new InvalidKey({ map: id, problem })),
-        onSuccess: Effect.succeed
-      })
-    )
-  const encodeValue = (value: V) =>
-    Effect.suspend(() =>
-      Result.match(values.encode(value), {
-        onFailure: (problem) => fail(new InvalidValue({ map: id, problem })),
-        onSuccess: Effect.succeed
-      })
-    )
-  const lifetimeOf = (options: SetOptions | undefined): Effect.Effect<number | undefined, GossipError<InvalidOption>> =>
-    options?.timeToLive === undefined
-      ? Effect.succeed(finite(settings.timeToLive))
-      : Effect.map(decode(Lifetime, options), ({ timeToLive }) => finite(timeToLive))
-
-  /**
-   * Performs the writes that `prepare` returns. Calls `prepare` again if one of the replaced entries has changed in the
-   * meantime.
-   */
-  const write = <E>(
-    prepare: () => Effect.Effect<ReadonlyArray<Write>, E>
-  ): Effect.Effect<Version | undefined, E | WriteError> =>
-    Effect.suspend(prepare).pipe(
-      Effect.flatMap((writes) => writes.length === 0 ? Effect.undefined : collection.write(writes)),
-      Effect.flatMap((version) => version === "Outdated" ? write(prepare) : Effect.succeed(version))
-    )
-
-  /**
-   * Fails if a write would replace an unreadable entry. Also sets `expects`, so that the check is repeated if another
-   * entry arrives before the write.
-   */
-  const protect = (
-    write: Write,
-    options: WriteOptions | undefined
-  ): Effect.Effect<Write, ReplicationError<UnreadableEntry>> => {
-    if (options?.overwriteUnreadable === true) return Effect.succeed(write)
-    const entry = find(write.key)
-    if (entry === undefined) return Effect.succeed({ ...write, expects: "None" })
-    const protectedWrite = { ...write, expects: entry.version }
-    return Effect.as(valueOf(entry), protectedWrite)
-  }
-
-  const writeOne = (one: Write, options: WriteOptions | undefined) =>
-    locks.hold(toText(one.key))(
-      // a single write always has a version
-      Effect.map(write(() => Effect.map(protect(one, options), (write) => [write])), (version) => version!)
-    )
-
-  const restoreDropped = Effect.gen(function*() {
-    let count = 0
-    while (true) {
-      const writes: Array<Write> = []
-      for (const { key, timeToLive, value } of collection.dropped()) {
-        if (writes.push({ key, value, timeToLive, expects: "None" }) === yieldAfter) break
-      }
-      if (writes.length === 0) return count
-      // `Outdated` means that a key was written again in the meantime. That key is no longer in `dropped`, so retry
-      // with the remaining entries.
-      if ((yield* collection.write(writes)) !== "Outdated") count += writes.length
-    }
-  })
+  const parts: MapParts<K, V> = { id, node, settings, keys, values, locks, collection }
+  const reader = makeReader(parts)
+  const { find, readAll, readEvents, valueOf } = reader
+  const { encodeKey, encodeValue, lifetimeOf, protect, restoreDropped, write, writeOne } = makeWriter(parts, reader)
 
   const synced = collection.gate.guards(settings.waitForSync)
   const attributes = { map: id }
@@ -690,3 +556,169 @@ const make = Effect.fnUntraced(function*<K, V>(
     map
   )
 })
+
+// -----------------------------------------------------------------------------
+// reading
+// -----------------------------------------------------------------------------
+
+/** Returns the functions that find entries, decode them, and report those that cannot be read. */
+const makeReader = <K, V>({ collection, id, keys, node, values }: MapParts<K, V>) => {
+  const find = (key: Uint8Array): Present | undefined => {
+    const entry = collection.read(key)
+    return entry?.value === undefined ? undefined : entry as Present
+  }
+
+  const keyText = (key: Uint8Array): string =>
+    Result.match(keys.decode(key), {
+      onFailure: () => `the bytes ${shorten(Hex.encode(key), 64)}`,
+      onSuccess: (key) => shorten(Formatter.format(key), 100)
+    })
+  const unreadable = (key: Uint8Array, problem: string) => new UnreadableEntry({ map: id, key: keyText(key), problem })
+
+  /** Maps the key of each unreadable entry to the version that has already been reported. */
+  const reported = new Map<string, string>()
+  /** Logs and counts an unreadable entry, but only once for each version of the entry. */
+  const report = <A>(entry: Present, result: Result.Result<A, string>): Result.Result<A, string> => {
+    if (Result.isSuccess(result)) {
+      if (reported.size > 0) reported.delete(toText(entry.key))
+      return result
+    }
+    const { incarnation, timestamp: { counter, millis, node: writer } } = entry.version
+    const version = `${millis} ${counter} ${incarnation} ${writer}`
+    if (reported.get(toText(entry.key)) !== version) {
+      reported.set(toText(entry.key), version)
+      node.drop("InvalidEntry")
+      node.warn(
+        `UnreadableEntry ${id}`,
+        unreadable(entry.key, result.failure).message,
+        unreadableData(id, `the schema of ${id} cannot read an entry`)
+      )
+    }
+    return result
+  }
+
+  const valueOf = (entry: Present | undefined): Effect.Effect<Option.Option<V>, ReplicationError<UnreadableEntry>> => {
+    if (entry === undefined) return Effect.succeedNone
+    const value = report(entry, values.decode(entry.value))
+    return Result.isSuccess(value)
+      ? Effect.succeedSome(value.success)
+      : fail(unreadable(entry.key, value.failure))
+  }
+
+  const toChange = (entry: Present): Extract<Change<K, V>, { readonly version: Version }> => {
+    const key = keys.decode(entry.key)
+    const value = report(entry, Result.andThen(key, () => values.decode(entry.value)))
+    return Result.isSuccess(key) && Result.isSuccess(value)
+      ? { _tag: "Set", key: key.success, value: value.success, version: entry.version }
+      : {
+        _tag: "Unreadable",
+        key: Result.getSuccess(key),
+        version: entry.version,
+        problem: Result.isFailure(value) ? value.failure : ""
+      }
+  }
+
+  const readEvents = (events: ReadonlyArray<KeyEvent>): ReadonlyArray<Change<K, V>> =>
+    events.flatMap((event): ReadonlyArray<Change<K, V>> => {
+      if (event._tag === "Lagged") return [event]
+      const entry = find(event.key)
+      if (entry !== undefined) return [toChange(entry)]
+      return Result.match(keys.decode(event.key), {
+        // skip the event if the key cannot be read, because `Deleted` must contain the key
+        onFailure: () => [],
+        onSuccess: (key) => [{ _tag: "Deleted", key }]
+      })
+    })
+
+  const readAll = (entries: () => Iterable<Entry>) =>
+    Effect.gen(function*() {
+      const all: Array<readonly [K, V] | Unreadable<K>> = []
+      for (const entry of Array.from(entries())) {
+        if (all.length % yieldAfter === yieldAfter - 1) yield* Effect.yieldNow
+        const change = toChange(entry as Present)
+        all.push(change._tag === "Set" ? [change.key, change.value] : change)
+      }
+      return all
+    })
+
+  return { find, valueOf, readEvents, readAll }
+}
+
+// -----------------------------------------------------------------------------
+// writing
+// -----------------------------------------------------------------------------
+
+/** Returns the functions that encode writes, check them, and pass them to the collection. */
+const makeWriter = <K, V>(
+  { collection, id, keys, locks, settings, values }: MapParts<K, V>,
+  { find, valueOf }: ReturnType<typeof makeReader<K, V>>
+) => {
+  const encodeKey = (key: K) =>
+    Effect.suspend(() =>
+      Result.match(keys.encode(key), {
+        onFailure: (problem) => fail(new InvalidKey({ map: id, problem })),
+        onSuccess: Effect.succeed
+      })
+    )
+  const encodeValue = (value: V) =>
+    Effect.suspend(() =>
+      Result.match(values.encode(value), {
+        onFailure: (problem) => fail(new InvalidValue({ map: id, problem })),
+        onSuccess: Effect.succeed
+      })
+    )
+  const lifetimeOf = (options: SetOptions | undefined): Effect.Effect<number | undefined, GossipError<InvalidOption>> =>
+    options?.timeToLive === undefined
+      ? Effect.succeed(finite(settings.timeToLive))
+      : Effect.map(decode(Lifetime, options), ({ timeToLive }) => finite(timeToLive))
+
+  /**
+   * Performs the writes that `prepare` returns. Calls `prepare` again if one of the replaced entries has changed in the
+   * meantime.
+   */
+  const write = <E>(
+    prepare: () => Effect.Effect<ReadonlyArray<Write>, E>
+  ): Effect.Effect<Version | undefined, E | WriteError> =>
+    Effect.suspend(prepare).pipe(
+      Effect.flatMap((writes) => writes.length === 0 ? Effect.undefined : collection.write(writes)),
+      Effect.flatMap((version) => version === "Outdated" ? write(prepare) : Effect.succeed(version))
+    )
+
+  /**
+   * Fails if a write would replace an unreadable entry. Also sets `expects`, so that the check is repeated if another
+   * entry arrives before the write.
+   */
+  const protect = (
+    write: Write,
+    options: WriteOptions | undefined
+  ): Effect.Effect<Write, ReplicationError<UnreadableEntry>> => {
+    if (options?.overwriteUnreadable === true) return Effect.succeed(write)
+    const entry = find(write.key)
+    if (entry === undefined) return Effect.succeed({ ...write, expects: "None" })
+    const protectedWrite = { ...write, expects: entry.version }
+    return Effect.as(valueOf(entry), protectedWrite)
+  }
+
+  const writeOne = (one: Write, options: WriteOptions | undefined) =>
+    locks.hold(toText(one.key))(
+      // a single write always has a version
+      Effect.map(write(() => Effect.map(protect(one, options), (write) => [write])), (version) => version!)
+    )
+
+  const restoreDropped = Effect.gen(function*() {
+    let count = 0
+    while (true) {
+      const writes: Array<Write> = []
+      for (const { key, timeToLive, value } of collection.dropped()) {
+        writes.push({ key, value, timeToLive, expects: "None" })
+        if (writes.length === yieldAfter) break
+      }
+      if (writes.length === 0) return count
+      // `Outdated` means that a key was written again in the meantime. That key is no longer in `dropped`, so retry
+      // with the remaining entries.
+      if ((yield* collection.write(writes)) !== "Outdated") count += writes.length
+    }
+  })
+
+  return { encodeKey, encodeValue, lifetimeOf, write, protect, writeOne, restoreDropped }
+}

@@ -18,73 +18,16 @@
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
-import * as Schema from "effect/Schema"
-import * as AntiEntropy from "../broadcast/AntiEntropy.ts"
 import type { Broadcast } from "../broadcast/Broadcast.ts"
-import { defaultMaxClockSkew } from "../internal/hybridLogicalClock.ts"
-import { defaultsOf, duration, integer, toConfig, withDefault } from "../internal/optionSchema.ts"
+import { defaultsOf, toConfig } from "../internal/optionSchema.ts"
 import type { Lifecycle } from "../lifecycle/Lifecycle.ts"
 import type { Membership } from "../membership/Membership.ts"
 import type { LocalNode } from "../node/LocalNode.ts"
 import type { Readiness } from "../node/Readiness.ts"
 import * as Replica from "./internal/replica.ts"
+import { Options, type Settings } from "./internal/settings.ts"
 
-const kibibyte = 1024
-
-/**
- * The option `replication` of a node. All nodes of a cluster should have the same options.
- *
- * @category options
- * @since 0.1.0
- */
-export const Options = Schema.Struct({
-  /** How nodes find and repair differences between their replicas: see `AntiEntropy`. */
-  antiEntropy: withDefault(AntiEntropy.ReplicaOptions, {}),
-  /**
-   * How long a node can be cut off without losing writes, 1 s to 365 days. After this time, nodes forget the processes
-   * that have written to a map or CRDT. Nodes also keep dropped entries for this time: see
-   * `ReplicatedMap.restoreDropped`. A longer time needs more memory, disk space and traffic. Use the same value at all
-   * nodes. Default: 24 h.
-   */
-  retention: duration("1 day", { minimum: "1 second", maximum: "365 days" }),
-  /**
-   * Number of former writers (processes) that a map with deletes or expiries still remembers after the `retention`, 16
-   * to 2,048. A partition that lasts longer than the `retention` loses no entries, unless more than this number of
-   * processes have written during it. Each remembered process adds about 35 bytes to a join and to each commit of a
-   * store. Use the same value at all nodes. Default: 2,048.
-   */
-  formerWriters: integer(2048, { minimum: 16, maximum: 2048 }),
-  /**
-   * Maximum time by which a write may be ahead of this node's clock, 1 ms to 1 h. A node refuses a write that is
-   * further ahead, until its own clock has caught up or the writer has corrected the time. If a node's clock is off by
-   * more than half of this limit, the node logs a warning and uses the other members' time instead. Default: 1 minute.
-   */
-  maxClockSkew: duration(defaultMaxClockSkew, { minimum: "1 millis", maximum: "1 hour" }),
-  /**
-   * Maximum time that a write is held back so that it can share a message with later writes, 0 to 1 s. The first write
-   * after a pause does not wait. Default: 20 ms.
-   */
-  batchInterval: duration("20 millis", { minimum: 0, maximum: "1 second" }),
-  /**
-   * Maximum size of a message between two nodes that compare their data, 16 KiB to 4 MiB. The option
-   * `maxRequestSize` of `Gossip.layer` limits it too. Default: 512 KiB.
-   */
-  maxChunk: integer(512 * kibibyte, { minimum: 16 * kibibyte, maximum: 4 * kibibyte * kibibyte })
-})
-
-/**
- * @category options
- * @since 0.1.0
- */
-export type Options = typeof Options.Encoded
-
-/**
- * The options with all defaults filled in. Times are in milliseconds.
- *
- * @category options
- * @since 0.1.0
- */
-export type Settings = typeof Options.Type
+export { Options, type Settings } from "./internal/settings.ts"
 
 /**
  * The default settings.

@@ -4,11 +4,11 @@
  */
 import * as Effect from "effect/Effect"
 import { within } from "../internal/pause.ts"
-import type { Cargo, Standing } from "../lifecycle/Lifecycle.ts"
+import type { Handoff, HandoffStatus } from "../lifecycle/Lifecycle.ts"
 import type { Attached } from "../node/LocalNode.ts"
 import type { Peer } from "../node/Protocol.ts"
 import type { ReplicaMachine } from "./internal/machine.ts"
-import type { CopyState } from "./internal/sync/copyStates.ts"
+import type { CopyState } from "./internal/model.ts"
 import type { Purpose } from "./internal/sync/exchanges.ts"
 
 /** A member's answer to the question about the state of its copy. */
@@ -21,7 +21,7 @@ export interface Report {
 /** How long the node waits for the answer to each of its queries by datagram, in milliseconds. */
 const datagramTimeouts = [100, 200, 400, 800]
 
-export interface Copies extends Pick<Cargo, "standingOf" | "give"> {
+export interface Copies extends Pick<Handoff, "statusOf" | "transfer"> {
   /** Asks a member for the state of its copy, over a connection. */
   readonly ask: (peer: Peer) => Effect.Effect<Report>
   /** Like `ask`, but sends datagrams. It uses a connection only if none of the datagrams gets an answer. */
@@ -54,13 +54,14 @@ export const makeCopies = (name: string, { machine, run }: Attached<ReplicaMachi
     }),
     exchange,
     hasProgressed: (millis) => machine().exchanges.hasProgressed(millis),
-    standingOf: (peer) => Effect.map(stateAt(peer), standingOf),
-    give: (peer) => exchange(peer, "Give")
+    statusOf: (peer) => Effect.map(stateAt(peer), statusOf),
+    transfer: (peer) => exchange(peer, "Give")
   }
 }
 
-/** Converts the state of a member's copy to its `Standing`, which tells whether the member can take over the data. */
-const standingOf = (state: CopyState | undefined): Standing => {
+/** Converts the state of a member's copy to its `HandoffStatus`, which tells whether the member can take over the data. */
+const statusOf = (state: CopyState | undefined): HandoffStatus => {
   if (state === undefined) return "Silent"
-  return state.isLeaving ? "Leaving" : state.copy === "Absent" ? "Unable" : "Staying"
+  if (state.isLeaving) return "Leaving"
+  return state.copy === "Absent" ? "Unable" : "Staying"
 }

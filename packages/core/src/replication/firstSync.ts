@@ -20,9 +20,9 @@ import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
 import * as Semaphore from "effect/Semaphore"
+import { askInWaves, hedgeDelay, shuffled } from "../internal/hedgedRequests.ts"
 import { monotonicMillis } from "../internal/monotonicTime.ts"
 import { pause, within } from "../internal/pause.ts"
-import { headStart, shuffled, survey } from "../internal/survey.ts"
 import type { Lifecycle } from "../lifecycle/Lifecycle.ts"
 import type { Member, Membership } from "../membership/Membership.ts"
 import type { LocalNode } from "../node/LocalNode.ts"
@@ -44,12 +44,12 @@ const silenceLimit = 5000
 export const sourceGrace = 60_000
 
 /**
- * The node first asks one member that probably has the data, and waits `sourceHeadStart` milliseconds for its answer.
+ * The node first asks one member that probably has the data, and waits `sourceHedgeDelay` milliseconds for its answer.
  * After that, it asks only `maxStandIns` other members, until the first one answers or its request fails. The reason:
  * if many nodes join at once, the member with the data is slow, and the new nodes would otherwise all open connections
  * to each other.
  */
-const sourceHeadStart = 1500
+const sourceHedgeDelay = 1500
 const maxStandIns = 2
 
 /**
@@ -78,9 +78,9 @@ export interface Parts {
 export const firstSync = Effect.fnUntraced(function*(parts: Parts) {
   const isStarting = !parts.lifecycle.hasJoined()
   yield* parts.lifecycle.joined
-  // A node without `Gossip.provideNode` (`isPlain`) can be ready before it opens its collections. It no longer reads
+  // A node without `Gossip.provideNode` can be ready before it opens its collections. It no longer reads
   // the list of ready nodes by then, so read the list again.
-  if (parts.lifecycle.isPlain) yield* parts.lifecycle.readyNodes.consult
+  if (parts.lifecycle.mayBeReadyEarly) yield* parts.lifecycle.readyNodes.consult
   if (parts.node.members.size === 0 && !parts.lifecycle.readyNodes.mayRun) return
   const search = new Search(parts, yield* Clock.Clock, isStarting ? parts.lifecycle.source() : undefined)
   yield* Effect.raceFirst(search.run, watchProgress(parts, parts.copies.hasProgressed, search.obstacle))
@@ -99,7 +99,7 @@ export const watchProgress = Effect.fnUntraced(function*(
     const problem = obstacle?.() ?? noData
     gate.stall(idle < stallSeconds ? undefined : problem)
     if (idle === 0 || idle % stallSeconds !== 0) continue
-    const diagnosis = { kind: "NotSynced", severity: "Error", about: name, lasts: gate.isFailing } as const
+    const diagnosis = { kind: "NotSynced", severity: "Error", about: name, isActive: gate.isFailing } as const
     node.warn(`NotSynced ${name}`, `${name} is not synced: ${problem}`, diagnosis)
   }
 })
@@ -194,7 +194,7 @@ class Search {
    */
   readonly #hasBeenReady = ({ peer, state }: Report): boolean => {
     const { readyNodes, source } = this.#parts.lifecycle
-    return state !== undefined && (readyNodes.includes(peer) || peer.id === source() && state.copy !== "Syncing")
+    return state !== undefined && (readyNodes.includes(peer) || (peer.id === source() && state.copy !== "Syncing"))
   }
 
   /**
@@ -207,29 +207,31 @@ class Search {
   /**
    * Asks a member for the state of its copy. If the member is synced, the function asks again over a connection,
    * because the member is useful only if a connection reaches it. The node needs only one source, so it connects to one
-   * member at a time. The next member gets its turn after at most `headStart` milliseconds.
+   * member at a time. The next member gets its turn after at most `hedgeDelay` milliseconds.
    */
   readonly #askForSource = (peer: Peer): Effect.Effect<Report> =>
     Effect.gen({ self: this }, function*() {
       const report = yield* this.#askOne(peer)
       if (!this.#isPromising(report)) return report
       const connect = this.#parts.copies.ask(peer)
-      return (yield* this.#connecting.withPermits(1)(within(headStart, connect))) ?? (yield* connect)
+      return (yield* this.#connecting.withPermits(1)(within(hedgeDelay, connect))) ?? (yield* connect)
     })
 
   /** Asks the members for the states of their copies, until one is synced. The probable sources are asked first. */
   #ask(): Effect.Effect<ReadonlyArray<Report>> {
     return Effect.gen({ self: this }, function*() {
       const { copies, node, lifecycle } = this.#parts
-      const rank = ({ id }: Peer) =>
-        this.#failed.has(id) ? 2 : this.#sources.has(id) || id === lifecycle.source() ? 0 : 1
+      const rank = ({ id }: Peer) => {
+        if (this.#failed.has(id)) return 2
+        return this.#sources.has(id) || id === lifecycle.source() ? 0 : 1
+      }
       const peers = (yield* shuffled(node.members)).sort((a, b) => rank(a) - rank(b))
       const first = peers.some((peer) => rank(peer) === 0) ? peers.slice(0, 1 + maxStandIns) : []
       const isDecisive = (report: Report) => report.peer === first[0] || this.#isPromising(report)
-      const reports = [...yield* survey(first, copies.ask, isDecisive, sourceHeadStart)]
+      const reports = [...yield* askInWaves(first, copies.ask, isDecisive, sourceHedgeDelay)]
       if (!reports.some(this.#isPromising)) {
         const rest = peers.filter((peer) => !reports.some((report) => report.peer === peer))
-        reports.push(...yield* survey(rest, this.#askForSource, this.#isPromising))
+        reports.push(...yield* askInWaves(rest, this.#askForSource, this.#isPromising))
       }
       for (const { peer: { id }, state } of reports) {
         const isSource = state === undefined ? this.#sources.has(id) : state.copy === "Synced"
@@ -252,7 +254,7 @@ class Search {
       if (source.id !== lifecycle.source()) return yield* this.#fetch(source)
       const peers = yield* shuffled(node.members)
       const others = secondSources(source, yield* membership.self, peers, yield* membership.members).slice(0, maxSecond)
-      const reports = yield* within(secondTimeout, survey(others, copies.ask, this.#isPromising))
+      const reports = yield* within(secondTimeout, askInWaves(others, copies.ask, this.#isPromising))
       const second = reports?.find(this.#isPromising)
       if (second !== undefined && !(yield* this.#fetch(second.peer))) return false
       // Fetch from the seed last, so that this exchange also gives the seed the entries that it lacks.
@@ -267,9 +269,9 @@ class Search {
   #fetchNear(): Effect.Effect<boolean> {
     return Effect.gen({ self: this }, function*() {
       const { copies, membership, node: { members } } = this.#parts
-      if (members.zone === undefined || members.far.size === 0) return true
-      const near = nearSources(yield* membership.self, yield* Random.shuffle(members.near), membership)
-      const reports = yield* within(secondTimeout, survey(near.slice(0, maxSecond), copies.ask, this.#isPromising))
+      if (members.zone === undefined || members.remoteZones.size === 0) return true
+      const near = nearSources(yield* membership.self, yield* Random.shuffle(members.localZone), membership)
+      const reports = yield* within(secondTimeout, askInWaves(near.slice(0, maxSecond), copies.ask, this.#isPromising))
       const peer = reports?.find(this.#isPromising)?.peer
       // Do not add the peer to `#sources`, because a later round would then fetch from this peer instead of the seed.
       if (peer === undefined || (yield* copies.exchange(peer, "Fetch"))) return true
@@ -319,7 +321,7 @@ class Search {
       const missing = () => reports.map(({ peer }) => peer).filter(({ id }) => !this.#merged.has(id))
       const differs = ({ peer, state }: Report) =>
         state?.digest !== undefined && state.isEqual !== true && !this.#merged.has(peer.id)
-      for (let answers = reports;; answers = yield* survey(missing(), this.#askOne, differs)) {
+      for (let answers = reports;; answers = yield* askInWaves(missing(), this.#askOne, differs)) {
         for (const { peer, state } of answers) if (state?.isEqual === true) this.#merged.add(peer.id)
         const peer = answers.find(differs)?.peer
         if (peer === undefined) return missing().length === 0
@@ -343,7 +345,7 @@ class Search {
   /** Returns whether a probable source is alive, or was alive within `sourceGrace` and has not left the cluster. */
   #awaitsSource(): boolean {
     return [...this.#sources].some(([id, liveAt]) =>
-      this.#isAlive(id) || this.#mayReturn(id) && this.#now() - liveAt < sourceGrace
+      this.#isAlive(id) || (this.#mayReturn(id) && this.#now() - liveAt < sourceGrace)
     )
   }
 }

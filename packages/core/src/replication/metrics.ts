@@ -8,7 +8,6 @@
  * - the schema rejects an entry: `InvalidEntry`;
  * - presence entries are malformed (`InvalidPresence`), or exceed the limits (`PresenceFull`);
  * - an entry from a peer was refused: `ReplicaClockAhead`, `ReplicaFull`, `ReplicaTooLarge`, `ReplicaMalformed`;
- * - anti-entropy must transfer an entry later: `ReplicaBehind`;
  * - a subscriber of a map was too slow, and starts again with all current entries: `ReplicaFeedLagged`.
  *
  * @since 0.1.0

@@ -46,7 +46,7 @@ import * as Option from "effect/Option"
 import * as Schema from "effect/Schema"
 import type * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
-import { type Broadcast, oneShotPrefix } from "../broadcast/Broadcast.ts"
+import { type Broadcast, fireAndForgetPrefix } from "../broadcast/Broadcast.ts"
 import {
   type BroadcastError,
   fail,
@@ -54,7 +54,7 @@ import {
   type PayloadTooLarge,
   type TopicTaken
 } from "../broadcast/errors.ts"
-import { isOneShot, TopicName } from "../broadcast/protocol.ts"
+import { isFireAndForget, TopicName } from "../broadcast/protocol.ts"
 import { type Rumor, Strategy } from "../broadcast/Strategy.ts"
 import { ActionObserver, first, observed } from "../internal/actions.ts"
 import type { Broken, Ended, GaveUp, GossipError, InvalidOption } from "../internal/errors.ts"
@@ -162,10 +162,11 @@ export interface Options<S extends Schema.Codec<unknown, unknown>> {
   readonly gapTimeout?: Duration.Input | undefined
 }
 
-// Refuse the prefix that marks one-shot topics, because the broadcast protocol does not repair their lost messages.
+// Refuse the prefix that marks fire-and-forget topics, because the broadcast protocol does not repair their lost
+// messages.
 const Name = TopicName.check(
-  Schema.makeFilter((name: string) => !isOneShot(name), {
-    expected: `a name that does not begin with "${oneShotPrefix}"`
+  Schema.makeFilter((name: string) => !isFireAndForget(name), {
+    expected: `a name that does not begin with "${fireAndForgetPrefix}"`
   })
 )
 
@@ -307,7 +308,7 @@ const make = Effect.fnUntraced(function*<A>(id: string, options: Options<Schema.
     maxBytes,
     decode: payloads.decode,
     now,
-    holdBack: (effect) => fork(withBackPressure(effect))
+    blockPublishers: (effect) => fork(withBackPressure(effect))
   })
   const attributes = { topic }
   let published = 0
@@ -323,7 +324,7 @@ const make = Effect.fnUntraced(function*<A>(id: string, options: Options<Schema.
     } catch (defect) {
       node.drop("SubscriberDefect")
       fork(Effect.logError(`the subscriber of topic ${topic} failed with a defect`, defect))
-      channels.reportGap(rumor.bornAt, "Defect")
+      channels.reportGap(rumor.localPublishTime, "Defect")
     }
   }
   const subscription: Subscription = {
@@ -332,7 +333,7 @@ const make = Effect.fnUntraced(function*<A>(id: string, options: Options<Schema.
     since: () => channels.since,
     hasBackPressure: () => busySubscribers > 0,
     onBatch: deliver,
-    onGap: (bornAt, cause) => channels.reportGap(bornAt, cause)
+    onGap: (localPublishTime, cause) => channels.reportGap(localPublishTime, cause)
   }
   yield* topics.subscribe(topic, subscription, Option.getOrUndefined(yield* Effect.serviceOption(Strategy)))
   yield* node.status.add(Effect.sync(() => ({

@@ -358,7 +358,10 @@ class Endpoint {
           from: this.address,
           to,
           caller,
-          refusal: () => server() !== undefined ? undefined : endpoints.has(to) ? "Refused" : "Unreachable",
+          refusal: () => {
+            if (server() !== undefined) return undefined
+            return endpoints.has(to) ? "Refused" : "Unreachable"
+          },
           accept: (toCaller) => server()?.(ephemeralAddress(this.address, id), toCaller),
           settle: (refusal, isPortClosed) =>
             settle(refusal === undefined ? Effect.void : fail(reasonOf(refusal, to, isPortClosed)))

@@ -3,38 +3,38 @@ import { Simulation } from "@effect-gossip/testkit"
 import { assert, describe, it } from "@effect/vitest"
 import { Effect, Layer } from "effect"
 
-/** A cargo that only the given member can take. `given` gets the name of each receiver. */
-const layerCargo = (taker: string, given: Array<string>) =>
+/** A handoff whose data only the given member can take. `given` gets the name of each receiver. */
+const layerHandoff = (taker: string, given: Array<string>) =>
   Layer.effectDiscard(Effect.gen(function*() {
     const lifecycle = yield* Lifecycle.Lifecycle
-    const cargo: Lifecycle.Cargo = {
+    const handoff: Lifecycle.Handoff = {
       name: "the counts",
       isEmpty: () => false,
-      standingOf: ({ id }) => Effect.succeed(id === taker ? "Staying" : "Leaving"),
-      give: ({ id }) => Effect.sync(() => given.push(id) > 0)
+      statusOf: ({ id }) => Effect.succeed(id === taker ? "Staying" : "Leaving"),
+      transfer: ({ id }) => Effect.sync(() => given.push(id) > 0)
     }
-    yield* lifecycle.addCargo(cargo)
-    yield* Effect.addFinalizer(() => lifecycle.handOver(cargo))
+    yield* lifecycle.addHandoff(handoff)
+    yield* Effect.addFinalizer(() => lifecycle.runHandoff(handoff))
   }))
 
 const throws = (): never => {
   throw new Error("a mistake")
 }
 
-const broken: Lifecycle.Cargo = {
-  name: "the broken cargo",
+const broken: Lifecycle.Handoff = {
+  name: "the broken handoff",
   isEmpty: throws,
   revision: throws,
-  standingOf: throws,
-  give: throws
+  statusOf: throws,
+  transfer: throws
 }
 
-const Broken = Layer.effectDiscard(Lifecycle.Lifecycle.use((lifecycle) => lifecycle.addCargo(broken)))
+const Broken = Layer.effectDiscard(Lifecycle.Lifecycle.use((lifecycle) => lifecycle.addHandoff(broken)))
 
 describe("Lifecycle", () => {
-  it.each(["leave", "stop"])("hands over the other cargoes if one has a defect, in a %s", (end) => {
+  it.each(["leave", "stop"])("runs the other handoffs if one has a defect, in a %s", (end) => {
     const given: Array<string> = []
-    const layer = layerCargo("n0", given).pipe(Layer.provide(layerCargo("n0", given)), Layer.provide(Broken))
+    const layer = layerHandoff("n0", given).pipe(Layer.provide(layerHandoff("n0", given)), Layer.provide(Broken))
     Simulation.runUnsafe(
       { nodes: 2, layer: (_, index) => index === 1 ? layer : Layer.empty },
       (sim) =>
@@ -62,9 +62,9 @@ describe("Lifecycle", () => {
     )
   })
 
-  it("gives an application's cargo to a member that stays, once for each leave", () => {
+  it("gives an application's data to a member that stays, once for each leave", () => {
     const given: Array<string> = []
-    Simulation.runUnsafe({ nodes: 4, layer: layerCargo("n1", given) }, (sim) =>
+    Simulation.runUnsafe({ nodes: 4, layer: layerHandoff("n1", given) }, (sim) =>
       Effect.gen(function*() {
         yield* sim.advance("5 seconds")
         yield* sim.stop("n3")

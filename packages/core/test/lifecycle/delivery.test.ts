@@ -1,7 +1,7 @@
 import { assert, it } from "@effect/vitest"
 import * as Effect from "effect/Effect"
 import { deliver } from "../../src/lifecycle/internal/delivery.ts"
-import type { Cargo } from "../../src/lifecycle/Lifecycle.ts"
+import type { Handoff } from "../../src/lifecycle/Lifecycle.ts"
 import type { Kernel } from "../../src/node/kernel.ts"
 import { addressOf, nameOf } from "../replication/internal/cluster.ts"
 
@@ -10,12 +10,12 @@ it.effect("a leaving node stops asking members when its transport has closed", (
     let asked = 0
     const members = { size: 200, at: (index: number) => ({ id: nameOf(index), address: addressOf(index) }) }
     const node = { members, directory: { isCutOff: () => asked > 0 } } as Kernel
-    const cargo: Cargo = {
+    const handoff: Handoff = {
       name: "data",
       isEmpty: () => false,
-      standingOf: () => Effect.as(Effect.sync(() => asked++), "Silent"),
-      give: () => Effect.succeed(false)
+      statusOf: () => Effect.as(Effect.sync(() => asked++), "Silent"),
+      transfer: () => Effect.succeed(false)
     }
-    assert.strictEqual(yield* deliver(cargo, node, () => false), "Unreachable")
+    assert.strictEqual(yield* deliver(handoff, node, () => false), "Unreachable")
     assert.strictEqual(asked, 1)
   }))

@@ -112,7 +112,7 @@ export const searchOf = (
     gossip: { seeds: ["gossip.local"] },
     protocol,
     title: `${nodes} nodes with ${name}`,
-    faults: options.minorityDeclaresDeath === false ? { ...faults, stayAway: false } : faults,
+    faults: options.minorityDeclaresDeath === false ? { ...faults, stayDown: false } : faults,
     invariants: [...Invariant.membership({ within }), Invariant.bystanders({ within })],
     // check less often in a large cluster, because a check compares every pair of nodes
     checkEvery: Math.max(200, 10 * nodes)

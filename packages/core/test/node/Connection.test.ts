@@ -68,9 +68,9 @@ describe("a connection", () => {
 })
 
 describe("announcements", () => {
-  const inquire = Effect.fnUntraced(function*(sim: Simulation.Simulation) {
+  const queryNodeInfo = Effect.fnUntraced(function*(sim: Simulation.Simulation) {
     const [asking, asked] = yield* nodesOf(sim)
-    const answer = yield* asking.inquire(asked.address)
+    const answer = yield* asking.queryNodeInfo(asked.address)
     assert(answer._tag === "Accepted")
     return answer.announcements
   })
@@ -84,12 +84,12 @@ describe("announcements", () => {
         const refusal = (name: string) => Effect.catchDefect(node.announce(name, () => value), Effect.succeed)
         yield* Effect.scoped(Effect.gen(function*() {
           for (const name of names) yield* node.announce(name, () => value)
-          assert.deepStrictEqual(yield* inquire(sim), new Map(names.map((name) => [name, value])))
+          assert.deepStrictEqual(yield* queryNodeInfo(sim), new Map(names.map((name) => [name, value])))
           assert.include(String(yield* refusal(names[0]!)), "this name is taken")
           assert.include(String(yield* refusal("x".repeat(65))), "over 64 characters")
           assert.include(String(yield* refusal("more")), "already has 16 announcements")
         }))
-        assert.strictEqual((yield* inquire(sim)).size, 0)
+        assert.strictEqual((yield* queryNodeInfo(sim)).size, 0)
       })))
 
   it("leave out a value that is too large or has a defect, and keep the others", () =>
@@ -100,7 +100,7 @@ describe("announcements", () => {
         yield* node.announce("broken", planted)
         yield* node.announce("absent", () => undefined)
         yield* node.announce("small", () => Uint8Array.of(1))
-        assert.deepStrictEqual([...(yield* inquire(sim)).keys()], ["small"])
+        assert.deepStrictEqual([...(yield* queryNodeInfo(sim)).keys()], ["small"])
         assert.lengthOf(lines.filter((line) => /^Warn .* announcement "(large|broken)"/.test(line)), 2)
       })))
 })

@@ -41,7 +41,7 @@ class Probe implements KernelMachine<Message> {
   readonly previous: Probe | undefined
   /** Number of state machines before this one. */
   defects = 0
-  readonly keep = (isRepeated: boolean): { readonly defects: number; readonly previous: Probe | undefined } => ({
+  readonly saveState = (isRepeated: boolean): { readonly defects: number; readonly previous: Probe | undefined } => ({
     defects: this.defects + 1,
     previous: isRepeated ? undefined : this
   })
@@ -106,7 +106,7 @@ const makeProtocol = (events: Array<string>): KernelProtocol<Message, Probe> => 
   messages: Schema.Union([Frame.Ping, Frame.Ack, Frame.SyncRequest, Frame.SyncResponse]),
   accepts: "Anyone",
   isEssential: true,
-  make: (context, kept) => Object.assign(new Probe(context, kept?.previous, events), { defects: kept?.defects ?? 0 })
+  make: (context, saved) => Object.assign(new Probe(context, saved?.previous, events), { defects: saved?.defects ?? 0 })
 })
 
 const answering = (text: string) => (_: Probe, complete: (result: string) => void) => complete(text)
@@ -354,7 +354,7 @@ describe("LocalNode", () => {
           return yield* Effect.forever(Effect.delay(write(RecordType.Pong, new Uint8Array()), "1 second"))
         }).pipe(Effect.scoped, Effect.ignore)
       )
-      const answer = yield* Effect.forkChild(node.inquire(peer))
+      const answer = yield* Effect.forkChild(node.queryNodeInfo(peer))
       yield* Effect.andThen(settle, TestClock.adjust("10 seconds"))
       assert.strictEqual(answer.pollUnsafe()?._tag, "Success")
     }))
@@ -436,7 +436,7 @@ describe("LocalNode", () => {
       assert.strictEqual(events.join(" "), "started ( ) ( ) due early ( command )")
     }))
 
-  it.effect("passes the kept state to the new state machine, and tells `keep` of a second defect in a row", () =>
+  it.effect("passes the kept state to the new state machine, and tells `saveState` of a second defect in a row", () =>
     Effect.gen(function*() {
       const fixture = yield* setup()
       for (const defects of [1, 2]) {

@@ -56,15 +56,15 @@ const assertNoSuspicion = Effect.fnUntraced(function*(sim: Simulation.Simulation
 })
 
 describe("a protocol of the application", () => {
-  it("continues after a defect with the state from `keep`", () =>
+  it("continues after a defect with the state from `saveState`", () =>
     run({ nodes: 1 }, (sim) =>
       Effect.gen(function*() {
         const counter = Protocol.make({
           name: "counter",
           messages: Notes,
-          make: (_context, kept: number | undefined) => {
-            let count = kept ?? 0
-            return { start: () => {}, receive: () => {}, keep: () => count, next: () => ++count }
+          make: (_context, saved: number | undefined) => {
+            let count = saved ?? 0
+            return { start: () => {}, receive: () => {}, saveState: () => count, next: () => ++count }
           }
         })
         const attached = yield* sim.on("n0", attach(counter))

@@ -224,7 +224,7 @@ describe("Readiness", () => {
           const Later = Layer.effectDiscard(Effect.forkScoped(Effect.delay(Layer.launch(node), "1 second")))
           return Layer.launch(Gossip.provideNode(Later, Layer.fresh(Node)))
         })
-        assert.isTrue(Context.get(later, Lifecycle.Lifecycle).isPlain)
+        assert.isTrue(Context.get(later, Lifecycle.Lifecycle).mayBeReadyEarly)
         assert.isTrue(yield* Effect.provide(isReady, later))
       }).pipe(Effect.scoped, VirtualTime.runUnsafe))
 

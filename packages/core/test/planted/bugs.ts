@@ -25,7 +25,7 @@ import { Joining } from "../../src/membership/internal/joining/joining.ts"
 import { Seeds } from "../../src/membership/internal/joining/seeds.ts"
 import { TransmitQueue } from "../../src/membership/internal/spreading/transmitQueue.ts"
 import { SwimDetector } from "../../src/membership/internal/swim/detector.ts"
-import { IndirectProbes } from "../../src/membership/internal/swim/indirectProbes.ts"
+import { IndirectProbes } from "../../src/membership/internal/swim/probing.ts"
 import { Forgetting } from "../../src/membership/internal/table/forgetting.ts"
 import { keyOf, MemberTable } from "../../src/membership/internal/table/memberTable.ts"
 import { Refutation } from "../../src/membership/internal/table/refutation.ts"
@@ -154,7 +154,7 @@ const slowness = madeOf(
 const setBack = madeOf(
   faults(["ClockJump", "Crash"], {
     maxFaults: 5,
-    stayAway: false,
+    stayDown: false,
     // keep the address, because a node at a new address would have no earlier incarnation to conflict with
     moves: false,
     longest: "1 second",
@@ -197,7 +197,7 @@ const restarts: Search = {
   ...cluster,
   swim: slowProbes,
   gossip: { seeds: ["n0"] },
-  faults: faults(["Crash"], { stayAway: false, moves: false, spare: ["n0"] }),
+  faults: faults(["Crash"], { stayDown: false, moves: false, spare: ["n0"] }),
   invariants: [Invariant.convergence({ within: "600 millis" })],
   checkEvery: "100 millis"
 }
@@ -315,7 +315,7 @@ export const bugs: ReadonlyArray<Bug> = [
       ...cluster,
       swim: fast,
       faults: faults(["Crash", "Pause", "Partition"]),
-      invariants: [Invariant.standings],
+      invariants: [Invariant.monotonicUpdates],
       settle: "2 seconds"
     },
     violates: "membership updates never go back",
@@ -468,7 +468,7 @@ export const bugs: ReadonlyArray<Bug> = [
       ...cluster,
       swim: fast,
       faults: faults(["Crash", "Partition"], { maxFaults: 5 }),
-      invariants: [Invariant.standings],
+      invariants: [Invariant.monotonicUpdates],
       settle: "3 seconds"
     },
     violates: "membership updates never go back",
@@ -490,7 +490,7 @@ export const bugs: ReadonlyArray<Bug> = [
       ...cluster,
       swim: patient,
       faults: faults(["Partition"], { spare: ["n3"], from: "2 seconds", longest: "2 seconds" }),
-      invariants: [Invariant.standings],
+      invariants: [Invariant.monotonicUpdates],
       program: (simulation) => Effect.andThen(simulation.advance("3 seconds"), simulation.stop("n3")),
       settle: "2 seconds"
     },

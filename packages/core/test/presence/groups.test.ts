@@ -28,7 +28,7 @@ const start = Effect.map(Layer.build(Alone), Context.get(Users))
 
 const lobby = { room: "lobby" }
 
-/** Lets the followers run, while the clock stands still. */
+/** Lets the subscribers run, while the clock stands still. */
 const settle = Effect.repeat(Effect.yieldNow, { times: 10 })
 
 /** Returns an array that grows with the elements of a stream. */
@@ -83,14 +83,14 @@ describe("a group of a presence service", () => {
       assert.deepStrictEqual(lists, [["ada"], ["ada", "bob"], ["ada", "bob"], ["bob"], []])
     }))
 
-  it.effect("gives each entry once to followers that start between writes", () =>
+  it.effect("gives each entry once to subscribers that start between writes", () =>
     Effect.gen(function*() {
       const users = yield* start
       const writes = Effect.forEach(range(60), (n) => Effect.andThen(users.set(`${n}`, lobby), Effect.yieldNow))
       const writer = yield* Effect.forkChild(writes)
-      const followers = yield* Effect.forEach(range(8), () => record(users.group("lobby").changes))
+      const subscribers = yield* Effect.forEach(range(8), () => record(users.group("lobby").changes))
       yield* Effect.andThen(Fiber.join(writer), settle)
-      for (const seen of followers) assert.deepStrictEqual(keysOf(seen), range(60).map(String).sort())
+      for (const seen of subscribers) assert.deepStrictEqual(keysOf(seen), range(60).map(String).sort())
     }))
 
   it.effect("leaves out an entry for which the group function throws", () =>
@@ -109,9 +109,9 @@ describe("a group of a presence service", () => {
       const follow = Effect.all([Stream.runDrain(changes), Stream.runDrain(liveCount), Stream.runDrain(liveEntries)], {
         concurrency: "unbounded"
       })
-      const followers = yield* Effect.forkChild(follow)
+      const subscribers = yield* Effect.forkChild(follow)
       yield* Effect.andThen(settle, Scope.close(scope, Exit.void))
-      yield* Effect.andThen(Fiber.join(followers), follow)
+      yield* Effect.andThen(Fiber.join(subscribers), follow)
     }))
 
   it("has the type of the group function's result as its name", () => {
@@ -122,7 +122,7 @@ describe("a group of a presence service", () => {
 })
 
 describe("the cost of a group", () => {
-  it.effect("is one call of the group function for each write, and none for a read or a follower", () =>
+  it.effect("is one call of the group function for each write, and none for a read or a subscriber", () =>
     Effect.gen(function*() {
       const users = yield* start
       const before = calls
@@ -163,7 +163,7 @@ describe("the cost of a group", () => {
       }))
   }
 
-  it.effect("includes no memory after its last entry and its last follower", () =>
+  it.effect("includes no memory after its last entry and its last subscriber", () =>
     Effect.gen(function*() {
       const slot: Slot = { owner: "n0", service: "s", key: "ada", value: "lobby", index: 0, revision: 1, version: 1 }
       const moved = { ...slot, value: "attic" }
@@ -180,7 +180,7 @@ describe("the cost of a group", () => {
 describe("a group in a cluster", () => {
   type Sim = Simulation.Simulation<Users>
 
-  /** Ada is at `n1` and `n2`, and Bob is at `n1`. Returns what the followers at `n0` have seen after the fault. */
+  /** Ada is at `n1` and `n2`, and Bob is at `n1`. Returns what the subscribers at `n0` have seen after the fault. */
   const after = (fault: (sim: Sim) => Effect.Effect<unknown, Error>) => {
     const seen = { changes: [] as Array<string>, counts: [] as Array<number>, lists: [] as Array<Array<string>> }
     Simulation.runUnsafe({ nodes: 3, seed: 1, layer: Users.layer }, (sim: Sim) =>

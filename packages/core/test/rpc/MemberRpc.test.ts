@@ -66,13 +66,13 @@ const breaking = (after: number, isToBreak: (id: string) => boolean) =>
       const protocol = inner(options)
       return {
         ...protocol,
-        make: (context, kept) => {
-          if (kept === undefined && isToBreak(context.id)) {
+        make: (context, saved) => {
+          if (saved === undefined && isToBreak(context.id)) {
             context.setTimer(after, () => {
               throw new Error("planted defect")
             })
           }
-          return protocol.make(context, kept)
+          return protocol.make(context, saved)
         }
       }
     })

@@ -40,7 +40,7 @@ const makeFake = (limit = 1000) => {
       topic,
       origin: "b",
       publishedAt: 1_700_000_000_000,
-      bornAt: 0,
+      localPublishTime: 0,
       hops: 2,
       strategy: 3,
       isLarge: false,

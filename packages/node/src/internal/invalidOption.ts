@@ -9,7 +9,7 @@ export const invalid = (option: string, problem: string): GossipError<InvalidOpt
   new GossipError({ reason: new InvalidOption({ option, problem }) })
 
 /** Returns a function that turns any failure into an `InvalidOption` for this option, and appends `advice`. */
-export const blame = (option: string, advice: string) => (cause: unknown): GossipError<InvalidOption> =>
+export const toInvalidOption = (option: string, advice: string) => (cause: unknown): GossipError<InvalidOption> =>
   invalid(option, `${cause instanceof Error ? cause.message : String(cause)}. ${advice}`)
 
 /** For each reason of a `TransportError`, the options that can cause it. */
@@ -30,7 +30,9 @@ export const explain = Effect.fnUntraced(function*<E>(error: E, variableOf: (opt
   for (const option of causes[reason._tag] ?? []) {
     const name = variableOf(option)
     const value = name === undefined ? undefined : yield* Effect.orElseSucceed(Variables.text(name), () => undefined)
-    if (value === undefined || reason._tag === "UnknownHost" && !value.toLowerCase().includes(reason.host)) continue
+    if (value === undefined) continue
+    const isAboutOtherHost = reason._tag === "UnknownHost" && !value.toLowerCase().includes(reason.host)
+    if (isAboutOtherHost) continue
     return yield* Variables.explain(invalid(option, reason.message), variableOf)
   }
   return yield* Effect.fail<E>(error)

@@ -12,7 +12,7 @@ const connectTimeout = 500
  * Returns false if the connection is refused or the socket file is missing, and true in all other cases. On the same
  * machine, such an error proves that the process has ended.
  */
-export const mayListen = (target: Net.NetConnectOpts) =>
+export const mayBeListening = (target: Net.NetConnectOpts) =>
   Effect.callback<boolean>((resume, signal) => {
     const socket = Net.connect({ ...target, timeout: connectTimeout, signal })
     const end = (error?: NodeJS.ErrnoException) => {

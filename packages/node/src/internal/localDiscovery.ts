@@ -5,11 +5,11 @@
 import * as StoreDiscovery from "@effect-gossip/core/lease/StoreDiscovery"
 import * as Discovery from "@effect-gossip/core/membership/Discovery"
 import * as Effect from "effect/Effect"
-import { mayListen } from "./listening.ts"
+import { mayBeListening } from "./listening.ts"
 
 const isRunning = (address: string) => {
   const [, host, port] = /^\[?(.*?)\]?:(\d+)$/.exec(address)!
-  return mayListen({ host, port: Number(port) })
+  return mayBeListening({ host, port: Number(port) })
 }
 
 export const make = Effect.map(StoreDiscovery.make, (stored) =>

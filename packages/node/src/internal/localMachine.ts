@@ -8,14 +8,17 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import { SqlClient } from "effect/sql/SqlClient"
 import * as Path from "node:path"
-import { blame } from "./invalidOption.ts"
+import { toInvalidOption } from "./invalidOption.ts"
 import { isOnNetwork } from "./isolation.ts"
 import type { LocalFolder } from "./localFolder.ts"
 
 /** Opens a SQLite file. The driver is imported only now, so that nodes without SQLite start faster. */
 export const openSqlite = Effect.fnUntraced(function*(filename: string, advice: string) {
   const SqliteClient = yield* Effect.promise(() => import("@effect/sql-sqlite-node/SqliteClient"))
-  const client = yield* Effect.mapError(Layer.build(SqliteClient.layer({ filename })), blame("localDirectory", advice))
+  const client = yield* Effect.mapError(
+    Layer.build(SqliteClient.layer({ filename })),
+    toInvalidOption("localDirectory", advice)
+  )
   return Context.get(client, SqlClient)
 })
 

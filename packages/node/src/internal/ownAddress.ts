@@ -13,7 +13,7 @@ import * as Routes from "./routes.ts"
  * publishes the DNS name of a service some seconds after its first process has started.
  */
 const maxWait = 10_000
-const pause = 250
+const retryDelay = 250
 
 /** Maximum number of seeds that the choice looks at. */
 const maxSeeds = 32
@@ -22,7 +22,7 @@ const maxSeeds = 32
  * Addresses from the ranges that are reserved for documentation. They are used to find the default route, because no
  * other route leads to them.
  */
-const elsewhere = ["203.0.113.255", "3fff::1"]
+const documentationAddresses = ["203.0.113.255", "3fff::1"]
 
 interface Given {
   readonly host?: string | undefined
@@ -60,7 +60,7 @@ const firstRoute = Effect.fnUntraced(
  * Resolves the seeds, and looks for an address of this machine that has a route to one of them. In the result,
  * `unknown` lists the seeds that did not resolve, and `mayImprove` says whether a later attempt could find a route.
  */
-const survey = Effect.fnUntraced(function*(seeds: ReadonlyArray<string>, canBind: Filter) {
+const findRouteToSeeds = Effect.fnUntraced(function*(seeds: ReadonlyArray<string>, canBind: Filter) {
   const own = (yield* Routes.ownAddresses).filter(({ ip }) => canBind(ip))
   const found = yield* Effect.forEach(seeds, Routes.lookup, { concurrency: "unbounded" })
   // Try the addresses of other machines first. The route to a peer says more about the cluster's network than the route
@@ -99,22 +99,22 @@ const guess = Effect.fnUntraced(function*(candidates: ReadonlyArray<string>, { l
   const nameServer = getServers().slice(0, 1).map(hostOf).filter(Routes.isPrivate)
   return (leaseStore === "sql" ? yield* towardsDatabase(isUsable) : undefined)
     ?? (yield* firstRoute(nameServer, isUsable, (server) => `it has the route to the name server ${server}`))
-    ?? (yield* firstRoute(elsewhere, isUsable, () => "it has the default route"))
+    ?? (yield* firstRoute(documentationAddresses, isUsable, () => "it has the default route"))
     ?? { ip: first, reason: "it is the first address of this machine" }
 })
 
-const surveyUntilClear = Effect.fnUntraced(function*(given: Given, canBind: Filter) {
+const awaitRouteToSeeds = Effect.fnUntraced(function*(given: Given, canBind: Filter) {
   const seeds = [...new Set(given.seeds.map(hostOf))].slice(0, maxSeeds)
   const wait = Math.min(maxWait, given.joinTimeout)
   const deadline = performance.now() + wait
-  let last = yield* survey(seeds, canBind)
+  let last = yield* findRouteToSeeds(seeds, canBind)
   if (last.mayImprove && wait > 0) {
     yield* Effect.logInfo(
       `this node waits at most ${wait / 1000} s for a route to its seeds, to choose its own address`
     )
   }
   while (last.mayImprove && performance.now() < deadline) {
-    last = yield* Effect.andThen(Routes.sleep(pause), survey(seeds, canBind))
+    last = yield* Effect.andThen(Routes.sleep(retryDelay), findRouteToSeeds(seeds, canBind))
   }
   return last
 })
@@ -135,7 +135,7 @@ export const choose = Effect.fnUntraced(function*(given: Given) {
   if (host !== undefined && !Routes.isUnspecified(bound!)) return { host }
 
   const canBind: Filter = (ip) => bound !== "0.0.0.0" || isIPv4(ip)
-  const { expectsRemote, needsIpv6, own, route, unknown } = yield* surveyUntilClear(given, canBind)
+  const { expectsRemote, needsIpv6, own, route, unknown } = yield* awaitRouteToSeeds(given, canBind)
   const suitable = own.filter(({ ip }) => !needsIpv6 || !canBind("::1") || isIPv6(ip))
   const external = suitable.filter(({ isInternal }) => !isInternal)
   const candidates = (external.length > 0 ? external : suitable).map(({ ip }) => ip).sort(Routes.byFamily)
@@ -144,7 +144,9 @@ export const choose = Effect.fnUntraced(function*(given: Given) {
     if (!expectsRemote) {
       return needsIpv6 && host === undefined ? { host: "::", advertise: "::1" } : { host: host ?? "0.0.0.0" }
     }
-    const family = bound === "0.0.0.0" ? "IPv4 " : needsIpv6 ? "IPv6 " : ""
+    let family = ""
+    if (bound === "0.0.0.0") family = "IPv4 "
+    else if (needsIpv6) family = "IPv6 "
     return yield* invalid(
       "host",
       `this machine has no ${family}address from which it can reach the seed ${given.seeds[0]}. Check its network. `
@@ -157,6 +159,6 @@ export const choose = Effect.fnUntraced(function*(given: Given) {
   yield* isUnsure ? Effect.logWarning(`the seed ${unknown[0]} has no address yet, so ${text}`) : Effect.logInfo(text)
   // Without a route to a seed, it is unknown whether the peers use IPv4 or IPv6. So if the machine has an IPv6 address,
   // bind `::`, which accepts both.
-  const isDual = isIPv6(choice.ip) || route === undefined && candidates.some(isIPv6)
+  const isDual = isIPv6(choice.ip) || (route === undefined && candidates.some(isIPv6))
   return { host: host ?? (isDual ? "::" : "0.0.0.0"), advertise: choice.ip }
 })

@@ -8,7 +8,7 @@ import type * as Scope from "effect/Scope"
 import type * as Http from "node:http"
 import type * as Net from "node:net"
 import * as LimitedHttpServer from "../LimitedHttpServer.ts"
-import { blame } from "./invalidOption.ts"
+import { toInvalidOption } from "./invalidOption.ts"
 import type { Settings } from "./settings.ts"
 import * as SocketFolder from "./socketFolder.ts"
 
@@ -71,8 +71,8 @@ export const layerHttp = ({ httpHost: host = "127.0.0.1", httpPort: port, httpTo
       listen({ host, port }, (request, response) => handle(request, response)),
       (error) =>
         /EADDRINUSE|EACCES/.test(error.message)
-          ? blame("httpPort", "Set GOSSIP_HTTP_PORT to a free port")(error)
-          : blame("httpHost", "Set GOSSIP_HTTP_HOST to an address of this machine")(error)
+          ? toInvalidOption("httpPort", "Set GOSSIP_HTTP_PORT to a free port")(error)
+          : toInvalidOption("httpHost", "Set GOSSIP_HTTP_HOST to an address of this machine")(error)
     )
     const bound = server.address() as Net.AddressInfo
     handle = yield* make(bound, { token })

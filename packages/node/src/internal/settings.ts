@@ -1,7 +1,7 @@
 /** Completes the options of `NodeGossip` from variables and defaults, and refuses unsafe combinations. */
 import * as Broadcast from "@effect-gossip/core/broadcast/Broadcast"
 import * as Gossip from "@effect-gossip/core/Gossip"
-import { OptionSchema, takePart, Variables } from "@effect-gossip/core/internal"
+import { markAsUsed, OptionSchema, Variables } from "@effect-gossip/core/internal"
 import * as Lease from "@effect-gossip/core/lease/Lease"
 import { LeaseStore } from "@effect-gossip/core/lease/LeaseStore"
 import { Discovery } from "@effect-gossip/core/membership/Discovery"
@@ -13,13 +13,13 @@ import * as UdpTransport from "@effect-gossip/transport-udp/UdpTransport"
 import type * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Option from "effect/Option"
+import * as Redacted from "effect/Redacted"
 import * as Schema from "effect/Schema"
 import * as Struct from "effect/Struct"
 import { randomBytes } from "node:crypto"
 import { hostname } from "node:os"
 import type * as NodeGossip from "../NodeGossip.ts"
 import * as TlsTransport from "../TlsTransport.ts"
-import { checkOptions, checkVariables } from "./ignoredSettings.ts"
 import { invalid } from "./invalidOption.ts"
 import * as OwnAddress from "./ownAddress.ts"
 
@@ -88,16 +88,19 @@ const choices = ["discovery", "leaseStore", "store"] as const
  */
 const provided = Effect.fnUntraced(
   function*<I, S extends object>(key: Context.Key<I, S>, given: Given, ...options: Array<keyof Given>) {
-    const asking = choices.find((option) => options.includes(option) && given[option] === "byo")
-    if (Option.isNone(Option.map(yield* Effect.serviceOption(key), takePart))) {
-      if (asking === undefined) return undefined
-      return yield* invalid(asking, `byo needs a layer for ${key.key}. Give it to NodeGossip.layer with Layer.provide`)
+    const byoOption = choices.find((option) => options.includes(option) && given[option] === "byo")
+    if (Option.isNone(Option.map(yield* Effect.serviceOption(key), markAsUsed))) {
+      if (byoOption === undefined) return undefined
+      return yield* invalid(
+        byoOption,
+        `byo needs a layer for ${key.key}. Give it to NodeGossip.layer with Layer.provide`
+      )
     }
-    const rival = options.find((option) => option !== asking && given[option] !== undefined)
-    if (rival === undefined) return custom
+    const conflicting = options.find((option) => option !== byoOption && given[option] !== undefined)
+    if (conflicting === undefined) return custom
     return yield* invalid(
-      rival,
-      `a layer provides ${key.key}. Remove it, or this option (${Variables.nameOf(rival)})`
+      conflicting,
+      `a layer provides ${key.key}. Remove it, or this option (${Variables.nameOf(conflicting)})`
     )
   }
 )
@@ -171,6 +174,37 @@ const readTls = Effect.fnUntraced(function*({ tls }: Options) {
  */
 const uniqueName = (): string =>
   `${hostname().replace(/[^\w.-]/g, "").slice(0, 64)}-${process.pid}-${randomBytes(3).toString("hex")}`
+
+/** Formats the value of an option like an environment variable. For example, `["a", "b"]` becomes `a,b`. */
+const asText = (value: unknown): string =>
+  [value].flat().map((item) => Redacted.isRedacted(item) ? Redacted.value(item) : item).join()
+
+/**
+ * Warns about each option that overrides an environment variable with a different value. Also warns about unknown
+ * options, because `node main.ts` runs a program without checking its types.
+ */
+const checkOptions = Effect.fnUntraced(function*(known: object, options: object, group?: string) {
+  for (const [option, value] of Object.entries(options)) {
+    const [name, variable] = [group === undefined ? option : `${group}.${option}`, Variables.nameOf(option, group)]
+    if (!Object.hasOwn(known, option)) {
+      yield* Effect.logWarning(
+        `the option ${name} is unknown, and has no effect. Known: ${Object.keys(known).join(", ")}`
+      )
+      continue
+    }
+    const hidden = value === undefined ? undefined : yield* Variables.text(variable)
+    if (hidden === undefined || hidden === asText(value)) continue
+    yield* Effect.logWarning(`the variable ${variable} has no effect, because the program sets the option ${name}`)
+  }
+})
+
+/** Warns about each unknown `GOSSIP_` variable, because it has no effect. */
+const checkVariables = Effect.fnUntraced(function*(known: ReadonlyArray<string>) {
+  for (const name of yield* Variables.names) {
+    if (known.includes(name) || (yield* Variables.text(name)) === undefined) continue
+    yield* Effect.logWarning(`the variable ${name} is unknown, and has no effect. Known: ${known.join(", ")}`)
+  }
+})
 
 export const read = Effect.fnUntraced(function*(options: Options) {
   yield* checkVariables(knownVariables)

@@ -5,8 +5,8 @@
  * collection has numbered stores, `<directory>/<cluster>/<collection>/<number>`, and a process claims (locks) a free
  * one. It does this separately for each collection, because the processes may open different collections.
  *
- * The process then merges all other free stores, the "spares", into its own, and deletes them. There are two reasons. A
- * spare may hold the last writes of a crashed process. It may also hold deleted keys whose tombstones the cluster has
+ * The process then merges all other free stores into its own, and deletes them. There are two reasons. A free
+ * store may hold the last writes of a crashed process. It may also hold deleted keys whose tombstones the cluster has
  * removed, and a later process would bring those keys back.
  */
 import { Names } from "@effect-gossip/core/internal"
@@ -19,8 +19,8 @@ import * as Effect from "effect/Effect"
 import * as Fs from "node:fs"
 import * as Path from "node:path"
 import { setTimeout } from "node:timers/promises"
-import { blame } from "./invalidOption.ts"
-import { refuseOpen, refusePlanted } from "./plantedPath.ts"
+import { toInvalidOption } from "./invalidOption.ts"
+import { checkNotWorldWritable, checkPathOwners } from "./pathPermissions.ts"
 import { claim, remove } from "./storeClaim.ts"
 
 /** Maximum time that opening a collection waits for the node to join the cluster, in milliseconds. */
@@ -30,10 +30,10 @@ const joinPoll = 10
 const prepare = (directory: string, cluster: string): string => {
   const root = Path.resolve(directory, Names.slug(cluster))
   Fs.mkdirSync(root, { recursive: true, mode: 0o700 })
-  refusePlanted(root)
-  refuseOpen(root)
+  checkPathOwners(root)
+  checkNotWorldWritable(root)
   for (const collection of Fs.readdirSync(root, { withFileTypes: true })) {
-    if (collection.isDirectory()) refuseOpen(Path.join(root, collection.name))
+    if (collection.isDirectory()) checkNotWorldWritable(Path.join(root, collection.name))
   }
   Fs.accessSync(root, Fs.constants.W_OK)
   if (Fs.readdirSync(directory).some((name) => /@\d+\.(log|snapshot)$/.test(name))) {
@@ -53,7 +53,7 @@ const openCollection = Effect.fnUntraced(
         asStoreFailed,
         Effect.flatMap((store) => store.open(collection, options))
       )
-    const { own, releaseSpares, spares } = yield* asStoreFailed(
+    const { others, own, releaseOthers } = yield* asStoreFailed(
       claim(Path.join(root.directory, Names.slug(collection)))
     )
     const store = yield* Effect.tapError(
@@ -61,16 +61,16 @@ const openCollection = Effect.fnUntraced(
       () => Effect.logError(`could not open the store ${own}. If you move it away, the node uses the other stores`)
     )
 
-    const warn = (spare: string, problem: string) =>
-      Effect.logWarning(`could not merge the free store ${spare}, so its last writes may be missing: ${problem}`)
-    const merge = Effect.fnUntraced(function*(spare: string) {
-      if (options?.absorb === undefined) return
-      const data = yield* Effect.scoped(Effect.flatMap(openAt(spare), ({ load }) => load))
-      if (yield* options.absorb(store, data)) yield* asStoreFailed(remove(spare))
-      else yield* warn(spare, "its data is of another kind")
+    const warn = (other: string, problem: string) =>
+      Effect.logWarning(`could not merge the free store ${other}, so its last writes may be missing: ${problem}`)
+    const merge = Effect.fnUntraced(function*(other: string) {
+      if (options?.mergeStores === undefined) return
+      const data = yield* Effect.scoped(Effect.flatMap(openAt(other), ({ load }) => load))
+      if (yield* options.mergeStores(store, data)) yield* asStoreFailed(remove(other))
+      else yield* warn(other, "its data is of another kind")
     })
-    for (const spare of spares) yield* Effect.catch(merge(spare), ({ message }) => warn(spare, message))
-    yield* releaseSpares
+    for (const other of others) yield* Effect.catch(merge(other), ({ message }) => warn(other, message))
+    yield* releaseOthers
     return store
   }
 )
@@ -94,7 +94,7 @@ export const make = Effect.fnUntraced(function*(
 ) {
   const root = yield* Effect.try({
     try: () => prepare(directory, cluster),
-    catch: blame("directory", "You can also choose another directory (GOSSIP_DIRECTORY)")
+    catch: toInvalidOption("directory", "You can also choose another directory (GOSSIP_DIRECTORY)")
   })
   // Wait for the join before opening a collection. A process that gets an empty store must already know the member that
   // has the data. Otherwise it would not wait for that data.

@@ -10,8 +10,8 @@ import * as Schema from "effect/Schema"
 import { createHash, randomBytes } from "node:crypto"
 import * as Fs from "node:fs"
 import * as Path from "node:path"
-import { blame } from "./invalidOption.ts"
-import { mayListen } from "./listening.ts"
+import { toInvalidOption } from "./invalidOption.ts"
+import { mayBeListening } from "./listening.ts"
 import { checkPrivate, defaultParent, machine, makeFolder, user } from "./localFolder.ts"
 
 /** The longest path of a socket on macOS, in bytes. Linux allows 107. Node can cut a longer path without an error. */
@@ -76,8 +76,8 @@ const remove = ({ file, socket }: Entry) =>
 const isOtherProcess = (pid: number): boolean => pid !== process.pid && orUndefined(() => process.kill(pid, 0)) === true
 
 /** Returns whether the node still runs. If not, removes its files. */
-export const keepIfOpen = Effect.fnUntraced(function*(entry: Entry) {
-  if (yield* mayListen({ path: entry.socket })) return true
+export const keepIfRunning = Effect.fnUntraced(function*(entry: Entry) {
+  if (yield* mayBeListening({ path: entry.socket })) return true
   // Except on Linux, a frozen process also refuses connections when its backlog is full. So check the process id too.
   if (process.platform !== "linux" && isOtherProcess(entry.pid)) return true
   yield* remove(entry)
@@ -87,10 +87,10 @@ export const keepIfOpen = Effect.fnUntraced(function*(entry: Entry) {
 /** Removes the files of killed processes, so that the folder does not grow if nobody lists it. */
 export const sweep = (localDirectory: string | undefined) =>
   Effect.suspend(() =>
-    Effect.forEach(entries(localDirectory).filter(({ pid }) => !isOtherProcess(pid)), keepIfOpen, { discard: true })
+    Effect.forEach(entries(localDirectory).filter(({ pid }) => !isOtherProcess(pid)), keepIfRunning, { discard: true })
   )
 
-const unusable = blame(
+const unusable = toInvalidOption(
   "socket",
   "Set GOSSIP_LOCAL_DIRECTORY to a private, writable directory, or set GOSSIP_SOCKET=false"
 )

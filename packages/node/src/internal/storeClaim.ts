@@ -7,10 +7,32 @@
 import * as Effect from "effect/Effect"
 import * as Fs from "node:fs"
 import * as Path from "node:path"
-import * as ProcessLock from "./processLock.ts"
+
+/** A lock that the operating system frees when its process ends. Node offers such locks only through SQLite. */
+interface Lock {
+  readonly close: () => void
+}
+
+/**
+ * Takes the lock at `path`. If the lock is held, blocks the whole process for at most `wait` milliseconds, and returns
+ * `undefined` if it is still held then.
+ */
+type TryLock = (path: string, wait?: number) => Lock | undefined
+
+const loadTryLock = Effect.map(Effect.promise(() => import("node:sqlite")), (Sqlite): TryLock => (path, wait = 0) => {
+  const database = new Sqlite.DatabaseSync(path)
+  try {
+    database.exec(`PRAGMA busy_timeout = ${wait}; PRAGMA journal_mode = MEMORY; BEGIN IMMEDIATE`)
+    return database
+  } catch (error) {
+    database.close()
+    if (String(error).includes("database is locked")) return undefined
+    throw error
+  }
+})
 
 /** Maximum time to wait while another process claims stores, in milliseconds. A claim takes about a millisecond. */
-const maxTurnWait = 1000
+const claimLockTimeout = 1000
 
 const writtenAt = (store: string): number => {
   const files = Fs.readdirSync(store).filter((name) => /\.(log|snapshot)$/.test(name))
@@ -19,10 +41,10 @@ const writtenAt = (store: string): number => {
 
 /** The stores that this process has locked. */
 class Claims {
-  readonly #locks = new Map<string, ProcessLock.Lock>()
-  readonly #tryLock: ProcessLock.TryLock
+  readonly #locks = new Map<string, Lock>()
+  readonly #tryLock: TryLock
 
-  constructor(tryLock: ProcessLock.TryLock) {
+  constructor(tryLock: TryLock) {
     this.#tryLock = tryLock
   }
 
@@ -31,12 +53,12 @@ class Claims {
     Fs.mkdirSync(folder, { recursive: true, mode: 0o700 })
     // Let only one process claim at a time. Otherwise processes that start together would each get some of the free
     // stores, and none would merge them all.
-    const turn = this.#tryLock(Path.join(folder, "turn.lock"), maxTurnWait)
+    const claimLock = this.#tryLock(Path.join(folder, "turn.lock"), claimLockTimeout)
     try {
       for (const name of Fs.readdirSync(folder)) if (/^\d+$/.test(name)) this.#take(Path.join(folder, name))
       for (let number = 0; this.#locks.size === 0; number++) this.#take(Path.join(folder, String(number)))
     } finally {
-      turn?.close()
+      claimLock?.close()
     }
     return [...this.#locks.keys()].sort((a, b) => writtenAt(b) - writtenAt(a))
   }
@@ -57,14 +79,14 @@ class Claims {
 }
 
 /**
- * Claims all free stores. `own` is the most recently written one, and stays locked until the scope closes. `spares` are
- * the others, and stay locked until the caller runs `releaseSpares`.
+ * Claims all free stores. `own` is the most recently written one, and stays locked until the scope closes. `others` are
+ * the rest, and stay locked until the caller runs `releaseOthers`.
  */
 export const claim = Effect.fnUntraced(function*(folder: string) {
-  const claims = new Claims(yield* ProcessLock.load)
+  const claims = new Claims(yield* loadTryLock)
   yield* Effect.addFinalizer(() => Effect.sync(() => claims.release()))
-  const [own, ...spares] = yield* Effect.try(() => claims.takeFree(folder))
-  return { own: own!, spares, releaseSpares: Effect.sync(() => claims.release(spares)) }
+  const [own, ...others] = yield* Effect.try(() => claims.takeFree(folder))
+  return { own: own!, others, releaseOthers: Effect.sync(() => claims.release(others)) }
 })
 
 /** Deletes a claimed store. It is renamed first, so that a crash cannot leave a partly deleted store in use. */

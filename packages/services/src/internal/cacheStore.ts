@@ -2,7 +2,7 @@
  * Reads and writes the persisted values of one cache.
  *
  * A lookup that is running when its key is invalidated may return an outdated result. The invalidation therefore
- * "voids" the lookup: its caller still gets the result, but the result is not stored.
+ * marks the lookup as stale: its caller still gets the result, but the result is not stored.
  */
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
@@ -20,7 +20,7 @@ export const selects = (selection: Selection, id: string): boolean => selection 
 const maxWritten = 10_000
 
 export const make = (store: PersistenceStore) => {
-  /** The running lookups that no invalidation has voided. */
+  /** The running lookups that no invalidation has marked as stale. */
   const valid = new Set<{ readonly id: string }>()
   let written: Set<string> | undefined = new Set()
 
@@ -48,7 +48,7 @@ export const make = (store: PersistenceStore) => {
       )
     }),
 
-    voidLookups: (selection: Selection): void => {
+    markLookupsStale: (selection: Selection): void => {
       for (const run of valid) if (selects(selection, run.id)) valid.delete(run)
     },
 

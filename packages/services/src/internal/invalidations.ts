@@ -11,8 +11,8 @@
  *   topic: a batch with `isLast`, before it stops   ->   know that the sender has not crashed
  * ```
  *
- * A subscriber that may have missed keys "drops everything": it clears its cache, or reruns all queries. `ledger.ts`
- * decides when that is necessary.
+ * A subscriber that may have missed keys "drops everything": it clears its cache, or reruns all queries.
+ * `lossDetector.ts` decides when that is necessary.
  */
 import { type Member, Membership } from "@effect-gossip/core/membership/Membership"
 import * as Presence from "@effect-gossip/core/presence/Presence"
@@ -24,7 +24,7 @@ import * as Metric from "effect/Metric"
 import * as Schedule from "effect/Schedule"
 import * as Schema from "effect/Schema"
 import * as Stream from "effect/Stream"
-import { Ledger } from "./ledger.ts"
+import { LossDetector } from "./lossDetector.ts"
 import { monotonicTime } from "./monotonicTime.ts"
 import { uniqueId } from "./uniqueId.ts"
 import { makeWorker } from "./worker.ts"
@@ -46,8 +46,8 @@ const everySecond = Schedule.spaced("1 second")
 const Sender = Schema.Struct({ channel: Schema.String, id: Schema.Int })
 type Sender = typeof Sender.Type
 
-// The topic that carries the keys. Subscribers ignore the gaps that it reports, because `Ledger` detects lost batches.
-// The topic is unordered, because ordering would only delay the keys that follow a missing batch.
+// The topic that carries the keys. Subscribers ignore the gaps that it reports, because `LossDetector` detects lost
+// batches. The topic is unordered, because ordering would only delay the keys that follow a missing batch.
 class Batches extends Topic.Service<Batches>()("@effect-gossip/services/Invalidations", {
   payload: Schema.Struct({
     id: Sender.fields.id,
@@ -100,9 +100,10 @@ const makeSender = Effect.fnUntraced(function*(self: Sender) {
 
   // A failure is ignored here. The batch has used up its number, so the other nodes notice the gap.
   const publish = (isLast: boolean) =>
-    Effect.suspend(() =>
-      Effect.ignore(batches.publish({ id: self.id, number: ++latest, isLast, keys: takeBatch(unsent) }))
-    )
+    Effect.suspend(() => {
+      latest++
+      return Effect.ignore(batches.publish({ id: self.id, number: latest, isLast, keys: takeBatch(unsent) }))
+    })
   const flush = Effect.whileLoop({
     while: () => unsent.size > 0,
     body: () => Effect.uninterruptible(Effect.timeoutOption(publish(false), "5 seconds")),
@@ -145,21 +146,21 @@ const subscribe = Effect.fnUntraced(function*<E>(self: Sender, { onKeys, onMisse
   const membership = yield* Membership
   const { id: name } = yield* membership.self
   const { channel } = self
-  const ledger = new Ledger()
+  const detector = new LossDetector()
   const isOther = (node: string, sender: Sender) =>
     sender.channel === channel && (sender.id !== self.id || node !== name)
   const start = <X>(task: Effect.Effect<unknown, X>) =>
     Effect.forkScoped(Effect.ignore(task), { startImmediately: true })
 
   const apply = (handle: (isNew: boolean) => Effect.Effect<unknown, E | Cause.TimeoutError>) =>
-    Effect.catchCause(Effect.suspend(() => handle(ledger.isNew(now()))), (cause) => {
-      ledger.miss()
+    Effect.catchCause(Effect.suspend(() => handle(detector.isNew(now()))), (cause) => {
+      detector.markMissed()
       return Effect.logWarning(`could not apply an invalidation to ${channel}. The node tries again`, cause)
     })
 
   yield* start(Stream.runForEachArray(batches, (messages) => {
     const keys = messages.flatMap(({ origin, payload }) =>
-      isOther(origin, { channel, id: payload.id }) && ledger.receive(origin, payload.id, payload, now())
+      isOther(origin, { channel, id: payload.id }) && detector.receive(origin, payload.id, payload, now())
         ? payload.keys
         : []
     )
@@ -168,8 +169,8 @@ const subscribe = Effect.fnUntraced(function*<E>(self: Sender, { onKeys, onMisse
 
   const follow = (change: Presence.Change<Sender, number>): void => {
     if (!isOther(change.owner, change.key)) return
-    if (change._tag === "Left") ledger.unlist(change.owner, change.key.id, now())
-    else ledger.list(change.owner, change.key.id, change.value, now())
+    if (change._tag === "Left") detector.unlist(change.owner, change.key.id, now())
+    else detector.list(change.owner, change.key.id, change.value, now())
   }
   yield* start(Stream.runForEachArray(senders.changes, (changes) => Effect.sync(() => changes.forEach(follow))))
 
@@ -185,8 +186,8 @@ const subscribe = Effect.fnUntraced(function*<E>(self: Sender, { onKeys, onMisse
   yield* start(Effect.gen(function*() {
     yield* Effect.retry(senders.awaitSynced, everySecond)
     for (const entry of yield* senders.entries) follow({ _tag: "Joined", ...entry })
-    ledger.synced(now())
-    yield* Effect.repeat(Effect.sync(() => ledger.check(now()) && drop()), everySecond)
+    detector.markSynced(now())
+    yield* Effect.repeat(Effect.sync(() => detector.check(now()) && drop()), everySecond)
   }))
 })
 

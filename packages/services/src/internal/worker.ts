@@ -8,5 +8,7 @@ import * as Latch from "effect/Latch"
 export const makeWorker = Effect.fnUntraced(function*(work: Effect.Effect<unknown>) {
   const isDue = yield* Latch.make()
   yield* isDue.await.pipe(Effect.andThen(isDue.close), Effect.andThen(work), Effect.forever, Effect.forkScoped)
-  return (): void => void isDue.openUnsafe()
+  return (): void => {
+    isDue.openUnsafe()
+  }
 })

@@ -85,7 +85,9 @@ const describe = (ip: NetAddress.IpAddress, port: number, protocol: "tcp" | "udp
  * Closes an accepted socket. A new server uses this as its `connection` listener, so it refuses all connections until
  * the transport replaces the listener.
  */
-export const refuseConnection = (socket: Net.Socket): void => void socket.on("error", constVoid).destroy()
+export const refuseConnection = (socket: Net.Socket): void => {
+  socket.on("error", constVoid).destroy()
+}
 
 const listen = (ip: NetAddress.IpAddress, port: number) =>
   Effect.acquireRelease(
@@ -96,7 +98,10 @@ const listen = (ip: NetAddress.IpAddress, port: number) =>
       // without `exclusive`, workers of Node's cluster module would share the port
       server.listen({ host: NetAddress.formatIp(ip), port, exclusive: true }, () => resume(Effect.succeed(server)))
     }),
-    (server) => Effect.callback<void>((resume) => void server.close(() => resume(Effect.void)))
+    (server) =>
+      Effect.callback<void>((resume) => {
+        server.close(() => resume(Effect.void))
+      })
   )
 
 const bindDatagrams = (ip: NetAddress.IpAddress, port: number) =>

@@ -12,7 +12,6 @@ import type { Settings, TcpEndpoint } from "../TcpEndpoint.ts"
 import * as addresses from "./addresses.ts"
 import { refuseConnection } from "./bind.ts"
 import * as errors from "./errors.ts"
-import { HostShares } from "./hostShares.ts"
 import * as metrics from "./metrics.ts"
 import type { Shutdown } from "./shutdown.ts"
 import { TcpConnection } from "./tcpConnection.ts"
@@ -22,6 +21,49 @@ import { TcpConnection } from "./tcpConnection.ts"
  * the limit, the socket of the oldest one is freed immediately.
  */
 const maxLingering = 128
+
+/**
+ * Limits the number of incoming connections, and shares this limit fairly between the remote hosts.
+ *
+ * A single host may use the whole capacity while no other host needs it. Above the limit, the caller first gets the
+ * chance to close an unfinished handshake. If there is none, the host with the most connections loses its newest one.
+ */
+class InboundLimit<A> {
+  readonly #capacity: number
+  /** The connections of each host, oldest first. */
+  readonly #hosts = new Map<string, Array<A>>()
+  size = 0
+
+  constructor(capacity: number) {
+    this.#capacity = capacity
+  }
+
+  /**
+   * Adds a connection. Above the limit, removes and returns the connection to close, which can be the new one.
+   *
+   * @param makeRoom called above the limit. Returns true if it has begun to close another connection
+   */
+  add(host: string, connection: A, makeRoom: () => boolean): A | undefined {
+    const own = this.#hosts.get(host) ?? []
+    own.push(connection)
+    this.#hosts.set(host, own)
+    this.size++
+    if (this.size <= this.#capacity || makeRoom()) return undefined
+    const [busiest, connections] = [...this.#hosts].reduce((a, b) => b[1].length > a[1].length ? b : a, [host, own])
+    const newest = connections.at(-1)!
+    this.delete(busiest, newest)
+    return newest
+  }
+
+  delete(host: string, connection: A): void {
+    const connections = this.#hosts.get(host) ?? []
+    const index = connections.lastIndexOf(connection)
+    if (index < 0) return
+    connections.splice(index, 1)
+    this.size--
+    if (connections.length === 0) this.#hosts.delete(host)
+  }
+}
 
 export const make = Effect.fnUntraced(function*(options: {
   readonly server: Net.Server
@@ -67,7 +109,8 @@ export const make = Effect.fnUntraced(function*(options: {
         // Refuse a socket that is connected to itself. TCP allows this if no server listens at a local port, and the
         // system chooses the same port as the source.
         if (socket.localPort === inet.port && socket.localAddress === socket.remoteAddress) {
-          return void socket.destroy(new Error("nothing listens there"))
+          socket.destroy(new Error("nothing listens there"))
+          return
         }
         socket.off("error", fail).off("close", fail)
         resume(Effect.succeed(tcp))
@@ -86,7 +129,7 @@ export const make = Effect.fnUntraced(function*(options: {
   // accepting
   // ---------------------------------------------------------------------------
 
-  const accepted = new HostShares<TcpConnection>(settings.maxInboundConnections)
+  const accepted = new InboundLimit<TcpConnection>(settings.maxInboundConnections)
   const handshakes = new HandshakeLimit()
   let startHandler: ((from: Address, tcp: TcpConnection, onEnd: () => void) => void) | undefined
 
@@ -120,7 +163,7 @@ export const make = Effect.fnUntraced(function*(options: {
     if (tcp.admitted.isOpen() || Option.isSome(yield* handshakes.run(from, tcp.admitted.await))) {
       return yield* Fiber.join(fiber)
     }
-    tcp.isExpelled = true
+    tcp.isHandshakeAborted = true
     tcp.reset()
   })
 
@@ -132,7 +175,10 @@ export const make = Effect.fnUntraced(function*(options: {
     const scope = yield* Effect.acquireRelease(Scope.fork(transportScope), Scope.close)
     const fibers = yield* Scope.provide(FiberSet.make<void, never>(), scope)
     const fork = yield* FiberSet.runtime(fibers)()
-    yield* Scope.addFinalizer(scope, Effect.sync(() => startHandler = undefined))
+    const stopAccepting = Effect.sync(() => {
+      startHandler = undefined
+    })
+    yield* Scope.addFinalizer(scope, stopAccepting)
     startHandler = (from, tcp, onEnd) =>
       fork(Effect.catchDefect(
         serve(from, tcp, Effect.suspend(() => handler(from, tcp))),

@@ -36,7 +36,7 @@ const broken = failure(1006)
 export class TcpConnection implements TcpSocket {
   readonly raw: Net.Socket
   readonly admitted = Latch.makeUnsafe()
-  isExpelled = false
+  isHandshakeAborted = false
   /** The raw socket, or the stream that wraps it. */
   #socket: Net.Socket
   readonly #onLinger: () => void
@@ -49,14 +49,17 @@ export class TcpConnection implements TcpSocket {
 
   /** @param onLinger called when this end has closed, and begins to wait for the peer */
   constructor(socket: Net.Socket, onLinger: () => void) {
-    this.raw = this.#socket = socket
+    this.raw = socket
+    this.#socket = socket
     this.#onLinger = onLinger
     this.wrap(socket)
   }
 
   wrap(stream: Net.Socket): void {
     this.#socket = stream
-    stream.on("end", () => stream === this.#socket && this.#receiveEnd())
+    stream.on("end", () => {
+      if (stream === this.#socket) this.#receiveEnd()
+    })
     stream.on("error", () => this.#fail(broken))
     stream.on("close", () => this.#fail(broken))
   }

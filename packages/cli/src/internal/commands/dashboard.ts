@@ -16,7 +16,7 @@ export const dashboard = Command.make(
       // Ask the nodes once before serving, so that a wrong URL or token is reported in the terminal, and not on the
       // page.
       yield* askAll(source)
-      const url = yield* DashboardServer.serve(source, port, { isGuarded: true })
+      const url = yield* DashboardServer.serve(source, port, { requiresToken: true })
       yield* Interruption.accept
       yield* Output.print({ url }, ({ url }, { paint }) => [
         `${paint("bold", "Dashboard")}  ${paint("underline", url)}  ${paint("dim", "Ctrl-C ends.")}`

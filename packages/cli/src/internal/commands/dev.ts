@@ -17,7 +17,7 @@ import * as DevLog from "../devLog.ts"
 import { Failure } from "../failure.ts"
 import { askAll } from "../gather.ts"
 import * as Interruption from "../interruption.ts"
-import * as LinksFirst from "../linksFirst.ts"
+import * as LogBuffer from "../logBuffer.ts"
 import * as Output from "../output.ts"
 import * as Processes from "../processes.ts"
 import * as SharedPort from "../sharedPort.ts"
@@ -26,7 +26,7 @@ import { localNodes, type Source, tokenVariable } from "../targets.ts"
 const maxNodes = 64
 
 /** The default of `--port`. It is fixed, so that open pages can reconnect after a restart of the command. */
-const usualPort = 7900
+const defaultPort = 7900
 
 const flags = {
   program: Argument.File("program", { mustExist: true }).pipe(
@@ -45,7 +45,7 @@ const flags = {
   port: Flag.Int("port").pipe(
     Flag.withAlias("p"),
     Flag.withDescription(
-      `The port for all processes on 127.0.0.1. Their variables PORT count up after it. Default: ${usualPort}, or a free one`
+      `The port for all processes on 127.0.0.1. Their variables PORT count up after it. Default: ${defaultPort}, or a free one`
     ),
     Flag.withSchema(Schema.Int.check(Schema.isBetween({ minimum: 0, maximum: 65_535 - maxNodes }))),
     Flag.optional
@@ -93,7 +93,7 @@ const sharePort = (port: Option.Option<number>, targets: ReadonlyMap<string, Sha
         error: `Cannot listen on the port ${port}.`,
         remedy: "Choose another --port, or 0 for a free one."
       }))
-  return Option.isSome(port) ? listen(port.value) : Effect.catch(listen(usualPort), () => listen(0))
+  return Option.isSome(port) ? listen(port.value) : Effect.catch(listen(defaultPort), () => listen(0))
 }
 
 export const dev = Command.make(
@@ -104,12 +104,12 @@ export const dev = Command.make(
       const names = yield* freeNames(nodes)
       const children: Array<DevLog.Child> = []
       const source = sourceOf(children)
-      const isGuarded = (yield* tokenVariable) !== undefined
-      const dashboard = yield* DashboardServer.serve(source, dashboardPort, { isGuarded })
+      const requiresToken = (yield* tokenVariable) !== undefined
+      const dashboard = yield* DashboardServer.serve(source, dashboardPort, { requiresToken })
       const targets = new Map<string, SharedPort.Target>()
       const sharedUrl = yield* sharePort(port, targets)
       const print = (entry: DevLog.Entry) => Output.print(entry, DevLog.show(names))
-      const log = (yield* Output.Json) ? print : yield* LinksFirst.make(print)
+      const log = (yield* Output.Json) ? print : yield* LogBuffer.make(print)
       const links = new Map<string, string>()
       yield* print({ _tag: "Starting", program: Path.relative("", program), nodes, dashboard })
 

@@ -4,7 +4,7 @@ import * as Command from "effect/cli/Command"
 import * as Effect from "effect/Effect"
 import { Failure } from "../failure.ts"
 import { overviewOf } from "../gather.ts"
-import { count, some } from "../layout.ts"
+import { count, listNames } from "../layout.ts"
 import * as Output from "../output.ts"
 import { showProblem } from "../problems.ts"
 import * as Targets from "../targets.ts"
@@ -25,7 +25,7 @@ const showDiagnosis: Output.View<Overview.Document> = (overview, screen) => {
   const totals = [count(errors, "error"), count(problems.length - errors, "warning")].filter((text) => text[0] !== "0")
   const hidden = problems.length > maxProblems ? ` These are the first ${maxProblems}. --json shows all of them.` : ""
   return [
-    `${paint("bold", `Who sees whom in ${some(clusters)}`)}  ${paint("dim", answered)}`,
+    `${paint("bold", `Who sees whom in ${listNames(clusters)}`)}  ${paint("dim", answered)}`,
     "",
     ...whoSeesWhom(overview, screen),
     "",
@@ -39,7 +39,7 @@ export const doctor = Command.make(
   Targets.flags(),
   Effect.fnUntraced(function*(flags) {
     // Include the local nodes of all clusters, so that a node with a wrong cluster name shows up too.
-    const overview = yield* overviewOf(yield* Targets.source(flags, { mayMix: true }))
+    const overview = yield* overviewOf(yield* Targets.source(flags, { allowSeveralClusters: true }))
     yield* Output.print(overview, showDiagnosis)
     if (flags.urls.length === 0 && clustersOf(overview).length > 1) {
       yield* Output.note({ hint: "To look at one cluster only, add --cluster NAME." }, ({ hint }) => [hint])

@@ -5,7 +5,7 @@ import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import { Failure } from "../failure.ts"
 import { askAll } from "../gather.ts"
-import { some } from "../layout.ts"
+import { listNames } from "../layout.ts"
 import { isLive } from "../memberStatus.ts"
 import * as Output from "../output.ts"
 import { send, toFailure } from "../request.ts"
@@ -29,7 +29,7 @@ export const forget = Command.make(
     if (witnesses.length > 0) {
       return yield* new Failure({
         reason: "Problem",
-        error: `${name} is still a live member for ${some(witnesses)}.`,
+        error: `${name} is still a live member for ${listNames(witnesses)}.`,
         remedy: "Stop its process, and wait until \"effect-gossip members\" shows it as dead."
       })
     }

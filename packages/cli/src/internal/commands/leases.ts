@@ -4,7 +4,7 @@ import * as Effect from "effect/Effect"
 import { overviewOf } from "../gather.ts"
 import { compareNames, shorten, table } from "../layout.ts"
 import * as Output from "../output.ts"
-import { noteSilent } from "../problems.ts"
+import { warnIfIncomplete } from "../problems.ts"
 import * as Targets from "../targets.ts"
 
 const show: Output.View<ReadonlyArray<{ name: string; holder: string; token: number }>> = (leases, screen) =>
@@ -23,6 +23,6 @@ export const leases = Command.make(
       document.leases.map(({ name, token }) => ({ name, holder: document.name, token }))
     )
     yield* Output.print(held.sort((a, b) => compareNames(a.name, b.name)), show)
-    yield* noteSilent(overview)
+    yield* warnIfIncomplete(overview)
   }, Output.reportFailure)
 ).pipe(Command.withDescription("List the leases and their holders, without those of shards"))

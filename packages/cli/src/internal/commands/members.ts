@@ -7,7 +7,7 @@ import { overviewOf } from "../gather.ts"
 import { compareNames, duration, shorten, table } from "../layout.ts"
 import { isLive, label, type MemberStatus, type Seen, statuses } from "../memberStatus.ts"
 import * as Output from "../output.ts"
-import { noteSilent } from "../problems.ts"
+import { warnIfIncomplete } from "../problems.ts"
 import * as Targets from "../targets.ts"
 
 interface Member {
@@ -36,7 +36,8 @@ const membersOf = ({ reports }: Overview.Document): Array<Member> => {
     { address: string; zone: string | undefined; seenAs: { [S in MemberStatus]?: number } }
   >()
   for (const { address, name, status, zone } of reports.flatMap(({ document }) => document.members)) {
-    const { seenAs } = views.get(name) ?? views.set(name, { address, zone, seenAs: {} }).get(name)!
+    if (!views.has(name)) views.set(name, { address, zone, seenAs: {} })
+    const { seenAs } = views.get(name)!
     seenAs[status] = (seenAs[status] ?? 0) + 1
   }
   return Array.from(views, ([name, { address, seenAs, zone: seenZone }]): Member => {
@@ -67,6 +68,10 @@ const showMembers: Output.View<ReadonlyArray<Member>> = (members, screen) => {
     const seen = statuses.filter((status) => status in seenAs)
     return seen.map((status) => label(screen, status) + (seen.length > 1 ? ` for ${seenAs[status]}` : "")).join(", ")
   }
+  const showReady = ({ isReady }: Member) => {
+    if (isReady === undefined) return none
+    return isReady ? "yes" : screen.paint("yellow", "no")
+  }
   const hasZones = members.some(({ zone }) => zone !== undefined)
   return table(
     screen,
@@ -76,7 +81,7 @@ const showMembers: Output.View<ReadonlyArray<Member>> = (members, screen) => {
       shorten(member.address),
       ...hasZones ? [member.zone === undefined ? none : shorten(member.zone)] : [],
       showStatus(member),
-      member.isReady === undefined ? none : member.isReady ? "yes" : screen.paint("yellow", "no"),
+      showReady(member),
       member.uptime === undefined ? none : duration(member.uptime),
       String(member.shards ?? none),
       String(member.leases ?? none)
@@ -99,6 +104,6 @@ export const members = Command.make(
       flags.all || status !== "Left" || uptime !== undefined
     )
     yield* Output.print(listed, showMembers)
-    yield* noteSilent(overview)
+    yield* warnIfIncomplete(overview)
   }, Output.reportFailure)
 ).pipe(Command.withDescription("List the members"))

@@ -6,7 +6,7 @@ import { type Change, Changes } from "../changes.ts"
 import type { Failure } from "../failure.ts"
 import { overviewOf } from "../gather.ts"
 import * as Interruption from "../interruption.ts"
-import { clockTime, count, padEnd, some, type Style, wrap } from "../layout.ts"
+import { clockTime, count, listNames, padEnd, type Style, wrap } from "../layout.ts"
 import * as Output from "../output.ts"
 import { showProblem, titleOf } from "../problems.ts"
 import * as Targets from "../targets.ts"
@@ -29,7 +29,7 @@ const show: Output.View<Change> = (change, screen) => {
     case "Event":
       return wrap(screen, time + padEnd(paint(colors.get(change.kind) ?? "cyan", `${title} `), 15), change.message)
     case "Solved":
-      return [`${time}${paint("green", `✓ Over: ${title}`)}  ${paint("dim", some(change.nodes))}`]
+      return [`${time}${paint("green", `✓ Over: ${title}`)}  ${paint("dim", listNames(change.nodes))}`]
     case "Problem":
       return showProblem(change, { paint, width: width - 10 }).map((line, index) =>
         (index === 0 ? time : " ".repeat(10)) + line
@@ -51,7 +51,7 @@ export const watch = Command.make(
     yield* Interruption.accept
     // Keep polling after a failure, because the nodes may be restarting. Print an error only if it differs from the
     // last.
-    const survive = (failure: Failure) => {
+    const reportOutage = (failure: Failure) => {
       const isNew = outage !== failure.error
       outage = failure.error
       return isNew ? Effect.ignore(Output.reportFailure(Effect.fail(failure))) : Effect.void
@@ -60,8 +60,12 @@ export const watch = Command.make(
       for (const change of changes.next(overview, yield* Clock.currentTimeMillis)) yield* Output.print(change, show)
       yield* Effect.sleep("1 second")
       overview = yield* next.pipe(
-        Effect.tap(() => Effect.sync(() => outage = undefined)),
-        Effect.catch((failure) => Effect.as(survive(failure), overview))
+        Effect.tap(() =>
+          Effect.sync(() => {
+            outage = undefined
+          })
+        ),
+        Effect.catch((failure) => Effect.as(reportOutage(failure), overview))
       )
     }
   }, Output.reportFailure)

@@ -6,11 +6,10 @@ import * as Effect from "effect/Effect"
 import * as Schema from "effect/Schema"
 import { Failure } from "../failure.ts"
 import { type Answer, concurrency, gather } from "../gather.ts"
-import { some } from "../layout.ts"
+import { bytes, duration, listNames, padEnd, type Screen, wrap } from "../layout.ts"
 import * as Output from "../output.ts"
-import { noteSilent } from "../problems.ts"
+import { warnIfIncomplete } from "../problems.ts"
 import { send, toFailure } from "../request.ts"
-import { showStored, Stored } from "../storedEntity.ts"
 import * as Targets from "../targets.ts"
 
 /**
@@ -22,6 +21,49 @@ const Location = Schema.Union([
   Schema.Struct({ types: Schema.Array(Schema.String) }),
   Schema.Null
 ])
+
+/**
+ * The answer of the lookup `stored-entity:TYPE`: what the entity store knows about a durable entity. It includes no
+ * data of the application. Times are Unix times in milliseconds, by the asked node's clock.
+ */
+const Stored = Schema.Union([
+  Schema.Struct({
+    status: Schema.Literal("Stored"),
+    version: Schema.Int,
+    /** The bytes of the state and the timers. */
+    size: Schema.Int,
+    nextTimerAt: Schema.NullOr(Schema.Finite),
+    readAt: Schema.Finite
+  }),
+  Schema.Struct({ status: Schema.Literals(["Empty", "StoreUnavailable"]) })
+])
+
+type Stored = typeof Stored.Type
+
+const showTimer = (at: number | null, now: number, { paint }: Screen): string => {
+  if (at === null) return paint("dim", "none")
+  // A negative value stands for a timer that was set without a time, and so is due immediately.
+  if (at < 0) return "due"
+  const distance = at > now ? `in ${duration(at - now)}` : paint("yellow", `due ${duration(now - at)} ago`)
+  // The Swedish locale formats a date like ISO 8601, for example `2025-03-01 14:05:00`.
+  return `${distance}  ${paint("dim", new Date(at).toLocaleString("sv-SE"))}`
+}
+
+const showStored = (stored: Stored, screen: Screen): Array<string> => {
+  const fact = (label: string, value: string) => `  ${screen.paint("dim", padEnd(label, 10))}  ${value}`
+  switch (stored.status) {
+    case "Stored":
+      return [
+        fact("Version", String(stored.version)),
+        fact("Size", bytes(stored.size)),
+        fact("Next timer", showTimer(stored.nextTimerAt, stored.readAt, screen))
+      ]
+    case "Empty":
+      return wrap(screen, "  ", "Nothing is stored: the entity has never changed, or has deleted itself.")
+    case "StoreUnavailable":
+      return []
+  }
+}
 
 interface Place {
   readonly entity: string
@@ -37,7 +79,7 @@ interface Place {
 
 const show: Output.View<Place> = ({ entity, group, nodes, shard, stored }, screen) => {
   const { paint } = screen
-  const host = nodes.length === 0 ? "no node" : paint(["bold", "green"], some(nodes))
+  const host = nodes.length === 0 ? "no node" : paint(["bold", "green"], listNames(nodes))
   return [
     `${paint("bold", entity)} belongs to ${host}  ${paint("dim", `shard ${shard} of the group ${group}`)}`,
     ...stored === undefined ? [] : showStored(stored, screen)
@@ -55,7 +97,7 @@ const unknownType = (entity: string, types: ReadonlyArray<string>) =>
     error: `None of the asked nodes knows the type of ${entity}.`,
     remedy: types.length === 0
       ? "Ask a node that runs GossipCluster and has the layer of this entity."
-      : `Use one of these types: ${some(types, 20)}. Or ask a node that has the layer of this entity.`
+      : `Use one of these types: ${listNames(types, 20)}. Or ask a node that has the layer of this entity.`
   })
 
 const noHost = new Failure({
@@ -74,7 +116,7 @@ const noReader = (hosts: ReadonlyArray<string>) =>
   new Failure({
     reason: "Problem",
     error: "None of the asked nodes hosts this type, so the version, the size and the next timer are unknown.",
-    remedy: `Add --url for one of these nodes: ${some(hosts)}.`
+    remedy: `Add --url for one of these nodes: ${listNames(hosts)}.`
   })
 
 const pathOf = (lookup: string, key: string) => `/lookup/${encodeURIComponent(lookup)}?${new URLSearchParams({ key })}`
@@ -117,7 +159,7 @@ export const where = Command.make(
     yield* Output.print({ ...place, ...stored && { stored } }, show)
 
     if (stored?.status === "StoreUnavailable") return yield* storeUnavailable
-    if (nodes.length === 0) return yield* Effect.andThen(noteSilent(overview), noHost)
+    if (nodes.length === 0) return yield* Effect.andThen(warnIfIncomplete(overview), noHost)
     const hosts = overview.reports.filter(hostsType).map(({ document }) => document.name)
     if (readers.length === 0 && hosts.length > 0) return yield* noReader(hosts)
   }, Output.reportFailure)

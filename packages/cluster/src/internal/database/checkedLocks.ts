@@ -113,7 +113,9 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
     holds,
     release,
     /** Starts the checks, which are also the runner's heartbeat. */
-    start: (address: RunnerAddress) => Effect.sync(() => void (own = address)),
+    start: (address: RunnerAddress) => Effect.sync(() => {
+      own = address
+    }),
     acquire: Effect.fnUntraced(function*(address: RunnerAddress, shards: Iterable<ShardId>) {
       const asked = [...shards]
       // Wait for the previous request here, where a timeout can still interrupt the call. Otherwise, requests would
@@ -136,7 +138,8 @@ export const make = Effect.fnUntraced(function*(storage: RunnerStorage["Service"
         yield* Effect.timeoutOption(Fiber.await(answer), interval / 2)
       }
       const hasLostOne = grantsOf(asked).some(({ shard }) => !holds(shard))
-      if (asked.length === 0 ? now() < availableUntil : !hasLostOne) return asked.filter(holds)
+      const isConfirmed = asked.length === 0 ? now() < availableUntil : !hasLostOne
+      if (isConfirmed) return asked.filter(holds)
       // Give up all locks and fail, because Effect Cluster then stops all entities immediately. If the shard were only
       // left out of the result, its entities could run for 15 more seconds.
       expire(grants.values())

@@ -2,9 +2,10 @@
  * A `RunnerStorage` in which a database decides who is a runner, and grants the locks. Gossip only makes the runners
  * notice changes sooner.
  *
- * All runners must have the same number of shards. Each runner stores its number in its row, as a **mark** such as
- * `shard-count:300`. A runner with another number is a **rival**: see `shardCount.ts`.
+ * All runners must have the same number of shards. Each runner stores its number in its row, as a **label** such as
+ * `shard-count:300`. Different numbers are a **conflict**: see `shardCount.ts`.
  */
+import { Membership } from "@effect-gossip/core/membership/Membership"
 import { PersistenceError } from "effect/cluster/ClusterError"
 import * as Runner from "effect/cluster/Runner"
 import type { RunnerAddress } from "effect/cluster/RunnerAddress"
@@ -14,12 +15,13 @@ import * as Effect from "effect/Effect"
 import * as Equal from "effect/Equal"
 import * as Fiber from "effect/Fiber"
 import * as Random from "effect/Random"
-import { HoldsLock } from "../locks/holdsLock.ts"
-import { lockError, LockTimeout } from "../locks/locks.ts"
+import * as Stream from "effect/Stream"
+import { HoldsLock, lockError, LockTimeout } from "../locks/locks.ts"
+import { RunnerInfo } from "../runner/runnerInfo.ts"
 import * as ShardCount from "../runner/shardCount.ts"
 import * as Admission from "./admission.ts"
 import * as CheckedLocks from "./checkedLocks.ts"
-import * as RunnerList from "./runnerList.ts"
+import { poll } from "./polling.ts"
 import type { Times } from "./times.ts"
 
 interface Options extends Times {
@@ -29,18 +31,54 @@ interface Options extends Times {
 
 type Rows = Effect.Success<RunnerStorage["Service"]["getRunners"]>
 
-/** Copies a runner with other groups. The row of a runner has no field for the mark, so it is stored as a group. */
+/** Copies a runner with other groups. The row of a runner has no field for the label, so it is stored as a group. */
 const withGroups = ({ address, weight }: Runner.Runner, groups: ReadonlyArray<string>) =>
   Runner.make({ address, weight, groups })
 
-const withoutMarks = (rows: Rows): Rows =>
+const withoutLabels = (rows: Rows): Rows =>
   rows.map((
     [runner, isHealthy]
-  ) => [withGroups(runner, runner.groups.filter((name) => !ShardCount.isMark(name))), isHealthy])
+  ) => [withGroups(runner, runner.groups.filter((name) => !ShardCount.isLabel(name))), isHealthy])
+
+type Query = RunnerStorage["Service"]["getRunners"]
+
+/** A query on a broken connection must not block the next queries. */
+const queryTimeout = "10 seconds"
+
+/**
+ * Keeps a cached copy of the database's list of runners. Effect Cluster cannot be notified of a change, so it reads
+ * this copy often. Gossip never changes the list itself: a membership event about a runner only causes an early query.
+ *
+ * @param interval the time between two regular queries, in milliseconds
+ */
+const makeRunnerList = Effect.fnUntraced(function*(query: Query, interval: number) {
+  const membership = yield* Membership
+  const info = yield* RunnerInfo
+  let queries = 0
+  let latest: { readonly number: number; readonly runners: Effect.Success<Query> } | undefined
+
+  const reload = Effect.gen(function*() {
+    queries++
+    const number = queries
+    const runners = yield* query
+    if (latest === undefined || latest.number < number) latest = { number, runners }
+    return latest.runners
+  })
+
+  const { runSoon } = yield* poll(Effect.asVoid(Effect.timeout(reload, queryTimeout)), interval)
+  yield* membership.changes.pipe(
+    Stream.filter((event) => event._tag !== "Conflict" && info.of(event.member)._tag === "Some"),
+    Stream.runForEach(() => runSoon),
+    Effect.ignore,
+    Effect.forkScoped
+  )
+
+  return { reload, get: Effect.suspend(() => latest === undefined ? reload : Effect.succeed(latest.runners)) }
+})
 
 export const make = Effect.fnUntraced(function*(database: RunnerStorage["Service"], options: Options) {
   const count = yield* ShardCount.make
-  const list = yield* RunnerList.make(database.getRunners, options.listInterval)
+  const list = yield* makeRunnerList(database.getRunners, options.listInterval)
   const awaitAdmission = yield* Admission.make(list.get, options.recoveryTime)
   const { holds, start, ...locks } = yield* CheckedLocks.make(database, options)
   const scope = yield* Effect.scope
@@ -48,23 +86,25 @@ export const make = Effect.fnUntraced(function*(database: RunnerStorage["Service
   let hasLostLocks = false
 
   const isOwn = ([{ address }]: Rows[number]) => Equal.equals(address, own)
-  const rivalsIn = (rows: Rows) =>
+  const conflictsIn = (rows: Rows) =>
     rows.filter((row) => !isOwn(row)).flatMap(([{ address, groups }]) =>
-      groups.filter(count.isRival).map((mark) => [mark, address.host] as const)
+      groups.filter(count.isConflicting).map((label) => [label, address.host] as const)
     )
 
   /**
-   * Reloads the list of runners, and clears `hasLostLocks` if it has no rival. The cached list is not enough, because a
-   * rival may have registered during an outage.
+   * Reloads the list of runners, and clears `hasLostLocks` if it has no conflict. The cached list is not enough,
+   * because a conflicting runner may have registered during an outage.
    */
-  const lookForRivals = Effect.map(list.reload, (rows) => hasLostLocks = rivalsIn(rows).length > 0)
+  const checkForConflicts = Effect.map(list.reload, (rows) => {
+    hasLostLocks = conflictsIn(rows).length > 0
+  })
 
   /**
-   * Fails if there is a rival, and unregisters this runner first. Two rivals can do this at the same time, so each then
-   * pauses for a random time. After the failure, Effect Cluster registers its runner again.
+   * Fails if there is a conflict, and unregisters this runner first. Two runners can do this at the same time, so each
+   * then pauses for a random time. After the failure, Effect Cluster registers its runner again.
    */
-  const stepBackFromRivals = Effect.fnUntraced(function*(address: RunnerAddress, rows: Rows) {
-    if (yield* count.admits(rivalsIn(rows))) return
+  const unregisterOnConflict = Effect.fnUntraced(function*(address: RunnerAddress, rows: Rows) {
+    if (yield* count.checkCompatibility(conflictsIn(rows))) return
     if (rows.some(isOwn)) {
       yield* Effect.andThen(database.unregister(address), list.reload)
       yield* Effect.sleep(yield* Random.nextIntBetween(0, options.listInterval))
@@ -76,30 +116,32 @@ export const make = Effect.fnUntraced(function*(database: RunnerStorage["Service
   // the other members read the database.
   const storage = RunnerStorage.of({
     ...locks,
-    // If this runner has lost its locks and a rival exists, omit its own row, so that Effect Cluster registers it
-    // again. A rival can start while a runner is frozen, and the runner's next heartbeat revives its row.
+    // If this runner has lost its locks and a conflict exists, omit its own row, so that Effect Cluster registers it
+    // again. A conflicting runner can start while a runner is frozen, and the runner's next heartbeat revives its row.
     getRunners: Effect.map(
       list.get,
-      (rows) => withoutMarks(hasLostLocks && rivalsIn(rows).length > 0 ? rows.filter((row) => !isOwn(row)) : rows)
+      (rows) => withoutLabels(hasLostLocks && conflictsIn(rows).length > 0 ? rows.filter((row) => !isOwn(row)) : rows)
     ),
     acquire: Effect.fnUntraced(function*(address, shards) {
       // Run the query in a separate fiber, so that a slow query continues after the timeout of this call.
-      if (hasLostLocks) yield* Fiber.await(yield* Effect.forkIn(lookForRivals, scope))
+      if (hasLostLocks) yield* Fiber.await(yield* Effect.forkIn(checkForConflicts, scope))
       return hasLostLocks || count.isBlocked() ? [] : yield* locks.acquire(address, shards)
     }),
     refresh: (address, shards) =>
       locks.refresh(address, shards).pipe(
-        Effect.tapError(() => Effect.sync(() => hasLostLocks = true)),
+        Effect.tapError(() => Effect.sync(() => {
+          hasLostLocks = true
+        })),
         Effect.map((kept) => count.isBlocked() ? [] : kept)
       ),
     register: Effect.fnUntraced(function*(runner, isHealthy) {
       yield* count.start
       if (options.isMixed !== true) yield* awaitAdmission(runner.address)
       own = runner.address
-      yield* stepBackFromRivals(own, yield* list.get)
+      yield* unregisterOnConflict(own, yield* list.get)
       yield* start(own)
-      const machineId = yield* database.register(withGroups(runner, [...runner.groups, count.mark]), isHealthy)
-      yield* stepBackFromRivals(own, yield* list.reload)
+      const machineId = yield* database.register(withGroups(runner, [...runner.groups, count.label]), isHealthy)
+      yield* unregisterOnConflict(own, yield* list.reload)
       yield* PersistenceError.refail(count.announce(runner))
       hasLostLocks = false
       return machineId

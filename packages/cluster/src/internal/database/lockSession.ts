@@ -43,11 +43,11 @@ export const make = Effect.fnUntraced(function*(pooled: Connection, times: Advis
   let aliveAt = now()
   let isInterrupted = false
 
-  const failIfSilent = (sentAt: number): Effect.Effect<never, SqlError> =>
+  const failOnTimeout = (sentAt: number): Effect.Effect<never, SqlError> =>
     Effect.suspend(() => {
       const left = Math.max(aliveAt + times.lockTimeout, sentAt + times.checkInterval) - now()
       return left > 0
-        ? Effect.delay(failIfSilent(sentAt), left)
+        ? Effect.delay(failOnTimeout(sentAt), left)
         : Effect.andThen(fail(`the database has not answered for ${times.lockTimeout} ms`), Deferred.await(failure))
     })
 
@@ -56,10 +56,12 @@ export const make = Effect.fnUntraced(function*(pooled: Connection, times: Advis
     if (Deferred.isDoneUnsafe(failure)) return yield* Deferred.await(failure)
     const sentAt = now()
     const fiber = yield* statement.pipe(
-      Effect.onInterrupt(() => Effect.sync(() => isInterrupted = true)),
+      Effect.onInterrupt(() => Effect.sync(() => {
+        isInterrupted = true
+      })),
       Effect.forkIn(scope, { startImmediately: true })
     )
-    const answer = yield* Effect.raceAllFirst([Fiber.join(fiber), Deferred.await(failure), failIfSilent(sentAt)])
+    const answer = yield* Effect.raceAllFirst([Fiber.join(fiber), Deferred.await(failure), failOnTimeout(sentAt)])
     aliveAt = Math.max(aliveAt, sentAt)
     return answer
   }, Effect.tapError((error) => Deferred.fail(failure, error)))

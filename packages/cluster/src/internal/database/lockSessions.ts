@@ -37,12 +37,11 @@ const sharedError = LockSession.sessionError(`${SharedSessions.problem}. ${Share
 /** Returns a client that always reserves the same connection. */
 const reserving = (sql: SqlClient, connection: Connection): SqlClient =>
   new Proxy(sql, {
-    get: (target, key, client) =>
-      key === "reserve"
-        ? Effect.succeed(connection)
-        : key === "withoutTransforms"
-        ? () => client
-        : Reflect.get(target, key)
+    get: (target, key, client) => {
+      if (key === "reserve") return Effect.succeed(connection)
+      if (key === "withoutTransforms") return () => client
+      return Reflect.get(target, key)
+    }
   })
 
 export const make = Effect.fnUntraced(function*(sql: SqlClient, times: AdvisoryTimes) {
@@ -105,7 +104,8 @@ export const make = Effect.fnUntraced(function*(sql: SqlClient, times: AdvisoryT
     if (!latest.hasFailed()) return latest
     yield* Effect.sleep(triedAt + reopenPause - now())
     triedAt = now()
-    return latest = yield* start(Effect.timeout(Effect.tap(sql.reserve, refuseIfShared), times.sessionTimeout))
+    latest = yield* start(Effect.timeout(Effect.tap(sql.reserve, refuseIfShared), times.sessionTimeout))
+    return latest
   })
 
   return {

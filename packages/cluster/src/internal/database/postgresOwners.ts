@@ -39,7 +39,7 @@ export const make = (id: string, sessionTimeout: number, now: () => number) => {
    * Returns an SQL condition for rows from a former server. With `hasExpired`, it selects the rows whose owner must
    * have stopped its entities by now. Without it, it selects those whose owner may still run them.
    */
-  const isFormer = (hasExpired: boolean) => {
+  const fromFormerServer = (hasExpired: boolean) => {
     const known = Math.max(0, Math.floor(now() - primary.since))
     const waited = `CASE WHEN ${SharedSessions.server} = '${primary.server}' THEN ${known} ELSE 0 END`
     return `CASE WHEN ${isRecord} AND ${server} <> ${SharedSessions.server}
@@ -66,11 +66,11 @@ export const make = (id: string, sessionTimeout: number, now: () => number) => {
         WHERE locktype = 'advisory' AND granted AND pid = ${session.pid}
           AND classid = ${namespace >>> 0} AND objsubid = 2 AND objid IN (${keys.join()})
       ON CONFLICT (shard_id) DO UPDATE SET address = excluded.address, acquired_at = excluded.acquired_at
-        WHERE ${owner} = '${id}' OR NOT ${isFormer(false)}
+        WHERE ${owner} = '${id}' OR NOT ${fromFormerServer(false)}
       RETURNING substr(shard_id, ${prefix.length + 1})`,
     deleteOwn: deleteWhere(`${isRecord} AND ${owner} = '${id}'`),
-    deleteExpired: () => deleteWhere(isFormer(true)),
+    deleteExpired: () => deleteWhere(fromFormerServer(true)),
     /** Returns an SQL condition that is true if no owner from a former server can still be running entities. */
-    isSettled: () => `NOT EXISTS (SELECT FROM cluster_locks WHERE ${isFormer(false)})`
+    noFormerOwner: () => `NOT EXISTS (SELECT FROM cluster_locks WHERE ${fromFormerServer(false)})`
   }
 }

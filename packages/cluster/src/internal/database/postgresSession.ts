@@ -6,7 +6,7 @@
  * process dies, or when the session is idle for too long. The next process that reads the list of runners then deletes
  * the runner's row. No runner ends the session of another, and the application's connections are not changed.
  */
-import { warnOnceOfEffect } from "@effect-gossip/core/internal"
+import { warnOnceOfEffectChange } from "@effect-gossip/core/internal"
 import { PersistenceError } from "effect/cluster/ClusterError"
 import type { MachineId } from "effect/cluster/MachineId"
 import { RunnerStorage } from "effect/cluster/RunnerStorage"
@@ -40,11 +40,11 @@ const markRow = (machineId: MachineId) =>
   `UPDATE cluster_runners SET runner = (runner::jsonb || ${marker})::text WHERE machine_id = ${machineId}`
 
 /**
- * Deletes the rows of runners whose lock is free, but only if the condition `isSettled` holds. After a failover, no
+ * Deletes the rows of runners whose lock is free, but only if the condition `noFormerOwner` holds. After a failover, no
  * runner has its lock, and this condition gives the runners the time to take it again.
  */
-const deleteEnded = (isSettled: string) => `DELETE FROM cluster_runners
-  WHERE CASE WHEN runner::jsonb @> ${marker} AND ${isSettled} THEN pg_try_advisory_xact_lock(${namespace}, machine_id) END`
+const deleteEnded = (noFormerOwner: string) => `DELETE FROM cluster_runners
+  WHERE CASE WHEN runner::jsonb @> ${marker} AND ${noFormerOwner} THEN pg_try_advisory_xact_lock(${namespace}, machine_id) END`
 
 /** No runner holds this shard, because shard numbers start at 1. */
 const noShard = ShardId.make("default", 0)
@@ -64,7 +64,7 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
   const claims = new WeakMap<Session, MachineId>()
   let hasUnregistered = false
   let verifiedAt = -Infinity
-  const warn = warnOnceOfEffect("the keys or the session of its advisory locks, so this runner gets no shards")
+  const warn = warnOnceOfEffectChange("the keys or the session of its advisory locks, so this runner gets no shards")
 
   /**
    * Runs an operation of a session, and fails the session if the operation fails. Effect's storage of that session
@@ -158,13 +158,17 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
   const sweep = Effect.gen(function*() {
     const session = sessions.latest()
     const [server, backend] = (yield* sql.unsafe(
-      `WITH runners AS (${deleteEnded(owners.isSettled())}), owners AS (${owners.deleteExpired()})
+      `WITH runners AS (${deleteEnded(owners.noFormerOwner())}), owners AS (${owners.deleteExpired()})
       SELECT ${SharedSessions.server}, ${SharedSessions.backend}`
     ).valuesUnprepared)[0]!
     owners.notePrimary(String(server))
     // This query has used the pool, so it can only have run in the lock session if a pooler shares sessions. `verify`
     // can miss this, because an idle pooler gives all connections the same session.
     if (backend === session.backend) yield* session.failAsShared
+  })
+
+  const noteUnregistered = Effect.sync(() => {
+    hasUnregistered = true
   })
 
   return RunnerStorage.of({
@@ -175,10 +179,11 @@ export const make = Effect.fnUntraced(function*(times: AdvisoryTimes) {
     releaseAll,
     // Ignore a failure of the sweep, so that a client without the right to write can still read the list.
     getRunners: sweep.pipe(Effect.ignore, Effect.withTracerEnabled(false), Effect.andThen(table.getRunners)),
-    unregister: (address) => Effect.andThen(Effect.sync(() => hasUnregistered = true), table.unregister(address)),
+    unregister: (address) => Effect.andThen(noteUnregistered, table.unregister(address)),
     register: Effect.fnUntraced(function*(runner, isHealthy) {
       yield* PersistenceError.refail(sessions.assertUnshared)
-      const machineId = registered = yield* table.register(runner, isHealthy)
+      const machineId = yield* table.register(runner, isHealthy)
+      registered = machineId
       hasUnregistered = false
       claims.delete(sessions.latest())
       // if the session has ended, the next refresh takes the lock

@@ -1,13 +1,21 @@
-/** Checks the application's `SqlClient` before the first lock or migration, and chooses the kind of locks. */
+/**
+ * Checks the application's `SqlClient` before the first lock or migration, and chooses the kind of locks. It also
+ * provides the message storage that uses this client.
+ */
 import { InvalidOption } from "@effect-gossip/core/Gossip"
 import { fail, PostgresFailover } from "@effect-gossip/core/internal"
+import * as MessageStorage from "effect/cluster/MessageStorage"
 import { ShardingConfig } from "effect/cluster/ShardingConfig"
+import * as Snowflake from "effect/cluster/Snowflake"
+import * as SqlMessageStorage from "effect/cluster/SqlMessageStorage"
 import * as Context from "effect/Context"
+import * as Digest from "effect/crypto/Digest"
 import * as Duration from "effect/Duration"
 import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import { SqlClient } from "effect/sql/SqlClient"
+import { isSqlError } from "effect/sql/SqlError"
 import { lockTimes } from "../locks/locks.ts"
 import * as SharedSessions from "./sharedSessions.ts"
 import * as Times from "./times.ts"
@@ -44,7 +52,7 @@ const make = Effect.fnUntraced(function*(lockTimeout: Duration.Input | undefined
       "the SqlClient has only one connection, and the shard locks keep it. Use a pool with maxConnections of 2 or more"
     )
   }
-  const sql = yield* PostgresFailover.make(client, { patience: advisory.checkInterval })
+  const sql = yield* PostgresFailover.make(client, { probeTimeout: advisory.checkInterval })
   if (config.shardLockDisableAdvisory) return { sql }
   // An unreachable database is a defect here, as it is in Effect's own storages.
   const areShared = Effect.flatMap(sql.reserve, (first) => SharedSessions.areShared(sql, first))
@@ -55,3 +63,19 @@ const make = Effect.fnUntraced(function*(lockTimeout: Duration.Input | undefined
 })
 
 export const layer = (lockTimeout?: Duration.Input) => Layer.effect(SqlDatabase, make(lockTimeout))
+
+const makeMessages = Effect.gen(function*() {
+  const application = yield* SqlClient
+  const encoded = yield* Effect.provideService(SqlMessageStorage.makeEncoded(), SqlClient, (yield* SqlDatabase).sql)
+  return yield* MessageStorage.makeEncoded({
+    ...encoded,
+    // Use the application's client, because handlers run in this transaction, and can start nested ones with that
+    // client.
+    withTransaction: (effect) => Effect.catchIf(application.withTransaction(effect), isSqlError, Effect.die)
+  })
+})
+
+/** Effect's `SqlMessageStorage`, on the client of `SqlDatabase`, which survives a failover of PostgreSQL. */
+export const layerMessages = Layer.effect(MessageStorage.MessageStorage, makeMessages).pipe(
+  Layer.provide([Snowflake.layerGenerator, Digest.layerWebCrypto])
+)

@@ -30,9 +30,9 @@ import { fail } from "./answers.ts"
 import type { CallId } from "./callIds.ts"
 import type { Definition } from "./definition.ts"
 import type { Change } from "./draft.ts"
-import { elapsed } from "./elapsed.ts"
 import { StoreUnavailable, TooLarge } from "./errors.ts"
 import { readPart } from "./format.ts"
+import { monotonicNow } from "./monotonicNow.ts"
 import { exceeds, maxIdSize, sizeOf, typeOf } from "./names.ts"
 import { RecentCalls } from "./recentCalls.ts"
 import * as Row from "./row.ts"
@@ -99,12 +99,12 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
     return yield* fail(new TooLarge({ entity: key.slice(0, 100), part: "id", size: sizeOf(key), limit: maxIdSize }))
   }
 
-  const askedAt = elapsed(clock)
+  const askedAt = monotonicNow(clock)
   const claimed = yield* store.claim({ key, type: typeOf(key), keepFor: Math.ceil(2 * callRetention) }, timeout)
-  const answeredAt = elapsed(clock)
+  const answeredAt = monotonicNow(clock)
   /** The current time of the store's clock lies between `earliestNow()` and `latestNow()`. */
-  const earliestNow = () => claimed.now + elapsed(clock) - answeredAt
-  const latestNow = () => claimed.now + elapsed(clock) - askedAt
+  const earliestNow = () => claimed.now + monotonicNow(clock) - answeredAt
+  const latestNow = () => claimed.now + monotonicNow(clock) - askedAt
 
   const calls = yield* readPart(key, "row", () => new RecentCalls(claimed.calls))
   const turns = new Turns()
@@ -175,7 +175,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
   }
 
   const submit = (): void => {
-    submittedAt = elapsed(clock)
+    submittedAt = monotonicNow(clock)
     store.writes.submit({
       key,
       timeout,
@@ -190,7 +190,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
     if (isLost()) return
     current = change?.row ?? current
     version++
-    usedAt = elapsed(clock)
+    usedAt = monotonicNow(clock)
     if (call !== undefined) calls.add(call.id, call.reply, Math.ceil(latestNow() + 2 * callRetention))
 
     const isFirst = groups.length === 0
@@ -217,7 +217,8 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
   /** Returns an effect that waits until all changes up to now are stored. */
   const gate = (): Effect.Effect<void, PersistenceError> => {
     const newest = groups.at(-1)
-    return isLost() ? repeat : newest === undefined ? Effect.void : Deferred.await(newest.isStored)
+    if (isLost()) return repeat
+    return newest === undefined ? Effect.void : Deferred.await(newest.isStored)
   }
 
   /**
@@ -243,7 +244,10 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
   const commits = (): Stream.Stream<Change<S>> => Stream.unwrap(Effect.gen(function*() {
     const queue = yield* Queue.sliding<Change<S>>(16)
     yield* Effect.acquireRelease(
-      Effect.sync(() => listeners.add(queue) && Queue.offerUnsafe(queue, { row: stored, events: [] })),
+      Effect.sync(() => {
+        listeners.add(queue)
+        Queue.offerUnsafe(queue, { row: stored, events: [] })
+      }),
       () => Effect.sync(() => listeners.delete(queue))
     )
     return Stream.fromQueue(queue)
@@ -271,7 +275,7 @@ export const make = Effect.fnUntraced(function*<S, T, E>(
      * entity then needs a new claim before its next write.
      */
     isExpiring: () =>
-      Row.isEmpty(current) && !turns.isTaken && groups.length === 0 && elapsed(clock) - usedAt > callRetention
+      Row.isEmpty(current) && !turns.isTaken && groups.length === 0 && monotonicNow(clock) - usedAt > callRetention
   }
 })
 

@@ -20,7 +20,7 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Latch from "effect/Latch"
 import { EntityStoreError } from "../../EntityStore.ts"
-import { elapsed } from "./elapsed.ts"
+import { monotonicNow } from "./monotonicNow.ts"
 
 export interface Job<I, O> {
   /** The key of the entity. */
@@ -40,7 +40,7 @@ export interface Batches<I, O> {
    * Returns whether the store is failing, or a job has waited for longer than `mainTimeout`. The jobs in the lane
    * `blocked` do not count.
    */
-  readonly isBehind: () => boolean
+  readonly isSlowOrFailing: () => boolean
 }
 
 interface Options<I, O> {
@@ -135,7 +135,9 @@ export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
    * Returns the timeout of a lane's next attempt. It grows with `latency`, so that a slow database gets enough time.
    */
   const timeoutOf = (lane: Lane) => {
-    const least = lane === retries ? 0 : lane === main ? mainTimeout : mainTimeout * 2 ** (lane.failures + 1)
+    let least = 0
+    if (lane === main) least = mainTimeout
+    if (lane === blocked) least = mainTimeout * 2 ** (lane.failures + 1)
     return Math.min(Math.max(least, retryTimeout + 4 * latency), maxTimeout)
   }
 
@@ -154,7 +156,8 @@ export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
     }
     // If the store works, a locked row has caused the failure. So try the next jobs without a pause.
     if (lane === retries && isWorking()) return
-    if (lane.failures++ === 0 && lane === main) {
+    lane.failures++
+    if (lane.failures === 1 && lane === main) {
       yield* Effect.logWarning("the entity store has failed, so calls wait", cause)
     }
     yield* Effect.sleep(pause(lane.failures))
@@ -166,7 +169,7 @@ export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
     yield* Effect.yieldNow
     const batch = nextBatch(lane)
     if (batch.length === 0) return
-    const startedAt = elapsed(clock)
+    const startedAt = monotonicNow(clock)
     const wasWorking = isWorking()
     // Limit the attempt by the latest deadline of all jobs, and not by the earliest. Under load, some job is always
     // near its deadline. If that ended the attempt, no attempt would succeed after an outage.
@@ -174,7 +177,7 @@ export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
     const exit = yield* Effect.exit(Effect.timeout(Effect.suspend(() => run(batch.map(({ input }) => input))), limit))
     if (Exit.isSuccess(exit)) {
       if (!isWorking()) yield* Effect.logInfo("the entity store answers again")
-      latency = elapsed(clock) - startedAt
+      latency = monotonicNow(clock) - startedAt
       for (const each of isWorking() ? [lane] : lanes) {
         each.failures = 0
         // If the store is slow, make the batches large enough to empty the lane within `mainTimeout`.
@@ -197,7 +200,7 @@ export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
 
   const dropExpired = (lane: Lane) =>
     Effect.sync(() => {
-      const now = elapsed(clock)
+      const now = monotonicNow(clock)
       for (const [job, since] of lane.open) if (now - since >= job.timeout && end(lane, job)) job.onTimeout()
     })
 
@@ -208,16 +211,16 @@ export const make = Effect.fnUntraced(function*<I, O>(options: Options<I, O>) {
 
   const isLate = ({ open }: Lane) => {
     const [oldest = Infinity] = open.values()
-    return elapsed(clock) - oldest > mainTimeout
+    return monotonicNow(clock) - oldest > mainTimeout
   }
 
   const batches: Batches<I, O> = {
     submit: (job) => {
-      const now = elapsed(clock)
+      const now = monotonicNow(clock)
       lastDeadline = Math.max(lastDeadline, now + job.timeout)
       add(blockedKeys.has(job.key) ? blocked : main, job, now)
     },
-    isBehind: () => !isWorking() || isLate(main) || isLate(retries)
+    isSlowOrFailing: () => !isWorking() || isLate(main) || isLate(retries)
   }
   return batches
 })

@@ -19,8 +19,8 @@ import { type Activation, type Lookup, repeat } from "./activation.ts"
 import { fail, isAnswer, reasonIn } from "./answers.ts"
 import * as CallIds from "./callIds.ts"
 import { type Change, Draft } from "./draft.ts"
-import { elapsed } from "./elapsed.ts"
 import * as Errors from "./errors.ts"
+import { monotonicNow } from "./monotonicNow.ts"
 import { CurrentOrigin, noOrigin, type Run, selfCall } from "./origin.ts"
 import * as Receipts from "./receipts.ts"
 import * as Requests from "./requests.ts"
@@ -81,7 +81,7 @@ const inTurn = <S, T, E>(
 }
 
 /** Waits until the running handler has ended, and until all changes are stored. */
-const settle = <S, T, E>(activation: Activation<S, T, E>) => inTurn(activation, Effect.sync(activation.gate))
+const awaitCommitted = <S, T, E>(activation: Activation<S, T, E>) => inTurn(activation, Effect.sync(activation.gate))
 
 /**
  * Fails a call that may have killed its runners. The entity is not loaded for this, because loading it may be what
@@ -95,7 +95,7 @@ export const refuseFatal = (entity: string, tag: string): Result =>
 
 /** Runs a handler that uses `Rpc.fork`. It takes no turn, and so cannot change the state. */
 export const runForked = <S, T, E>(activation: Activation<S, T, E>, handler: Result): Result =>
-  Effect.flatMap(Effect.exit(handler), (exit) => Effect.andThen(settle(activation), exit))
+  Effect.flatMap(Effect.exit(handler), (exit) => Effect.andThen(awaitCommitted(activation), exit))
 
 export const runStream = <S, T, E>(
   activation: Activation<S, T, E>,
@@ -103,9 +103,9 @@ export const runStream = <S, T, E>(
 ) => {
   const gated = stream.pipe(
     Stream.provideService(CurrentOrigin, noOrigin),
-    Stream.catch((error) => Stream.fromEffect(Effect.andThen(settle(activation), Effect.fail(error)))),
-    Stream.mapArrayEffect((elements) => Effect.as(settle(activation), elements)),
-    Stream.onEnd(settle(activation)),
+    Stream.catch((error) => Stream.fromEffect(Effect.andThen(awaitCommitted(activation), Effect.fail(error)))),
+    Stream.mapArrayEffect((elements) => Effect.as(awaitCommitted(activation), elements)),
+    Stream.onEnd(awaitCommitted(activation)),
     Stream.interruptWhen(activation.awaitLoss)
   )
   // Refuse a stream that a call handler opens to its own entity, because it would wait forever for the turn. The stream
@@ -144,7 +144,7 @@ export const make = <S, T, E>(activation: Activation<S, T, E>, editors: Editors<
       return yield* Effect.die(new Error(`a handler of ${entity} has returned a Deferred`))
     }
     if (!draft.isChanged) return { value, change: undefined }
-    if (host.uncommitted >= definition.maxUncommitted && store.writes.isBehind()) {
+    if (host.uncommitted >= definition.maxUncommitted && store.writes.isSlowOrFailing()) {
       // `Overloaded` promises that the call has changed nothing. For a repeat, report an unknown result instead,
       // because an earlier attempt can still arrive.
       return yield* fail(isRepeat ? new Errors.StoreUnavailable({ entity }) : new Errors.Overloaded({ entity }))
@@ -163,7 +163,7 @@ export const make = <S, T, E>(activation: Activation<S, T, E>, editors: Editors<
     function*(call: Call, id: CallIds.CallId | undefined, key?: string, lookup?: Lookup) {
       if (activation.isLost()) return yield* repeat
       if (id !== undefined) {
-        const age = (id.age ?? 0) + elapsed(clock) - call.arrivedAt
+        const age = (id.age ?? 0) + monotonicNow(clock) - call.arrivedAt
         const reply = age > definition.callRetention ? null : activation.calls.find(id)
         if (reply === null) return yield* fail(new Errors.CallExpired({ entity, kind: "Forgotten" }))
         if (reply !== undefined) return yield* replay(call, reply)

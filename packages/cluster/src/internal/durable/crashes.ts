@@ -10,7 +10,7 @@ import type { Clock } from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Fiber from "effect/Fiber"
 import * as Semaphore from "effect/Semaphore"
-import { elapsed } from "./elapsed.ts"
+import { monotonicNow } from "./monotonicNow.ts"
 import type { StoredTimer } from "./row.ts"
 
 /** Number of timers of one type that can run at once after their first unfinished attempt. */
@@ -23,7 +23,7 @@ const groupSize = 16
 export const make = (clock: Clock, hasShards: boolean) => {
   // `acquiredAt` (by shard) and `interruptedAt` are times of the monotonic clock.
   let acquiredAt = new Map<string, number>()
-  let interruptedAt = elapsed(clock)
+  let interruptedAt = monotonicNow(clock)
   /**
    * The semaphores of each entity type. `queue` lets only one timer of a type wait for `alone`, so the types take
    * turns.
@@ -34,7 +34,7 @@ export const make = (clock: Clock, hasShards: boolean) => {
   return {
     /** Records the shards that this runner has now. */
     onShards: (shards: ReadonlyArray<string>): void => {
-      const now = elapsed(clock)
+      const now = monotonicNow(clock)
       acquiredAt = new Map(shards.map((shard) => [shard, acquiredAt.get(shard) ?? now]))
     },
 
@@ -42,16 +42,18 @@ export const make = (clock: Clock, hasShards: boolean) => {
      * Records that an attempt has ended without a stored result, so that the timers that are due by now become
      * suspects. `onShards` is not enough for this, because a shard can leave and return between two of its calls.
      */
-    onInterrupt: (): void => void (interruptedAt = elapsed(clock)),
+    onInterrupt: (): void => {
+      interruptedAt = monotonicNow(clock)
+    },
 
     /** Selects from the timers of a newly claimed row those that were due before this runner got their shard. */
     suspectsOf: (shard: string, timers: ReadonlyArray<StoredTimer>): ReadonlyArray<StoredTimer> => {
       const now = clock.currentTimeMillisUnsafe()
-      const ownedFor = elapsed(clock) -
+      const ownedFor = monotonicNow(clock) -
         Math.max(interruptedAt, hasShards ? acquiredAt.get(shard) ?? Infinity : -Infinity)
       // An outbox timer is due immediately, and its `at` is the time of its creation. If that time is in the future,
       // another runner's clock has set it, so the timer is a suspect too.
-      return timers.filter(({ at, isOutbox }) => at < now - Math.max(ownedFor, 0) || isOutbox && at > now)
+      return timers.filter(({ at, isOutbox }) => at < now - Math.max(ownedFor, 0) || (isOutbox && at > now))
     },
 
     /**

@@ -5,14 +5,14 @@
 import type { KernelStatus } from "@effect-gossip/core/internal"
 import { Clock } from "effect/Clock"
 import * as Effect from "effect/Effect"
-import { elapsed } from "./elapsed.ts"
+import { monotonicNow } from "./monotonicNow.ts"
 import { typeOf, unescape } from "./names.ts"
 
 /** Returns the milliseconds until the next attempt: 1 s after the first failure, doubling up to 10 minutes. */
 export const pauseAfter = (failures: number): number => Math.min(1000 * 2 ** (failures - 1), 600_000)
 
 /** Number of failures after which the node reports a problem. */
-const patience = 3
+const failureThreshold = 3
 
 const maxEntries = 10_000
 
@@ -20,7 +20,7 @@ const maxEntries = 10_000
  * An entry is dropped this many milliseconds after its next attempt was due. If the timer has not failed again by then,
  * it is assumed to be cancelled, or to run on another runner.
  */
-const grace = 30_000
+const gracePeriod = 30_000
 
 export interface Failure {
   /** The key of the entity. */
@@ -36,19 +36,19 @@ export const make = Effect.fnUntraced(function*(node: { id: string; status: Kern
   const entries = new Map<string, Failure>()
 
   const prune = () => {
-    const now = elapsed(clock)
-    for (const [name, { nextAttempt }] of entries) if (nextAttempt + grace < now) entries.delete(name)
+    const now = monotonicNow(clock)
+    for (const [name, { nextAttempt }] of entries) if (nextAttempt + gracePeriod < now) entries.delete(name)
   }
 
   if (node !== undefined) {
     yield* node.status.addProblems({ kind: "TimersFail", severity: "Warning" }, () => {
       prune()
-      const failing = [...entries.values()].filter(({ failures }) => failures >= patience)
+      const failing = [...entries.values()].filter(({ failures }) => failures >= failureThreshold)
       return [...new Set(failing.map(({ key }) => unescape(typeOf(key))))].map((type) => ({
         nodes: [node.id],
         about: type,
-        message:
-          `Timers of ${type} have failed or not finished at least ${patience} times, and run again with growing pauses.`,
+        message: `Timers of ${type} have failed or not finished at least ${failureThreshold} times, ` +
+          "and run again with growing pauses.",
         remedy: "Find the entities and their errors in the log of this node."
       }))
     })
@@ -60,7 +60,7 @@ export const make = Effect.fnUntraced(function*(node: { id: string; status: Kern
       entries.delete(name)
       const [oldest] = entries.keys()
       if (oldest !== undefined && entries.size >= maxEntries) entries.delete(oldest)
-      entries.set(name, { key, failures, nextAttempt: elapsed(clock) + pause })
+      entries.set(name, { key, failures, nextAttempt: monotonicNow(clock) + pause })
     },
     delete: (name: string) => entries.delete(name)
   }

@@ -63,13 +63,15 @@ const gap = { _tag: "Gap", cursor: "" } as const
 const decodeStored = Schema.decodeSync(Schema.fromJsonString(Schema.NullOr(Versioned)))
 
 /** Repeats a call until it succeeds, unless another attempt cannot help. */
-const persist = <A, X, R>(call: Effect.Effect<A, X, R>): Effect.Effect<A, FollowError, R> =>
+const retryTransientErrors = <A, X, R>(call: Effect.Effect<A, X, R>): Effect.Effect<A, FollowError, R> =>
   Effect.catchCause(call, (cause) => {
     const error = Cause.squash(cause)
     const reason = reasonOf(error)
-    const isFinal = Cause.hasDies(cause) || error instanceof EntityNotAssignedToRunner ||
-      reason !== undefined && reason._tag !== "StoreUnavailable"
-    return isFinal ? Effect.failCause(cause as Cause.Cause<FollowError>) : Effect.delay(persist(call), retryInterval)
+    const hasPermanentReason = reason !== undefined && reason._tag !== "StoreUnavailable"
+    const isFinal = Cause.hasDies(cause) || error instanceof EntityNotAssignedToRunner || hasPermanentReason
+    return isFinal
+      ? Effect.failCause(cause as Cause.Cause<FollowError>)
+      : Effect.delay(retryTransientErrors(call), retryInterval)
   })
 
 const makeFeed = <S, T, E>(
@@ -154,18 +156,26 @@ const makeFeed = <S, T, E>(
     yield* notify
   })
 
+  const recordFailure = (cause: Cause.Cause<FollowError>) =>
+    Effect.sync(() => {
+      failure = cause
+    })
+
   const watch = Stream.runForEach(Stream.suspend(() => client[Watch._tag]()), onPage).pipe(
-    persist,
+    retryTransientErrors,
     Effect.andThen(Effect.sleep(retryInterval)),
     Effect.forever,
-    Effect.catchCause((cause) => Effect.andThen(Effect.sync(() => failure = cause), notify))
+    Effect.catchCause((cause) => Effect.andThen(recordFailure(cause), notify))
   )
 
   const read = (after: string | null) =>
-    Effect.tap(persist(client[Read._tag]({ after })), (page) => page === null ? Effect.void : remember(page))
+    Effect.tap(
+      retryTransientErrors(client[Read._tag]({ after })),
+      (page) => page === null ? Effect.void : remember(page)
+    )
 
   const snapshot = Effect.gen(function*() {
-    const { cursor, state: text } = yield* askForStart(persist(client[Snapshot._tag]()))
+    const { cursor, state: text } = yield* askForStart(retryTransientErrors(client[Snapshot._tag]()))
     if (cursor === "0") forget(cursor)
     const stored = yield* readPart(key, "state", () => decodeStored(text))
     const state = stored === null ? formats.initial() : (yield* formats.state.read(key, stored)).value
@@ -199,7 +209,7 @@ const makeFeed = <S, T, E>(
   /** Waits for the first updates of a new follower. Its cursor may be old or guessed, so the entity checks it. */
   const first = Effect.fnUntraced(function*(cursor: string, from: FollowOptions["from"]) {
     if (cursor !== "") {
-      const canStart = yield* askForStart(persist(client[CheckCursor._tag]({ cursor })))
+      const canStart = yield* askForStart(retryTransientErrors(client[CheckCursor._tag]({ cursor })))
       if (!canStart) return Arr.of(gap)
       // Drop the cache entry for the cursor "0", because it may lead to the events of a row that the store has removed.
       if (cursor === "0") forget(cursor)
@@ -271,7 +281,8 @@ export const makeStreams = <S, T, E>(entity: Internal, formats: Formats<S, T, E>
       return shared
     })
     return yield* Effect.acquireRelease(acquire, (shared) => {
-      if (--shared.followers > 0) return Effect.void
+      shared.followers--
+      if (shared.followers > 0) return Effect.void
       if (feeds.get(id) === shared) feeds.delete(id)
       return Fiber.interrupt(shared.fiber)
     })

@@ -31,8 +31,9 @@ export const readPart = <A>(entity: string, part: Unreadable["part"], read: () =
 
 /** Freezes arrays and plain objects deeply. Instances of classes are not frozen, because they can contain caches. */
 const freeze = <A>(value: A): A => {
-  const isPlain = Array.isArray(value) || Predicate.isObject(value) && Object.getPrototypeOf(value) === Object.prototype
-  if (isPlain) Object.values(Object.freeze(value) as object).forEach(freeze)
+  const isPlainObject = Predicate.isObject(value) && Object.getPrototypeOf(value) === Object.prototype
+  const canFreeze = Array.isArray(value) || isPlainObject
+  if (canFreeze) Object.values(Object.freeze(value) as object).forEach(freeze)
   return value
 }
 
@@ -41,7 +42,10 @@ export const copies = <A>(schema: Schema.Codec<A, unknown>, value: A): () => A =
   const codec = Schema.fromJsonString(Schema.toCodecJson(schema))
   const decode = Schema.decodeSync(codec)
   let text: string | undefined
-  return () => freeze(decode(text ??= Schema.encodeSync(codec)(value)))
+  return () => {
+    text ??= Schema.encodeSync(codec)(value)
+    return freeze(decode(text))
+  }
 }
 
 export const make = <A>(

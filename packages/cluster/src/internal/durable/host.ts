@@ -17,8 +17,8 @@ import type * as Scope from "effect/Scope"
 import * as Stream from "effect/Stream"
 import { EntityStore } from "../../EntityStore.ts"
 import { CurrentActivation } from "../entities/activation.ts"
-import { defaultBound, makeBound } from "../entities/capacity.ts"
-import { HoldsLock } from "../locks/holdsLock.ts"
+import { defaultEntityLimit, makeEntityLimit } from "../entities/capacity.ts"
+import { HoldsLock } from "../locks/locks.ts"
 import * as EntityMonitor from "../status/entityMonitor.ts"
 import * as OverdueTimers from "../status/overdueTimers.ts"
 import * as WatchedStore from "../status/watchedStore.ts"
@@ -27,10 +27,10 @@ import * as Activation from "./activation.ts"
 import { fatalHeader } from "./callIds.ts"
 import * as Calls from "./calls.ts"
 import * as Definition from "./definition.ts"
-import { elapsed } from "./elapsed.ts"
 import * as History from "./history.ts"
 import * as Listing from "./listing.ts"
 import type { LayerOptions, Options, State } from "./models.ts"
+import { monotonicNow } from "./monotonicNow.ts"
 import { idOf, keyOf } from "./names.ts"
 import { CurrentNode, isTestClient, makeWake, storedShard } from "./placement.ts"
 import * as Protocol from "./protocol.ts"
@@ -130,8 +130,10 @@ const register = Effect.fnUntraced(function*<S, T, E>(
   const clock = yield* Clock
   const { overdue, store, wakeups, watched } = yield* Shared
   const node = yield* CurrentNode
-  const bound = node ? yield* makeBound(node, entity.type, "it unloads idle ones early") : defaultBound
-  const residents = Residents.make(bound, (key) => monitor.traceLoad(key, load(host, wakeups, build, key)))
+  const entityLimit = node
+    ? yield* makeEntityLimit(node, entity.type, "it unloads idle ones early")
+    : defaultEntityLimit
+  const residents = Residents.make(entityLimit, (key) => monitor.traceLoad(key, load(host, wakeups, build, key)))
   const monitor: EntityMonitor.EntityMonitor = yield* EntityMonitor.make(entity.type, watched, overdue, residents.size)
   const observer = yield* ActionObserver
   const host: Activation.Host<S, T, E> = { definition, store, clock, monitor, observer, uncommitted: 0 }
@@ -162,7 +164,10 @@ const register = Effect.fnUntraced(function*<S, T, E>(
     if (current !== undefined) current.isDurable = true
     let hold: ReturnType<typeof residents.hold> | undefined
     yield* Effect.addFinalizer(() => hold?.release ?? Effect.void)
-    const get = Effect.suspend(() => (hold ??= residents.hold(keyOf(entity.type, address.entityId), context)).get)
+    const get = Effect.suspend(() => {
+      hold ??= residents.hold(keyOf(entity.type, address.entityId), context)
+      return hold.get
+    })
 
     const serveStream = (tag: string) => (request: Request) =>
       Stream.unwrap(Effect.map(get, ({ activation, handlers }) => {
@@ -173,7 +178,7 @@ const register = Effect.fnUntraced(function*<S, T, E>(
 
     const serveCall = (tag: string, codecs: Calls.Call["codecs"]) => (request: Request) => {
       if (fatalHeader in request.headers) return Calls.refuseFatal(keyOf(entity.type, address.entityId), tag)
-      const arrivedAt = elapsed(clock)
+      const arrivedAt = monotonicNow(clock)
       return Effect.flatMap(get, ({ activation, call, handlers }) => {
         const result = callHandler<Calls.Result>(handlers, tag, request)
         const { fork, uninterruptible } = Rpc.wrap({})(result)

@@ -37,7 +37,8 @@ export class Journal<S> {
       operation(draft)
       return [before, draft.value]
     })
-    return this.#draft = draft
+    this.#draft = draft
+    return draft
   }
 
   read(row: Row<S>): S {
@@ -67,7 +68,7 @@ export class Journal<S> {
     const json = (value: S) => Result.getOrElse(Result.try(() => toJson(value)), () => value)
     return this.#actual.some(([found, written], index) => {
       const [read, intended] = this.#entries[index]?.intended ?? [found, written]
-      if (read === found || read === intended && found === written) return false
+      if (read === found || (read === intended && found === written)) return false
       return overwrites([json(read), json(intended), json(found), json(written)])
     })
   }

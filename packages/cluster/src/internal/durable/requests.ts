@@ -72,5 +72,5 @@ export const make = (rpc: Rpc.Any) => {
 export const isSame = (first: string, second: string): boolean => {
   const [whole, required, schemas] = first.split(" ")
   const other = second.split(" ")
-  return whole === other[0] || required === other[1] && schemas !== other[2]
+  return whole === other[0] || (required === other[1] && schemas !== other[2])
 }

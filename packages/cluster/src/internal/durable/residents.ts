@@ -12,7 +12,7 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
 import { addFinalizer, Scope } from "effect/Scope"
-import type { Bound } from "../entities/capacity.ts"
+import type { EntityLimit } from "../entities/capacity.ts"
 import { type Activation, repeat } from "./activation.ts"
 
 interface Resident {
@@ -39,7 +39,7 @@ export interface Hold<A> {
 }
 
 export const make = <A extends Resident, R>(
-  { limit, onReached }: Bound,
+  { limit, onReached }: EntityLimit,
   load: (key: string) => Effect.Effect<A, PersistenceError, R | Scope>
 ) => {
   const slots = new Map<string, Slot<A>>()
@@ -82,7 +82,8 @@ export const make = <A extends Resident, R>(
   }
 
   const start = (key: string, slot: Slot<A>, context: Context.Context<R>) => {
-    const loading = slot.loading = Deferred.makeUnsafe<A, PersistenceError>()
+    const loading = Deferred.makeUnsafe<A, PersistenceError>()
+    slot.loading = loading
     const finish = (exit: Exit.Exit<A, PersistenceError>) => {
       slot.loading = undefined
       if (Exit.isSuccess(exit)) slot.resident = exit.value
@@ -115,7 +116,8 @@ export const make = <A extends Resident, R>(
       }),
       release: Effect.suspend(() => {
         isHeld = false
-        if (--slot.holders > 0) return Effect.void
+        slot.holders--
+        if (slot.holders > 0) return Effect.void
         slots.delete(key)
         unload(slot)
         if (slot.loading !== undefined) Deferred.doneUnsafe(slot.loading, repeat)

@@ -23,12 +23,11 @@ export interface Editor<S> {
 /** The editors of the handlers that are running. */
 export type Editors<S> = Map<Run | undefined, Editor<S>>
 
+const toEpochMillis = (time: DateTime.DateTime | Date | number): number =>
+  DateTime.isDateTime(time) ? DateTime.toEpochMillis(time) : Number(time)
+
 const timeOf = ({ after = 0, at }: TimerOptions, now: number): number => {
-  const time = at === undefined
-    ? now + Duration.toMillis(after)
-    : DateTime.isDateTime(at)
-    ? DateTime.toEpochMillis(at)
-    : Number(at)
+  const time = at === undefined ? now + Duration.toMillis(after) : toEpochMillis(at)
   if (Number.isNaN(time)) throw new RangeError("the time of a timer is not a valid date")
   return Math.ceil(Math.min(Math.max(time, 0), Number.MAX_SAFE_INTEGER))
 }
@@ -50,11 +49,17 @@ export const make = <S, T, E>(activation: Activation<S, T, E>, editors: Editors<
   return {
     id: idOf(activation.key),
     get: withEditor((editor) => editor?.get ?? Effect.succeed(activation.stored().state.value)),
-    update: (f) => change((draft) => draft.value = f(draft.value)),
+    update: (f) =>
+      change((draft) => {
+        draft.value = f(draft.value)
+        return draft.value
+      }),
     emit: (event) =>
       Effect.suspend(() => {
         const text = JSON.stringify(eventFormat.toStored(eventFormat.toJson(event)))
-        return change((draft) => void draft.events.push(text))
+        return change((draft) => {
+          draft.events.push(text)
+        })
       }),
     setTimer: (payload, options = {}) =>
       Effect.suspend(() => {
@@ -63,7 +68,7 @@ export const make = <S, T, E>(activation: Activation<S, T, E>, editors: Editors<
           id: store.newId(),
           name,
           at: timeOf(options, clock.currentTimeMillisUnsafe()),
-          isOutbox: options.after === undefined && options.at === undefined || undefined,
+          isOutbox: options.after === undefined && options.at === undefined ? true : undefined,
           failures: 0,
           payload: timerFormat.toStored(timerFormat.toJson(payload))
         }

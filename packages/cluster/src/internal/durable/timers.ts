@@ -39,27 +39,22 @@ class StaleRead extends Error {
   override message = "the timer would undo a change that was made while it waited. Read the state again after a wait"
 }
 
-export const make = <S, T, E>(
+/**
+ * Returns a function that makes one attempt of a timer: it runs the handler, and then commits the handler's changes.
+ *
+ * @param isSet returns whether a timer is still in the row of the entity
+ */
+const makeAttempt = <S, T, E>(
   activation: Activation<S, T, E>,
   editors: Editors<S>,
   wakeups: Wakeups,
   onTimer: OnTimer<T>,
-  shard: { readonly id: string; readonly isHeld: () => boolean }
+  isSet: (timer: Row.StoredTimer) => boolean
 ) => {
-  const { host: { clock, definition, monitor, store }, key, turns } = activation
-  const running = new Set<Row.StoredTimer>()
-  /** The stored forms of the running timers that have a mark. */
-  const marks = new Set<Row.StoredTimer>()
-  const suspects = new WeakSet(wakeups.crashes?.suspectsOf(shard.id, activation.stored().timers))
+  const { host: { definition, store }, key, turns } = activation
   const gate = Effect.suspend(activation.gate)
-  /**
-   * A timer that would have overwritten a newer change (`StaleRead`) gets a second try without a pause. These tries run
-   * one at a time, so that they do not conflict with each other again.
-   */
-  const secondTries = Semaphore.makeUnsafe(1)
-  const isSet = (timer: Row.StoredTimer) => !activation.isLost() && activation.current().timers.includes(timer)
 
-  const attempt = Effect.fnUntraced(function*(timer: Row.StoredTimer, calls: TimerCalls) {
+  return Effect.fnUntraced(function*(timer: Row.StoredTimer, calls: TimerCalls) {
     const { failures, id, name } = timer
     const journal = new Journal<S>()
     journal.apply(activation.current(), (draft) => draft.removeTimer((other) => other === timer))
@@ -111,13 +106,36 @@ export const make = <S, T, E>(
     })
     wakeups.failing.delete(id)
   }, Effect.provideService(PreventSchedulerYield, true))
+}
+
+export const make = <S, T, E>(
+  activation: Activation<S, T, E>,
+  editors: Editors<S>,
+  wakeups: Wakeups,
+  onTimer: OnTimer<T>,
+  shard: { readonly id: string; readonly isHeld: () => boolean }
+) => {
+  const { host: { clock, definition, monitor }, key, turns } = activation
+  const running = new Set<Row.StoredTimer>()
+  /** The stored forms of the running timers that have a mark. */
+  const marks = new Set<Row.StoredTimer>()
+  const suspects = new WeakSet(wakeups.crashes?.suspectsOf(shard.id, activation.stored().timers))
+  const gate = Effect.suspend(activation.gate)
+  /**
+   * A timer that would have overwritten a newer change (`StaleRead`) gets a second try without a pause. These tries run
+   * one at a time, so that they do not conflict with each other again.
+   */
+  const secondTries = Semaphore.makeUnsafe(1)
+  const isSet = (timer: Row.StoredTimer) => !activation.isLost() && activation.current().timers.includes(timer)
+
+  const attempt = makeAttempt(activation, editors, wakeups, onTimer, isSet)
 
   /**
    * Returns how many milliseconds this runner's clock is ahead of the store's clock, or 0. The pause after a failure is
    * measured on whichever clock is behind, so it does not grow if one clock was ahead at its start.
    */
-  const lead = () => Math.max(0, Math.floor(clock.currentTimeMillisUnsafe() - activation.latestNow()))
-  const dueAt = (timer: Row.StoredTimer) => Row.dueAt(timer) + (timer.failures > 0 ? lead() : 0)
+  const clockSkew = () => Math.max(0, Math.floor(clock.currentTimeMillisUnsafe() - activation.latestNow()))
+  const dueAt = (timer: Row.StoredTimer) => Row.dueAt(timer) + (timer.failures > 0 ? clockSkew() : 0)
 
   /** Replaces a timer in the row, and commits that change. Returns whether the timer was still set. */
   const replace = (timer: Row.StoredTimer, next: Row.StoredTimer) =>
@@ -136,7 +154,7 @@ export const make = <S, T, E>(
     log: Effect.Effect<void>
   ) {
     const failures = timer.failures + 1
-    const at = Math.ceil(clock.currentTimeMillisUnsafe() - lead() + pause)
+    const at = Math.ceil(clock.currentTimeMillisUnsafe() - clockSkew() + pause)
     const next = { ...timer, ...fields, at, failures, isOutbox: undefined, isStarted: undefined }
     if (!(yield* replace(timer, next))) return
     wakeups.failing.set(timer.id, key, failures, pause)

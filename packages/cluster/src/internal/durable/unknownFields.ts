@@ -14,8 +14,10 @@ export const isList = (json: unknown): json is List => Array.isArray(json)
  * Returns the `id` of an object, or the first item of a list. The latter is the key of an entry, because a map is a
  * list of pairs in JSON.
  */
-const idOf = (element: unknown): string | undefined =>
-  JSON.stringify(isList(element) ? element[0] : Predicate.isObject(element) ? element.id : undefined)
+const idOf = (element: unknown): string | undefined => {
+  if (isList(element)) return JSON.stringify(element[0])
+  return Predicate.isObject(element) ? JSON.stringify(element.id) : undefined
+}
 
 type Identify = (element: unknown, index: number) => string | undefined
 
@@ -39,7 +41,8 @@ export const matchElements = (
       candidates.get(identity)?.push(index)
     }
     for (const [index, element] of next.entries()) {
-      const match = matches[index] ??= candidates.get(identify(element, index))?.shift()
+      matches[index] ??= candidates.get(identify(element, index))?.shift()
+      const match = matches[index]
       if (match !== undefined) unmatched.delete(match)
     }
   }

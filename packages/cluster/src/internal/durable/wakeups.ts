@@ -14,9 +14,9 @@ import * as FiberSet from "effect/FiberSet"
 import * as Semaphore from "effect/Semaphore"
 import type { Due, DueQuery, EntityStore } from "../../EntityStore.ts"
 import * as Crashes from "./crashes.ts"
-import { elapsed } from "./elapsed.ts"
 import { reasonOf } from "./errors.ts"
 import * as FailingTimers from "./failingTimers.ts"
+import { monotonicNow } from "./monotonicNow.ts"
 import { escapeType, typeOf } from "./names.ts"
 import { CurrentNode, isTestClient, otherShards } from "./placement.ts"
 
@@ -59,13 +59,13 @@ interface Type {
   readonly awake: Semaphore.Semaphore
   readonly scheduled: Map<string, { readonly at: number; readonly fiber: Fiber.Fiber<void> }>
   /** Whether this type is reading a backlog from the store, page by page. The regular poll skips the type meanwhile. */
-  isBehind: boolean
+  isReadingBacklog: boolean
 }
 
 /** Whether an entity cannot load until its row or the code changes. */
 const isBroken = (cause: Cause.Cause<unknown>) => {
   const reason = reasonOf(Cause.squash(cause))
-  return Cause.hasDies(cause) || reason !== undefined && reason._tag !== "StoreUnavailable"
+  return Cause.hasDies(cause) || (reason !== undefined && reason._tag !== "StoreUnavailable")
 }
 
 const orLog = Effect.catchCause((cause) => Effect.logDebug("could not poll the entity store", cause))
@@ -80,10 +80,10 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
   const now = () => clock.currentTimeMillisUnsafe()
   // Under a test client, no polling loops run, because a test can advance its clock by years. The schedule holds all
   // timers instead. This works because the process of the test is the only writer.
-  const isAlone = isTestClient(sharding)
-  const horizon = isAlone ? Number.MAX_SAFE_INTEGER : 2 * pollInterval
-  const capacity = isAlone ? Infinity : maxScheduled
-  const crashes = isAlone ? undefined : Crashes.make(clock, node !== undefined)
+  const usesTestClient = isTestClient(sharding)
+  const horizon = usesTestClient ? Number.MAX_SAFE_INTEGER : 2 * pollInterval
+  const capacity = usesTestClient ? Infinity : maxScheduled
+  const crashes = usesTestClient ? undefined : Crashes.make(clock, node !== undefined)
 
   const pause = (key: string, cause: Cause.Cause<unknown>) => {
     const failures = (failing.get(key)?.failures ?? 0) + 1
@@ -99,13 +99,15 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
       scheduled.delete(key)
       return types.get(typeOf(key))?.wake(key) ?? Effect.void
     }).pipe(Effect.matchCauseEffect({
-      onSuccess: () => Effect.sync(() => void failing.delete(key)),
+      onSuccess: () => Effect.sync(() => {
+        failing.delete(key)
+      }),
       onFailure: (cause) => isBroken(cause) ? pause(key, cause) : Effect.void
     }))
 
   const sleepUntil = (at: number): Effect.Effect<void> =>
     Effect.suspend(() => {
-      const rest = Math.min(at - now(), isAlone ? Infinity : maxSleep)
+      const rest = Math.min(at - now(), usesTestClient ? Infinity : maxSleep)
       return rest <= 0 ? Effect.void : Effect.andThen(Effect.sleep(rest), sleepUntil(at))
     })
 
@@ -117,10 +119,13 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
     const type = types.get(typeOf(key))
     if (type === undefined) return
     const { awake, scheduled } = type
-    const paused = (failing.get(key)?.nextAttempt ?? -Infinity) - elapsed(clock)
+    const paused = (failing.get(key)?.nextAttempt ?? -Infinity) - monotonicNow(clock)
     const at = paused > 0 ? Math.max(time, Math.ceil(now() + paused)) : time
     const former = scheduled.get(key)
-    if (at - now() > horizon || (former === undefined ? scheduled.size >= 2 * capacity : former.at <= at)) return
+    if (at - now() > horizon) return
+    const isScheduleFull = former === undefined && scheduled.size >= 2 * capacity
+    const isScheduledEarlier = former !== undefined && former.at <= at
+    if (isScheduleFull || isScheduledEarlier) return
     former?.fiber.interruptUnsafe()
     const run = Effect.yieldNow.pipe(
       Effect.andThen(sleepUntil(at)),
@@ -132,7 +137,9 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
   /** Reads one page of due rows, and schedules their wake-ups. Returns the last row if more pages can follow. */
   const readPage = Effect.fnUntraced(function*(query: DueQuery) {
     const page = yield* Effect.timeout(store.due(query), queryTimeout)
-    for (const { key, wake } of page) schedule(key, isAlone || wake < 0 ? wake : Math.ceil(wake / wakeStep) * wakeStep)
+    for (const { key, wake } of page) {
+      schedule(key, usesTestClient || wake < 0 ? wake : Math.ceil(wake / wakeStep) * wakeStep)
+    }
     return page.length < pageSize ? undefined : page.at(-1)
   })
 
@@ -147,16 +154,18 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
    * each type reads its further pages in a fiber of its own.
    */
   const poll = Effect.fnUntraced(function*(shards: ReadonlyArray<string> | undefined, until: number) {
-    const current = [...types].filter(([, { isBehind }]) => !isBehind)
+    const current = [...types].filter(([, { isReadingBacklog }]) => !isReadingBacklog)
     if (shards?.length === 0 || current.length === 0) return
     const except = shards && otherShards(node, new Set(shards))
     const query = { shards: undefined, except, until: Math.floor(until), limit: pageSize }
     const after = yield* readPage({ ...query, types: current.map(([name]) => name), after: undefined })
     if (after === undefined) return
-    for (const [name, type] of current.filter(([, { isBehind }]) => !isBehind)) {
-      type.isBehind = true
+    for (const [name, type] of current.filter(([, { isReadingBacklog }]) => !isReadingBacklog)) {
+      type.isReadingBacklog = true
       const backlog = orLog(readBacklog(type, { ...query, types: [name], after }))
-      runFork(Effect.map(backlog, () => type.isBehind = false))
+      runFork(Effect.map(backlog, () => {
+        type.isReadingBacklog = false
+      }))
     }
   })
 
@@ -164,7 +173,7 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
   const pollIfNeeded = Effect.gen(function*() {
     const shards = node?.shards.filter(sharding.hasShardId).map(String)
     crashes?.onShards(shards ?? [])
-    const at = elapsed(clock)
+    const at = monotonicNow(clock)
     const isNeeded = at - polled.at >= pollInterval || shards?.some((shard) => !polled.shards.has(shard)) === true
     if (isNeeded) yield* poll(shards, now() + horizon)
     polled = { at: isNeeded ? at : polled.at, shards: new Set(shards) }
@@ -182,7 +191,7 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
       Effect.forever,
       Effect.forkScoped
     )
-  if (!isAlone) {
+  if (!usesTestClient) {
     yield* every(node === undefined ? pollInterval : shardCheckInterval, pollIfNeeded)
     yield* every(sweepInterval, sweep)
   }
@@ -197,11 +206,11 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"], s
         wake,
         awake: Semaphore.makeUnsafe(maxAwake),
         scheduled: new Map(),
-        isBehind: false
+        isReadingBacklog: false
       })
       yield* Effect.addFinalizer(() => Effect.sync(() => types.delete(escapeType(type))))
       polled = { at: -Infinity, shards: new Set() }
-      if (isAlone) yield* Effect.ignore(poll(undefined, horizon))
+      if (usesTestClient) yield* Effect.ignore(poll(undefined, horizon))
     })
   }
 })

@@ -18,14 +18,14 @@ import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
-import { elapsed } from "../durable/elapsed.ts"
+import { monotonicNow } from "../durable/monotonicNow.ts"
 import { keyOf } from "./openCalls.ts"
 
 /** After the limit was reached, the node reports the problem `TooManyEntities` for this many milliseconds. */
 const problemTime = 60_000
 
 /** Returns the limit, and the function `onReached`, which reports that the limit is reached. */
-export const makeBound = Effect.fnUntraced(function*(
+export const makeEntityLimit = Effect.fnUntraced(function*(
   { id, maxResidentEntities, status }: { id: string; status: KernelStatus; maxResidentEntities: number | "unbounded" },
   about: string,
   consequence: string
@@ -41,21 +41,27 @@ export const makeBound = Effect.fnUntraced(function*(
   }
   yield* status.addProblems(
     { kind: "TooManyEntities", severity: "Warning" },
-    () => elapsed(clock) - reachedAt < problemTime ? [problem] : []
+    () => monotonicNow(clock) - reachedAt < problemTime ? [problem] : []
   )
-  return { limit, onReached: () => void (reachedAt = elapsed(clock)) }
+  const onReached = () => {
+    reachedAt = monotonicNow(clock)
+  }
+  return { limit, onReached }
 })
 
-export type Bound = Effect.Success<ReturnType<typeof makeBound>>
+export type EntityLimit = Effect.Success<ReturnType<typeof makeEntityLimit>>
 
 /** For the test runners, which have no node. */
-export const defaultBound: Bound = { limit: Number(defaults.maxResidentEntities), onReached: () => undefined }
+export const defaultEntityLimit: EntityLimit = {
+  limit: Number(defaults.maxResidentEntities),
+  onReached: () => undefined
+}
 
 export class Places extends Context.Service<Places>()("@effect-gossip/cluster/internal/entities/capacity/Places", {
   make: Effect.gen(function*() {
     const { id } = yield* (yield* Membership).self
     const node = { ...(yield* ShardingConfig), id, status: yield* KernelStatus }
-    const { limit, onReached } = yield* makeBound(node, "plain entities", "further ones cannot start")
+    const { limit, onReached } = yield* makeEntityLimit(node, "plain entities", "further ones cannot start")
     const types = new Set<string>()
     const places = new Map<string, { readonly address: EntityAddress; holders: number }>()
     const shouldRead = Latch.makeUnsafe()
@@ -67,7 +73,8 @@ export class Places extends Context.Service<Places>()("@effect-gossip/cluster/in
       places.set(key, place)
       place.holders++
       return Effect.sync(() => {
-        if (--place.holders === 0 && places.delete(key)) shouldRead.openUnsafe()
+        place.holders--
+        if (place.holders === 0 && places.delete(key)) shouldRead.openUnsafe()
       })
     }
 

@@ -13,7 +13,7 @@ import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
 import * as Layer from "effect/Layer"
 import type * as Rpc from "effect/rpc/Rpc"
-import { HoldsLock } from "../locks/holdsLock.ts"
+import { HoldsLock } from "../locks/locks.ts"
 import type { Activation } from "./activation.ts"
 import { mark } from "./repeats.ts"
 
@@ -69,8 +69,8 @@ export class Call {
   reply<R extends Rpc.Any, E>(reply: Reply.Reply<R>, respond: (reply: Reply.Reply<R>) => Effect.Effect<void, E>) {
     if (reply._tag === "Chunk") return respond(reply)
     const { isDurable, isRestarting, isRetired } = this.activation ?? {}
-    const isRepeated = Exit.hasInterrupts(reply.exit) &&
-      (!this.#holdsLock() || isRetired?.() && (this.isStream || isDurable || isRestarting))
+    const isSafeToRepeat = this.isStream || isDurable || isRestarting
+    const isRepeated = Exit.hasInterrupts(reply.exit) && (!this.#holdsLock() || (isRetired?.() && isSafeToRepeat))
     return Effect.andThen(this.forget, respond(isRepeated ? mark(reply, this.#holdsLock()) : reply))
   }
 

@@ -19,7 +19,7 @@ import * as Fiber from "effect/Fiber"
 import * as Latch from "effect/Latch"
 import * as Option from "effect/Option"
 import * as Schedule from "effect/Schedule"
-import { elapsed } from "../durable/elapsed.ts"
+import { monotonicNow } from "../durable/monotonicNow.ts"
 import type { Activation, Activations } from "./activation.ts"
 import type { Call, OpenCalls } from "./openCalls.ts"
 import { repeatMark } from "./repeats.ts"
@@ -51,11 +51,11 @@ export const make = Effect.fnUntraced(function*(
   const restarts = new Set<Fiber.Fiber<unknown, unknown>>()
 
   const recordDefect = (call: Call, cause: Cause.Cause<unknown>) => {
-    const lastAt = elapsed(clock)
+    const lastAt = monotonicNow(clock)
     call.defect = { cause: Cause.die(Cause.squash(cause)), firstAt: call.defect?.firstAt ?? lastAt, lastAt }
   }
 
-  const failLastingDefects = Effect.fnUntraced(function*({ address, hasStarted }: Activation) {
+  const failCallsAfterRetryTime = Effect.fnUntraced(function*({ address, hasStarted }: Activation) {
     for (const call of calls.to(address)) {
       if (call.defect === undefined || call.defect.lastAt - call.defect.firstAt < retryTime) continue
       yield* call.end(call.defect.cause)
@@ -86,7 +86,7 @@ export const make = Effect.fnUntraced(function*(
     restart.addObserver(() => restarts.delete(restart))
     const activation = yield* activations.current
     activation.isRestarting = true
-    yield* failLastingDefects(activation)
+    yield* failCallsAfterRetryTime(activation)
     yield* Effect.timeoutOption(awaitMove(activation), duration)
   })
 
@@ -108,7 +108,7 @@ export const make = Effect.fnUntraced(function*(
       const onDefect = Effect.fnUntraced(function*(cause: Cause.Cause<never>) {
         yield* Effect.logError("Defect building entity handlers", cause)
         for (const call of calls.to(activation.address)) recordDefect(call, cause)
-        yield* failLastingDefects(activation)
+        yield* failCallsAfterRetryTime(activation)
       })
       const attempts = Effect.sandbox(build).pipe(Effect.tapError(onDefect), Effect.retry(policy), Effect.orDie)
       const race = Effect.raceFirst(Effect.as(awaitMove(activation), Option.none()), Effect.asSome(attempts))

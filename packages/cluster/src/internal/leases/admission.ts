@@ -54,12 +54,15 @@ export class Admission {
   mayEnter(runners: Runners, formerRunners: number): boolean {
     if (!this.isCutOff) return this.#record(reachesMost(runners) || formerRunners > runners.missing.length)
     const isEmpty = runners.reached.length + runners.missing.length === 0
-    if (isEmpty && ++this.#checksWithoutRunners <= this.#duration) return false
+    if (isEmpty) {
+      this.#checksWithoutRunners++
+      if (this.#checksWithoutRunners <= this.#duration) return false
+    }
     return this.#record(reachesMost(runners))
   }
 
   /** Records that the store did not answer. */
-  unanswered(): void {
+  recordStoreFailure(): void {
     this.#checksWithoutRunners = 0
   }
 

@@ -15,10 +15,9 @@ import * as Equal from "effect/Equal"
 import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
 import * as Schedule from "effect/Schedule"
-import { HoldsLock } from "../locks/holdsLock.ts"
-import { lockTimes } from "../locks/locks.ts"
+import { HoldsLock, lockTimes } from "../locks/locks.ts"
 import { RunnerInfo } from "../runner/runnerInfo.ts"
-import { markPrefix } from "../runner/shardCount.ts"
+import { labelPrefix } from "../runner/shardCount.ts"
 import * as OtherRunners from "./otherRunners.ts"
 import * as RunnerHealth from "./runnerHealth.ts"
 import * as RunnerLease from "./runnerLease.ts"
@@ -33,7 +32,7 @@ const make = Effect.gen(function*() {
   }
   // Hide these leases from the status of the node, which lists the shards instead.
   yield* lease.hide(RunnerLease.machinePrefix)
-  yield* lease.hide(markPrefix)
+  yield* lease.hide(labelPrefix)
   for (const group of (yield* ShardingConfig).availableShardGroups) yield* lease.hide(`${group}:`)
   const health = yield* RunnerHealth.make
   const others = yield* OtherRunners.make

@@ -8,7 +8,7 @@ import { formerRunnerOf, RunnerInfo } from "../runner/runnerInfo.ts"
 import { machinePrefix } from "./runnerLease.ts"
 
 /** The time between two attempts to read the leases, and the longest time for which the list waits for them. */
-const patience = "100 millis"
+const readTimeout = "100 millis"
 
 export const make = Effect.gen(function*() {
   const lease = yield* Lease
@@ -22,10 +22,14 @@ export const make = Effect.gen(function*() {
   // If a read fails, keep the old list and retry for one lease duration, so that a short outage moves no shard. After
   // that time, this node has no shards. It then needs the list only for its calls, and uses gossip instead.
   const read = lease.holders(machinePrefix)
-  const readAgain = Effect.timeout(Effect.retry(read, Schedule.spaced(patience)), lease.duration)
+  const readAgain = Effect.timeout(Effect.retry(read, Schedule.spaced(readTimeout)), lease.duration)
   const update = Effect.match(Effect.catch(read, () => readAgain), {
-    onSuccess: (leases) => void (holders = new Set(leases.values())),
-    onFailure: () => holders = undefined
+    onSuccess: (leases) => {
+      holders = new Set(leases.values())
+    },
+    onFailure: () => {
+      holders = undefined
+    }
   })
 
   // Start the timeout only if the update has not finished immediately. The lease service usually answers from its
@@ -35,7 +39,7 @@ export const make = Effect.gen(function*() {
   const refresh = Effect.gen(function*() {
     if (isUpdating()) return
     updating = yield* Effect.forkIn(update, scope, { startImmediately: true })
-    if (isUpdating()) yield* Effect.timeoutOption(Fiber.await(updating), patience)
+    if (isUpdating()) yield* Effect.timeoutOption(Fiber.await(updating), readTimeout)
   })
 
   const isRunner = ({ id, status }: Member) => id !== self && (holders?.has(id) ?? status === "Alive")

@@ -1,8 +1,8 @@
 /**
  * Acquires and keeps the lease on a machine id. A process is a runner while it holds such a lease.
  *
- * The runner also holds a second lease, its **mark**, whose name contains its number of shards. With the marks, runners
- * notice that their numbers differ: see `shardCount.ts`.
+ * The runner also holds a second lease, its **label**, whose name contains its number of shards. With the labels,
+ * runners notice that their numbers differ: see `shardCount.ts`.
  */
 import { Lease } from "@effect-gossip/core/lease/Lease"
 import { Membership } from "@effect-gossip/core/membership/Membership"
@@ -34,13 +34,13 @@ export const make = Effect.gen(function*() {
   const membership = yield* Membership
   const info = yield* RunnerInfo
   const { id: self } = yield* membership.self
-  const keeper = yield* FiberHandle.make()
+  const leaseLoop = yield* FiberHandle.make()
   const isHeld = Latch.makeUnsafe()
   let machineId = yield* randomId
   const name = () => `${machinePrefix}${machineId}`
   const count = yield* ShardCount.make
-  const mark = () => `${count.mark}:${machineId}`
-  const names = () => [name(), mark()]
+  const label = () => `${count.label}:${machineId}`
+  const names = () => [name(), label()]
   const admission = new Admission(self, Math.ceil(lease.duration / interval))
   const callable = yield* CallChecks.make(self)
 
@@ -50,17 +50,20 @@ export const make = Effect.gen(function*() {
         "Check its cluster key, its cluster name, its seeds and the network"
     )
 
-  const readHolders = Effect.tapError(lease.holders(machinePrefix), () => Effect.sync(() => admission.unanswered()))
+  const readHolders = Effect.tapError(
+    lease.holders(machinePrefix),
+    () => Effect.sync(() => admission.recordStoreFailure())
+  )
 
-  const readMarks = lease.holders(ShardCount.markPrefix)
+  const readLabels = lease.holders(ShardCount.labelPrefix)
 
   /**
    * Returns whether this process holds both leases, and no runner has another number of shards. If the result is false,
    * it releases both leases.
    */
   const confirm = Effect.gen(function*() {
-    const marks = yield* readMarks
-    const isConfirmed = (yield* count.admits(marks)) && marks.has(mark()) && names().every(lease.holds)
+    const labels = yield* readLabels
+    const isConfirmed = (yield* count.checkCompatibility(labels)) && labels.has(label()) && names().every(lease.holds)
     if (!isConfirmed) yield* lease.release(names())
     return isConfirmed
   })
@@ -86,7 +89,7 @@ export const make = Effect.gen(function*() {
     if (lease.holds(name())) {
       if (!admission.mayStay(runners)) yield* lease.release(names())
     } else if (
-      (yield* count.admits(yield* readMarks)) &&
+      (yield* count.checkCompatibility(yield* readLabels)) &&
       admission.mayEnter(runners, alive.filter((member) => info.of(member)._tag === "Some").length)
     ) {
       if (!holders.has(name())) yield* lease.acquire(names())
@@ -98,7 +101,7 @@ export const make = Effect.gen(function*() {
 
   const withdraw = Effect.suspend(() => isHeld.closeUnsafe() ? Effect.ignore(count.withdraw) : Effect.void)
 
-  const keep = Effect.fnUntraced(function*(runner: Runner) {
+  const maintainLease = Effect.fnUntraced(function*(runner: Runner) {
     yield* mayBeLost.close
     if (!lease.holds(name())) yield* withdraw
     const reachesAll = yield* Effect.orElseSucceed(acquireOrResign, () => false)
@@ -121,9 +124,12 @@ export const make = Effect.gen(function*() {
     names: () => names().filter(lease.holds),
     /** Gets the lease in the background, and gets it again after each loss. */
     start: (runner: Runner) =>
-      Effect.andThen(count.start, FiberHandle.run(keeper, Effect.forever(keep(runner)), { onlyIfMissing: true })),
+      Effect.andThen(
+        count.start,
+        FiberHandle.run(leaseLoop, Effect.forever(maintainLease(runner)), { onlyIfMissing: true })
+      ),
     stop: Effect.gen(function*() {
-      yield* FiberHandle.clear(keeper)
+      yield* FiberHandle.clear(leaseLoop)
       yield* withdraw
       yield* Effect.ignore(lease.release(names()))
     })

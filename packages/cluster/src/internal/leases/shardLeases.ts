@@ -40,7 +40,7 @@ export const make = Effect.fnUntraced(function*(interval: number) {
   const isRequesting = () => request !== undefined && request.pollUnsafe() === undefined
 
   /** Returns the leases that last for more than the given number of milliseconds. */
-  const lasting = Effect.fnUntraced(function*(millis: number) {
+  const leasesValidFor = Effect.fnUntraced(function*(millis: number) {
     const until = (yield* Clock.currentTimeMillis) + millis
     const names = new Set<string>()
     for (const { expiresAt, name } of yield* lease.held) {
@@ -49,8 +49,8 @@ export const make = Effect.fnUntraced(function*(interval: number) {
     return names
   })
 
-  const allLast = (millis: number) =>
-    Effect.map(lasting(millis), (names) => [...hosted].every((name) => names.has(name)))
+  const areAllValidFor = (millis: number) =>
+    Effect.map(leasesValidFor(millis), (names) => [...hosted].every((name) => names.has(name)))
 
   /**
    * Waits until all leases last beyond the next check by Effect Cluster. The wait is needed because a slow store
@@ -58,14 +58,16 @@ export const make = Effect.fnUntraced(function*(interval: number) {
    * because Effect Cluster would retry after an error until the lease has expired.
    */
   const awaitExtension = Effect.gen(function*() {
-    while (!(yield* allLast(margin))) {
-      if (!(yield* allLast(stopTime + checkInterval))) {
+    while (!(yield* areAllValidFor(margin))) {
+      if (!(yield* areAllValidFor(stopTime + checkInterval))) {
         return yield* Effect.die(lockError("the leases of this runner were not extended in time"))
       }
       yield* Effect.sleep(checkInterval)
     }
     isFailing = false
-  }).pipe(Effect.onError(() => Effect.sync(() => isFailing = true)))
+  }).pipe(Effect.onError(() => Effect.sync(() => {
+    isFailing = true
+  })))
 
   const release = (names: ReadonlyArray<string>) => {
     for (const name of names) {
@@ -116,8 +118,8 @@ export const make = Effect.fnUntraced(function*(interval: number) {
 
     acquire: Effect.fnUntraced(function*(shards: ReadonlyArray<ShardId>) {
       yield* ask(shards.map(String))
-      const isSafe = yield* lasting(margin)
-      const acquired = shards.filter((shard) => isSafe.has(String(shard)))
+      const valid = yield* leasesValidFor(margin)
+      const acquired = shards.filter((shard) => valid.has(String(shard)))
       if (hosted.size === 0) isFailing = false
       for (const name of acquired.map(String)) {
         hosted.add(name)

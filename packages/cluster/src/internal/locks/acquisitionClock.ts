@@ -5,7 +5,7 @@
  * option for it. So this module gives `Sharding` a `Clock` that recognizes the pause by its length and by a log
  * annotation of the acquisition loop, and sleeps for a shorter time.
  */
-import { warnOnceOfEffect } from "@effect-gossip/core/internal"
+import { warnOnceOfEffectChange } from "@effect-gossip/core/internal"
 import { Clock } from "effect/Clock"
 import { RunnerStorage } from "effect/cluster/RunnerStorage"
 import * as Context from "effect/Context"
@@ -47,7 +47,7 @@ export const layer = Layer.effectContext(Effect.gen(function*() {
   // fibers that stop entities inherit the annotation from the loop.
   let isPauseNext = false
   let missedPauses = 0
-  const warn = warnOnceOfEffect("its loop for the acquisition of shards, so calls can wait 3 s in a deploy")
+  const warn = warnOnceOfEffectChange("its loop for the acquisition of shards, so calls can wait 3 s in a deploy")
 
   const expectPause = Effect.suspend(() => {
     missedPauses = isPauseNext ? missedPauses + 1 : 0

@@ -1,5 +1,6 @@
 /** Helpers for the storages of shard locks. */
 import { PersistenceError } from "effect/cluster/ClusterError"
+import type { ShardId } from "effect/cluster/ShardId"
 import type { ShardingConfig } from "effect/cluster/ShardingConfig"
 import * as Context from "effect/Context"
 import * as Duration from "effect/Duration"
@@ -18,3 +19,12 @@ export const LockTimeout = Context.Reference<number | undefined>("@effect-gossip
 })
 
 export const lockError = (text: string) => new PersistenceError({ cause: new Error(text) })
+
+/**
+ * A function that returns whether this runner still holds the lock of a shard, judged by its own clock and without a
+ * query. The storage of the locks provides this function. The result must be `false` while the storage's `refresh`
+ * fails.
+ */
+export const HoldsLock = Context.Reference<(shard: ShardId) => boolean>("@effect-gossip/cluster/HoldsLock", {
+  defaultValue: () => () => true
+})

@@ -25,7 +25,7 @@ import * as Rpc from "effect/rpc/Rpc"
 import * as RpcGroup from "effect/rpc/RpcGroup"
 import * as Schedule from "effect/Schedule"
 import * as Schema from "effect/Schema"
-import { elapsed } from "../durable/elapsed.ts"
+import { monotonicNow } from "../durable/monotonicNow.ts"
 import { LockTimeout, lockTimes } from "../locks/locks.ts"
 
 const endpoint = "@effect-gossip/cluster/Deaths"
@@ -45,17 +45,17 @@ const times = Effect.gen(function*() {
 const handlers = Requests.toLayer(Effect.gen(function*() {
   const clock = yield* Clock
   const { interval, longStall } = yield* times
-  let upSince = elapsed(clock)
+  let upSince = monotonicNow(clock)
   let checkedAt = upSince
-  let punctualAt = upSince
+  let lastTimelyCheckAt = upSince
 
   /** Checks for a stall, and returns the uptime. Several late checks in a row count as one stall. */
   const uptime = Effect.sync(() => {
-    const now = elapsed(clock)
-    if (now - checkedAt < 2 * interval) punctualAt = now
+    const now = monotonicNow(clock)
+    if (now - checkedAt < 2 * interval) lastTimelyCheckAt = now
     // Restart the uptime at a moment well inside the stall. Latency then cannot make it seem to begin before the call
     // that has stalled, or after the repeat of that call.
-    else if (now - punctualAt > longStall) upSince = now - longStall / 2
+    else if (now - lastTimelyCheckAt > longStall) upSince = now - longStall / 2
     checkedAt = now
     return now - upSince
   })
@@ -66,7 +66,7 @@ const handlers = Requests.toLayer(Effect.gen(function*() {
 /** Answers the `Uptime` requests of callers. */
 export const layerServer = Layer.provide(MemberRpc.layerServer(Requests, { endpoint }), handlers)
 
-export interface Verdict {
+export interface DeathCheck {
   /** Waits for the runner's answer, at most for the time of a long stall. A runner without an answer counts as dead. */
   readonly hasDied: Effect.Effect<boolean>
 }
@@ -78,20 +78,20 @@ export const make = Effect.gen(function*() {
   const { interval, longStall } = yield* times
   const { to } = yield* MemberRpc.client(Requests, { endpoint })
   /** The open `Uptime` request to each runner. All calls that this runner has lost share it. */
-  const questions = new Map<string, Fiber.Fiber<number>>()
+  const uptimeRequests = new Map<string, Fiber.Fiber<number>>()
 
   const askUpSince = (host: string) =>
     to(host).Uptime().pipe(
       Effect.retry(Schedule.spaced(interval)),
       Effect.timeout(longStall),
-      Effect.match({ onSuccess: (uptime) => elapsed(clock) - uptime, onFailure: () => Infinity }),
-      Effect.ensuring(Effect.sync(() => questions.delete(host))),
+      Effect.match({ onSuccess: (uptime) => monotonicNow(clock) - uptime, onFailure: () => Infinity }),
+      Effect.ensuring(Effect.sync(() => uptimeRequests.delete(host))),
       Effect.withTracerEnabled(false)
     )
 
-  return Effect.fnUntraced(function*(host: string, sentAt: number): Effect.fn.Return<Verdict> {
-    const question = questions.get(host) ?? (yield* Effect.forkIn(askUpSince(host), scope))
-    questions.set(host, question)
-    return { hasDied: Effect.map(Fiber.join(question), (upSince) => upSince > sentAt) }
+  return Effect.fnUntraced(function*(host: string, sentAt: number): Effect.fn.Return<DeathCheck> {
+    const request = uptimeRequests.get(host) ?? (yield* Effect.forkIn(askUpSince(host), scope))
+    uptimeRequests.set(host, request)
+    return { hasDied: Effect.map(Fiber.join(request), (upSince) => upSince > sentAt) }
   })
 })

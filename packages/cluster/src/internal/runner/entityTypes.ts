@@ -42,7 +42,9 @@ const makeHosted = Effect.gen(function*() {
   })
 
   return {
-    add: (type: string) => void hosted.add(type),
+    add: (type: string) => {
+      hosted.add(type)
+    },
     has: (type: string) => hosted.has(type),
     /** Like `has`, but warns once if the type stays missing. */
     check: (type: string): boolean => {

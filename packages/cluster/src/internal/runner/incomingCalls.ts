@@ -17,6 +17,7 @@ import { Runners } from "effect/cluster/Runners"
 import { Sharding } from "effect/cluster/Sharding"
 import * as Context from "effect/Context"
 import * as Effect from "effect/Effect"
+import * as Latch from "effect/Latch"
 import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import type * as Rpc from "effect/rpc/Rpc"
@@ -24,13 +25,12 @@ import * as Scope from "effect/Scope"
 import { isInternal } from "../durable/protocol.ts"
 import * as RemoteErrors from "../durable/remoteErrors.ts"
 import * as Activation from "../entities/activation.ts"
-import * as ActiveEntities from "../entities/activeEntities.ts"
 import { Places } from "../entities/capacity.ts"
 import * as Handlers from "../entities/handlers.ts"
 import * as KeepAlive from "../entities/keepAlive.ts"
 import { OpenCalls } from "../entities/openCalls.ts"
 import * as Restarts from "../entities/restarts.ts"
-import { HoldsLock } from "../locks/holdsLock.ts"
+import { HoldsLock } from "../locks/locks.ts"
 import { Hosted } from "./entityTypes.ts"
 
 /** Refuses a call with the error that makes the sender try again, at the shard's next owner. */
@@ -82,6 +82,27 @@ export const layerRunners = Layer.effect(
   })
 )
 
+/**
+ * Makes the layer of an entity type wait for its last entity when it closes.
+ *
+ * Effect Cluster does not wait for an entity whose shard is already moving, which is common during a deploy. It would
+ * interrupt the open calls of that entity. `entityTerminationTimeout` limits the wait for these calls.
+ */
+const makeEntityCounter = Effect.gen(function*() {
+  const isEmpty = Latch.makeUnsafe(true)
+  let count = 0
+  const add = (change: number) =>
+    Effect.suspend(() => {
+      count += change
+      return count === 0 ? isEmpty.open : isEmpty.close
+    })
+  yield* Effect.addFinalizer(() => isEmpty.await)
+  return {
+    /** Counts an entity until its scope closes. */
+    track: Effect.acquireRelease(add(1), () => add(-1))
+  }
+})
+
 /** Receives the calls of other processes, and wraps the handlers. */
 export const layerSharding = Layer.effect(
   Sharding,
@@ -100,7 +121,7 @@ export const layerSharding = Layer.effect(
      * Whether the caller has computed another shard for the entity than this runner does. This happens if it has
      * another number of shards. The lock of that shard does not protect the entity.
      */
-    const hasWrongShard = ({ entityId, shardId }: EntityAddress) => {
+    const detectWrongShard = ({ entityId, shardId }: EntityAddress) => {
       const isWrong = sharding.getShardId(entityId, shardId.group).id !== shardId.id
       if (isWrong) warn("shards", "this runner refuses the calls of a process with another value of shardsPerGroup")
       return isWrong
@@ -112,7 +133,7 @@ export const layerSharding = Layer.effect(
       // If the runner has the shard, check its lock. If it does not, Effect Cluster lets the call wait for a lock that
       // is being acquired. So refuse such a call only during a shutdown, in which no entity takes new calls.
       const isGone = sharding.hasShardId(address.shardId) ? !holds(address.shardId) : yield* sharding.isShutdown
-      if (isGone || hasWrongShard(address) || !hosted.check(address.entityType)) return yield* refuse(address)
+      if (isGone || detectWrongShard(address) || !hosted.check(address.entityType)) return yield* refuse(address)
       const call = calls.add(envelope, (reply) => {
         const rpc = protocols.get(address.entityType)?.get(envelope.tag)
         const sent = rpc && new Reply.ReplyWithContext<Rpc.Any>({ reply, rpc, context: Context.empty() })
@@ -130,22 +151,18 @@ export const layerSharding = Layer.effect(
     return Sharding.of({
       ...sharding,
       sendOutgoing: yield* KeepAlive.make,
-      send: (message) =>
-        orRefuse(
-          message._tag === "IncomingRequest"
-            ? receive(message)
-            : hosted.has(message.envelope.address.entityType)
-            ? sharding.send(message)
-            : Effect.void,
-          message.envelope.address
-        ),
+      send: (message) => {
+        const { address } = message.envelope
+        if (message._tag === "IncomingRequest") return orRefuse(receive(message), address)
+        return orRefuse(hosted.has(address.entityType) ? sharding.send(message) : Effect.void, address)
+      },
       // Yield first, because Effect's server reads a persisted stream in a forked fiber. A storage in memory could
       // otherwise reply before that fiber has started.
       notify: (message, options) => Effect.andThen(Effect.yieldNow, sharding.notify(message, options)),
       registerEntity: Effect.fnUntraced(function*(entity, build, options) {
         const rpcs = entity.protocol.requests as unknown as Handlers.Rpcs
         if (!protocols.has(entity.type)) protocols.set(entity.type, rpcs)
-        const active = yield* ActiveEntities.make
+        const active = yield* makeEntityCounter
         const isDurable = [...rpcs.keys()].some(isInternal)
         const track = isDurable ? active.track : Effect.andThen(places.register(entity.type), active.track)
         const activations = makeActivations()

@@ -28,7 +28,7 @@ import * as RpcSchema from "effect/rpc/RpcSchema"
 import * as Schema from "effect/Schema"
 import { ageHeader, fatalHeader, idHeader, keyHeader, schemaHeader, userKey } from "../durable/callIds.ts"
 import { timeouts, withDeadline } from "../durable/deadlines.ts"
-import { elapsed } from "../durable/elapsed.ts"
+import { monotonicNow } from "../durable/monotonicNow.ts"
 import { keyOf, makeIds } from "../durable/names.ts"
 import { CurrentOrigin, noOrigin, type Origin, selfCall } from "../durable/origin.ts"
 import { isTestClient } from "../durable/placement.ts"
@@ -46,12 +46,12 @@ interface OpenCall {
   count: number
   remote: number
   /** Asks the runner of the last attempt whether it has died since that attempt was sent. */
-  askRunner?: Effect.Effect<Deaths.Verdict> | undefined
+  askRunner?: Effect.Effect<Deaths.DeathCheck> | undefined
   /**
-   * One verdict for each runner that may have died with the call. While there are fewer than `maxDeaths`, a verdict can
+   * One check for each runner that may have died with the call. While there are fewer than `maxDeaths`, a check can
    * still be pending, or say that its runner has not died.
    */
-  deaths: ReadonlyArray<Deaths.Verdict>
+  deaths: ReadonlyArray<Deaths.DeathCheck>
 }
 
 /** A durable entity refuses a call after this many runners have died with it. */
@@ -59,7 +59,7 @@ const maxDeaths = 2
 
 /**
  * Counts the runner of the last attempt if it has died. Run this effect when an attempt has lost its connection or its
- * lock. It waits for the verdicts only if there are `maxDeaths` of them, because only then could the repeat be refused.
+ * lock. It waits for the checks only if there are `maxDeaths` of them, because only then could the repeat be refused.
  */
 const countIfDead = Effect.fnUntraced(function*(call: OpenCall | undefined) {
   if (call?.askRunner === undefined || call.deaths.length >= maxDeaths) return
@@ -87,8 +87,8 @@ const typeCheckInterval = "100 millis"
  * wall clock can jump back, and the monotonic clock stops while the machine sleeps.
  */
 const stopwatch = (clock: Clock) => {
-  const [wall, monotonic] = [clock.currentTimeMillisUnsafe(), elapsed(clock)]
-  return () => Math.max(clock.currentTimeMillisUnsafe() - wall, elapsed(clock) - monotonic)
+  const [wall, monotonic] = [clock.currentTimeMillisUnsafe(), monotonicNow(clock)]
+  return () => Math.max(clock.currentTimeMillisUnsafe() - wall, monotonicNow(clock) - monotonic)
 }
 
 /** The type omits the errors of handlers, because this module passes them on unchanged. */
@@ -133,7 +133,8 @@ export const layerSharding = Layer.effect(
     let count = 0
 
     const begin = (entity: string) => {
-      const number = ++count
+      count++
+      const number = count
       const { free, numbers } = open.get(entity) ?? { numbers: new Set<number>(), free: new Array<number>() }
       const slot = free.pop() ?? numbers.size
       open.set(entity, { numbers: numbers.add(number), free })
@@ -194,10 +195,9 @@ export const layerSharding = Layer.effect(
             body: () => Effect.sleep(typeCheckInterval),
             step() {}
           })
+          const hasRunner = (callId: string) => attempts.get(callId)?.remote !== 0 || (isLocal() && !lacksType())
           const limit: Limit = (callId, call) =>
-            timeout === undefined
-              ? call
-              : withDeadline(call, key, timeout, () => attempts.get(callId)?.remote !== 0 || isLocal() && !lacksType())
+            timeout === undefined ? call : withDeadline(call, key, timeout, () => hasRunner(callId))
           // Use a proxy, because Effect's client creates its methods on demand.
           return new Proxy(clientOf(id), {
             get: (client, tag) => {
@@ -260,9 +260,9 @@ export const layerRunners = Layer.effect(
     const pauseIfRefused = <E extends { readonly _tag: string }>(message: object, sent: Effect.Effect<void, E>) =>
       Effect.tapError(sent, ({ _tag }) => {
         if (_tag !== "EntityNotAssignedToRunner") return Effect.void
-        const since = refusedAt.get(message) ?? elapsed(clock)
+        const since = refusedAt.get(message) ?? monotonicNow(clock)
         refusedAt.set(message, since)
-        const pause = Math.min(maxPause, Math.floor((elapsed(clock) - since) / 10))
+        const pause = Math.min(maxPause, Math.floor((monotonicNow(clock) - since) / 10))
         return pause > 0 ? Effect.sleep(pause) : Effect.void
       })
 
@@ -270,18 +270,20 @@ export const layerRunners = Layer.effect(
     const ask = yield* Deaths.make
 
     const onSent = (call: OpenCall | undefined, host: string) => {
-      const sentAt = elapsed(clock)
+      const sentAt = monotonicNow(clock)
       if (call !== undefined) call.askRunner = Effect.suspend(() => ask(host, sentAt))
     }
 
     const callOf = <R extends Rpc.Any>(message: Message.Outgoing<R>) =>
       message._tag === "OutgoingRequest" ? attempts.get(message.envelope.headers[idHeader] ?? "") : undefined
 
-    const stamp = <R extends Rpc.Any>(message: Message.Outgoing<R>): Message.Outgoing<R> => {
+    const withRepeatHeaders = <R extends Rpc.Any>(message: Message.Outgoing<R>): Message.Outgoing<R> => {
       if (message._tag === "OutgoingEnvelope") return message
       const { annotations, context, envelope: first, lastReceivedReply, respond, rpc } = message
       const call = callOf(message)
-      if (call === undefined || call.count++ === 0) return message
+      if (call === undefined) return message
+      call.count++
+      if (call.count === 1) return message
       const aged = Headers.set(first.headers, ageHeader, String(Math.ceil(call.age())))
       const headers = call.deaths.length < maxDeaths ? aged : Headers.set(aged, fatalHeader, "true")
       const envelope = Envelope.makeRequest<R>({ ...first, headers })
@@ -296,7 +298,7 @@ export const layerRunners = Layer.effect(
           options.message,
           Effect.suspend(() => {
             const { host } = options.address
-            const sent = runners.send({ ...options, message: unpacking(stamp(options.message), host) })
+            const sent = runners.send({ ...options, message: unpacking(withRepeatHeaders(options.message), host) })
             const call = callOf(options.message)
             if (call === undefined) return sent
             call.remote++
@@ -310,12 +312,12 @@ export const layerRunners = Layer.effect(
       sendLocal: (options) =>
         Effect.suspend(() => {
           onSent(callOf(options.message), self)
-          return runners.sendLocal({ ...options, message: stamp(options.message) })
+          return runners.sendLocal({ ...options, message: withRepeatHeaders(options.message) })
         }),
       notify: (options) =>
         pauseIfRefused(
           options.message,
-          Effect.suspend(() => runners.notify({ ...options, message: stamp(options.message) }))
+          Effect.suspend(() => runners.notify({ ...options, message: withRepeatHeaders(options.message) }))
         )
     })
   })

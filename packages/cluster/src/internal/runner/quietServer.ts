@@ -40,7 +40,10 @@ export const layer = Layer.unwrap(Effect.gen(function*() {
   const protocol = yield* Protocol
   let isClosing = false
   const send: typeof protocol.send = (...args) => Effect.suspend(() => isClosing ? Effect.void : protocol.send(...args))
-  return Layer.effectDiscard(Effect.addFinalizer(() => Effect.sync(() => isClosing = true))).pipe(
+  const stopSending = Effect.sync(() => {
+    isClosing = true
+  })
+  return Layer.effectDiscard(Effect.addFinalizer(() => stopSending)).pipe(
     Layer.provide(RunnerServer.layer),
     Layer.provide([
       Layer.succeed(Protocol, { ...protocol, send }),

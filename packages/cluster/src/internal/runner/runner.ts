@@ -17,9 +17,9 @@ import * as Effect from "effect/Effect"
 import * as Layer from "effect/Layer"
 import * as Option from "effect/Option"
 import * as RpcSerialization from "effect/rpc/RpcSerialization"
+import * as Schedule from "effect/Schedule"
 import * as ClusterStatus from "../../ClusterStatus.ts"
 import * as GossipRunnerStorage from "../../GossipRunnerStorage.ts"
-import * as PingHealth from "../database/pingHealth.ts"
 import * as ShardResets from "../database/shardResets.ts"
 import * as Placement from "../durable/placement.ts"
 import * as Capacity from "../entities/capacity.ts"
@@ -107,6 +107,28 @@ export const runner = <E, R>(
   ).pipe(Layer.provide(observed))
 }
 
+/**
+ * Effect's health check, which pings a runner, with a limit of 10 s for all attempts. Without the check, a runner that
+ * reaches the database but answers no calls would keep its locks. A failed check marks that runner as unhealthy in the
+ * database, and the runner then releases its shards.
+ */
+const layerPingHealth = Layer.effect(
+  RunnerHealth.RunnerHealth,
+  Effect.gen(function*() {
+    const runners = yield* Runners.Runners
+    const { id: self } = yield* (yield* Membership).self
+    return RunnerHealth.RunnerHealth.of({
+      isAlive: (address) =>
+        address.host === self ? Effect.succeed(true) : runners.ping(address).pipe(
+          // Retry, because the database can list a new runner before gossip knows its node.
+          Effect.retry(Schedule.spaced("500 millis")),
+          Effect.timeout("10 seconds"),
+          Effect.isSuccess
+        )
+    })
+  })
+)
+
 /** A runner whose shard locks are in a database. */
 export const layerDatabase = <E, R, A, E2, R2>(
   options: Options,
@@ -116,7 +138,7 @@ export const layerDatabase = <E, R, A, E2, R2>(
   // Refreshes can be frequent, because they only read the clock. But Effect also uses this interval as the timeout of
   // `resetShards`, so `ShardResets` has to complete slow resets.
   const shardingConfig = { shardLockRefreshInterval: 500, ...options.shardingConfig }
-  return runner(options, storage, PingHealth.layer).pipe(
+  return runner(options, storage, layerPingHealth).pipe(
     Layer.provide(ShardResets.layer),
     Layer.provideMerge(messages),
     Layer.provide(config({ ...options, shardingConfig }))

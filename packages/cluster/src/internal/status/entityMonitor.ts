@@ -4,9 +4,9 @@ import type { PersistenceError } from "effect/cluster/ClusterError"
 import * as Effect from "effect/Effect"
 import { constVoid } from "effect/Function"
 import * as Metric from "effect/Metric"
-import { elapsed } from "../durable/elapsed.ts"
 import { reasonOf } from "../durable/errors.ts"
 import * as Metrics from "../durable/metrics.ts"
+import { monotonicNow } from "../durable/monotonicNow.ts"
 import { idOf, keyOf } from "../durable/names.ts"
 import { CurrentNode } from "../durable/placement.ts"
 import type { StoredTimer } from "../durable/row.ts"
@@ -79,14 +79,14 @@ export const make = Effect.fnUntraced(function*(
     }
     yield* status.addProblems(
       { kind: "UnreadableEntities", severity: "Warning" },
-      () => elapsed(clock) - unreadable.seenAt < problemTime ? [problem] : []
+      () => monotonicNow(clock) - unreadable.seenAt < problemTime ? [problem] : []
     )
   }
 
   const noteUnreadable = (error: PersistenceError) => {
     const reason = reasonOf(error)
     if (reason?._tag !== "Unreadable" && reason?._tag !== "NewerVersion") return Effect.void
-    unreadable.seenAt = elapsed(clock)
+    unreadable.seenAt = monotonicNow(clock)
     if (unreadable.seenAt - unreadable.loggedAt < problemTime) return Effect.void
     unreadable.loggedAt = unreadable.seenAt
     return Effect.logWarning(reason.message)
@@ -102,8 +102,11 @@ export const make = Effect.fnUntraced(function*(
   return {
     /** Counts the answer of the store to a write. `askedAt` is a time of the monotonic clock. */
     onWrite: (isWritten: boolean, askedAt: number): void => {
-      if (!isWritten) return void totals.refusedWrites++
-      const millis = elapsed(clock) - askedAt
+      if (!isWritten) {
+        totals.refusedWrites++
+        return
+      }
+      const millis = monotonicNow(clock) - askedAt
       totals.commits++
       totals.commitMillis += millis
       commitTime.updateUnsafe(millis, context)

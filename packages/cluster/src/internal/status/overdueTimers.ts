@@ -19,7 +19,7 @@ const limit = 1000
  * Number of successive counts with late timers after which the node reports a problem. One count is not enough, because
  * timers are late for a moment after a restart.
  */
-const patience = 3
+const lateCountThreshold = 3
 
 export const make = Effect.fnUntraced(function*(store: WatchedStore, failing: FailingTimers) {
   const clock = yield* Clock
@@ -30,7 +30,7 @@ export const make = Effect.fnUntraced(function*(store: WatchedStore, failing: Fa
    * The running timers that have started in time. They must not count as late, although their rows keep the old due
    * time until they commit.
    */
-  const punctual = new Set<{ readonly key: string; readonly at: number }>()
+  const startedInTime = new Set<{ readonly key: string; readonly at: number }>()
 
   /**
    * The rows in which the previous count has found an outbox timer, which is a timer without a due time. Such a row is
@@ -41,7 +41,7 @@ export const make = Effect.fnUntraced(function*(store: WatchedStore, failing: Fa
   const count = Effect.gen(function*() {
     const shards = node?.shards.filter(sharding.hasShardId).map((shard) => storedShard(node, shard)) ?? []
     const until = Math.floor(clock.currentTimeMillisUnsafe() - interval)
-    const running = new Set(Array.from(punctual, ({ at, key }) => `${at} ${key}`))
+    const running = new Set(Array.from(startedInTime, ({ at, key }) => `${at} ${key}`))
     const query = { types: [...types.keys()], shards, until, after: undefined, limit: limit + running.size }
     const rows = shards.length === 0 || types.size === 0 ? [] : yield* store.due(query)
     const waiting = rows.filter(({ key, wake }) => !running.has(`${wake} ${key}`))
@@ -66,7 +66,9 @@ export const make = Effect.fnUntraced(function*(store: WatchedStore, failing: Fa
     yield* node.status.addProblems(
       { kind: "TimersOverdue", severity: "Warning" },
       () =>
-        [...types.values()].filter(({ streak }) => streak >= patience && !store.isFailing()).map(({ type }) => ({
+        [...types.values()].filter(({ streak }) => streak >= lateCountThreshold && !store.isFailing()).map((
+          { type }
+        ) => ({
           nodes: [node.id],
           about: type,
           message: `Timers of ${type} keep starting more than ${interval / 1000} s late.`,
@@ -86,8 +88,8 @@ export const make = Effect.fnUntraced(function*(store: WatchedStore, failing: Fa
     track: <A, E, R>(key: string, timer: StoredTimer, attempt: Effect.Effect<A, E, R>) =>
       Effect.suspend(() => {
         const entry = { key, at: dueAt(timer) }
-        if (clock.currentTimeMillisUnsafe() - timer.at < interval) punctual.add(entry)
-        return Effect.ensuring(attempt, Effect.sync(() => punctual.delete(entry)))
+        if (clock.currentTimeMillisUnsafe() - timer.at < interval) startedInTime.add(entry)
+        return Effect.ensuring(attempt, Effect.sync(() => startedInTime.delete(entry)))
       })
   }
 })

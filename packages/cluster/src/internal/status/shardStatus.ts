@@ -6,13 +6,14 @@ import * as ShardId from "effect/cluster/ShardId"
 import { ShardingConfig } from "effect/cluster/ShardingConfig"
 import * as Effect from "effect/Effect"
 import { CurrentLogAnnotations } from "effect/References"
-import { HoldsLock } from "../locks/holdsLock.ts"
+import { HoldsLock } from "../locks/locks.ts"
 
 const remedy = "Check that it reaches its lease store or database"
 
 const reasonOf = (cause: Cause.Cause<unknown>): string => {
   const error = Cause.squash(cause)
-  return error instanceof Error ? (error.cause instanceof Error ? error.cause : error).message : String(error)
+  if (!(error instanceof Error)) return String(error)
+  return error.cause instanceof Error ? error.cause.message : error.message
 }
 
 /**

@@ -9,7 +9,7 @@ import * as Metric from "effect/Metric"
 import { ClusterStatus, shardsWithoutOwner } from "../../ClusterStatus.ts"
 
 /** Seconds without an owner after which the node warns. */
-const patience = 10
+const gracePeriodSeconds = 10
 
 const remedy = "Check that the runners reach each other, and their lease store or database. " +
   "An entity that is slow to stop also holds up its shard"
@@ -29,8 +29,8 @@ export const layer = Layer.effectDiscard(Effect.gen(function*() {
   let hasWarned = false
 
   const describe = () =>
-    `${overdue.length} of ${all.length} shards have had no owner for ${patience} s, for example ${overdue[0]}. ` +
-    "Calls to their entities wait."
+    `${overdue.length} of ${all.length} shards have had no owner for ${gracePeriodSeconds} s, ` +
+    `for example ${overdue[0]}. Calls to their entities wait.`
   yield* (yield* KernelStatus).addProblems(
     { kind: "ShardsWithoutOwner", severity: "Error" },
     () => overdue.length === 0 ? [] : [{ nodes: [node], message: describe(), remedy: `${remedy}.` }]
@@ -40,7 +40,7 @@ export const layer = Layer.effectDiscard(Effect.gen(function*() {
     const owned = new Set((yield* status.runners).flatMap(({ shards }) => shards))
     unowned = new Map(all.filter((shard) => !owned.has(shard)).map((shard) => [shard, (unowned.get(shard) ?? 0) + 1]))
     yield* Metric.update(gauge, unowned.size)
-    overdue = [...unowned].filter(([, seconds]) => seconds > patience).map(([shard]) => shard)
+    overdue = [...unowned].filter(([, seconds]) => seconds > gracePeriodSeconds).map(([shard]) => shard)
     if (hasWarned && unowned.size === 0) {
       hasWarned = false
       yield* Effect.logInfo("all shards have an owner again")

@@ -3,14 +3,14 @@ import { Clock } from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import type { EntityStore } from "../../EntityStore.ts"
-import { elapsed } from "../durable/elapsed.ts"
+import { monotonicNow } from "../durable/monotonicNow.ts"
 import { CurrentNode } from "../durable/placement.ts"
 
 /** Milliseconds for which an operation must fail or hang until the node reports it. */
-const patience = 4000
+const gracePeriod = 4000
 
 /** A failed operation no longer counts as failing if it is not tried again within this many milliseconds. */
-const memory = 10_000
+const failureRetention = 10_000
 
 export const make = Effect.fnUntraced(function*(store: EntityStore["Service"]) {
   const clock = yield* Clock
@@ -26,16 +26,16 @@ export const make = Effect.fnUntraced(function*(store: EntityStore["Service"]) {
     let failedAt = -Infinity
     /** The start of the first attempt since the last success. */
     let since = Infinity
-    const isInUse = () => running > 0 || elapsed(clock) - failedAt < memory
-    checks.push(() => isInUse() && (running > 0 ? elapsed(clock) : failedAt) - since >= patience)
+    const isInUse = () => running > 0 || monotonicNow(clock) - failedAt < failureRetention
+    checks.push(() => isInUse() && (running > 0 ? monotonicNow(clock) : failedAt) - since >= gracePeriod)
     const end = (exit: Exit.Exit<A, E>) => {
       running--
       if (Exit.isSuccess(exit)) since = Infinity
-      else failedAt = elapsed(clock)
+      else failedAt = monotonicNow(clock)
     }
     return (...args: Args) =>
       Effect.suspend(() => {
-        since = Math.min(isInUse() ? since : Infinity, elapsed(clock))
+        since = Math.min(isInUse() ? since : Infinity, monotonicNow(clock))
         running++
         return Effect.onExit(operation(...args), (exit) => Effect.sync(() => end(exit)))
       })

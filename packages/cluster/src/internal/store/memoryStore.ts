@@ -13,7 +13,12 @@ interface Row {
   expires: number
 }
 
-const byWake = (a: Due, b: Due) => a.wake - b.wake || (a.key < b.key ? -1 : a.key > b.key ? 1 : 0)
+const byKey = (a: Due, b: Due) => {
+  if (a.key === b.key) return 0
+  return a.key < b.key ? -1 : 1
+}
+
+const byWake = (a: Due, b: Due) => a.wake - b.wake || byKey(a, b)
 
 /** Joins an entity's key and a receipt's id. NUL is a safe separator, because a key never contains it. */
 const receiptKey = (key: string, id: string) => `${key}\0${id}`
@@ -58,7 +63,8 @@ export const make = (now: () => number): Operations => {
 
   const list = ({ after = "", limit, type }: ListQuery) => {
     const page = []
-    for (const key of sorted ??= [...rows.keys()].toSorted()) {
+    sorted ??= [...rows.keys()].toSorted()
+    for (const key of sorted) {
       if (page.length === limit) break
       const row = key > after ? rows.get(key) : undefined
       if (row?.type === type && !row.isEmpty) page.push({ key, value: row.value! })
@@ -96,7 +102,11 @@ export const make = (now: () => number): Operations => {
           .filter(([position]) => position > after)
           .sort(([a], [b]) => a - b)
           .slice(0, limit)
-          .filter(([, value]) => (length += value.length) - value.length < maxLength)
+          .filter(([, value]) => {
+            const startsWithinLimit = length < maxLength
+            length += value.length
+            return startsWithinLimit
+          })
           .map(([position, value]) => ({ position, value }))
       }),
     due: (query) => Effect.sync(() => due(query)),

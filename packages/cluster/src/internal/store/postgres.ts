@@ -23,7 +23,7 @@ const spare = 4
 const slowStatement = 50
 
 export const make = Effect.fnUntraced(function*(sql: SqlClient, { entities, events, receipts }: Names) {
-  const { kept, pooled } = yield* SqlConnections.postgres(sql, { spare })
+  const { dedicated, pooled } = yield* SqlConnections.postgres(sql, { spare })
 
   /**
    * The barrier. It writes a dummy receipt that has already expired, if the server has a synchronous standby. A
@@ -38,7 +38,7 @@ export const make = Effect.fnUntraced(function*(sql: SqlClient, { entities, even
    * even if an administrator has cancelled the wait for the standby.
    */
   const commit = (statement: Statement<unknown>) =>
-    kept(Effect.fnUntraced(function*(connection) {
+    dedicated(Effect.fnUntraced(function*(connection) {
       const [duration, rows] = yield* Effect.timed(connection.executeValuesUnprepared(...statement.compile()))
       if (Duration.toMillis(duration) > slowStatement) yield* connection.executeValuesUnprepared(...barrier.compile())
       return rows

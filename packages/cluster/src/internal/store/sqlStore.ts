@@ -16,7 +16,7 @@ const dataErrors = /^(22|54|P0)/
 
 const isRejected = ({ reason: { _tag, cause } }: SqlError): boolean =>
   _tag === "ConstraintError" || _tag === "UniqueViolation" ||
-  Predicate.hasProperty(cause, "code") && dataErrors.test(String(cause.code))
+  (Predicate.hasProperty(cause, "code") && dataErrors.test(String(cause.code)))
 
 const toStoreError = (operation: EntityStoreError["operation"], error: SqlError) =>
   new EntityStoreError({ operation, cause: error.reason.cause ?? error, isRejected: isRejected(error) })

@@ -27,7 +27,7 @@ type AnyEntity = Entity.Entity<string, Rpc.AnyWithProps>
 type Register = (...args: Parameters<Sharding["Service"]["registerEntity"]>) => Effect.Effect<void>
 
 /** Lets other fibers do the work that needs no time, such as a timer without a delay. */
-const settle = Effect.repeat(Effect.yieldNow, { times: 200 })
+const runPendingFibers = Effect.repeat(Effect.yieldNow, { times: 200 })
 
 export const make = Effect.gen(function*() {
   const types = new Map<string, (id: string) => Effect.Effect<unknown>>()
@@ -69,7 +69,7 @@ export const make = Effect.gen(function*() {
       }
       const result = Effect.flatten(call as Effect.Effect<Effect.Effect<unknown>>)
       // Skip `after` for internal calls. Readers of an entity's events make these calls, and must be able to catch up
-      // while a call of the test runs `settle`.
+      // while a call of the test runs `runPendingFibers`.
       return isInternal(rpc._tag) ? result : Effect.ensuring(result, after)
     }
 
@@ -89,10 +89,18 @@ export const make = Effect.gen(function*() {
   return {
     /** The `Sharding` that the entities use. */
     inside,
-    /** The `Sharding` that the test uses. Each call ends with `settle`, because the test may advance the clock next. */
-    outside: yield* shardingWith(settle),
+    /**
+     * The `Sharding` that the test uses. Each call ends with `runPendingFibers`, because the test may advance the clock
+     * next.
+     */
+    outside: yield* shardingWith(runPendingFibers),
     /** Runs an effect that starts the entities. Meanwhile, calls to a type without a layer wait instead of failing. */
     whileDown: <A, E>(start: Effect.Effect<A, E>) =>
-      isUp.close.pipe(Effect.andThen(start), Effect.ensuring(isUp.open), Effect.andThen(settle), Effect.asVoid)
+      isUp.close.pipe(
+        Effect.andThen(start),
+        Effect.ensuring(isUp.open),
+        Effect.andThen(runPendingFibers),
+        Effect.asVoid
+      )
   }
 })

@@ -165,7 +165,7 @@ describe.skipIf(Postgres.isSkipped)("a failover of PostgreSQL", { concurrent: tr
       const relay = yield* Relay.start(primary.port)
       const application = yield* connect(Relay.through(relay, yield* primary.create("late")))
       const standby = yield* Postgres.startStandby(primary)
-      const sql = yield* PostgresFailover.make(application, { patience: 1000 })
+      const sql = yield* PostgresFailover.make(application, { probeTimeout: 1000 })
       yield* sql`CREATE TABLE notes ()`
       const write = soon(Effect.eventually(Effect.delay(sql`INSERT INTO notes DEFAULT VALUES`, 100)))
       const report = yield* Scope.fork(yield* Effect.scope)

@@ -50,7 +50,7 @@ describe("a locked row", () => {
         numbers(255).toSpliced(position, 0, "locked").forEach(submit)
         yield* advance(7)
         assert.strictEqual(times.size, 255)
-        assert.isFalse(batches.isBehind())
+        assert.isFalse(batches.isSlowOrFailing())
         // the first job of the locked row has given up
         yield* advance(30)
         for (const key of ["locked", "x", "y"]) submit(key)

@@ -22,7 +22,7 @@ it.simulation("no shard has two owners, and all shards are served 30 s after the
     maxFaults: 8,
     within: "25 seconds",
     longest: "12 seconds",
-    stayAway: false
+    stayDown: false
   },
   invariants: [ClusterTest.oneOwner, ClusterTest.allServed({ within: "30 seconds" })]
 })

@@ -148,7 +148,7 @@ for (const [storage, layerOf] of Object.entries(storages)) {
   })
 }
 
-it.simulation("a runner that has lost its locks looks for rivals before it takes a free one", {
+it.simulation("a runner that has lost its locks looks for conflicts before it takes a free one", {
   nodes: 1,
   layer: ({ name }) => storages["a database"](name === "n0" ? 30 : 12)
 }, (sim) =>

@@ -271,7 +271,7 @@ export class AntiEntropy {
   #isWanted(id: number, maxAge: number): boolean {
     const { clock, options: { antiEntropy: { settling }, retention }, store } = this.#environment
     const margin = Math.min(settling, maxAgeDifference)
-    const age = clock.now - store.recent(id)!.bornAt
+    const age = clock.now - store.recent(id)!.localPublishTime
     return age >= settling + margin && age < retention - margin && age <= maxAge
   }
 

@@ -14,14 +14,14 @@
  * A node is responsible for its own rumors, for those that it has got in a handoff, and for those of a publisher that
  * has died. New nodes do not fetch old rumors, so a rolling restart would otherwise remove the last copy.
  *
- * This file handles the messages, and `handoffCargo.ts` repeats the request until the member lacks nothing.
+ * This file handles the messages, and `lifecycleHandoff.ts` repeats the request until the member lacks nothing.
  */
 import type { Address } from "../../Address.ts"
 import { IdSet } from "../../internal/idMap.ts"
 import type { Peer } from "../../node/Protocol.ts"
 import type { Environment } from "./environment.ts"
+import { isFireAndForget } from "./fireAndForget.ts"
 import { type HandoffRequest, type HandoffResponse, packIds, unpackIds } from "./messages.ts"
-import { isOneShot } from "./oneShot.ts"
 import type { PendingRequests } from "./pull/pendingRequests.ts"
 
 /** Maximum number of rumors in one request. */
@@ -63,7 +63,7 @@ export class Handoff {
 
   /**
    * Returns the ids of the rumors for which this node is responsible. It leaves out the rumors of maps and presence
-   * (see `oneShot.ts`), because these features hand their data off themselves.
+   * (see `fireAndForget.ts`), because these features hand their data off themselves.
    */
   #ids(): Array<number> {
     const { store, upperLayer } = this.#environment
@@ -71,7 +71,7 @@ export class Handoff {
     for (const { id } of upperLayer.ownBatches.values()) ids.add(id)
     for (const { isAdopted, rumor } of store.held()) {
       const isResponsible = isAdopted === true || rumor.hops === 0
-      if (isResponsible && !isOneShot(rumor.topic)) ids.add(rumor.id)
+      if (isResponsible && !isFireAndForget(rumor.topic)) ids.add(rumor.id)
     }
     return [...ids].filter((id) => this.#isWithinRetention(id))
   }
@@ -79,7 +79,7 @@ export class Handoff {
   #isWithinRetention(id: number): boolean {
     const { clock, options, store, upperLayer } = this.#environment
     const rumor = store.get(id)?.rumor ?? upperLayer.ownBatches.get(id)
-    return rumor !== undefined && clock.now - rumor.bornAt < options.retention
+    return rumor !== undefined && clock.now - rumor.localPublishTime < options.retention
   }
 
   /** Asks a member to fetch rumors. The receipt is undefined if the member does not answer. */

@@ -51,9 +51,9 @@ export class Spatial extends Uniform {
   constructor(members: LiveMembers, random: RandomSource) {
     super(members, random)
     this.#one = () => {
-      const { far, near } = members
-      const crosses = far.size > 0 && draw(random, near.length + 1) === 0
-      const group = crosses ? [...far.values()][draw(random, far.size)]! : near
+      const { remoteZones, localZone } = members
+      const crosses = remoteZones.size > 0 && draw(random, localZone.length + 1) === 0
+      const group = crosses ? [...remoteZones.values()][draw(random, remoteZones.size)]! : localZone
       return group[draw(random, group.length)]!
     }
   }

@@ -27,7 +27,8 @@ export class Rounds {
     this.#jitter = jitter
     this.#onRound = onRound
     this.#offset = (options.pacing?.phase ?? context.random.nextDoubleUnsafe()) * interval
-    this.#index = this.#first = this.#indexNow()
+    this.#first = this.#indexNow()
+    this.#index = this.#first
   }
 
   /** Number of rounds that have begun, whether or not they were requested. */

@@ -11,23 +11,23 @@ import type { Message } from "./messages.ts"
 export class RumorClock {
   readonly #context: KernelContext<Message>
   /** The time by which this clock is ahead of the monotonic clock, in milliseconds. */
-  slept: number
+  suspendOffset: number
   /** Unix time at which the monotonic clock showed 0. */
   #wallClockAt0: number
 
-  constructor(context: KernelContext<Message>, slept: number) {
+  constructor(context: KernelContext<Message>, suspendOffset: number) {
     this.#context = context
-    this.slept = slept
+    this.suspendOffset = suspendOffset
     this.#wallClockAt0 = context.wallClock - context.now
   }
 
   get now(): number {
-    return this.#context.now + this.slept
+    return this.#context.now + this.suspendOffset
   }
 
   onClockSet(): void {
     const wallClockAt0 = this.#context.wallClock - this.#context.now
-    this.slept += Math.max(0, wallClockAt0 - this.#wallClockAt0)
+    this.suspendOffset += Math.max(0, wallClockAt0 - this.#wallClockAt0)
     this.#wallClockAt0 = wallClockAt0
   }
 }

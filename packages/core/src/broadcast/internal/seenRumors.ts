@@ -40,8 +40,8 @@ export class SeenRumors {
   }
 
   /** Returns whether a rumor is so old that the filter may have forgotten its id. */
-  isTooOld(bornAt: number, now: number): boolean {
-    return bornAt <= this.#forgottenUntil || now - bornAt >= this.#window
+  isTooOld(localPublishTime: number, now: number): boolean {
+    return localPublishTime <= this.#forgottenUntil || now - localPublishTime >= this.#window
   }
 
   add(id: number, now: number): void {

@@ -20,7 +20,7 @@ import { CrdtError, invalidArgument } from "./crdtError.ts"
 import { type DotFun, dotFun, type DotStore, type Entry, type Payload } from "./dotStore.ts"
 
 /** The operations on totals, for one kind of counter. */
-export interface Totals<P> extends Omit<Payload<P>, "fold"> {
+export interface Totals<P> extends Omit<Payload<P>, "compact"> {
   readonly zero: P
   /** Returns the largest number in a total. */
   readonly largest: (total: P) => number
@@ -72,7 +72,7 @@ export const make = <P>(totals: Totals<P>): Counter<P> => {
   const isTooLarge = (total: P): boolean => totals.largest(total) > Number.MAX_SAFE_INTEGER
   const dots = dotFun<P>({
     ...totals,
-    fold: (entries) => {
+    compact: (entries) => {
       const total = sum(last(entries))
       const { dot } = entries.reduce((oldest, entry) => entry.dot.incarnation < oldest.dot.incarnation ? entry : oldest)
       return isTooLarge(total) ? entries : [{ dot, payload: total }]

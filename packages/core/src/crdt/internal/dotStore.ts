@@ -58,7 +58,7 @@ export interface DotStore<S> {
    * Returns the data to keep when all incarnations lower than `incarnation` are retired. The result contains only the
    * data of these incarnations. A counter combines their entries into one sum, and other CRDTs keep them unchanged.
    */
-  readonly fold: (store: S, incarnation: number) => S
+  readonly compact: (store: S, incarnation: number) => S
   /** Whether the store consists of counters. */
   readonly hasCounters: boolean
   /** Returns only the data of one replica, as if it had written them with another incarnation. */
@@ -83,13 +83,13 @@ export type DotFun<P> = ReadonlyArray<Entry<P>>
 export interface Payload<P> {
   /**
    * Joins two payloads of the same dot. The operation is commutative, associative and idempotent. The function returns
-   * `a` itself if `b` contains nothing new. Payloads of the same dot differ only after `fold`, or if two processes have
-   * written as the same replica.
+   * `a` itself if `b` contains nothing new. Payloads of the same dot differ only after `compact`, or if two processes
+   * have written as the same replica.
    */
   readonly join: (a: P, b: P) => P
   readonly isEqual: (a: P, b: P) => boolean
   /** Combines the entries of retired replicas. The entries are sorted by dot. */
-  readonly fold?: (entries: DotFun<P>) => DotFun<P>
+  readonly compact?: (entries: DotFun<P>) => DotFun<P>
   readonly write: (writer: StateWriter, payload: P) => void
   readonly read: (reader: StateReader) => P
   /** Returns the application's value in a payload. */
@@ -107,7 +107,10 @@ export const dotFun = <P>(payload: Payload<P>): DotStore<DotFun<P>> => {
     for (let i = 0, j = 0; i < a.length || j < b.length;) {
       const x = a[i]
       const y = b[j]
-      const order = x === undefined ? 1 : y === undefined ? -1 : compareDots(x.dot, y.dot)
+      let order: number
+      if (x === undefined) order = 1
+      else if (y === undefined) order = -1
+      else order = compareDots(x.dot, y.dot)
       if (order <= 0) i++
       if (order >= 0) j++
       if (order < 0) {
@@ -131,10 +134,11 @@ export const dotFun = <P>(payload: Payload<P>): DotStore<DotFun<P>> => {
     isBottom: (store) => store.length === 0,
     join,
     without,
-    isEqual: (a, b) =>
-      a === b ||
-      a.length === b.length &&
-        a.every((x, i) => compareDots(x.dot, b[i]!.dot) === 0 && payload.isEqual(x.payload, b[i]!.payload)),
+    isEqual: (a, b) => {
+      if (a === b) return true
+      if (a.length !== b.length) return false
+      return a.every((x, i) => compareDots(x.dot, b[i]!.dot) === 0 && payload.isEqual(x.payload, b[i]!.payload))
+    },
     forEachDot: (store, visit) => store.forEach(({ dot }) => visit(dot)),
     forEachUnreadable: (store, visit) => {
       if (payload.value === undefined) return
@@ -148,9 +152,9 @@ export const dotFun = <P>(payload: Payload<P>): DotStore<DotFun<P>> => {
     reassign: (store, replica, incarnation) =>
       store.filter(({ dot }) => isSameReplica(dot, replica))
         .map(({ dot, payload }) => ({ dot: { ...dot, incarnation }, payload })),
-    fold: (store, incarnation) => {
+    compact: (store, incarnation) => {
       const entries = store.filter(({ dot }) => dot.incarnation < incarnation)
-      return entries.length > 1 ? payload.fold?.(entries) ?? entries : entries
+      return entries.length > 1 ? payload.compact?.(entries) ?? entries : entries
     },
     write: (writer, store, table) => {
       writer.number(store.length)
@@ -277,7 +281,7 @@ export const dotMap = <K, S>(keys: Keys<K>, child: DotStore<S>): DotStore<DotMap
       return count
     },
     hasCounters: child.hasCounters,
-    fold: (store, incarnation) => mapChildren(store, (held) => child.fold(held, incarnation)),
+    compact: (store, incarnation) => mapChildren(store, (held) => child.compact(held, incarnation)),
     reassign: (store, replica, incarnation) => mapChildren(store, (held) => child.reassign(held, replica, incarnation)),
     write: (writer, store, table) => {
       writer.number(store.size)
@@ -295,7 +299,8 @@ export const dotMap = <K, S>(keys: Keys<K>, child: DotStore<S>): DotStore<DotMap
         const key = reader.value(() => keys.read(text))
         const held = child.read(reader, dots)
         if (child.isBottom(held)) throw new Malformed("data under each key")
-        store.set(last = text, { key, store: held })
+        store.set(text, { key, store: held })
+        last = text
       }
       return store
     }

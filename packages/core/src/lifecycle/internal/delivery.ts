@@ -1,16 +1,16 @@
 /**
- * Hands off one piece of a leaving node's data, called a cargo, to a member that stays in the cluster.
+ * Hands off one piece of a leaving node's data to a member that stays in the cluster.
  *
  * ```text
  * leaving node                               member
- *   standingOf: "can you take it?"     ->
+ *   statusOf: "can you take it?"       ->
  *                                      <-    Staying
- *   give: the data                     ->
- *   standingOf, a second time          ->
+ *   transfer: the data                 ->
+ *   statusOf, a second time            ->
  *                                      <-    Staying
  * ```
  *
- * The answer of a member is called its standing: `Staying`, `Leaving`, `Unable` (it does not run the feature that owns
+ * The answer of a member is called its handoff status: `Staying`, `Leaving`, `Unable` (it does not run the feature that owns
  * the data) or `Silent` (no answer).
  *
  * A node reports itself as leaving before it gives its data away. So if the receiver still answers `Staying` the second
@@ -18,11 +18,11 @@
  */
 import * as Effect from "effect/Effect"
 import * as Random from "effect/Random"
+import { askInWaves, shuffled } from "../../internal/hedgedRequests.ts"
 import { pause, within } from "../../internal/pause.ts"
-import { shuffled, survey } from "../../internal/survey.ts"
 import type { Kernel } from "../../node/kernel.ts"
 import type { Peer } from "../../node/Protocol.ts"
-import type { Cargo, Standing } from "../Lifecycle.ts"
+import type { Handoff, HandoffStatus } from "../Lifecycle.ts"
 
 /** The pause between two attempts starts at 25 ms, and doubles up to this many milliseconds. */
 const maxRetryDelay = 400
@@ -30,7 +30,7 @@ const maxRetryDelay = 400
 /** A zone counts as unreachable if none of its members answers within this many milliseconds. */
 const zoneTimeout = 1000
 
-/** Maximum number of zones to which a node gives a cargo at the same time. */
+/** Maximum number of zones to which a node transfers the data at the same time. */
 const maxConcurrentZones = 16
 
 /**
@@ -43,29 +43,29 @@ const maxConcurrentZones = 16
  */
 export type Delivery = "Delivered" | "Last" | "Unwanted" | "Unreachable"
 
-/** Hands off a cargo. Retries as long as a live member may still take it, so the caller must set a time limit. */
+/** Delivers the data. Retries as long as a live member may still take it, so the caller must set a time limit. */
 export const deliver = Effect.fnUntraced(
-  function*(cargo: Cargo, node: Kernel, hasLeft: (id: string) => boolean): Effect.fn.Return<Delivery> {
+  function*(handoff: Handoff, node: Kernel, hasLeft: (id: string) => boolean): Effect.fn.Return<Delivery> {
     const failed = new Set<string>()
     // The latest answer of each member. It also covers the members that die while this function runs.
-    const last = new Map<string, Standing>()
-    const ask = (peer: Peer) => Effect.map(cargo.standingOf(peer), (standing) => ({ peer, standing }))
-    const endsSurvey = ({ peer, standing }: { readonly peer: Peer; readonly standing: Standing }) =>
-      standing === "Staying" && !failed.has(peer.id) || node.directory.isCutOff()
+    const last = new Map<string, HandoffStatus>()
+    const ask = (peer: Peer) => Effect.map(handoff.statusOf(peer), (status) => ({ peer, status }))
+    const endsSearch = ({ peer, status }: { readonly peer: Peer; readonly status: HandoffStatus }) =>
+      (status === "Staying" && !failed.has(peer.id)) || node.directory.isCutOff()
     for (let delay = 25; !node.directory.isCutOff(); delay = Math.min(maxRetryDelay, 2 * delay)) {
       const peers = yield* shuffled(node.members)
       // Ask more and more members, until one stays to which no handoff has failed yet.
-      const answers = yield* survey(peers, ask, endsSurvey)
-      for (const { peer, standing } of answers) last.set(peer.id, standing)
-      const staying = answers.filter(({ standing }) => standing === "Staying").map(({ peer }) => peer)
+      const answers = yield* askInWaves(peers, ask, endsSearch)
+      for (const { peer, status } of answers) last.set(peer.id, status)
+      const staying = answers.filter(({ status }) => status === "Staying").map(({ peer }) => peer)
       const receiver = staying.find(({ id }) => !failed.has(id)) ?? staying[0]
       if (receiver !== undefined) {
-        if ((yield* cargo.give(receiver)) && (yield* cargo.standingOf(receiver)) === "Staying") return "Delivered"
+        if ((yield* handoff.transfer(receiver)) && (yield* handoff.statusOf(receiver)) === "Staying") return "Delivered"
         failed.add(receiver.id)
-      } else if (answers.every(({ standing }) => standing !== "Silent")) {
-        const others = [...last].filter(([id, standing]) => standing !== "Leaving" && !hasLeft(id))
+      } else if (answers.every(({ status }) => status !== "Silent")) {
+        const others = [...last].filter(([id, status]) => status !== "Leaving" && !hasLeft(id))
         if (others.length === 0) return "Last"
-        return others.every(([, standing]) => standing === "Unable")
+        return others.every(([, status]) => status === "Unable")
           ? "Unwanted"
           : "Unreachable"
       }
@@ -76,22 +76,26 @@ export const deliver = Effect.fnUntraced(
 )
 
 /**
- * Gives a cargo to one member of each zone that answers. Without this, a zone would get the data only by anti-entropy,
+ * Transfers the data to one member of each zone that answers. Without this, a zone would get the data only by anti-entropy,
  * which crosses the borders of zones rarely.
  */
-export const deliverToZones = (cargo: Cargo, { members }: Kernel): Effect.Effect<void> =>
+export const deliverToZones = (handoff: Handoff, { members }: Kernel): Effect.Effect<void> =>
   Effect.suspend(() => {
-    if (members.zone === undefined || members.far.size === 0) return Effect.void
-    return Effect.forEach([members.near, ...members.far.values()], (zone) => deliverToZone(cargo, zone), {
-      concurrency: maxConcurrentZones,
-      discard: true
-    })
+    if (members.zone === undefined || members.remoteZones.size === 0) return Effect.void
+    return Effect.forEach(
+      [members.localZone, ...members.remoteZones.values()],
+      (zone) => deliverToZone(handoff, zone),
+      {
+        concurrency: maxConcurrentZones,
+        discard: true
+      }
+    )
   })
 
-const deliverToZone = Effect.fnUntraced(function*(cargo: Cargo, zone: ReadonlyArray<Peer>) {
-  const ask = (peer: Peer) => Effect.map(cargo.standingOf(peer), (standing) => ({ peer, standing }))
-  const isStaying = ({ standing }: { readonly standing: Standing }) => standing === "Staying"
-  const answers = yield* within(zoneTimeout, survey(yield* Random.shuffle(zone), ask, isStaying))
+const deliverToZone = Effect.fnUntraced(function*(handoff: Handoff, zone: ReadonlyArray<Peer>) {
+  const ask = (peer: Peer) => Effect.map(handoff.statusOf(peer), (status) => ({ peer, status }))
+  const isStaying = ({ status }: { readonly status: HandoffStatus }) => status === "Staying"
+  const answers = yield* within(zoneTimeout, askInWaves(yield* Random.shuffle(zone), ask, isStaying))
   const receiver = answers?.find(isStaying)?.peer
-  if (receiver !== undefined) yield* cargo.give(receiver)
+  if (receiver !== undefined) yield* handoff.transfer(receiver)
 })

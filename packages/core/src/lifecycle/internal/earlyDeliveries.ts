@@ -1,13 +1,13 @@
 /**
  * Speeds up a shutdown by running the handoffs of several layers in parallel.
  *
- * A cargo is the data that one layer hands off to another member when the layer closes. Layers close one after another,
+ * In a handoff, a layer transfers its data to another member when the layer closes. Layers close one after another,
  * so each handoff would wait for the round trips of the previous one. When two handoffs follow each other closely, this
  * module therefore also starts the handoffs of the layers that will probably close next. These are the early
  * deliveries.
  *
  * A layer that is still open does not report itself as leaving, so it can get more data after its early delivery, for
- * example from another leaving node. The `revision` of its cargo then changes, and the layer delivers the cargo again
+ * example from another leaving node. The `revision` of its handoff then changes, and the layer delivers the data again
  * when it closes.
  */
 import * as Clock from "effect/Clock"
@@ -15,24 +15,24 @@ import * as Effect from "effect/Effect"
 import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
 import { monotonicMillis } from "../../internal/monotonicTime.ts"
-import type { Cargo } from "../Lifecycle.ts"
+import type { Handoff } from "../Lifecycle.ts"
 import type { Delivery } from "./delivery.ts"
 
-/** Maximum number of early deliveries that one hand-over starts. */
+/** Maximum number of early deliveries that one handoff starts. */
 const maxEarly = 64
 
 /**
- * A hand-over starts early deliveries only if the previous hand-over has ended less than this many milliseconds ago.
+ * A handoff starts early deliveries only if the previous handoff has ended less than this many milliseconds ago.
  */
 const maxGap = 100
 
 /**
  * The result of an early delivery expires after this many milliseconds, because its receiver can crash. Until then, no
- * second early delivery of the same cargo starts.
+ * second early delivery of the same data starts.
  */
 const lifetime = 1000
 
-/** An early delivery, with the revision that the cargo had when the delivery started. */
+/** An early delivery, with the revision that the data had when the delivery started. */
 interface Early {
   readonly revision: string
   readonly fiber: Fiber.Fiber<Delivery | undefined>
@@ -40,51 +40,59 @@ interface Early {
 }
 
 /**
- * Returns a function that hands off a cargo by running `attempt`. The function skips `attempt` if an early delivery of
+ * Returns a function that performs a handoff by running `attempt`. The function skips `attempt` if an early delivery of
  * the same revision has succeeded.
  */
 export const makeSharing = Effect.fnUntraced(
-  function*(cargoes: ReadonlySet<Cargo>, deliver: (cargo: Cargo) => Effect.Effect<Delivery | undefined>) {
+  function*(handoffs: ReadonlySet<Handoff>, deliver: (handoff: Handoff) => Effect.Effect<Delivery | undefined>) {
     const clock = yield* Clock.Clock
     const scope = yield* Effect.scope
     const now = () => monotonicMillis(clock)
-    const started = new WeakMap<Cargo, Early>()
+    const started = new WeakMap<Handoff, Early>()
     let lastEnd = -Infinity
 
-    const current = (cargo: Cargo) => {
-      const early = started.get(cargo)
+    const current = (handoff: Handoff) => {
+      const early = started.get(handoff)
       return early !== undefined && now() < early.expiresAt() ? early : undefined
     }
 
-    const start = Effect.fnUntraced(function*(cargo: Cargo) {
-      const revision = cargo.revision!()
+    const start = Effect.fnUntraced(function*(handoff: Handoff) {
+      const revision = handoff.revision!()
       let expiresAt = Infinity
-      const delivery = Effect.ensuring(deliver(cargo), Effect.sync(() => expiresAt = now() + lifetime))
-      started.set(cargo, { revision, fiber: yield* Effect.forkIn(delivery, scope), expiresAt: () => expiresAt })
+      const startLifetime = Effect.sync(() => {
+        expiresAt = now() + lifetime
+      })
+      const delivery = Effect.ensuring(deliver(handoff), startLifetime)
+      started.set(handoff, { revision, fiber: yield* Effect.forkIn(delivery, scope), expiresAt: () => expiresAt })
     })
 
     /**
-     * Returns the cargoes to deliver early, in the order in which their layers will probably close. These were added
-     * before `cargo`, because layers close in the reverse order of their start.
+     * Returns the handoffs to deliver early, in the order in which their layers will probably close. These were added
+     * before `handoff`, because layers close in the reverse order of their start.
      */
-    const closingAfter = (cargo: Cargo) => {
-      const all = [...cargoes]
-      return all.slice(0, Math.max(0, all.indexOf(cargo)))
+    const closingAfter = (handoff: Handoff) => {
+      const all = [...handoffs]
+      return all.slice(0, Math.max(0, all.indexOf(handoff)))
         .filter((other) => other.revision !== undefined && !other.isEmpty() && current(other) === undefined)
         .slice(-maxEarly)
         .reverse()
     }
 
-    return Effect.fnUntraced(function*<A>(cargo: Cargo, attempt: Effect.Effect<A>) {
-      const isInChain = now() - lastEnd < maxGap
-      const early = current(cargo)
-      const exit = early && (yield* Fiber.await(early.fiber))
-      const isDelivered = exit !== undefined && Exit.isSuccess(exit) && exit.value === "Delivered"
-      if (isDelivered && early?.revision === cargo.revision?.()) return "Delivered" as const
-      // Ignore a defect in another cargo, so that it does not stop this hand-over. The hand-over of that cargo reports
-      // the defect later.
-      if (isInChain) yield* Effect.exit(Effect.suspend(() => Effect.forEach(closingAfter(cargo), start)))
-      return yield* attempt
-    }, Effect.ensuring(Effect.sync(() => lastEnd = now())))
+    return Effect.fnUntraced(
+      function*<A>(handoff: Handoff, attempt: Effect.Effect<A>) {
+        const isInChain = now() - lastEnd < maxGap
+        const early = current(handoff)
+        const exit = early && (yield* Fiber.await(early.fiber))
+        const isDelivered = exit !== undefined && Exit.isSuccess(exit) && exit.value === "Delivered"
+        if (isDelivered && early?.revision === handoff.revision?.()) return "Delivered" as const
+        // Ignore a defect in another handoff, so that it does not stop this one. The other handoff reports
+        // the defect later.
+        if (isInChain) yield* Effect.exit(Effect.suspend(() => Effect.forEach(closingAfter(handoff), start)))
+        return yield* attempt
+      },
+      Effect.ensuring(Effect.sync(() => {
+        lastEnd = now()
+      }))
+    )
   }
 )

@@ -2,7 +2,7 @@
  * Decides whether a starting node has found its cluster.
  *
  * Having members is not enough, because two new nodes with the same wrong key would join each other. So the node asks
- * all seed addresses in rounds, until a ready node accepts it. Each question (`Kernel.inquire`) has one of four
+ * all seed addresses in rounds, until a ready node accepts it. Each question (`Kernel.queryNodeInfo`) has one of four
  * answers:
  *
  * - `Accepted`: a compatible node runs at the address. The answer says whether that node is ready.
@@ -19,17 +19,17 @@ import * as Latch from "effect/Latch"
 import * as Option from "effect/Option"
 import * as Random from "effect/Random"
 import * as Stream from "effect/Stream"
-import type { Address } from "../../Address.ts"
+import { type Address, isLoopback } from "../../Address.ts"
+import { askInWaves, shuffled } from "../../internal/hedgedRequests.ts"
 import { monotonicMillis } from "../../internal/monotonicTime.ts"
 import { earlyRetry } from "../../internal/pause.ts"
-import { shuffled, survey } from "../../internal/survey.ts"
 import { Discovery } from "../../membership/Discovery.ts"
 import { Membership } from "../../membership/Membership.ts"
 import { discoverySeed } from "../../membership/seedNames.ts"
 import { type Answer, Kernel, noAnswer } from "../../node/kernel.ts"
+import { LocalNode } from "../../node/LocalNode.ts"
 import { Transport } from "../../transport/Transport.ts"
 import type { ReadyNodes } from "./readyNodes.ts"
-import { warnOfRemoteSeeds } from "./remoteSeeds.ts"
 
 /** Time that a name service or a node has to answer, in milliseconds. */
 const answerTimeout = 5000
@@ -71,7 +71,7 @@ const askAround = Effect.fnUntraced(function*(seeds: ReadonlyArray<Address>, rea
   const discovery = Option.getOrUndefined(yield* Effect.serviceOption(Discovery))
   const running = new Set(discovery?.listsOnlyRunningNodes === true ? discovered : [])
   const ask = (address: Address) =>
-    node.inquire(address).pipe(
+    node.queryNodeInfo(address).pipe(
       // If the discovery says that the node runs, treat a failed connection like a timeout, because a firewall can
       // refuse connections to a running node.
       Effect.map((answer) => answer._tag === "Absent" && running.has(address) ? noAnswer : answer),
@@ -88,7 +88,7 @@ const askAround = Effect.fnUntraced(function*(seeds: ReadonlyArray<Address>, rea
   yield* warnOfRemoteSeeds(atSeeds)
   const atMembers = (yield* shuffled(node.members)).slice(0, maxMembers).map(({ address }) => address)
   const addresses = [...new Set([...atSeeds, ...atMembers])].filter((address) => address !== node.address)
-  const answers = yield* survey(addresses, ask, isReadyPeer)
+  const answers = yield* askInWaves(addresses, ask, isReadyPeer)
   yield* readyNodes.tried
   if (resolved.some((addresses) => addresses.length === 0)) answers.push({ _tag: "Absent" })
   return {
@@ -178,7 +178,7 @@ class Evidence {
       return undefined
     }
     if (this.#failingSince !== undefined || this.#readyNodes.mayRun) return undefined
-    if (this.#isRefusedNow || this.refusal !== undefined && !isLate) return undefined
+    if (this.#isRefusedNow || (this.refusal !== undefined && !isLate)) return undefined
     const hasMet = this.#answers.length === 0 || accepting.some(({ id }) => this.#isMember(id))
     // No ready node has answered. Go on before the deadline only if no question has timed out. Otherwise starting nodes
     // could form an empty cluster while a partition hides the ready ones.
@@ -250,3 +250,19 @@ export const checkJoin = Effect.fnUntraced(function*(options: Options, readyNode
     if (verdict !== undefined) return verdict
   }
 }, Effect.scoped)
+
+/** Warns if the node uses a loopback address, but a seed does not. `seeds` must be IP addresses, not host names. */
+const warnOfRemoteSeeds = Effect.fnUntraced(function*(seeds: ReadonlyArray<Address>) {
+  const node = yield* LocalNode
+  const isBound = (yield* Transport).reach === "loopback"
+  const isHidden = isBound || isLoopback(node.address)
+  const remote = isHidden ? seeds.find((seed) => !isLoopback(seed) && seed !== node.address) : undefined
+  if (remote === undefined) return
+  const cause = isLoopback(node.address) ? `has the loopback address ${node.address}` : "is bound to a loopback address"
+  node.warn(
+    "loopback",
+    `this node ${cause}, so it cannot work with the seed ${remote} on another machine. `
+      + "Set `host` to 0.0.0.0, or to an address that the seed can reach",
+    { kind: "Loopback", severity: "Error", isActive: () => node.members.size === 0 }
+  )
+})

@@ -59,7 +59,11 @@ export class ReadyNodes implements Lifecycle.ReadyNodes {
     )
     const body = () => Effect.all([read, Effect.sleep(interval)], { concurrency: 2 })
     let isReading = false
-    const readAll = Effect.whileLoop({ while: () => isReading = this.#applies(), body, step: () => {} })
+    const continueReading = () => {
+      isReading = this.#applies()
+      return isReading
+    }
+    const readAll = Effect.whileLoop({ while: continueReading, body, step: () => {} })
     return Effect.flatMap(Effect.scope, (scope) => {
       this.#start = Effect.suspend(() => {
         if (isReading) return Effect.void

@@ -27,7 +27,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   for (const build of builds) yield* build.hold(readiness)
   // A node is "plain" if the application has provided it without `Gossip.provideNode`. Such a node cannot tell when the
   // application has built its layers.
-  const isPlain = builds.length === 0
+  const mayBeReadyEarly = builds.length === 0
   node.directory.setReadiness(readiness.isReadyUnsafe)
   const readyNodes = (yield* CurrentReadyNodes) ?? new ReadyNodes()
   readyNodes.hasBeenReady = readiness.hasBeenReadyUnsafe
@@ -53,7 +53,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     condition.setUnsafe(problem)
     listeners.forEach(notify)
     if (problem === undefined) return
-    const diagnosis = { kind: "NotJoined", severity: "Error", lasts: () => refusal !== undefined } as const
+    const diagnosis = { kind: "NotJoined", severity: "Error", isActive: () => refusal !== undefined } as const
     node.warn("refused", `this node is not ready, because ${problem}`, diagnosis)
   }
 
@@ -67,15 +67,15 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     const verdict = yield* checkJoin(options, readyNodes, { onWait: condition.setUnsafe, onRefusal: setRefusal })
     source = verdict.source
     const { size, version } = node.members
-    const lasts = () => size === 0 && node.members.version === version
-    if (verdict.isAlone) node.warn("alone", describeAlone(options.joinTimeout), { kind: "Alone", lasts, remedy })
+    const isActive = () => size === 0 && node.members.version === version
+    if (verdict.isAlone) node.warn("alone", describeAlone(options.joinTimeout), { kind: "Alone", isActive, remedy })
     goOn()
   })
   if (options.seeds.every((seed) => seed === node.address)) goOn()
   else yield* Effect.forkScoped(Effect.ignore(Effect.raceFirst(join, node.failure)))
 
   const probe = Effect.map(readiness.check, (missing) => {
-    if (isPlain) {
+    if (mayBeReadyEarly) {
       node.warn("plain", `/ready answers 503, because ${unknownStart.reason}`)
       return [...missing, unknownStart]
     }
@@ -91,7 +91,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     onRefusal: (listener: Listener) =>
       Effect.andThen(addUntilClosed(listeners, listener), Effect.sync(() => notify(listener))),
     resolveSeeds: (timeout: number) => Effect.map(resolveSeeds(transport, options.seeds, timeout), (all) => all.flat()),
-    isPlain,
+    mayBeReadyEarly,
     probe,
     reportOpened: (name: string) => {
       if (report !== "Ready") return

@@ -9,12 +9,11 @@
 import type { Address } from "../../Address.ts"
 import type { Directory, DirectoryContext, DirectoryMachine } from "../../node/directory.ts"
 import type { Peer, Sender } from "../../node/Protocol.ts"
-import { type OnProbed, ProbeResults } from "./detection/probeResults.ts"
 import type { MembershipEvent } from "./events/membershipEvent.ts"
 import { Admission } from "./joining/admission.ts"
 import { JoinAndLeave, type JoinAndLeaveSteps } from "./joining/joinAndLeave.ts"
 import { Joining, type OnJoined, type SeedQuery } from "./joining/joining.ts"
-import { type Handlers, type Kept, MembershipState, type Source } from "./membershipState.ts"
+import { type Handlers, MembershipState, type SavedState, type Source } from "./membershipState.ts"
 import { maxMemberUpdates, type MemberUpdate } from "./messages.ts"
 import type { Message } from "./protocol.ts"
 import type { Settings } from "./settings.ts"
@@ -41,7 +40,7 @@ export interface MembershipMachine extends DirectoryMachine<Message> {
    * Returns the state that survives a restart of the state machine after a defect. `isRepeated` is true if the defect
    * has followed soon after another one.
    */
-  readonly keep: (isRepeated: boolean) => Kept
+  readonly saveState: (isRepeated: boolean) => SavedState
   /** Returns all members, this node included. Each name occurs only once. */
   readonly members: () => Array<Member>
   readonly member: (id: string) => Member | undefined
@@ -62,9 +61,35 @@ export interface MembershipMachine extends DirectoryMachine<Message> {
   /** Removes a dead member on all nodes. */
   readonly forget: (id: string) => ForgetResult
   /** Looks for members that this node knew before its process restarted. */
-  readonly recall: (members: ReadonlyArray<Pick<Member, "id" | "address">>) => void
+  readonly contactFormerMembers: (members: ReadonlyArray<Pick<Member, "id" | "address">>) => void
   /** Returns the member table. */
   readonly updates: () => ReadonlyArray<MemberUpdate>
+}
+
+/** Called with the result of a probe: whether the member has answered. */
+export type OnProbed = (hasAnswered: boolean) => void
+
+/** Tracks the pending probes that the application has requested. */
+export class ProbeResults {
+  readonly #waiting = new Map<Entry, Array<OnProbed>>()
+
+  add(entry: Entry, onProbed: OnProbed): void {
+    const waiting = this.#waiting.get(entry)
+    if (waiting === undefined) this.#waiting.set(entry, [onProbed])
+    else waiting.push(onProbed)
+  }
+
+  /** Called when a member has answered this node, or has not answered in time. */
+  complete(entry: Entry, hasAnswered: boolean): void {
+    const waiting = this.#waiting.get(entry)
+    this.#waiting.delete(entry)
+    for (const onProbed of waiting ?? []) onProbed(hasAnswered)
+  }
+
+  /** Reports all pending probes as unanswered. Called when this node leaves, because it then ignores all answers. */
+  end(): void {
+    for (const entry of [...this.#waiting.keys()]) this.complete(entry, false)
+  }
 }
 
 /** The base class of all membership protocols. */
@@ -85,13 +110,13 @@ export abstract class BaseMachine implements MembershipMachine, Directory, Handl
     context: DirectoryContext<Message>,
     settings: Settings,
     options: NodeOptions & { readonly votes?: boolean; readonly pauseTolerance: number },
-    kept: Kept | undefined
+    saved: SavedState | undefined
   ) {
     this.context = context
     this.state = new MembershipState(
       context,
       settings,
-      { votes: true, ...options, kept },
+      { votes: true, ...options, saved },
       this,
       (entry) => this.#forgetting.remove(entry)
     )
@@ -100,11 +125,11 @@ export abstract class BaseMachine implements MembershipMachine, Directory, Handl
     this.#forgetting = new Forgetting(this.state, this.rules, this)
     this.joining = new Joining(this.state, this.#forgetting, {
       seeds: options.seeds,
-      formerPeers: kept?.peers ?? [],
+      formerPeers: saved?.peers ?? [],
       contact: (to, query) => this.contact(to, query)
     })
     this.joinAndLeave = new JoinAndLeave(this.state, this.rules, this.#forgetting, this.joining, this)
-    this.#known = kept?.updates
+    this.#known = saved?.updates
   }
 
   // ---------------------------------------------------------------------------
@@ -121,7 +146,7 @@ export abstract class BaseMachine implements MembershipMachine, Directory, Handl
    * Probes a live member for the application, and suspects it if it does not answer. The result goes to
    * {@link BaseMachine.probeResults}.
    */
-  protected abstract examine(entry: Entry): void
+  protected abstract probeOnDemand(entry: Entry): void
   /** Exchanges member tables with the node at an address: see {@link Joining}. */
   protected abstract contact(to: Address, query: SeedQuery | undefined): void
 
@@ -137,7 +162,7 @@ export abstract class BaseMachine implements MembershipMachine, Directory, Handl
   onForgotten(entry: Entry): void {
     this.probeResults.complete(entry, false)
   }
-  onDoubt(): void {}
+  onReachabilityChange(): void {}
   onKnown(_update: MemberUpdate, _encoded?: Uint8Array): void {}
   onRefuted(_update: MemberUpdate): void {}
   onPause(_millis: number): void {}
@@ -158,7 +183,7 @@ export abstract class BaseMachine implements MembershipMachine, Directory, Handl
     this.state.detectPause()
   }
 
-  keep(isRepeated: boolean): Kept {
+  saveState(isRepeated: boolean): SavedState {
     const { hasLeft, self } = this
     const peers = this.members().filter((member) => isLive(member) && member.id !== self.id)
     return { self, hasLeft, peers, updates: isRepeated ? [] : this.updates() }
@@ -250,7 +275,7 @@ export abstract class BaseMachine implements MembershipMachine, Directory, Handl
     if (entry === self || entry.isGone || phase !== "running") onProbed(entry === self)
     else {
       this.probeResults.add(entry, onProbed)
-      this.examine(entry)
+      this.probeOnDemand(entry)
     }
     return true
   }
@@ -263,8 +288,8 @@ export abstract class BaseMachine implements MembershipMachine, Directory, Handl
     return this.#forgetting.forget(id)
   }
 
-  recall(members: ReadonlyArray<Pick<Member, "id" | "address">>): void {
-    this.#forgetting.recall(members)
+  contactFormerMembers(members: ReadonlyArray<Pick<Member, "id" | "address">>): void {
+    this.#forgetting.addFormerMembers(members)
     this.joining.search()
   }
 

@@ -18,10 +18,10 @@ import type { Address } from "../../Address.ts"
 import type { DirectoryContext } from "../../node/directory.ts"
 import type { Sender } from "../../node/Protocol.ts"
 import { BaseMachine, type NodeOptions } from "./baseMachine.ts"
-import type { FailureDetector, Verdicts } from "./detection/failureDetector.ts"
+import type { DetectorListener, FailureDetector } from "./detection/failureDetector.ts"
 import { Suspicions, type SuspicionSettings } from "./detection/suspicion.ts"
 import type { SeedQuery } from "./joining/joining.ts"
-import type { Kept, MembershipState, Source } from "./membershipState.ts"
+import type { MembershipState, SavedState, Source } from "./membershipState.ts"
 import type { MemberUpdate } from "./messages.ts"
 import type { Message } from "./protocol.ts"
 import type { Settings } from "./settings.ts"
@@ -32,7 +32,7 @@ import { type Entry, keyOf } from "./table/memberTable.ts"
 export interface DetectorMachineSettings extends Settings, SyncSettings, SuspicionSettings {}
 
 /** Makes the failure detector for a membership protocol. */
-export type MakeDetector<D extends FailureDetector> = (state: MembershipState, verdicts: Verdicts) => D
+export type MakeDetector<D extends FailureDetector> = (state: MembershipState, listener: DetectorListener) => D
 
 /**
  * Maximum number of members that this node checks at the same time after its computer has slept for a long time. The
@@ -40,7 +40,9 @@ export type MakeDetector<D extends FailureDetector> = (state: MembershipState, v
  */
 const maxChecks = 64
 
-export class DetectorMachine<D extends FailureDetector = FailureDetector> extends BaseMachine implements Verdicts {
+export class DetectorMachine<D extends FailureDetector = FailureDetector> extends BaseMachine
+  implements DetectorListener
+{
   readonly detector: D
   readonly #gossip: UpdateGossip
   readonly #sync: TableSync
@@ -56,9 +58,9 @@ export class DetectorMachine<D extends FailureDetector = FailureDetector> extend
     settings: DetectorMachineSettings & { readonly pauseTolerance: number },
     options: NodeOptions,
     makeDetector: MakeDetector<D>,
-    kept: Kept | undefined
+    saved: SavedState | undefined
   ) {
-    super(context, settings, { ...options, pauseTolerance: settings.pauseTolerance }, kept)
+    super(context, settings, { ...options, pauseTolerance: settings.pauseTolerance }, saved)
     const { joining, rules, state } = this
     this.#gossip = new UpdateGossip(state, settings, () => this.joinAndLeave.completeLeaveIfSent())
     this.#sync = new TableSync({
@@ -158,7 +160,7 @@ export class DetectorMachine<D extends FailureDetector = FailureDetector> extend
 
   spread(entry: Entry, update: MemberUpdate, encoded?: Uint8Array): void {
     // After a restart, this node reloads its old table. Do not gossip these entries, because other members know them.
-    if (this.state.isQuiet && entry !== this.state.self) return
+    if (this.state.isRestoring && entry !== this.state.self) return
     // Do not gossip the departure of a member that this node has never seen alive, unless the update has arrived as
     // gossip. A joining node gets all earlier departures in its first sync, and the nodes that knew these members have
     // already spread them.
@@ -173,7 +175,7 @@ export class DetectorMachine<D extends FailureDetector = FailureDetector> extend
    */
   override interpret(update: MemberUpdate, source: Source, entry: Entry | undefined): MemberUpdate {
     if (update._tag !== "Dead" || entry === undefined || entry.isGone) return update
-    if (source === "gossip" && this.#suspicions.isSilent(entry)) return update
+    if (source === "gossip" && this.#suspicions.isUnresponsive(entry)) return update
     const { address, from, id, incarnation } = update
     return { _tag: "Suspect", id, address, incarnation, from }
   }
@@ -223,7 +225,7 @@ export class DetectorMachine<D extends FailureDetector = FailureDetector> extend
   }
 
   // ---------------------------------------------------------------------------
-  // verdicts of the failure detector
+  // results of the failure detector
   // ---------------------------------------------------------------------------
 
   override get localHealth(): number | undefined {
@@ -238,8 +240,8 @@ export class DetectorMachine<D extends FailureDetector = FailureDetector> extend
     return this.detector.probeTime
   }
 
-  protected override examine(entry: Entry): void {
-    this.detector.examine(entry)
+  protected override probeOnDemand(entry: Entry): void {
+    this.detector.probeOnDemand(entry)
   }
 
   suspect(entry: Entry, incarnation: number): void {
@@ -247,19 +249,19 @@ export class DetectorMachine<D extends FailureDetector = FailureDetector> extend
     this.rules.apply({ _tag: "Suspect", id, address, incarnation, from: this.context.id })
   }
 
-  refuses({ state: { address, id, incarnation } }: Entry): void {
+  onPortRefused({ state: { address, id, incarnation } }: Entry): void {
     this.rules.apply({ _tag: "Suspect", id, address, incarnation, from: this.context.id, refused: true })
     this.#gossip.runRound()
   }
 
-  hasEnded(entry: Entry): void {
-    this.isSilent(entry)
-    this.#suspicions.condemn(entry)
+  onProcessEnded(entry: Entry): void {
+    this.onNoAnswer(entry)
+    this.#suspicions.markExpired(entry)
     this.#gossip.runRound()
   }
 
-  responds(entry: Entry): void {
-    this.#suspicions.responds(entry)
+  onAnswer(entry: Entry): void {
+    this.#suspicions.onAnswer(entry)
     this.rules.onAnswer(entry)
     this.probeResults.complete(entry, true)
     if (this.#isAwake) return
@@ -269,13 +271,13 @@ export class DetectorMachine<D extends FailureDetector = FailureDetector> extend
     for (const other of unconfirmed.slice(0, maxChecks)) this.detector.check(other)
   }
 
-  isHeard(entry: Entry): void {
-    this.#suspicions.responds(entry)
+  onHeartbeat(entry: Entry): void {
+    this.#suspicions.onAnswer(entry)
   }
 
-  isSilent(entry: Entry): void {
-    this.#suspicions.silent(entry)
-    this.rules.names.silent(entry)
+  onNoAnswer(entry: Entry): void {
+    this.#suspicions.onNoAnswer(entry)
+    this.rules.names.onNoAnswer(entry)
     this.probeResults.complete(entry, false)
     if (!this.#isAwake || entry.isGone || !this.state.isUnconfirmed(entry)) return
     // Declare the member dead without waiting for the suspicion timeout. The other nodes have removed it from their

@@ -40,10 +40,10 @@ export interface Handlers {
   /** Called when a member was removed from the table. */
   readonly onForgotten: (entry: Entry) => void
   /**
-   * Called when a member's `isDoubted` flag has changed, which says that the member does not answer this node. Also
-   * called when a departed member has lost the reservation of its name (see `table/nameConflicts.ts`).
+   * Called when a member's `isLocallySuspected` flag has changed, which says that the member does not answer this node.
+   * Also called when a departed member has lost the reservation of its name (see `table/nameConflicts.ts`).
    */
-  readonly onDoubt: () => void
+  readonly onReachabilityChange: () => void
   /** Called when an update arrived that does not change the table. Such an update can confirm a suspicion. */
   readonly onKnown: (update: MemberUpdate, encoded?: Uint8Array) => void
   /** Called when this node has refuted an update. */
@@ -64,7 +64,7 @@ export interface Handlers {
 }
 
 /** The state that a restart of the state machine keeps. */
-export interface Kept {
+export interface SavedState {
   readonly self: Member
   readonly hasLeft: boolean
   /** The live members, through which the node joins again. */
@@ -84,7 +84,7 @@ export interface StateOptions {
   /** If a timer is late by more than this many milliseconds, the process counts as paused. */
   readonly pauseTolerance: number
   readonly onEvent: (event: MembershipEvent) => void
-  readonly kept: Kept | undefined
+  readonly saved: SavedState | undefined
 }
 
 /**
@@ -106,7 +106,7 @@ export class MembershipState {
   /** Metadata that this node announces, or will announce when it joins again. */
   metadata: Uint8Array
   /** Whether events are suppressed, because subscribers already received them before a restart. */
-  isQuiet = false
+  isRestoring = false
   readonly #onEvent: (event: MembershipEvent) => void
   readonly #handlers: Handlers
   /** Number of times that the node has joined again after it had left. */
@@ -122,13 +122,13 @@ export class MembershipState {
   constructor(
     context: DirectoryContext<Message>,
     settings: Settings,
-    { kept, metadata, onEvent, pauseTolerance, secret, votes }: StateOptions,
+    { saved, metadata, onEvent, pauseTolerance, secret, votes }: StateOptions,
     handlers: Handlers,
     evict: (entry: Entry) => void
   ) {
     this.context = context
     this.settings = settings
-    this.metadata = kept?.self.metadata ?? metadata
+    this.metadata = saved?.self.metadata ?? metadata
     this.votes = votes
     this.secret = secret
     this.pauseDetector = new PauseDetector(pauseTolerance)
@@ -138,14 +138,14 @@ export class MembershipState {
     this.table = new MemberTable(settings.maxMembers, evict)
     // The first incarnation is the Unix time, but it is higher than the incarnation before a restart. It is also at
     // least 1, because under `TestClock` the time starts at 0, which is not a valid incarnation.
-    const incarnation = Math.max(Math.floor(context.wallClock), (kept?.self.incarnation ?? 0) + 1)
+    const incarnation = Math.max(Math.floor(context.wallClock), (saved?.self.incarnation ?? 0) + 1)
     const change = this.table.apply(this.alive(incarnation), context.now)
     if (change === undefined || typeof change === "string") {
       throw new Error("the member table has no room for this node")
     }
     this.self = change.entry
     this.self.isPinned = true
-    if (kept?.hasLeft === true) this.phase = "left"
+    if (saved?.hasLeft === true) this.phase = "left"
   }
 
   get now(): number {
@@ -169,7 +169,7 @@ export class MembershipState {
 
   /** Publishes an event after the current step. */
   emit(event: MembershipEvent): void {
-    if (!this.isQuiet) this.context.defer(() => this.#onEvent(event))
+    if (!this.isRestoring) this.context.defer(() => this.#onEvent(event))
   }
 
   // ---------------------------------------------------------------------------

@@ -5,7 +5,7 @@
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
 import { Address } from "../../Address.ts"
-import { Incarnation, Metadata, NodeId, refusingClock, Uint32 } from "../../internal/fields.ts"
+import { ClockOnRefusal, Incarnation, Metadata, NodeId, Uint32 } from "../../internal/fields.ts"
 
 /** Maximum number of updates in one message. Larger tables need several syncs. */
 export const maxMemberUpdates = 65_536
@@ -103,7 +103,7 @@ export const SyncRequest = Schema.TaggedStruct("SyncRequest", syncFields)
 /** Answers a {@link SyncRequest} with the updates for the members on which the two tables disagree. */
 export const SyncResponse = Schema.TaggedStruct("SyncResponse", {
   ...syncFields,
-  clock: refusingClock.pipe(fieldId(6))
+  clock: ClockOnRefusal.pipe(fieldId(6))
 })
 
 /** The messages that both Swim and Heartbeat handle. */

@@ -29,8 +29,8 @@ export class ProtocolHandle<M> {
     Deferred.doneUnsafe(this.#failure, Effect.succeed(failure))
     return {
       ...protocol,
-      make: (context, kept) => {
-        const machine = protocol.make(context, kept)
+      make: (context, saved) => {
+        const machine = protocol.make(context, saved)
         // the cast is safe, because a protocol makes state machines of a single class
         this.current = machine as unknown as M
         return machine

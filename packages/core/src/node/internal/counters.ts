@@ -42,14 +42,20 @@ export class Counters {
   message(kind: string, direction: "in" | "out"): void {
     const cells = this.#messages[direction]
     let cell = cells.get(kind)
-    if (cell === undefined) cells.set(kind, cell = this.#register(GossipMetrics.messages, { kind, direction }))
+    if (cell === undefined) {
+      cell = this.#register(GossipMetrics.messages, { kind, direction })
+      cells.set(kind, cell)
+    }
     cell.count++
   }
 
   /** Counts a dropped message. */
   drop(reason: string): void {
     let cell = this.#drops.get(reason)
-    if (cell === undefined) this.#drops.set(reason, cell = this.cell(GossipMetrics.drops, { reason }))
+    if (cell === undefined) {
+      cell = this.cell(GossipMetrics.drops, { reason })
+      this.#drops.set(reason, cell)
+    }
     cell.count++
   }
 
@@ -57,7 +63,10 @@ export class Counters {
   cell(metric: Metric.Counter<number>, attributes: Attributes): Cell {
     const key = `${metric.id} ${Object.entries(attributes).sort().join(" ")}`
     let cell = this.#cells.get(key)
-    if (cell === undefined) this.#cells.set(key, cell = this.#register(metric, attributes))
+    if (cell === undefined) {
+      cell = this.#register(metric, attributes)
+      this.#cells.set(key, cell)
+    }
     return cell
   }
 

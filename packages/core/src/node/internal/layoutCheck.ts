@@ -6,7 +6,7 @@ import * as Effect from "effect/Effect"
 import * as Hex from "effect/encoding/Hex"
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
-import { warnOnceOfEffect } from "../../internal/changedEffect.ts"
+import { warnOnceOfEffectChange } from "../../internal/changedEffect.ts"
 import { codecOf } from "../../internal/codec.ts"
 
 export const Sample = Schema.Union([
@@ -23,4 +23,4 @@ const expected = "0d200a42483e3809d8041001611c"
 export const warnIfChanged = (encode = codecOf(Sample).encode): Effect.Effect<void> =>
   Hex.encode(encode({ _tag: "Sample", number: 300, text: "a", flag: true })) === expected
     ? Effect.void
-    : warnOnceOfEffect("the bytes of SchemaBinary, so nodes may not understand each other")
+    : warnOnceOfEffectChange("the bytes of SchemaBinary, so nodes may not understand each other")

@@ -91,7 +91,8 @@ export class Mailbox {
     const command = this.#commands.shift()
     if (this.#waiting.size === 0) this.#oldest = undefined
     else {
-      const first: Mail = (this.#oldest ??= this.#waiting.values()).next().value
+      this.#oldest ??= this.#waiting.values()
+      const first: Mail = this.#oldest.next().value
       this.#waiting.delete(first)
       this.#commands.push(first)
     }

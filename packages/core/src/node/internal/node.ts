@@ -38,15 +38,14 @@ import { reachOf } from "./exposure.ts"
 import { clusterHash } from "./frame.ts"
 import * as LayoutCheck from "./layoutCheck.ts"
 import * as Announcements from "./link/announcements.ts"
-import { inquire } from "./link/inquiry.ts"
-import type { Request } from "./link/link.ts"
+import { queryNodeInfo } from "./link/inquiry.ts"
+import type { Link, Request } from "./link/link.ts"
 import * as MemberConnections from "./link/memberConnections.ts"
 import { SendQueue } from "./link/sendQueue.ts"
 import { Watches } from "./link/watches.ts"
 import { Mailbox } from "./mailbox.ts"
 import * as Network from "./network.ts"
 import { Problems } from "./problems.ts"
-import { refusalDiagnoses } from "./refusals.ts"
 import type { Command, Slot } from "./slot.ts"
 import { Stalls } from "./stalls.ts"
 import { make as makeStatus } from "./status.ts"
@@ -114,6 +113,34 @@ const bytesPerTurn = 64 * 1024
  */
 const defectPause = "100 millis"
 
+const wrongKey = { kind: "WrongKey" }
+const wrongCertificate = { kind: "WrongCertificate" }
+
+/**
+ * Maps the reason why the transport has refused a peer's traffic to a problem in the status document. It lists only the
+ * reasons that an operator must correct. Others, such as a replayed datagram, also occur in a normal deploy.
+ *
+ * A reason with `gracePeriod` becomes a problem only after it has recurred for that many milliseconds.
+ */
+const refusalDiagnoses: ReadonlyMap<string, Status.Diagnosis> = new Map(Object.entries({
+  PlainPeer: wrongKey,
+  UnknownKey: wrongKey,
+  RemovedKey: wrongKey,
+  ForeignVersion: { kind: "WrongVersion" },
+  StaleClock: { kind: "WrongClock", gracePeriod: 5000 },
+  BadSeal: { kind: "ForgedTraffic", gracePeriod: 5000 },
+  BadCertificate: wrongCertificate,
+  RefusedCertificate: wrongCertificate,
+  WrongName: wrongCertificate,
+  BadTlsFiles: { kind: "BadTlsFiles", remedy: "Repair the files, or renew the certificate" }
+}))
+
+/** An address to which the transport has refused to send a datagram. */
+interface Unreachable {
+  readonly to: Address
+  readonly problem: string
+}
+
 /** Runs a node until the scope closes. */
 export const make = Effect.fnUntraced(function*(options: Options) {
   const transport = yield* Transport
@@ -152,11 +179,11 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     options.id,
     (type) => fork(Scope.provide(status.addProblems(type, () => problems.current(type, now())), scope))
   )
-  const raise = (text: string, diagnosis: Status.Diagnosis) => problems.raise(text, diagnosis, now())
+  const reportProblem = (text: string, diagnosis: Status.Diagnosis) => problems.report(text, diagnosis, now())
   const logWarning = yield* makeWarn({ node: options.id })
   const warn: Status.Warn = (subject, text, diagnosis) => {
     logWarning(subject, text)
-    if (diagnosis !== undefined) raise(text, diagnosis)
+    if (diagnosis !== undefined) reportProblem(text, diagnosis)
   }
   const stalls = new Stalls({ node: options.id, now, wallClock: () => clock.currentTimeMillisUnsafe(), warn, status })
   counters.counter(GossipMetrics.stallTime, {}, () => stalls.totalMillis)
@@ -167,7 +194,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
   // ---------------------------------------------------------------------------
 
   /** Addresses to which the transport has refused to send since the last turn of the loop. */
-  const unreachable: Array<{ readonly to: Address; readonly problem: string }> = []
+  const unreachable: Array<Unreachable> = []
   const outgoing = new SendQueue({
     transport,
     capacity: options.sendCapacity,
@@ -180,7 +207,7 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     ...options,
     counters,
     status,
-    raise,
+    reportProblem,
     inStep: (callback) => mailbox.add({ _tag: "Callback", callback }),
     giveUp: (slot, error) => slot.protocol.isEssential === true ? end(error) : actor.detach(slot, error, now())
   })
@@ -214,59 +241,184 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     }
   })
   const { link } = actor
-  counters.gauge(GossipMetrics.mailboxSize, {}, () => mailbox.size)
-  counters.gauge(GossipMetrics.sendQueueSize, {}, () => outgoing.size)
-  counters.gauge(GossipMetrics.streamPeers, {}, () => link.paths.streamed)
-  counters.gauge(GossipMetrics.mailboxPeak, {}, () => mailbox.peak)
-  counters.gauge(GossipMetrics.sendQueuePeak, {}, () => outgoing.peak)
+  registerGauges(counters, mailbox, outgoing, link)
 
   const announcements = Announcements.make(warn)
   const network = yield* annotated(Network.make(actor, mailbox, options.cluster, announcements.readAll))
   const { connections } = network
   const watches: Watches = new Watches(connections)
   yield* status.add(Effect.sync(() => ({
-    settings: {
-      protocol: actor.membership?.protocol.name ?? "none",
-      wireVersion: String(wireVersion.written),
-      protection: transport.protection ?? "none",
-      reach: reachOf(transport),
-      ...transport.settings?.()
-    },
+    settings: describeSettings(transport, actor),
     connections: connections.list()
   })))
-
-  const writeLogs = Effect.gen(function*() {
-    while (true) {
-      for (const { fields = {}, level, text } of yield* Queue.takeAll(logs)) {
-        yield* Effect.annotateLogs(Effect.logWithLevel(level)(text), fields)
-      }
-    }
-  })
 
   // ---------------------------------------------------------------------------
   // the loop
   // ---------------------------------------------------------------------------
 
-  // `sleeper` is the fiber that wakes the loop for its next timer, and `armed` is the time at which it does so.
-  let armed = Infinity
+  const hasEnded = () => ended !== undefined
+  const takeRequests = () => requests.splice(0)
+  const alarm = makeAlarm({ clock, fork, now, wake: () => mailbox.wake() })
+  yield* Effect.addFinalizer(() => Effect.sync(alarm.cancel))
+
+  const loop = makeLoop({
+    actor,
+    alarm,
+    clock,
+    mailbox,
+    network,
+    outgoing,
+    stalls,
+    unreachable,
+    lookups,
+    takeRequests,
+    hasEnded,
+    now,
+    run
+  })
+
+  const end = (error: GossipError<Ended>) => {
+    if (ended !== undefined) return
+    ended = error
+    actor.end(error, now())
+    connections.close()
+    Deferred.doneUnsafe(failed, Effect.fail(error))
+    for (let mail = mailbox.takeRest(); mail !== undefined; mail = mailbox.takeRest()) {
+      if (mail._tag === "Command") mail.resume(Effect.fail(error))
+    }
+  }
+
+  yield* run(writeLogs(logs))
+  // When the scope closes, end the protocols, and then send the datagrams that are still queued.
+  yield* Effect.addFinalizer(() => {
+    end(new GossipError({ reason: new Stopped() }))
+    return sendRemaining(outgoing)
+  })
+  yield* run(loop)
+  yield* listen(transport, { actor, counters, mailbox, warn })
+  yield* transport.accept(connections.accept, () => connections.isReady())
+  // this finalizer must run before that of `accept`, which closes the accepted connections
+  yield* Effect.addFinalizer(() => Effect.sync(() => watches.release()))
+
+  // ---------------------------------------------------------------------------
+  // the service
+  // ---------------------------------------------------------------------------
+
+  const attach = makeAttach(actor, mailbox, now, () => ended)
+  const self = { id: options.id, address: transport.address }
+  return Kernel.of({
+    ...self,
+    members: link.members,
+    attach: (protocol, options) => attach(protocol, options),
+    ...MemberConnections.make(self, link.members, connections),
+    announce: announcements.announce,
+    queryNodeInfo: (address) => queryNodeInfo(connections, address),
+    status,
+    warn,
+    reportProblem,
+    gauge: (metric, attributes, read) => counters.gauge(metric, attributes, read),
+    counter: (metric, attributes, read) => counters.counter(metric, attributes, read),
+    drop: (reason) => counters.drop(reason),
+    failure: Deferred.await(failed),
+    directory: {
+      attach: (protocol, options) => attach(protocol, options, true),
+      update: (change) => {
+        actor.updateMember(change)
+        if (change.status === "Dead") connections.disconnect(change)
+      },
+      setReadiness: (isReady) => {
+        connections.isReady = isReady
+      },
+      isCutOff: connections.isCutOff,
+      maxMessageSize: link.room,
+      sent: Effect.repeat(Effect.yieldNow, {
+        until: () => hasEnded() || (!link.hasOutbox && outgoing.size === 0),
+        times: 1000
+      })
+    }
+  })
+})
+
+/** Provides a node that runs until the scope of the layer closes. */
+export const layer = (options: Options) =>
+  Layer.effectContext(
+    Effect.map(make(options), (node) => Context.add(Context.make(LocalNode, node), Status.Status, node.status))
+  )
+
+// ---------------------------------------------------------------------------
+// the loop
+// ---------------------------------------------------------------------------
+
+/** Wakes the loop when its next timer is due. */
+interface Alarm {
+  /** Moves the alarm to a time on the monotonic clock. `Infinity` turns it off. */
+  readonly setTo: (time: number) => void
+  readonly cancel: () => void
+}
+
+const makeAlarm = ({ clock, fork, now, wake }: {
+  readonly clock: Clock.Clock
+  readonly fork: (effect: Effect.Effect<void>) => Fiber.Fiber<void>
+  readonly now: () => number
+  readonly wake: () => void
+}): Alarm => {
+  // `sleeper` is the fiber that wakes the loop, and `ringsAt` is the time at which it does so.
+  let ringsAt = Infinity
   let sleeper: Fiber.Fiber<void> | undefined
 
   const ring = Effect.sync(() => {
-    armed = Infinity
-    mailbox.wake()
+    ringsAt = Infinity
+    wake()
   })
 
-  const arm = () => {
-    sleeper?.interruptUnsafe()
-    armed = actor.timers.next
-    if (armed === Infinity) return
-    // round the delay up: hosts truncate delays to whole milliseconds, and the node would otherwise wake up too early
-    const delay = Math.max(0, Math.ceil(armed - now()))
-    sleeper = fork(Effect.andThen(clock.sleep(Duration.millis(delay)), ring))
+  return {
+    setTo: (time) => {
+      if (time === ringsAt) return
+      sleeper?.interruptUnsafe()
+      ringsAt = time
+      if (ringsAt === Infinity) return
+      // Round the delay up: hosts truncate delays to whole milliseconds, so the node would otherwise wake up too early.
+      const delay = Math.max(0, Math.ceil(ringsAt - now()))
+      sleeper = fork(Effect.andThen(clock.sleep(Duration.millis(delay)), ring))
+    },
+    cancel: () => sleeper?.interruptUnsafe()
   }
-  yield* Effect.addFinalizer(() => Effect.sync(() => sleeper?.interruptUnsafe()))
+}
 
-  const hasEnded = () => ended !== undefined
+/** The parts of a node that its loop drives. */
+interface LoopParts {
+  readonly actor: Actor
+  readonly alarm: Alarm
+  readonly clock: Clock.Clock
+  readonly mailbox: Mailbox
+  readonly network: Effect.Success<ReturnType<typeof Network.make>>
+  readonly outgoing: SendQueue
+  readonly stalls: Stalls
+  /** The node appends to this list and to `lookups`, and the loop empties both in each turn. */
+  readonly unreachable: Array<Unreachable>
+  readonly lookups: Array<Lookup>
+  /** Removes and returns the requests that the protocols have made since the last call. */
+  readonly takeRequests: () => ReadonlyArray<Request>
+  readonly hasEnded: () => boolean
+  readonly now: () => number
+  /** Runs an effect in a separate fiber, which ends with the node. */
+  readonly run: <A, E>(
+    effect: Effect.Effect<A, E>,
+    options?: { readonly startImmediately: boolean }
+  ) => Effect.Effect<unknown>
+}
+
+/** Returns the size of an input from a datagram or a connection, or `undefined` for any other input. */
+const receivedBytes = (mail: Mail): number | undefined => {
+  if (mail._tag === "Datagram") return mail.payload.length
+  return mail._tag === "Record" ? mail.size : undefined
+}
+
+/** Returns the effect that runs one turn after another, until the node has ended. */
+const makeLoop = (parts: LoopParts): Effect.Effect<void> => {
+  const { actor, alarm, clock, mailbox, network, outgoing, stalls } = parts
+  const { hasEnded, lookups, now, run, takeRequests, unreachable } = parts
+  const { link } = actor
 
   const takeCommand = () => mailbox.takeCommand()
   const takeMail = () => mailbox.take()
@@ -278,11 +430,12 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     let mayEnd = false
     for (let count = 0; count < mailPerTurn; count++) {
       const time = now()
-      const isLate = time - (startedAt ??= time) >= timePerTurn
+      startedAt ??= time
+      const isLate = time - startedAt >= timePerTurn
       if (isLate && mayEnd) return
       const mail = take()
       if (mail === undefined) return
-      const size = mail._tag === "Datagram" ? mail.payload.length : mail._tag === "Record" ? mail.size : undefined
+      const size = receivedBytes(mail)
       bytes += size ?? 0
       mayEnd = size === undefined || bytes >= bytesPerTurn
       actor.handle(mail, time)
@@ -305,9 +458,9 @@ export const make = Effect.fnUntraced(function*(options: Options) {
       actor.fire(firedAt)
       actor.flush(now())
       // start each request now, so that the peer works on it during the next turn of this node
-      for (const request of requests.splice(0)) yield* run(network.request(request), { startImmediately: true })
+      for (const request of takeRequests()) yield* run(network.request(request), { startImmediately: true })
       for (const lookup of lookups.splice(0)) yield* run(network.resolve(lookup))
-      if (actor.timers.next !== armed) arm()
+      alarm.setTo(actor.timers.next)
       const isBusy = mailbox.size > 0 || outgoing.size > 0 || unreachable.length > 0
       yield* isBusy ? Effect.yieldNow : mailbox.filled
     }
@@ -316,50 +469,25 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     return Effect.delay(loop, defectPause)
   }))
 
-  const end = (error: GossipError<Ended>) => {
-    if (ended !== undefined) return
-    ended = error
-    actor.end(error, now())
-    connections.close()
-    Deferred.doneUnsafe(failed, Effect.fail(error))
-    for (let mail = mailbox.takeRest(); mail !== undefined; mail = mailbox.takeRest()) {
-      if (mail._tag === "Command") mail.resume(Effect.fail(error))
-    }
-  }
+  return loop
+}
 
-  yield* run(writeLogs)
-  // When the scope closes, end the protocols, and then send the datagrams that are still queued.
-  yield* Effect.addFinalizer(() => {
-    end(new GossipError({ reason: new Stopped() }))
-    return Effect.whileLoop({
-      while: () => outgoing.size > 0,
-      body: () => {
-        outgoing.nextTurn()
-        return Effect.yieldNow
-      },
-      step: constVoid
-    })
-  })
-  yield* run(loop)
-  yield* transport.listen((from, payload) => {
-    if (!mailbox.offer({ _tag: "Datagram", from, payload })) counters.drop("MailboxFull")
-  }, (reason, text, unsureFrom) => {
-    counters.drop(reason)
-    // The transport passes `unsureFrom` if the bytes may come from a port scan. Do not warn then, unless a member has
-    // that address. A real peer with a wrong setting still causes a warning, because it also opens a connection, whose
-    // first bytes identify it.
-    if (unsureFrom !== undefined && actor.directory?.nameAt(unsureFrom, false) === undefined) return
-    warn(reason, text, refusalDiagnoses.get(reason))
-  })
-  yield* transport.accept(connections.accept, () => connections.isReady())
-  // this finalizer must run before that of `accept`, which closes the accepted connections
-  yield* Effect.addFinalizer(() => Effect.sync(() => watches.release()))
+// ---------------------------------------------------------------------------
+// other parts
+// ---------------------------------------------------------------------------
 
-  // ---------------------------------------------------------------------------
-  // the service
-  // ---------------------------------------------------------------------------
-
-  const attach = Effect.fnUntraced(function*<In extends AnyMessage, M extends KernelMachine<In>>(
+/**
+ * Returns the function that adds a protocol to the node, until the scope of the caller closes.
+ *
+ * @param endError returns the error with which the node has ended, or `undefined` while the node runs
+ */
+const makeAttach = (
+  actor: Actor,
+  mailbox: Mailbox,
+  now: () => number,
+  endError: () => GossipError<Ended> | undefined
+) =>
+  Effect.fnUntraced(function*<In extends AnyMessage, M extends KernelMachine<In>>(
     protocol: DirectoryProtocol<In, M>,
     options: AttachOptions<M> = {},
     isMembership = false
@@ -383,48 +511,67 @@ export const make = Effect.fnUntraced(function*(options: Options) {
       },
       tell: (action) => actor.defer(() => slot.call((machine) => action(machine as unknown as M))),
       run: <A>(action: (machine: M, complete: (result: A) => void) => void) =>
-        Effect.callback<A, GossipError<Ended | Broken>>((resume) =>
-          ended === undefined
+        Effect.callback<A, GossipError<Ended | Broken>>((resume) => {
+          const error = endError()
+          return error === undefined
             ? mailbox.command({ _tag: "Command", slot, action, resume } as unknown as Command)
-            : resume(Effect.fail(ended))
-        )
+            : resume(Effect.fail(error))
+        })
     }
   })
 
-  const self = { id: options.id, address: transport.address }
-  return Kernel.of({
-    ...self,
-    members: link.members,
-    attach: (protocol, options) => attach(protocol, options),
-    ...MemberConnections.make(self, link.members, connections),
-    announce: announcements.announce,
-    inquire: (address) => inquire(connections, address),
-    status,
-    warn,
-    raise,
-    gauge: (metric, attributes, read) => counters.gauge(metric, attributes, read),
-    counter: (metric, attributes, read) => counters.counter(metric, attributes, read),
-    drop: (reason) => counters.drop(reason),
-    failure: Deferred.await(failed),
-    directory: {
-      attach: (protocol, options) => attach(protocol, options, true),
-      update: (change) => {
-        actor.updateMember(change)
-        if (change.status === "Dead") connections.disconnect(change)
-      },
-      setReadiness: (isReady) => void (connections.isReady = isReady),
-      isCutOff: connections.isCutOff,
-      maxMessageSize: link.room,
-      sent: Effect.repeat(Effect.yieldNow, {
-        until: () => hasEnded() || !link.hasOutbox && outgoing.size === 0,
-        times: 1000
-      })
-    }
+/** Puts the datagrams from the transport into the mailbox, and reports the traffic that the transport has refused. */
+const listen = (transport: Transport["Service"], { actor, counters, mailbox, warn }: {
+  readonly actor: Actor
+  readonly counters: Counters
+  readonly mailbox: Mailbox
+  readonly warn: Status.Warn
+}) =>
+  transport.listen((from, payload) => {
+    if (!mailbox.offer({ _tag: "Datagram", from, payload })) counters.drop("MailboxFull")
+  }, (reason, text, unsureFrom) => {
+    counters.drop(reason)
+    // The transport passes `unsureFrom` if the bytes may come from a port scan. Do not warn then, unless a member has
+    // that address. A real peer with a wrong setting still causes a warning, because it also opens a connection, whose
+    // first bytes identify it.
+    if (unsureFrom !== undefined && actor.directory?.nameAt(unsureFrom, false) === undefined) return
+    warn(reason, text, refusalDiagnoses.get(reason))
   })
+
+/** Returns the node's settings for its status document. */
+const describeSettings = (transport: Transport["Service"], actor: Actor) => ({
+  protocol: actor.membership?.protocol.name ?? "none",
+  wireVersion: String(wireVersion.written),
+  protection: transport.protection ?? "none",
+  reach: reachOf(transport),
+  ...transport.settings?.()
 })
 
-/** Provides a node that runs until the scope of the layer closes. */
-export const layer = (options: Options) =>
-  Layer.effectContext(
-    Effect.map(make(options), (node) => Context.add(Context.make(LocalNode, node), Status.Status, node.status))
-  )
+const registerGauges = (counters: Counters, mailbox: Mailbox, outgoing: SendQueue, link: Link): void => {
+  counters.gauge(GossipMetrics.mailboxSize, {}, () => mailbox.size)
+  counters.gauge(GossipMetrics.sendQueueSize, {}, () => outgoing.size)
+  counters.gauge(GossipMetrics.streamPeers, {}, () => link.paths.streamed)
+  counters.gauge(GossipMetrics.mailboxPeak, {}, () => mailbox.peak)
+  counters.gauge(GossipMetrics.sendQueuePeak, {}, () => outgoing.peak)
+}
+
+/** Writes the log lines of the protocols, which cannot run effects themselves. */
+const writeLogs = (logs: Queue.Queue<LogLine>) =>
+  Effect.gen(function*() {
+    while (true) {
+      for (const { fields = {}, level, text } of yield* Queue.takeAll(logs)) {
+        yield* Effect.annotateLogs(Effect.logWithLevel(level)(text), fields)
+      }
+    }
+  })
+
+/** Sends the datagrams that are still queued, and lets other fibers run between two turns. */
+const sendRemaining = (outgoing: SendQueue): Effect.Effect<void> =>
+  Effect.whileLoop({
+    while: () => outgoing.size > 0,
+    body: () => {
+      outgoing.nextTurn()
+      return Effect.yieldNow
+    },
+    step: constVoid
+  })

@@ -9,7 +9,7 @@ import type { ProblemType } from "../kernel.ts"
 import type { Diagnosis, Problem } from "../Status.ts"
 
 /**
- * A problem without its own `lasts` function ends when its warning stops recurring. The node waits 2.5 times the
+ * A problem without its own `isActive` function ends when its warning stops recurring. The node waits 2.5 times the
  * longest pause between two warnings, within these bounds in milliseconds. For example, a warning that has come every
  * 10 s ends 25 s after the last one.
  */
@@ -48,10 +48,10 @@ export const toProblem = (self: string, warning: string, diagnosis: Diagnosis): 
   }
 }
 
-/** Returns whether a problem is active: it has recurred for at least `patience` milliseconds, and has not ended. */
-const isCurrent = ({ diagnosis: { lasts, patience = 0 }, firstAt, lastAt, longestPause }: Entry, now: number) =>
-  lastAt - firstAt >= patience &&
-  (lasts?.() ?? now - lastAt < Math.min(maxSilence, Math.max(minSilence, 2.5 * longestPause)))
+/** Returns whether a problem is active: it has recurred for at least `gracePeriod` milliseconds, and has not ended. */
+const isCurrent = ({ diagnosis: { isActive, gracePeriod = 0 }, firstAt, lastAt, longestPause }: Entry, now: number) =>
+  lastAt - firstAt >= gracePeriod &&
+  (isActive?.() ?? now - lastAt < Math.min(maxSilence, Math.max(minSilence, 2.5 * longestPause)))
 
 /** Called once for each kind and severity, when the first such problem is raised. */
 type OnFirst = (type: ProblemType) => void
@@ -68,17 +68,20 @@ export class Problems {
   }
 
   /** Reports a problem, or records that it has occurred again. */
-  raise(text: string, diagnosis: Diagnosis, now: number): void {
+  report(text: string, diagnosis: Diagnosis, now: number): void {
     const { about = "", kind, nodes = [], severity = "Warning" } = diagnosis
     if (!this.#reported.has(`${kind} ${severity}`)) this.#onFirst?.({ kind, severity })
     this.#reported.add(`${kind} ${severity}`)
     let entries = this.#kinds.get(kind)
-    if (entries === undefined) this.#kinds.set(kind, entries = new RecentMap(maxPerKind))
+    if (entries === undefined) {
+      entries = new RecentMap(maxPerKind)
+      this.#kinds.set(kind, entries)
+    }
     const key = `${about} ${nodes.join(" ")}`
     const before = entries.get(key)
-    // A warning after a long pause starts a new problem. If the problem must recur for some time (`patience`), a
+    // A warning after a long pause starts a new problem. If the problem must recur for some time (`gracePeriod`), a
     // shorter pause is enough, so that two unrelated failures do not count as one long failure.
-    const maxPause = diagnosis.patience === undefined ? maxSilence : minSilence
+    const maxPause = diagnosis.gracePeriod === undefined ? maxSilence : minSilence
     const times = before === undefined || now - before.lastAt >= maxPause
       ? { firstAt: now, longestPause: 0 }
       : { firstAt: before.firstAt, longestPause: Math.max(before.longestPause, now - before.lastAt) }

@@ -89,7 +89,8 @@ export class Slot implements Endpoint {
     try {
       return action()
     } catch (cause) {
-      return void this.fail(cause)
+      this.fail(cause)
+      return undefined
     }
   }
 
@@ -122,7 +123,8 @@ export class Slot implements Endpoint {
     try {
       return decodeFor(this.protocol, bytes)
     } catch (cause) {
-      return void this.fail(cause)
+      this.fail(cause)
+      return undefined
     }
   }
 
@@ -146,7 +148,8 @@ export class Slot implements Endpoint {
       let size = 0
       for (const message of messages) {
         if (endOfMessage(message, 0) !== message.length) throw new Error("piggyback has returned an invalid message")
-        if ((size += message.length) > room) throw new Error(`piggyback has returned more than ${room} bytes`)
+        size += message.length
+        if (size > room) throw new Error(`piggyback has returned more than ${room} bytes`)
       }
       return messages
     } catch (cause) {
@@ -182,13 +185,16 @@ export class Slot implements Endpoint {
   // ---------------------------------------------------------------------------
 
   /**
-   * Makes the next state machine, and passes it the state that `keep` of the old one returns. If that throws after a
-   * first defect, tries again with `keep(true)`, which returns only the state that must survive.
+   * Makes the next state machine, and passes it the state that `saveState` of the old one returns. If that throws after a
+   * first defect, tries again with `saveState(true)`, which returns only the state that must survive.
    */
   make(): void {
     const { machine, protocol } = this
-    const make = (isRepeated: boolean) =>
-      protocol.make(this.context = new MachineContext(this.#actor, this), machine?.keep?.(isRepeated))
+    const make = (isRepeated: boolean) => {
+      const context = new MachineContext(this.#actor, this)
+      this.context = context
+      return protocol.make(context, machine?.saveState?.(isRepeated))
+    }
     this.#steps = 0
     this.#madeAt = this.#actor.now
     try {

@@ -8,11 +8,11 @@ import * as Exit from "effect/Exit"
 import * as Fiber from "effect/Fiber"
 import { addUntilClosed } from "../../internal/addUntilClosed.ts"
 import { monotonicMillis } from "../../internal/monotonicTime.ts"
+import { RecentMap } from "../../internal/recentMap.ts"
 import { clip, errorsFirst, limitRows } from "../../internal/statusLimits.ts"
 import { makeWarn } from "../../internal/warnings.ts"
 import type { KernelStatus, ProblemType } from "../kernel.ts"
 import type { Lookup, Part } from "../Status.ts"
-import { EventLog } from "./eventLog.ts"
 import { toProblem } from "./problems.ts"
 import { type Document, type Event, maxRows, type Problem } from "./statusDocument.ts"
 
@@ -21,6 +21,35 @@ type List = keyof typeof maxRows
 
 /** Timeout for reading one part, in milliseconds. */
 const partTimeout = 1000
+
+const maxEvents = 256
+const maxPerKind = 64
+const maxKinds = 32
+
+/**
+ * Keeps the latest events of a node. Each kind of event has its own list, so that frequent events of one kind do not
+ * displace those of other kinds.
+ */
+class EventLog {
+  readonly #kinds = new RecentMap<string, Array<readonly [number: number, event: Event]>>(maxKinds)
+  #count = 0
+
+  add(event: Event): void {
+    const events = this.#kinds.get(event.kind) ?? []
+    this.#kinds.set(event.kind, events)
+    if (events.push([this.#count++, event]) > maxPerKind) events.shift()
+  }
+
+  /** Returns at most 256 events, oldest first. */
+  latest(): Array<Event> {
+    return [...this.#kinds.values()]
+      .flatMap((events) => events.map(([number, event], index) => ({ number, event, rank: events.length - index })))
+      .sort((a, b) => a.rank - b.rank)
+      .slice(0, maxEvents)
+      .sort((a, b) => a.number - b.number)
+      .map(({ event }) => event)
+  }
+}
 
 const readProblems = (sources: Iterable<() => ReadonlyArray<Problem>>) => [...sources].flatMap((read) => read())
 

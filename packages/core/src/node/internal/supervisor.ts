@@ -16,7 +16,7 @@ interface Options {
   readonly defectRetryPolicy: Schedule.Schedule<unknown, unknown>
   readonly counters: Counters
   readonly status: Status["Service"]
-  readonly raise: (text: string, diagnosis: Diagnosis) => void
+  readonly reportProblem: (text: string, diagnosis: Diagnosis) => void
   /** Runs an action in the fiber of the node. */
   readonly inStep: (action: () => void) => void
   /** Ends the protocol, or the whole node if the protocol is essential. */
@@ -26,7 +26,7 @@ interface Options {
 const remedy = "Read the stack trace in the log of this node"
 
 /** Returns the function that the node runs after each defect. A `Slot` is a protocol that runs in the node. */
-export const make = ({ counters, defectRetryPolicy, giveUp, id, inStep, raise, status }: Options) => {
+export const make = ({ counters, defectRetryPolicy, giveUp, id, inStep, reportProblem, status }: Options) => {
   /** The position of each protocol in the retry policy. The policy starts again with each new series of defects. */
   const delays = new WeakMap<Slot, (cause: unknown) => Effect.Effect<unknown, Cause.Done<unknown>>>()
   // this metric starts at 0, because an alert on its increase would otherwise miss the first restart
@@ -45,13 +45,13 @@ export const make = ({ counters, defectRetryPolicy, giveUp, id, inStep, raise, s
     const cause = Cause.die(defect)
     counters.drop("Defect")
     if (slot.end !== undefined) return yield* Effect.logError(`the protocol ${name} has a defect as it stops`, cause)
-    raise(`the protocol ${name} has had a defect`, { kind: "Defect", about: name, remedy })
+    reportProblem(`the protocol ${name} has had a defect`, { kind: "Defect", about: name, remedy })
     yield* Effect.logError(`the protocol ${name} has a defect, and restarts without the input that caused it`, cause)
     if (slot.defectsInRow === 1) delays.set(slot, yield* Schedule.toStepWithSleep(defectRetryPolicy))
     if (yield* Effect.isSuccess(delays.get(slot)!(cause))) return inStep(() => restart(slot))
 
     const text = `the protocol ${name} has failed repeatedly, and its defectRetryPolicy has ended`
-    raise(text, { kind: "Defect", severity: "Error", about: name, remedy, lasts: () => true })
+    reportProblem(text, { kind: "Defect", severity: "Error", about: name, remedy, isActive: () => true })
     inStep(() => giveUp(slot, new GossipError({ reason: new GaveUp({ restarts: slot.restarts, cause: defect }) })))
     yield* isEssential ? Effect.logFatal(`${text}, so the node ends`, cause) : Effect.logError(text, cause)
   })

@@ -158,7 +158,10 @@ export const makeGuard = Effect.fnUntraced(
       // Basic login, even in a request from another site.
       if (hasToken === true && isBearer) return undefined
       if (isCrossSite(request)) return forbidden("The page of another site may not send this request.")
-      if (hasToken !== undefined) return isWrite ? unauthorized("Bearer") : hasToken ? undefined : unauthorized("Basic")
+      if (hasToken !== undefined) {
+        if (isWrite) return unauthorized("Bearer")
+        return hasToken ? undefined : unauthorized("Basic")
+      }
       if (isWrite) return needsToken("A change over HTTP")
       if (!isLoopback) return needsToken("A server that does not listen on loopback")
       if (isForwarded(request.headers)) return needsToken("A request through a proxy")

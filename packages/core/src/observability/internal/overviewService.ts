@@ -35,7 +35,8 @@ const collect = Effect.fn("Overview.get")(
     const ask = Effect.fnUntraced(function*(peer: Peer) {
       const askedAt = yield* Clock.currentTimeMillis
       const bytes = room < 0 ? undefined : yield* inTime(StatusExchange.request(node, peer))
-      if (bytes === undefined || (room -= bytes.length) < 0) {
+      if (bytes !== undefined) room -= bytes.length
+      if (bytes === undefined || room < 0) {
         return yield* Effect.fail("the overview has reached its limit of 64 MiB")
       }
       answers.push({ name: peer.id, bytes, askedAt, receivedAt: yield* Clock.currentTimeMillis })

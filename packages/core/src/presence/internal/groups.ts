@@ -1,6 +1,7 @@
 /**
- * The groups of one presence service, such as the users in each room, and their followers. A _follower_ is a running
- * stream of one group: `changes`, `liveEntries` or `liveCount`. A change reaches only the followers of its own group.
+ * The groups of one presence service, such as the users in each room, and their subscribers. A _subscriber_ is a
+ * running stream of one group: `changes`, `liveEntries` or `liveCount`. A change reaches only the subscribers of its
+ * own group.
  *
  * To find the group of an entry, the node must run the schemas and the group function. These are application code,
  * which must not run in a _step_, in which the node's main loop handles one event. So changes wait in a buffer, until a
@@ -17,7 +18,7 @@ import { LiveValue } from "./liveValue.ts"
 import { ChangedEntries, type SlotChange } from "./presenceChanges.ts"
 import type { Slot } from "./slot.ts"
 
-/** Handling this many entries of `liveEntries` costs a follower about as much time as waking up once. */
+/** Handling this many entries of `liveEntries` costs a subscriber about as much time as waking up once. */
 const entriesPerWakeUp = 100
 
 /** Converts slots, which hold encoded entries, to the values of the application. */
@@ -27,15 +28,15 @@ export interface Readers<G, Entry, Change> {
   readonly toChanges: (change: SlotChange) => ReadonlyArray<Change>
 }
 
-/** The followers of one group. */
-interface Followers<Entry> {
+/** The subscribers of one group. */
+interface Subscribers<Entry> {
   streams: number
   readonly changes: Subscriptions<SlotChange>
   readonly entries: LiveValue<ReadonlyArray<Entry>>
   readonly count: LiveValue<number>
 }
 
-const endFollowers = <Entry>({ changes, count, entries }: Followers<Entry>, reason: Ended | undefined): void => {
+const endSubscribers = <Entry>({ changes, count, entries }: Subscribers<Entry>, reason: Ended | undefined): void => {
   for (const subscriptions of [changes, entries.subscriptions, count.subscriptions]) subscriptions.end(reason)
 }
 
@@ -45,8 +46,8 @@ export class Groups<G, Entry, Change> {
   readonly #index: GroupIndex<G>
   readonly #pending = new ChangedEntries([])
   readonly #hasPending = new Subscriptions<void>()
-  readonly #followers = new Map<G, Followers<Entry>>()
-  /** The live values that the current batch of changes has affected. Their followers are updated after the batch. */
+  readonly #subscribers = new Map<G, Subscribers<Entry>>()
+  /** The live values that the current batch of changes has affected. Their subscribers are updated after the batch. */
   readonly #changed = new Set<LiveValue<unknown>>()
   #end: { readonly reason: Ended | undefined } | undefined
 
@@ -58,7 +59,7 @@ export class Groups<G, Entry, Change> {
 
   /** Whether no memory is held for any group. */
   get isEmpty(): boolean {
-    return this.#index.isEmpty && this.#followers.size === 0
+    return this.#index.isEmpty && this.#subscribers.size === 0
   }
 
   /** Records a change. The node can call this function in a step. */
@@ -67,7 +68,7 @@ export class Groups<G, Entry, Change> {
     this.#hasPending.publish()
   }
 
-  /** Keeps the followers up to date. Their streams end when the scope closes or the node ends. */
+  /** Keeps the subscribers up to date. Their streams end when the scope closes or the node ends. */
   start(failure: Effect.Effect<never, GossipError<Ended>>): Effect.Effect<void, never, Scope.Scope> {
     const updates = this.#hasPending.stream(() => new KeepNewest<void>(undefined), Effect.succeed)
     return Effect.all([
@@ -80,7 +81,7 @@ export class Groups<G, Entry, Change> {
   /** Returns the reads and the streams of a group. They hold memory only while they run. */
   get(group: G) {
     const { toChanges } = this.#readers
-    const changes = ({ changes }: Followers<Entry>) =>
+    const changes = ({ changes }: Subscribers<Entry>) =>
       changes.stream(
         () => new ChangedEntries(this.#index.slots(group), ({ key }) => key),
         (changes) => Effect.sync(() => changes.flatMap(toChanges))
@@ -88,9 +89,9 @@ export class Groups<G, Entry, Change> {
     return {
       entries: Effect.map(this.#catchUp, () => this.#entries(group)),
       count: Effect.map(this.#catchUp, () => this.#index.count(group)),
-      changes: this.#follow(group, changes),
-      liveEntries: this.#follow(group, ({ entries }) => entries.stream),
-      liveCount: this.#follow(group, ({ count }) => Stream.changes(count.stream))
+      changes: this.#subscribe(group, changes),
+      liveEntries: this.#subscribe(group, ({ entries }) => entries.stream),
+      liveCount: this.#subscribe(group, ({ count }) => Stream.changes(count.stream))
     }
   }
 
@@ -105,7 +106,7 @@ export class Groups<G, Entry, Change> {
   readonly #catchUp: Effect.Effect<void> = Effect.gen({ self: this }, function*() {
     for (let left = this.#pending.size; left > 0 && this.#pending.size > 0; left -= batchSize) {
       // A batch is uninterruptible, because it can contain changes of any group. Otherwise an interrupted read could
-      // leave the followers of other groups without their update.
+      // leave the subscribers of other groups without their update.
       yield* Effect.uninterruptible(Effect.suspend(() => this.#applyBatch()))
       if (left > batchSize) yield* Effect.yieldNow
     }
@@ -119,32 +120,32 @@ export class Groups<G, Entry, Change> {
   }
 
   #publish(group: G, change: SlotChange): void {
-    const followers = this.#followers.get(group)
-    if (followers === undefined) return
-    followers.changes.publish(change)
-    this.#changed.add(followers.entries)
-    if (change.before === undefined || change.after === undefined) this.#changed.add(followers.count)
+    const subscribers = this.#subscribers.get(group)
+    if (subscribers === undefined) return
+    subscribers.changes.publish(change)
+    this.#changed.add(subscribers.entries)
+    if (change.before === undefined || change.after === undefined) this.#changed.add(subscribers.count)
   }
 
-  #follow<A>(
+  #subscribe<A>(
     group: G,
-    stream: (followers: Followers<Entry>) => Stream.Stream<A, GossipError<GaveUp>>
+    stream: (subscribers: Subscribers<Entry>) => Stream.Stream<A, GossipError<GaveUp>>
   ): Stream.Stream<A, GossipError<GaveUp>> {
     const join = Effect.sync(() => {
-      const followers = this.#followers.get(group) ?? this.#addFollowers(group)
-      followers.streams++
-      return followers
+      const subscribers = this.#subscribers.get(group) ?? this.#addSubscribers(group)
+      subscribers.streams++
+      return subscribers
     })
-    const leave = (followers: Followers<Entry>) =>
+    const leave = (subscribers: Subscribers<Entry>) =>
       Effect.sync(() => {
-        if (--followers.streams === 0) this.#followers.delete(group)
+        if (--subscribers.streams === 0) this.#subscribers.delete(group)
       })
     return Stream.unwrap(this.#catchUp.pipe(Effect.andThen(Effect.acquireRelease(join, leave)), Effect.map(stream)))
   }
 
-  #addFollowers(group: G): Followers<Entry> {
+  #addSubscribers(group: G): Subscribers<Entry> {
     const count = () => this.#index.count(group)
-    const followers: Followers<Entry> = {
+    const subscribers: Subscribers<Entry> = {
       streams: 0,
       changes: new Subscriptions(),
       entries: new LiveValue({
@@ -154,13 +155,13 @@ export class Groups<G, Entry, Change> {
       }),
       count: new LiveValue({ read: count, weight: () => 1, isCheap: true })
     }
-    if (this.#end !== undefined) endFollowers(followers, this.#end.reason)
-    this.#followers.set(group, followers)
-    return followers
+    if (this.#end !== undefined) endSubscribers(subscribers, this.#end.reason)
+    this.#subscribers.set(group, subscribers)
+    return subscribers
   }
 
   #endAll(reason: Ended | undefined): void {
     this.#end ??= { reason }
-    for (const followers of this.#followers.values()) endFollowers(followers, reason)
+    for (const subscribers of this.#subscribers.values()) endSubscribers(subscribers, reason)
   }
 }

@@ -107,7 +107,8 @@ export class List {
     // Keep the newer slot if two slots have the same key. This happens if the owner has deleted the key and has set it
     // again in another slot, and this copy has missed the delete.
     if (before !== undefined && before.version > slot.version) return
-    this.#entries.set(slot.service, entries.set(slot.key, slot))
+    entries.set(slot.key, slot)
+    this.#entries.set(slot.service, entries)
     this.#onEntry(before, slot)
   }
 

@@ -1,8 +1,8 @@
 /**
- * A value that changes over time, such as the number of users in a room. Many _followers_ subscribe to it as a stream.
+ * A value that changes over time, such as the number of users in a room. Many subscribers read it as a stream.
  *
  * The updates are throttled. Otherwise, if each of n users joins and follows the value, and each join wakes all
- * followers, the room would cost n² wake-ups. So an update that causes much work starts a _pause_, and all changes
+ * subscribers, the room would cost n² wake-ups. So an update that causes much work starts a _pause_, and all changes
  * during the pause lead to one further update at its end.
  */
 import * as Effect from "effect/Effect"
@@ -12,8 +12,8 @@ import type { GaveUp, GossipError } from "../../internal/errors.ts"
 import { KeepNewest, Subscriptions } from "../../internal/subscription.ts"
 
 /**
- * An update starts a pause only if it causes at least this many units of work. Waking one follower is one unit. So a
- * value with few followers is updated without any timer.
+ * An update starts a pause only if it causes at least this many units of work. Waking one subscriber is one unit. So a
+ * value with few subscribers is updated without any timer.
  */
 const minWork = 100
 
@@ -25,11 +25,11 @@ const maxPause = 1000
 
 export interface Source<A> {
   readonly read: () => A
-  /** Returns the units of work that an update with the current value causes for each follower. */
+  /** Returns the units of work that an update with the current value causes for each subscriber. */
   readonly weight: () => number
   /**
-   * Whether `read` is so cheap that each follower calls it. Otherwise the followers share one result for each update,
-   * and a follower that starts during a pause gets the value of the last update.
+   * Whether `read` is so cheap that each subscriber calls it. Otherwise the subscribers share one result for each
+   * update, and a subscriber that starts during a pause gets the value of the last update.
    */
   readonly isCheap: boolean
 }
@@ -45,13 +45,13 @@ export class LiveValue<A> {
     this.#source = source
   }
 
-  /** Emits the value, and then its updates. A slow follower gets only the newest one. */
+  /** Emits the value, and then its updates. A slow subscriber gets only the newest one. */
   readonly stream: Stream.Stream<A, GossipError<GaveUp>> = this.subscriptions.stream(
     () => new KeepNewest<void>(undefined),
-    () => Effect.sync(() => [this.#source.isCheap ? this.#source.read() : this.#shared ??= this.#source.read()])
+    () => Effect.sync(() => [this.#read()])
   )
 
-  /** Updates the followers, at once or after the present pause. A pause runs in `scope`. */
+  /** Updates the subscribers, at once or after the present pause. A pause runs in `scope`. */
   changed(scope: Scope.Scope): Effect.Effect<void> {
     return Effect.suspend(() => {
       this.#hasChangedInPause = this.#isPausing
@@ -68,5 +68,12 @@ export class LiveValue<A> {
       const pause = Math.ceil(maxPause * Math.min(1, work / maxWork))
       return Effect.asVoid(Effect.forkIn(Effect.delay(resume, pause), scope))
     })
+  }
+
+  /** Returns the value for one subscriber. An expensive value is calculated only once for each update. */
+  #read(): A {
+    if (this.#source.isCheap) return this.#source.read()
+    this.#shared ??= this.#source.read()
+    return this.#shared
   }
 }

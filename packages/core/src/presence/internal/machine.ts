@@ -212,7 +212,7 @@ export class PresenceMachine implements KernelMachine<Message> {
       const { bytes, count } = packSlots(slots, room - messageOverhead)
       room -= bytes.length + messageOverhead
       if (room < 0 && parts.length > 0) break
-      parts.push({ ...isHeld && { count: list.count }, slots: bytes, hasMore: count < slots.length })
+      parts.push({ ...(isHeld ? { count: list.count } : undefined), slots: bytes, hasMore: count < slots.length })
     }
     return parts
   }

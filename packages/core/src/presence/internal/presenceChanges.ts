@@ -43,7 +43,8 @@ export class ChangedEntries implements Buffer<SlotChange> {
     const taken: Array<SlotChange> = []
     for (const [id, change] of this.#changes) {
       this.#changes.delete(id)
-      if (taken.push(change) === batchSize) break
+      taken.push(change)
+      if (taken.length === batchSize) break
     }
     return taken
   }

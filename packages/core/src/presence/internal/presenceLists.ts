@@ -16,7 +16,7 @@ import * as RcRef from "effect/RcRef"
 import type * as Scope from "effect/Scope"
 import * as Semaphore from "effect/Semaphore"
 import * as Stream from "effect/Stream"
-import { Broadcast, oneShotPrefix } from "../../broadcast/Broadcast.ts"
+import { Broadcast, fireAndForgetPrefix } from "../../broadcast/Broadcast.ts"
 import { spatial } from "../../broadcast/PeerSelection.ts"
 import { attempt, Writer } from "../../internal/bytes.ts"
 import type { Broken, Ended, GossipError } from "../../internal/errors.ts"
@@ -27,9 +27,9 @@ import * as Metadata from "../../membership/Metadata.ts"
 import { Kernel } from "../../node/kernel.ts"
 import * as ReplicationMetrics from "../../replication/metrics.ts"
 import { gateMaker, type SyncGate } from "../../replication/syncGate.ts"
+import { syncPresence } from "./firstSync.ts"
 import { makeProtocol } from "./machine.ts"
 import { maxNumber } from "./messages.ts"
-import { syncPresence } from "./presenceSync.ts"
 import { PresenceTable } from "./table.ts"
 
 export interface Running {
@@ -64,7 +64,7 @@ const section = "@presence"
  * The broadcast topic for the changes of the lists. It cannot collide with another topic: a replicated collection uses
  * the prefix followed by its name, which is never empty, and `Topic` refuses all names with this prefix.
  */
-const topic = oneShotPrefix
+const topic = fireAndForgetPrefix
 
 const listIdOf = (member: Member): number | undefined => {
   const bytes = isLive(member) ? Option.getOrUndefined(Metadata.sections(member))?.get(section) : undefined
@@ -139,7 +139,11 @@ const make = Effect.gen(function*() {
       // a new run must wait until the previous one has stopped
       yield* Effect.acquireRelease(lock.take(1), () => lock.release(1))
       table = new PresenceTable(node.id, yield* newListId)
-      yield* Effect.addFinalizer(() => Effect.sync(() => (table = undefined)))
+      yield* Effect.addFinalizer(() =>
+        Effect.sync(() => {
+          table = undefined
+        })
+      )
       return yield* start(table)
     })
   })

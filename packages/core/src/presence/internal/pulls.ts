@@ -38,7 +38,7 @@ const maxAsked = 4
  * A pull also asks the next peer if it has not finished after this many milliseconds, multiplied by the number of peers
  * that it has asked. So it waits 500 ms for the first peer, and 1000 ms for the second one.
  */
-const patience = 500
+const hedgeDelay = 500
 
 /** If a list exceeds the memory limit, the node waits this many milliseconds before it requests the list again. */
 const fullPause = 60_000
@@ -121,22 +121,27 @@ export class Pulls {
     for (const list of added) this.add(list, list.owner, 0, 0)
     added.clear()
     for (const { count, list } of this.#pulls.values()) {
-      if (lists.get(list.owner) !== list || list.isLoaded && list.completeUpTo >= count) this.#pulls.delete(list)
+      const isDropped = lists.get(list.owner) !== list
+      const isComplete = list.isLoaded && list.completeUpTo >= count
+      if (isDropped || isComplete) this.#pulls.delete(list)
     }
     const { members } = this.#context
-    const isFar = ({ source }: Pull) => members.zone === undefined || members.get(source)?.zone === members.zone ? 0 : 1
+    const zoneDistance = ({ source }: Pull) =>
+      members.zone === undefined || members.get(source)?.zone === members.zone ? 0 : 1
     // Begin at a random pull, so that nodes that start together ask different owners. They then collect all lists
     // sooner.
     const pulls = [...this.#pulls.values()]
     const start = pulls.length > 1 ? Math.floor(this.#context.random.nextDoubleUnsafe() * pulls.length) : 0
     // Begin with the pulls whose source is in the zone of this node, because the first request covers all due lists.
-    for (const pull of [...pulls.slice(start), ...pulls.slice(0, start)].sort((a, b) => isFar(a) - isFar(b))) {
+    for (
+      const pull of [...pulls.slice(start), ...pulls.slice(0, start)].sort((a, b) => zoneDistance(a) - zoneDistance(b))
+    ) {
       if (this.#busy.size < maxRequests && pull.dueAt <= this.#context.now) this.#askNext(pull)
     }
     this.#notify()
     if (this.#hasTimer || this.#pulls.size === 0) return
     this.#hasTimer = true
-    this.#context.setTimer(patience / 2, () => {
+    this.#context.setTimer(hedgeDelay / 2, () => {
       this.#hasTimer = false
       this.advance()
     })
@@ -184,7 +189,8 @@ export class Pulls {
       // Only the first request to a peer postpones `dueAt`. Otherwise a peer could keep the pull from asking other
       // peers, by reporting `hasMore` in each response.
       if (pull.asked.has(peer.id)) continue
-      pull.dueAt = this.#context.now + patience * Math.min(maxAsked, pull.asked.add(peer.id).size)
+      pull.asked.add(peer.id)
+      pull.dueAt = this.#context.now + hedgeDelay * Math.min(maxAsked, pull.asked.size)
     }
     const lists = cursors.map(({ after, pull: { list: { id, owner } } }) => ({ owner, id, after }))
     this.#context.request(peer.address, { _tag: "PresencePull", lists }, (response) => {
@@ -213,8 +219,14 @@ export class Pulls {
     const { list } = cursor.pull
     if (part?.count === undefined) return undefined
     const slots = unpackSlots(list, part.slots)
-    if (slots === undefined) return void this.#context.drop("InvalidPresence")
-    if (!this.#table.merge(list, slots)) return void this.#pause(list)
+    if (slots === undefined) {
+      this.#context.drop("InvalidPresence")
+      return undefined
+    }
+    if (!this.#table.merge(list, slots)) {
+      this.#pause(list)
+      return undefined
+    }
     if (!list.isLoaded && slots.length > 0) this.#progressAt = this.#context.now
     const after = Math.min(maxNumber, slots.at(-1)?.version ?? 0)
     if (part.hasMore) return after > cursor.after ? { ...cursor, after } : undefined

@@ -198,4 +198,7 @@ export class HashTree {
 }
 
 /** Returns a mask for the first `nibbles` groups of 4 bits. */
-const mask = (nibbles: number): number => nibbles <= 0 ? 0 : nibbles >= 8 ? -1 : -1 << (32 - 4 * nibbles)
+const mask = (nibbles: number): number => {
+  if (nibbles <= 0) return 0
+  return nibbles >= 8 ? -1 : -1 << (32 - 4 * nibbles)
+}

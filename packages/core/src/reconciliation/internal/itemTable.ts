@@ -37,13 +37,14 @@ export class ItemTable {
     const table = this.#table
     for (let place = this.#home(high, low);; place = this.#after(place)) {
       const slot = table[place]!
-      if (slot === none || highs[slot] === high && lows[slot] === low) return slot
+      if (slot === none || (highs[slot] === high && lows[slot] === low)) return slot
     }
   }
 
   /** Adds a slot. The item in the slot must not be in the table yet. */
   add(slot: number): void {
-    if (3 * ++this.#size > 2 * this.#table.length) this.#resize(this.#bits + 1)
+    this.#size++
+    if (3 * this.#size > 2 * this.#table.length) this.#resize(this.#bits + 1)
     this.#insert(slot)
   }
 

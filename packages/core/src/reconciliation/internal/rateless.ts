@@ -157,7 +157,7 @@ export class Rateless<Key> implements Comparison {
     const { estimate, found, size } = this.#decoder
     // also limit `found`: it grows with each change that the peer reports, and an attacker can report many changes
     return found.size > this.#maxSymbols ||
-      size >= 64 && symbolsPerItem * estimate * (1 - 3 * Math.sqrt(2 / size)) > this.#maxSymbols
+      (size >= 64 && symbolsPerItem * estimate * (1 - 3 * Math.sqrt(2 / size)) > this.#maxSymbols)
   }
 
   /**

@@ -1,13 +1,12 @@
 /** State and operations that the parts of the replication protocol share. */
 import type { KernelContext } from "../../node/kernel.ts"
 import type { Peer, RandomSource } from "../../node/Protocol.ts"
-import type { Settings } from "../Replication.ts"
 import { ReplicaClock } from "./clock/replicaClock.ts"
 import { type Time, zero } from "./clock/timestamp.ts"
 import { Members } from "./members.ts"
 import type { Message } from "./messages.ts"
-import type { Refusal, ReplicaEvent } from "./model.ts"
-import type { CopyState } from "./sync/copyStates.ts"
+import type { CopyState, Refusal, ReplicaEvent } from "./model.ts"
+import type { Settings } from "./settings.ts"
 
 /** Chooses peers: see `PeerSelection`. */
 export interface Selector {
@@ -55,12 +54,12 @@ export class ReplicaContext {
   constructor(
     node: KernelContext<Message>,
     options: Options,
-    kept?: { readonly members: Members; readonly clock: Time }
+    saved?: { readonly members: Members; readonly clock: Time }
   ) {
     this.node = node
     this.settings = { ...options, maxTombstoneAge: Math.min(maxTombstoneAge, options.retention) }
-    this.members = new Members(options.incarnation, kept?.members)
-    this.clock = new ReplicaClock(node, this.members, options.maxClockSkew, kept?.clock ?? zero)
+    this.members = new Members(options.incarnation, saved?.members)
+    this.clock = new ReplicaClock(node, this.members, options.maxClockSkew, saved?.clock ?? zero)
     this.selector = options.selector(node)
     this.isReserved = options.isReserved
     // Limit the payload to half the size of a request, because a rumor and its envelope must fit into a response.

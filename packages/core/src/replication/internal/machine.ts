@@ -24,9 +24,9 @@ import type { MemberChange, Sender, Timer } from "../../node/Protocol.ts"
 import { AntiEntropy } from "./antiEntropy/antiEntropy.ts"
 import { Responder, type SessionMessage } from "./antiEntropy/responder.ts"
 import { atMillis, later, type Time } from "./clock/timestamp.ts"
-import type { ReplicatedCollection } from "./collection/collection.ts"
+import { CollectionDriver } from "./collection/collectionDriver.ts"
 import type { CollectionHandle } from "./collection/collectionHandle.ts"
-import { OpenCollection } from "./collection/openCollection.ts"
+import type { CollectionState } from "./collection/collectionState.ts"
 import { type Options, ReplicaContext } from "./context.ts"
 import type { Member, Members } from "./members.ts"
 import { Message } from "./messages.ts"
@@ -42,7 +42,7 @@ import { Exchanges } from "./sync/exchanges.ts"
 const maxCorrectedAge = 60_000
 
 /** A new node sends a summary to each of the first members that it discovers, up to this many. */
-const greetedAtFirst = 4
+const maxFirstContacts = 4
 
 /**
  * How early or late a summary may be sent, as a fraction of the interval. Within this window, the summary is
@@ -59,7 +59,7 @@ const quietTime = 50
 const none: ReadonlyArray<never> = []
 
 /** The state that every restart keeps, so that the node never uses a timestamp or an incarnation twice. */
-export interface Kept {
+export interface SavedState {
   readonly clock: Time
   readonly members: Members
   /** The handle that was last opened under each name. Closed handles are included. */
@@ -73,15 +73,15 @@ export interface Kept {
 /** A collection whose entries are being restored. */
 interface Opening {
   readonly handle: CollectionHandle
-  readonly open: OpenCollection
+  readonly driver: CollectionDriver
 }
 
 export class ReplicaMachine implements KernelMachine<Message> {
   readonly states: CopyStates
   readonly exchanges: Exchanges
   readonly #context: ReplicaContext
-  readonly #open = new Map<string, OpenCollection>()
-  readonly #collections = new Map<string, ReplicatedCollection>()
+  readonly #drivers = new Map<string, CollectionDriver>()
+  readonly #collections = new Map<string, CollectionState>()
   readonly #opening = new Map<string, Opening>()
   readonly #handles: Map<string, CollectionHandle>
   readonly #antiEntropy: AntiEntropy
@@ -90,7 +90,7 @@ export class ReplicaMachine implements KernelMachine<Message> {
   #intervalTimer: Timer | undefined
   #lastIntervalAt = -Infinity
   #lastStepAt = -Infinity
-  #hasSettledClock = false
+  #hasCheckedClock = false
   /** The clock difference that was reported in the last `ClockSkewed` event. */
   #reportedAhead = 0
   readonly #startedAt: number
@@ -98,12 +98,12 @@ export class ReplicaMachine implements KernelMachine<Message> {
   constructor(
     node: KernelContext<Message>,
     options: Options,
-    kept: Kept | undefined
+    saved: SavedState | undefined
   ) {
-    this.#context = new ReplicaContext(node, options, kept)
+    this.#context = new ReplicaContext(node, options, saved)
     this.#startedAt = node.now
-    this.#handles = new Map(kept?.handles)
-    for (const handle of this.#handles.values()) handle.detach(kept?.hasEntries === true)
+    this.#handles = new Map(saved?.handles)
+    for (const handle of this.#handles.values()) handle.detach(saved?.hasEntries === true)
     this.states = new CopyStates(node, (name) => this.#loaded(name), options.stateOf)
     this.exchanges = new Exchanges(this.#context, this.#collections)
     this.#antiEntropy = new AntiEntropy(this.#context, this.#collections)
@@ -113,7 +113,7 @@ export class ReplicaMachine implements KernelMachine<Message> {
     )
   }
 
-  keep(isRepeated: boolean): Kept {
+  saveState(isRepeated: boolean): SavedState {
     const { clock, members } = this.#context
     return { clock: clock.last, members, handles: this.#handles, hasEntries: !isRepeated }
   }
@@ -137,33 +137,35 @@ export class ReplicaMachine implements KernelMachine<Message> {
     const opening = this.#opening.get(name)
     if (opening?.handle === handle) return this.#restore(opening)
     const minIncarnation = (this.#handles.get(name)?.incarnation ?? -1) + 1
-    const open = this.#conflict(name) ?? OpenCollection.open(this.#context, name, options, minIncarnation, inherited)
-    if (typeof open === "string") return { _tag: "Refused", problem: open }
-    this.#opening.set(name, { handle, open })
-    return this.#restore({ handle, open })
+    const driver = this.#conflict(name) ??
+      CollectionDriver.open(this.#context, name, options, minIncarnation, inherited)
+    if (typeof driver === "string") return { _tag: "Refused", problem: driver }
+    this.#opening.set(name, { handle, driver })
+    return this.#restore({ handle, driver })
   }
 
   #conflict(name: string): string | undefined {
-    if (this.#open.has(name) || this.#opening.has(name)) return `${name} is open already`
+    if (this.#drivers.has(name) || this.#opening.has(name)) return `${name} is open already`
     const nameHash = fnv1a(name)
-    for (const { collection } of [...this.#open.values(), ...[...this.#opening.values()].map(({ open }) => open)]) {
+    const opening = [...this.#opening.values()].map(({ driver }) => driver)
+    for (const { collection } of [...this.#drivers.values(), ...opening]) {
       if (collection.nameHash !== nameHash) continue
       return `the names ${name} and ${collection.name} have the same hash: rename one of them`
     }
     return undefined
   }
 
-  #restore({ handle, handle: { name }, open }: Opening): OpenResult {
-    const result = open.restore()
+  #restore({ handle, handle: { name }, driver }: Opening): OpenResult {
+    const result = driver.restore()
     if (result._tag === "Restoring") return result
     this.#opening.delete(name)
     if (result._tag === "Opened") {
-      this.#open.set(name, open)
-      this.#collections.set(name, open.collection)
+      this.#drivers.set(name, driver)
+      this.#collections.set(name, driver.collection)
       this.#handles.set(name, handle)
-      handle.attach(open)
+      handle.attach(driver)
       // Send a summary to one peer now, because other nodes may already have entries of the collection.
-      this.#antiEntropy.greet(1)
+      this.#antiEntropy.sendSummaries(1)
     }
     return result
   }
@@ -174,7 +176,7 @@ export class ReplicaMachine implements KernelMachine<Message> {
     if (this.#opening.get(name)?.handle === handle) {
       this.#opening.delete(name)
     } else if (isOpen) {
-      this.#open.delete(name)
+      this.#drivers.delete(name)
       this.#collections.delete(name)
     }
     handle.close()
@@ -220,41 +222,41 @@ export class ReplicaMachine implements KernelMachine<Message> {
   }
 
   #maintain(): void {
-    this.#settleClock()
-    for (const open of this.#open.values()) {
-      open.collection.tombstones.sweep()
-      open.retire()
+    this.#checkClock()
+    for (const driver of this.#drivers.values()) {
+      driver.collection.tombstones.sweep()
+      driver.retire()
     }
   }
 
   onStepEnd(): void {
     this.#lastStepAt = this.#context.now
-    for (const open of this.#open.values()) open.flush()
+    for (const driver of this.#drivers.values()) driver.flush()
   }
 
   onMember(change: MemberChange): void {
     const { members, node, now, settings: { retention } } = this.#context
     const result = members.update(change, now)
     members.removeDead(now - retention)
-    for (const { stability } of this.#open.values()) stability.onMember(change.id)
+    for (const { stability } of this.#drivers.values()) stability.onMember(change.id)
     if (change.status === "Alive") this.#antiEntropy.onAlive()
     // Contact the first few members, because their answers show whether the local clock is correct. Also contact a
     // returning member, because it may have missed writes.
-    if (result === "Returned" || result === "New" && node.members.size <= greetedAtFirst) {
+    if (result === "Returned" || (result === "New" && node.members.size <= maxFirstContacts)) {
       this.#antiEntropy.sendSummary(change.address)
     }
   }
 
   onClockSet(): void {
     this.#context.clock.members.set(this.#context.node.wallClock - this.#context.now)
-    this.#settleClock()
+    this.#checkClock()
     // Send summaries to some members. They answer with their own times, which show whether the local clock is now
     // correct.
-    this.#antiEntropy.greet()
+    this.#antiEntropy.sendSummaries()
   }
 
   onStop(): void {
-    for (const { collection } of this.#open.values()) collection.publishBatch()
+    for (const { collection } of this.#drivers.values()) collection.publishBatch()
   }
 
   // ---------------------------------------------------------------------------
@@ -271,14 +273,14 @@ export class ReplicaMachine implements KernelMachine<Message> {
     switch (message._tag) {
       case "ReplicaSummary": {
         this.#antiEntropy.receive(message, member)
-        return this.#settleClock()
+        return this.#checkClock()
       }
       case "ReplicaStateQuery":
       case "ReplicaStateReply":
         return this.states.receive(member, message)
       case "StabilityRequest":
       case "StabilityResponse":
-        return receiveStability(this.#context, this.#open.get(message.collection)?.stability, member, message)
+        return receiveStability(this.#context, this.#drivers.get(message.collection)?.stability, member, message)
       // all other messages are only valid over a connection
       default:
         return this.#context.drop("Unexpected")
@@ -286,7 +288,7 @@ export class ReplicaMachine implements KernelMachine<Message> {
   }
 
   /** Returns an open collection, unless this node is fetching its first entries from a member. */
-  #loaded(name: string): ReplicatedCollection | undefined {
+  #loaded(name: string): CollectionState | undefined {
     const collection = this.#collections.get(name)
     return collection && (this.#antiEntropy.isFilling(collection) || this.exchanges.isFetching(name))
       ? undefined
@@ -325,10 +327,10 @@ export class ReplicaMachine implements KernelMachine<Message> {
    * Compares the clocks of the members, and decides which time this node uses. If this node has written with a wrong
    * clock, its writes get the correct time.
    */
-  #settleClock(): void {
+  #checkClock(): void {
     const { clock, clock: { members: clocks }, now } = this.#context
     const { latest } = clocks
-    clocks.settle(now)
+    clocks.estimate(now)
     // ignore small changes, because the clocks of the members differ slightly, and the median changes a little with
     // each message
     const isMoved = (from: number, to: number) => Math.abs(to - from) > clocks.tolerance
@@ -336,27 +338,27 @@ export class ReplicaMachine implements KernelMachine<Message> {
       this.#reportedAhead = clocks.ahead
       this.#context.emit({ _tag: "ClockSkewed", ahead: clocks.ahead })
     }
-    const isFirst = clocks.isKnown && !this.#hasSettledClock
-    this.#hasSettledClock ||= clocks.isKnown
+    const isFirst = clocks.isKnown && !this.#hasCheckedClock
+    this.#hasCheckedClock ||= clocks.isKnown
     const isNew = now - this.#startedAt < maxCorrectedAge
     const wasBehind = isFirst && isNew && clocks.latest > clocks.own
-    if (clock.isRefused || wasBehind) this.#restamp()
-    else if (isMoved(latest, clocks.latest)) this.#antiEntropy.greet()
+    if (clock.isRefused || wasBehind) this.#rewriteTimestamps()
+    else if (isMoved(latest, clocks.latest)) this.#antiEntropy.sendSummaries()
   }
 
   /** Writes this node's entries again with corrected times, after its clock was found to be wrong. */
-  #restamp(): void {
+  #rewriteTimestamps(): void {
     const { clock, clock: { members: { latest, own, setBack }, now } } = this.#context
     // The clock may have been corrected in the meantime. If it is unknown how far off the clock was, assume that the
     // last write happened just now.
     const ahead = own === latest ? setBack ?? clock.last.millis - now : own - latest
     let last = atMillis(now)
-    for (const { collection, stability } of this.#open.values()) {
-      last = later(last, collection.restamp(ahead))
+    for (const { collection, stability } of this.#drivers.values()) {
+      last = later(last, collection.rewriteTimestamps(ahead))
       stability.replaceSuccessors()
     }
     clock.last = last
-    this.#antiEntropy.greet()
+    this.#antiEntropy.sendSummaries()
   }
 }
 
@@ -365,5 +367,5 @@ export const makeProtocol = (options: Options): KernelProtocol<Message, ReplicaM
   name: "replication",
   messages: Message,
   isEssential: true,
-  make: (context, kept) => new ReplicaMachine(context, options, kept)
+  make: (context, saved) => new ReplicaMachine(context, options, saved)
 })

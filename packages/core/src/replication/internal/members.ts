@@ -86,14 +86,15 @@ export class Members {
   /** Records a change to a member. Returns `New` for a new member, and `Returned` for a member that was dead. */
   update({ address, id, incarnation, status }: MemberChange, now: number): "New" | "Returned" | undefined {
     // keep a dead member until the retention period ends, even if the membership protocol has already removed it
-    if (status === "Forgotten" || status === "Dead" && this.#dead.has(id)) return undefined
+    if (status === "Forgotten" || (status === "Dead" && this.#dead.has(id))) return undefined
     this.changes++
     const wasDead = this.#dead.delete(id)
     if (status === "Alive") {
       const former = this.#live.get(id)
       const knownAt = former?.incarnation === incarnation ? former.knownAt : this.changes
       this.#live.set(id, { id, address, incarnation, deadSince: undefined, knownAt, heardAt: former?.heardAt ?? 0 })
-      return wasDead ? "Returned" : former === undefined ? "New" : undefined
+      if (wasDead) return "Returned"
+      return former === undefined ? "New" : undefined
     }
     this.#live.delete(id)
     if (status === "Dead") this.#dead.set(id, { id, address, incarnation, deadSince: now })

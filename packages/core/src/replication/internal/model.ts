@@ -7,6 +7,7 @@
 import type { States } from "../../crdt/states.ts"
 import type { Timestamp } from "../../internal/hybridLogicalClock.ts"
 import type { LaggingMember } from "../errors.ts"
+import type { CopyState as CopyStateSchema } from "./messages.ts"
 
 // -----------------------------------------------------------------------------
 // entries
@@ -79,6 +80,12 @@ export const defaultLimits: CollectionLimits = {
   maxValueSize: 256 * kibibyte,
   maxKeys: 1_000_000,
   maxBytes: 256 * kibibyte * kibibyte
+}
+
+/** The state of a node's copy of a collection: see `sync/copyStates.ts`. */
+export type CopyState = typeof CopyStateSchema.Type & {
+  /** Whether this node's copy had the same digest when the answer arrived. */
+  readonly isEqual?: boolean
 }
 
 /** The content of a store. */

@@ -98,7 +98,7 @@ const makeProtocol = (member: string, endpoint: string) =>
                 `link to ${member}`,
                 `calls from ${node.id} do not reach the member ${member} at ${address}: ${problem}. ` +
                   "If that process is running, check the TCP link between the two nodes",
-                { kind: "BlockedTcp", severity: "Error", nodes: [member], patience: 15_000 }
+                { kind: "BlockedTcp", severity: "Error", nodes: [member], gracePeriod: 15_000 }
               )
             }
             return failAll(session, lostCall(member, problem))
@@ -133,7 +133,8 @@ const makeProtocol = (member: string, endpoint: string) =>
      * writable. The send buffer still stays bounded, because each ack or interrupt belongs to a sent request.
      */
     const signal = (message: Exclude<FromClientEncoded, RequestEncoded>) => {
-      if (current === undefined || "requestId" in message && !current.requests.has(message.requestId)) return
+      if (current === undefined) return
+      if ("requestId" in message && !current.requests.has(message.requestId)) return
       if (message._tag === "Interrupt") current.requests.delete(message.requestId)
       current.connection.writeUnsafe(encode(current.parser, message))
     }

@@ -97,7 +97,7 @@ export const splitBatch = (
     let key = ""
     let trace: Uint8Array | undefined
     // The last run of messages that have neither a channel nor a trace.
-    let plain: Run | undefined
+    let lastPlainRun: Run | undefined
     for (let count = 0; count < maxBatchMessages;) {
       const start = reader.position
       const size = reader.number()
@@ -106,13 +106,15 @@ export const splitBatch = (
       else if (mark === traceMark && trace === undefined) trace = reader.raw(size).subarray(1)
       else {
         reader.skip(size)
-        if (plain?.end === start) {
-          plain.end = reader.position
-          plain.count++
+        if (lastPlainRun?.end === start) {
+          lastPlainRun.end = reader.position
+          lastPlainRun.count++
         } else if (wanted.has(key)) {
           const run = { start, end: reader.position, count: 1, trace }
-          if (channels.get(key)?.push(run) === undefined) channels.set(key, [run])
-          if (key === "" && trace === undefined) plain = run
+          const runs = channels.get(key)
+          if (runs === undefined) channels.set(key, [run])
+          else runs.push(run)
+          if (key === "" && trace === undefined) lastPlainRun = run
         }
         if (reader.isAtEnd) return channels
         key = ""

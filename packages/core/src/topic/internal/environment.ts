@@ -23,8 +23,8 @@ export interface Options extends Limits {
   /** The subscription of each topic that the application uses. The service changes this map outside of steps. */
   readonly subscriptions: ReadonlyMap<string, Subscription>
   /**
-   * Reads the clock of `Rumor.bornAt` and `Subscription.since`, in milliseconds. The time at which the current step
-   * began is not enough, because a subscriber can have started after that time.
+   * Reads the clock of `Rumor.localPublishTime` and `Subscription.since`, in milliseconds. The time at which the
+   * current step began is not enough, because a subscriber can have started after that time.
    */
   readonly now: () => number
   /** How long a node waits for gossip to bring a missing batch before it asks the publisher, in milliseconds. */
@@ -50,14 +50,14 @@ export interface Subscription {
   readonly since: () => number
   /** Returns whether a subscriber needs the CPU to catch up. The node then slows down the publishers of this topic. */
   readonly hasBackPressure: () => boolean
-  /** Called with each batch. With `isOrdered`, the `bornAt` of one publisher's batches never decreases. */
+  /** Called with each batch. With `isOrdered`, the `localPublishTime` of one publisher's batches never decreases. */
   readonly onBatch: (rumor: Rumor) => void
   /**
    * Called if batches are missing, or may be missing. They can still arrive later.
    *
-   * @param bornAt the time at or before which these batches were published
+   * @param localPublishTime the time at or before which these batches were published
    */
-  readonly onGap: (bornAt: number, cause: GapCause) => void
+  readonly onGap: (localPublishTime: number, cause: GapCause) => void
 }
 
 /**

@@ -59,8 +59,8 @@ const maxCatchUpTime = 5000
 const none: ReadonlyArray<never> = []
 
 /** The state that survives a restart after a defect. */
-interface Kept {
-  readonly broadcast: Broadcast.Kept
+interface SavedState {
+  readonly broadcast: Broadcast.SavedState
   readonly publisher: PublisherState
   readonly receiver: ReceiverState
   readonly outbox: Outbox
@@ -77,34 +77,39 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
   readonly #receiver: Receiver
   readonly #outages: Outages
   /** The state from before a restart, until `start` has used it. */
-  #kept: Kept | undefined
+  #saved: SavedState | undefined
   #isFlushScheduled = false
   #isWatchingOutages = false
 
-  constructor(context: KernelContext<Message>, broadcastOptions: Broadcast.Options, options: Options, kept?: Kept) {
+  constructor(
+    context: KernelContext<Message>,
+    broadcastOptions: Broadcast.Options,
+    options: Options,
+    saved?: SavedState
+  ) {
     // the casts are safe, because the broadcast machine sends only its own messages, and checks the tag of each
     // response
     const broadcastContext = context as KernelContext<Broadcast.Message>
-    this.broadcast = new Broadcast.BroadcastMachine(broadcastContext, broadcastOptions, this, kept?.broadcast)
+    this.broadcast = new Broadcast.BroadcastMachine(broadcastContext, broadcastOptions, this, saved?.broadcast)
     this.#environment = { context: context as KernelContext<Topic.Message>, options, broadcast: this.broadcast }
-    this.outbox = kept?.outbox ?? new Outbox()
+    this.outbox = saved?.outbox ?? new Outbox()
     this.#publisher = new Publisher(
       this.#environment,
       { hasWaiting: (topic) => this.outbox.hasWaiting(topic), acceptWaiting: (topic) => this.#acceptWaiting(topic) },
-      kept?.publisher ?? { logs: new Logs(options), topics: new Map() }
+      saved?.publisher ?? { logs: new Logs(options), topics: new Map() }
     )
-    this.#receiver = new Receiver(this.#environment, kept?.receiver ?? makeReceiverState(this.broadcast.now))
-    this.#outages = kept?.outages ?? new Outages(options.retention)
-    this.#kept = kept
+    this.#receiver = new Receiver(this.#environment, saved?.receiver ?? makeReceiverState(this.broadcast.now))
+    this.#outages = saved?.outages ?? new Outages(options.retention)
+    this.#saved = saved
   }
 
   // ---------------------------------------------------------------------------
   // start and stop
   // ---------------------------------------------------------------------------
 
-  keep(isRepeated: boolean): Kept {
+  saveState(isRepeated: boolean): SavedState {
     return {
-      broadcast: this.broadcast.keep(isRepeated),
+      broadcast: this.broadcast.saveState(isRepeated),
       publisher: this.#publisher.state,
       receiver: this.#receiver.state,
       outbox: this.outbox,
@@ -128,13 +133,13 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
    * defect, the batch may be the cause, so the subscribers get a gap instead.
    */
   #recoverFromDefect(): void {
-    const kept = this.#kept
-    this.#kept = undefined
-    if (kept === undefined) return
-    if (kept.isRepeated) return this.#reportGap(this.broadcast.now, "Defect")
+    const saved = this.#saved
+    this.#saved = undefined
+    if (saved === undefined) return
+    if (saved.isRepeated) return this.#reportGap(this.broadcast.now, "Defect")
     // Also retry the last own batch of each topic, because it can have entered the publisher's log, but not the store.
-    const ownBatches = Array.from(kept.publisher.topics.values(), ({ log }) => log.last.rumor)
-    for (const rumor of [kept.broadcast.interruptedBatch, ...ownBatches]) {
+    const ownBatches = Array.from(saved.publisher.topics.values(), ({ log }) => log.last.rumor)
+    for (const rumor of [saved.broadcast.interruptedBatch, ...ownBatches]) {
       if (rumor !== undefined) this.#receiver.onBatch(rumor, true)
     }
   }
@@ -327,13 +332,17 @@ export class TopicMachine implements KernelMachine<Message>, UpperLayer {
     check()
   }
 
-  /** Returns the time of the last message from a member, or from any member, on the clock of `Rumor.bornAt`. */
+  /**
+   * Returns the time of the last message from a member, or from any member, on the clock of `Rumor.localPublishTime`.
+   */
   #lastContact(id?: string): number {
-    return this.#environment.context.lastContact(id) + this.broadcast.slept
+    return this.#environment.context.lastContact(id) + this.broadcast.suspendOffset
   }
 
-  #reportGap(bornAt: number, cause: GapCause): void {
-    for (const subscription of this.#environment.options.subscriptions.values()) subscription.onGap(bornAt, cause)
+  #reportGap(localPublishTime: number, cause: GapCause): void {
+    for (const subscription of this.#environment.options.subscriptions.values()) {
+      subscription.onGap(localPublishTime, cause)
+    }
   }
 }
 
@@ -344,5 +353,5 @@ export const makeProtocol = (
   ...Broadcast.routing,
   name: "broadcast",
   messages: Message,
-  make: (context, kept) => new TopicMachine(context, broadcastOptions, options, kept)
+  make: (context, saved) => new TopicMachine(context, broadcastOptions, options, saved)
 })

@@ -54,7 +54,10 @@ interface LostGroup {
   hasBegunToEnd: boolean
 }
 
-/** All times are in milliseconds, on the clock of `Rumor.bornAt`. That clock also counts the time of a suspension. */
+/**
+ * All times are in milliseconds, on the clock of `Rumor.localPublishTime`. That clock also counts the time of a
+ * suspension.
+ */
 export class Outages {
   readonly #maxOutage: number
   /** Whether each member is reachable, which means that it is neither suspected nor dead. */

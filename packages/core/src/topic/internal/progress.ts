@@ -6,17 +6,17 @@
  *
  * | state        | the member                             | gets pushes | `publish` waits before it loses batches |
  * | ------------ | -------------------------------------- | ----------- | --------------------------------------- |
- * | `Following`  | keeps up                               | yes         | not needed                              |
+ * | `InSync`     | keeps up                               | yes         | not needed                              |
  * | `Lagging`    | is far behind, and fetches the batches | no          | yes                                     |
  * | `Overloaded` | has been too slow for too long         | no          | no                                      |
  * | `Stalled`    | does not answer, or makes no progress  | no          | no                                      |
  *
  * The transitions:
  *
- * - `Following` to `Lagging`: the member is far behind. See `isFarBehind`.
+ * - `InSync` to `Lagging`: the member is far behind. See `isFarBehind`.
  * - `Lagging` to `Overloaded`: its oldest missing batch is 4 s old, or it has held up `publish` for 4 s.
- * - `Following` to `Overloaded`: it falls behind again within 10 s after it was too slow.
- * - `Lagging` or `Overloaded` to `Following`: it is no longer far behind.
+ * - `InSync` to `Overloaded`: it falls behind again within 10 s after it was too slow.
+ * - `Lagging` or `Overloaded` to `InSync`: it is no longer far behind.
  * - any state to `Stalled`: it has not answered for 1 s, or its acks have not advanced for 10 s.
  * - `Stalled` to the state that fits its lag: an ack arrives, and it is not stuck any more.
  *
@@ -26,7 +26,7 @@
 import type { Peer } from "../../node/Protocol.ts"
 import { type Log, type Logs, windowsPerAck } from "./log.ts"
 
-export type State = "Following" | "Lagging" | "Overloaded" | "Stalled"
+export type State = "InSync" | "Lagging" | "Overloaded" | "Stalled"
 
 /** Time between two checks of a member that owes an ack, in milliseconds. */
 export const tickInterval = 200
@@ -75,8 +75,8 @@ export interface Tick {
   readonly now: number
   /** Whether calls of `publish` wait on this topic. */
   readonly isPublisherWaiting: boolean
-  /** Whether any member is in the state `Following` on this topic. */
-  readonly hasFollower: boolean
+  /** Whether any member is in the state `InSync` on this topic. */
+  readonly hasInSyncMember: boolean
   /**
    * Whether the member has sent an ack since the last tick, and whether that ack had a higher number. Acks on all
    * topics count, because the topics share a link. On a slow link, the window of one topic can delay another one for
@@ -90,7 +90,7 @@ export class Progress {
   readonly member: Peer
   readonly log: Log
   readonly #logs: Logs
-  state: State = "Following"
+  state: State = "InSync"
   /** The highest number that the member has acknowledged. */
   acknowledged = 0
   /** The latest batch when the member appeared. The batches up to it do not count as its lag. */
@@ -147,7 +147,7 @@ export class Progress {
 
   /** Whether the member should have sent an ack by now. A member without pushes must acknowledge every batch. */
   get owesAck(): boolean {
-    if (this.state !== "Following") return this.#position < this.log.last.number
+    if (this.state !== "InSync") return this.#position < this.log.last.number
     return this.log.windowsAfter(this.#position) >= windowsPerAck
   }
 
@@ -157,7 +157,7 @@ export class Progress {
 
   /** Call this function when the log has got a new batch. */
   onPublished(now: number): void {
-    if (this.state === "Following") this.#updateState(now)
+    if (this.state === "InSync") this.#updateState(now)
   }
 
   onAck(number: number, now: number): void {
@@ -171,7 +171,7 @@ export class Progress {
   }
 
   /** Call this function at each tick. Returns whether the publisher should ask the member for an ack. */
-  onTick({ hasFollower, isAdvancing, isAnswering, isPublisherWaiting, now }: Tick): boolean {
+  onTick({ hasInSyncMember, isAdvancing, isAnswering, isPublisherWaiting, now }: Tick): boolean {
     const hasAnswered = this.#hasAnsweredSinceTick
     this.#hasAnsweredSinceTick = false
     if (!this.owesAck) {
@@ -188,7 +188,7 @@ export class Progress {
     this.#updateState(now)
     const isTooSlow = this.#tooSlowAt === now
     const wasOutpaced = now - this.#outpacedAt < probationTime
-    if (isTooSlow && (hasFollower || wasOutpaced)) this.#outpacedAt = now
+    if (isTooSlow && (hasInSyncMember || wasOutpaced)) this.#outpacedAt = now
     return this.state === "Stalled" ? this.#stuckFor % silenceTimeout === 0 : !hasAnswered
   }
 
@@ -200,10 +200,10 @@ export class Progress {
       this.state = "Stalled"
       this.#tooSlowAt = now
     } else if (!this.#isFarBehind(now)) {
-      this.state = "Following"
+      this.state = "InSync"
       this.#heldUpFor = 0
       this.#behindFor = 0
-    } else if (this.#heldUpFor >= maxDelay || this.#lagTime(now) >= maxDelay || now - this.#tooSlowAt < probationTime) {
+    } else if (this.#isOverloaded(now)) {
       this.state = "Overloaded"
       this.#tooSlowAt = now
     } else {
@@ -224,5 +224,11 @@ export class Progress {
     if (windows < 1) return false
     const maxWindows = this.#lagTime(now) >= lateAfter ? lagWindows : burstWindows
     return windows >= maxWindows || this.log.shareAfter(this.#position) >= lagFraction * this.#logs.capacity
+  }
+
+  /** Returns whether a member that is far behind has been too slow for too long, or was too slow only recently. */
+  #isOverloaded(now: number): boolean {
+    const isOnProbation = now - this.#tooSlowAt < probationTime
+    return this.#heldUpFor >= maxDelay || this.#lagTime(now) >= maxDelay || isOnProbation
   }
 }

@@ -4,7 +4,7 @@
  * and `machine.ts` shows the exchange.
  *
  * The _log_ of a topic keeps its recent batches. The _window_ of a member is the amount of data that it may leave
- * unacknowledged (see `log.ts`). `progress.ts` defines when a member is following, lagging or stalled.
+ * unacknowledged (see `log.ts`). `progress.ts` defines when a member is in sync, lagging or stalled.
  */
 import * as Bytes from "effect/Bytes"
 import type { Address } from "../../Address.ts"
@@ -117,8 +117,8 @@ export class Publisher {
     const { broadcast, context } = this.#environment
     const { isLoadHigh } = broadcast
     for (const { member, state } of this.state.topics.get(topic)?.members.values() ?? []) {
-      const counts = state === "Following" ? !isLoadHigh : state !== "Stalled"
-      if (counts && !context.canStream(member.address)) return true
+      const limitsBatchSize = state === "InSync" ? !isLoadHigh : state !== "Stalled"
+      if (limitsBatchSize && !context.canStream(member.address)) return true
     }
     return false
   }
@@ -200,7 +200,7 @@ export class Publisher {
   /** See `UpperLayer.isSlow`. */
   isSlow(member: Address, topic: string | undefined): boolean {
     const isSlowIn = (published: PublishedTopic | undefined) =>
-      (published?.members.get(member)?.state ?? "Following") !== "Following"
+      (published?.members.get(member)?.state ?? "InSync") !== "InSync"
     if (topic !== undefined) return isSlowIn(this.state.topics.get(topic))
     for (const published of this.state.topics.values()) if (isSlowIn(published)) return true
     return false
@@ -283,7 +283,7 @@ export class Publisher {
     let requests = 0
     for (const { log, members } of this.state.topics.values()) {
       const isPublisherWaiting = this.#calls.hasWaiting(log.topic)
-      const hasFollower = [...members.values()].some(({ state }) => state === "Following")
+      const hasInSyncMember = [...members.values()].some(({ state }) => state === "InSync")
       for (const progress of members.values()) {
         if (progress.owesAck) this.#scheduleTick()
         // At the limit of requests, skip the member's tick. Otherwise it would count as silent without having been
@@ -293,7 +293,7 @@ export class Publisher {
         const shouldAsk = progress.onTick({
           now: context.now,
           isPublisherWaiting,
-          hasFollower,
+          hasInSyncMember,
           isAnswering: this.#answering.has(address),
           isAdvancing: this.#advancing.has(address)
         })
@@ -316,7 +316,7 @@ export class Publisher {
       `lag of ${id}`,
       `The member ${id} lags far behind the messages of this node. It gets a gap for those that it cannot fetch ` +
         "within the retention. Check its network link and its CPU, or publish less.",
-      { kind: "MemberLags", nodes: [id], lasts: () => isMember() && progress.isProblem }
+      { kind: "MemberLags", nodes: [id], isActive: () => isMember() && progress.isProblem }
     )
   }
 

@@ -82,7 +82,7 @@ class Source {
       isOrdered: () => subscription()?.isOrdered ?? true,
       since: () => subscribedSince() === Infinity ? startedAt : subscribedSince(),
       onBatch: (rumor) => subscription()?.onBatch(rumor),
-      onGap: (bornAt) => subscription()?.onGap(bornAt, "Missing")
+      onGap: (localPublishTime) => subscription()?.onGap(localPublishTime, "Missing")
     }, (size) => {
       this.unacknowledgedWindows += windowsOf(size, options)
     })
@@ -163,8 +163,8 @@ export class Receiver {
     const source = this.#source({ topic, origin, session })
     if (isRetry && source.sequence.has(number)) return
     this.#recordProgress(source, number, rumor)
-    const position = this.#positionOf(number, broadcast.now - rumor.bornAt)
-    source.sequence.add(rumor, position, position.bornAt - driftFactor * sincePrevious)
+    const position = this.#positionOf(number, broadcast.now - rumor.localPublishTime)
+    source.sequence.add(rumor, position, position.localPublishTime - driftFactor * sincePrevious)
     this.#afterChange(source)
   }
 
@@ -190,7 +190,7 @@ export class Receiver {
   }
 
   #positionOf(number: number, age: number): Position {
-    return { number, bornAt: this.#environment.options.now() - driftFactor * age }
+    return { number, localPublishTime: this.#environment.options.now() - driftFactor * age }
   }
 
   /**
@@ -211,7 +211,7 @@ export class Receiver {
       this.#repairs.set(source, repair)
       // a new repair still gives gossip the time to bring recent batches
       const { now, nackDelay } = this.#environment.options
-      isNackDue &&= now() - sequence.latest.bornAt >= nackDelay
+      isNackDue &&= now() - sequence.latest.localPublishTime >= nackDelay
     }
     if (isNackDue) this.#sendNack(source, repair)
     this.#scheduleTick(source)
@@ -247,7 +247,8 @@ export class Receiver {
     const newestByOrigin = new Map<string, Source>()
     for (const source of sources.values()) {
       const newest = newestByOrigin.get(source.name.origin)
-      const isNewer = newest === undefined || source.sequence.latest.bornAt > newest.sequence.latest.bornAt
+      const isNewer = newest === undefined ||
+        source.sequence.latest.localPublishTime > newest.sequence.latest.localPublishTime
       if (isNewer) newestByOrigin.set(source.name.origin, source)
     }
     for (const [key, { heardAt, name: { origin, session }, sequence }] of sources) {

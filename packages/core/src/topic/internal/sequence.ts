@@ -5,17 +5,17 @@
  * the batches 1, 2 and 5, the next number is 3, the batch 5 waits, and the hole consists of 3 and 4. A _gap_ is the
  * report of a hole to the subscribers.
  *
- * A subscriber wants only the batches that were published after it had subscribed. But the time of a batch (`bornAt`)
- * is only an estimate, because its age does not include the time in transit. So the sequence gives each batch and each
- * gap a time that is never earlier than the one before. A subscriber then sees all batches from some number on, even if
- * the estimates are imprecise.
+ * A subscriber wants only the batches that were published after it had subscribed. But the time of a batch
+ * (`localPublishTime`) is only an estimate, because its age does not include the time in transit. So the sequence gives
+ * each batch and each gap a time that is never earlier than the one before. A subscriber then sees all batches from
+ * some number on, even if the estimates are imprecise.
  */
 import type { Rumor } from "../../broadcast/Strategy.ts"
 
 /** The number of a batch, and the time at or before which it was published. */
 export interface Position {
   readonly number: number
-  readonly bornAt: number
+  readonly localPublishTime: number
 }
 
 /** Gets the output of a sequence. */
@@ -25,7 +25,7 @@ export interface Consumer {
   /** Returns the time from which batches are needed. The sequence does not wait for earlier ones. */
   readonly since: () => number
   readonly onBatch: (rumor: Rumor) => void
-  readonly onGap: (bornAt: number) => void
+  readonly onGap: (localPublishTime: number) => void
 }
 
 /** A batch that has overtaken a missing one. */
@@ -33,7 +33,7 @@ interface BufferedBatch {
   /** Undefined if the batch was already delivered, because the topic has no order. */
   readonly rumor: Rumor | undefined
   readonly size: number
-  readonly bornAt: number
+  readonly localPublishTime: number
   /** The batch before this one. If that batch is missing, it is the end of a hole. */
   readonly previous: Position
 }
@@ -43,7 +43,7 @@ export class Sequence {
   /** All batches before this number were delivered or skipped. */
   next = 1
   /** The newest batch that is known to exist. */
-  latest: Position = { number: 0, bornAt: -Infinity }
+  latest: Position = { number: 0, localPublishTime: -Infinity }
   /** Total size of the payloads that wait, in bytes. */
   bufferedBytes = 0
   readonly #buffer = new Map<number, BufferedBatch>()
@@ -95,28 +95,31 @@ export class Sequence {
    * each buffered batch.
    */
   lastPositionBefore(time: number): Position | undefined {
-    if (this.latest.bornAt <= time) return this.latest
+    if (this.latest.localPublishTime <= time) return this.latest
     let last: Position | undefined
     for (const { previous } of this.#buffer.values()) {
-      if (previous.bornAt <= time && previous.number > (last?.number ?? 0)) last = previous
+      if (previous.localPublishTime <= time && previous.number > (last?.number ?? 0)) last = previous
     }
     return last
   }
 
   /** Delivers a batch, or buffers it until the earlier ones have arrived. */
-  add(rumor: Rumor, position: Position, previousBornAt: number): void {
-    const { bornAt, number } = position
+  add(rumor: Rumor, position: Position, previousPublishTime: number): void {
+    const { localPublishTime, number } = position
     const isOrdered = this.consumer.isOrdered()
     if (!isOrdered) {
       // a topic without order also gets a batch that was skipped before
-      this.consumer.onBatch({ ...rumor, bornAt: number < this.next ? bornAt : Math.max(this.#time, bornAt) })
+      this.consumer.onBatch({
+        ...rumor,
+        localPublishTime: number < this.next ? localPublishTime : Math.max(this.#time, localPublishTime)
+      })
     }
     if (this.has(number)) return
-    const previous = { number: number - 1, bornAt: previousBornAt }
+    const previous = { number: number - 1, localPublishTime: previousPublishTime }
     this.learn(previous)
     if (number > this.latest.number) this.latest = position
     const size = rumor.payload.length
-    this.#buffer.set(number, { rumor: isOrdered ? rumor : undefined, size, bornAt, previous })
+    this.#buffer.set(number, { rumor: isOrdered ? rumor : undefined, size, localPublishTime, previous })
     if (isOrdered) this.bufferedBytes += size
     this.release()
   }
@@ -126,7 +129,7 @@ export class Sequence {
    */
   learn(position: Position): void {
     if (position.number > this.latest.number) this.latest = position
-    const isNeeded = Math.max(this.#time, position.bornAt) >= this.consumer.since()
+    const isNeeded = Math.max(this.#time, position.localPublishTime) >= this.consumer.since()
     if (position.number < this.next || isNeeded) return
     for (const number of this.#buffer.keys()) if (number <= position.number) this.#take(number)
     this.next = position.number + 1
@@ -134,9 +137,9 @@ export class Sequence {
   }
 
   /** Reports a gap for the hole that ends at a position, but keeps waiting for its batches. */
-  reportGap({ bornAt, number }: Position): void {
+  reportGap({ localPublishTime, number }: Position): void {
     if (number <= this.#reportedUpTo) return
-    this.consumer.onGap(Math.max(this.#time, bornAt))
+    this.consumer.onGap(Math.max(this.#time, localPublishTime))
     this.#reportedUpTo = number
   }
 
@@ -148,10 +151,10 @@ export class Sequence {
     const earlierEnds = Array.from(this.#buffer.values(), ({ previous }) => previous)
       .filter(({ number }) => number < end.number)
       .toSorted((a, b) => a.number - b.number)
-    for (const { bornAt, number } of [...earlierEnds, end]) {
+    for (const { localPublishTime, number } of [...earlierEnds, end]) {
       if (number < this.next) continue
-      this.#time = Math.max(this.#time, bornAt)
-      this.reportGap({ number, bornAt })
+      this.#time = Math.max(this.#time, localPublishTime)
+      this.reportGap({ number, localPublishTime })
       this.next = number + 1
       this.release()
     }
@@ -160,12 +163,12 @@ export class Sequence {
   /** Delivers the buffered batches that no longer have a hole before them. */
   release(): void {
     while (this.#buffer.has(this.next)) {
-      const { bornAt, rumor, size } = this.#take(this.next)
+      const { localPublishTime, rumor, size } = this.#take(this.next)
       this.next++
-      this.#time = Math.max(this.#time, bornAt)
+      this.#time = Math.max(this.#time, localPublishTime)
       if (rumor !== undefined) {
         this.#reportedUpTo = 0
-        this.consumer.onBatch({ ...rumor, bornAt: this.#time })
+        this.consumer.onBatch({ ...rumor, localPublishTime: this.#time })
       }
       this.#onAdvance(size)
     }

@@ -86,7 +86,8 @@ export class MessageConnection {
       case kinds.open:
         return this.send(kinds.accept)
       case kinds.accept:
-        return void Deferred.doneUnsafe(this.accepted, Effect.succeed(true))
+        Deferred.doneUnsafe(this.accepted, Effect.succeed(true))
+        return
       case kinds.data:
         return this.end.data(payload)
       case kinds.credit:

@@ -51,14 +51,14 @@ interface Entry {
 const closed = Effect.suspend(() => new TransportError({ reason: new Closed({}) }))
 
 /** Estimates the memory of a waiting message, in bytes. */
-const memoryOf = (message: Uint8Array): number => message.length + 256
+const estimateMemory = (message: Uint8Array): number => message.length + 256
 
 /** Returns a function that queues a message. One fiber passes the messages to the channel, in order. */
-const makePost = Effect.fnUntraced(function*<E>(send: MessageChannel<E>["send"]) {
+const makeSendQueue = Effect.fnUntraced(function*<E>(send: MessageChannel<E>["send"]) {
   const queue = yield* Queue.unbounded<readonly [Address, Uint8Array, (cause: unknown) => void], Cause.Done>()
   let waiting = 0
   const sending = yield* Effect.forkScoped(Stream.runForEach(Stream.fromQueue(queue), ([to, message, onFailure]) => {
-    waiting -= memoryOf(message)
+    waiting -= estimateMemory(message)
     const fail = (cause: unknown) => Effect.sync(() => onFailure(cause))
     return Effect.suspend(() => send(to, message)).pipe(Effect.catch(fail), Effect.catchDefect(fail))
   }))
@@ -67,14 +67,14 @@ const makePost = Effect.fnUntraced(function*<E>(send: MessageChannel<E>["send"])
   )
   return (to: Address, message: Uint8Array, onFailure: (cause: unknown) => void = constVoid): void => {
     if (waiting >= maxWaiting) return onFailure("too many messages wait for the channel")
-    waiting += memoryOf(message)
+    waiting += estimateMemory(message)
     Queue.offerUnsafe(queue, [to, message, onFailure])
   }
 })
 
 export const make = Effect.fnUntraced(function*<E>(channel: Required<MessageChannel<E>>) {
   const { address, maxDatagramSize } = channel
-  const post = yield* makePost(channel.send)
+  const post = yield* makeSendQueue(channel.send)
   const runLingering = yield* FiberSet.makeRuntime()
   const handlers = yield* Scope.fork(yield* Effect.scope)
   const receiver = new Exclusive<DatagramReceiver, TransportError<Closed>>(closed)

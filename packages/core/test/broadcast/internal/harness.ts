@@ -22,7 +22,7 @@ import { decode, encode, encodeMessage, type Message } from "../../support/wire.
 export type { Requested } from "../../support/harness.ts"
 
 export const wallClock = 1_700_000_000_000
-export const bornAt = 5000
+export const startTime = 5000
 
 export const addressOf = (index: number): Address =>
   Addresses.makeUnsafe({ host: `10.${index >> 16}.${index >> 8 & 255}.${index & 255}`, port: 7946 })
@@ -100,7 +100,7 @@ export interface LabOptions extends Partial<Omit<Options, "onRumor" | "antiEntro
   readonly now?: number
   readonly wallClock?: number
   readonly previous?: BroadcastMachine
-  readonly kept?: ReturnType<BroadcastMachine["keep"]>
+  readonly saved?: ReturnType<BroadcastMachine["saveState"]>
   readonly maxDatagramSize?: number
   readonly maxRequestSize?: number
 }
@@ -116,7 +116,7 @@ export class Lab extends Support.Harness {
     super({
       id: `n${index}`,
       address: addressOf(index),
-      now: bornAt,
+      now: startTime,
       wallClock,
       maxDatagramSize: 1394,
       members: new Members(
@@ -137,7 +137,7 @@ export class Lab extends Support.Harness {
       onRumor: (rumor) => this.delivered.push(rumor)
     })
     this.#fromAnyone = protocol.fromAnyone!
-    this.machine = protocol.make(this, options.kept ?? previous?.keep(false))
+    this.machine = protocol.make(this, options.saved ?? previous?.saveState(false))
     this.step(() => this.machine.start())
   }
 
@@ -233,7 +233,7 @@ export const sizeOnTheWire = (message: Message): number => encodeMessage(message
 /** Several nodes that are connected by a network and know each other as members. */
 export class Cluster {
   readonly labs: Array<Lab> = []
-  now = bornAt
+  now = startTime
   /** Latency of a datagram, of a request and of a response, in milliseconds. */
   latency: (random: RandomSource) => number = () => 1
   /** Returns whether the network loses a message. */
@@ -264,7 +264,7 @@ export class Cluster {
 
   /** Replaces a node with a new process, which knows no rumors. */
   replace(index: number): void {
-    this.#add(new Lab({ ...this.options, index, now: this.now, wallClock: wallClock + this.now - bornAt }), index)
+    this.#add(new Lab({ ...this.options, index, now: this.now, wallClock: wallClock + this.now - startTime }), index)
   }
 
   publish(index: number, payload?: Uint8Array | string, topic?: string): number {

@@ -22,7 +22,7 @@ describe("published rumors", () => {
       topic: "flags",
       origin: "n0",
       publishedAt: wallClock + 1234,
-      bornAt: network.now,
+      localPublishTime: network.now,
       hops: 0,
       strategy: 3,
       payload: Uint8Array.of(1, 2, 3),
@@ -85,11 +85,14 @@ describe("received rumors", () => {
     network.receive(rumor(1, { counter: 8 }), addressOf(2))
     network.receive(rumor(1, { requested: true }), addressOf(2))
     network.receive(rumor(1, { repair: true }), addressOf(2))
-    assert.deepStrictEqual(network.delivered.map(({ bornAt, hops, id }) => [id, hops, network.now - bornAt]), [[
-      1,
-      3,
-      30
-    ]])
+    assert.deepStrictEqual(
+      network.delivered.map(({ localPublishTime, hops, id }) => [id, hops, network.now - localPublishTime]),
+      [[
+        1,
+        3,
+        30
+      ]]
+    )
     assert.deepStrictEqual(strategy.calls, [
       ["onRumor", 1, a, 7, false],
       ["onDuplicate", 1, addressOf(2), 8]
@@ -481,7 +484,7 @@ describe("restarted state machines", () => {
   it("after a second defect in a row, keeps the ids of rumors but not the rumors", () => {
     const { lab: before } = lab()
     before.receive(rumor(1))
-    const { lab: after } = lab({ kept: before.machine.keep(true) })
+    const { lab: after } = lab({ saved: before.machine.saveState(true) })
     assert.deepStrictEqual(after.machine.held, { rumors: 0, bytes: 0 })
     after.receive(rumor(1))
     assert.deepStrictEqual(after.delivered, [])

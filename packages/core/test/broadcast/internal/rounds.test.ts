@@ -1,5 +1,5 @@
 import { assert, describe, it } from "@effect/vitest"
-import { bornAt, Lab, Recorder, rumor } from "./harness.ts"
+import { Lab, Recorder, rumor, startTime } from "./harness.ts"
 
 const rounds = (strategy: Recorder) => strategy.calls.filter(([what]) => what === "onRound").map(([, round]) => round)
 
@@ -32,7 +32,7 @@ describe("the rounds of a strategy", () => {
     }
     const drawn = [1, 2, 3, 4].map((index) => begins(index, undefined))
     assert.strictEqual(new Set(drawn).size, 4)
-    for (const at of drawn) assert.isTrue(at > bornAt && at <= bornAt + 200)
+    for (const at of drawn) assert.isTrue(at > startTime && at <= startTime + 200)
     assert.deepStrictEqual([1, 2].map((index) => begins(index, 0)), [5200, 5200])
     assert.deepStrictEqual([1, 2].map((index) => begins(index, 0.5)), [5100, 5100])
   })
@@ -41,7 +41,7 @@ describe("the rounds of a strategy", () => {
     const strategy = new Recorder(3)
     const lab = new Lab({ strategy, pacing: { phase: 0 } })
     const at = (millis: number) => {
-      lab.now = bornAt + millis
+      lab.now = startTime + millis
       lab.receive(rumor(millis + 1))
       return strategy.host.round
     }

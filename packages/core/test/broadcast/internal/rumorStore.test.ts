@@ -4,13 +4,13 @@ import { RumorStore } from "../../../src/broadcast/internal/rumorStore.ts"
 
 const make = (settings: Partial<Settings> = {}) => new RumorStore({ ...defaults, ...settings }, 0, 1)
 
-const held = (id: number, { bornAt = 0, size = 10 } = {}) => ({
+const held = (id: number, { localPublishTime = 0, size = 10 } = {}) => ({
   rumor: {
     id,
     topic: "t",
     origin: "n1",
     publishedAt: 0,
-    bornAt,
+    localPublishTime,
     hops: 0,
     strategy: 3,
     payload: new Uint8Array(size),
@@ -61,8 +61,8 @@ describe("RumorStore", () => {
 
   it("forgets a rumor when the retention time has passed", () => {
     const store = make({ retention: 1000 })
-    store.add(held(1, { bornAt: 500 }), 500)
-    store.add(held(2, { bornAt: 100 }), 500)
+    store.add(held(1, { localPublishTime: 500 }), 500)
+    store.add(held(2, { localPublishTime: 100 }), 500)
     // the store waits two more seconds, because the clocks of nodes differ
     assert.deepStrictEqual(idsOf(store.sweep(3099)), [])
     assert.deepStrictEqual(idsOf(store.sweep(3100)), [2])

@@ -75,9 +75,9 @@ describe("SeenRumors", () => {
       let now = 0
       for (const { age, id, wait } of steps) {
         now += wait
-        const bornAt = born.get(id) ?? now - age
-        born.set(id, bornAt)
-        if (seen.has(id) || seen.isTooOld(bornAt, now)) continue
+        const localPublishTime = born.get(id) ?? now - age
+        born.set(id, localPublishTime)
+        if (seen.has(id) || seen.isTooOld(localPublishTime, now)) continue
         assert.isFalse(heard.has(id), `${id} at ${now}`)
         heard.add(id)
         seen.add(id, now)

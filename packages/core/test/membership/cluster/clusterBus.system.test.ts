@@ -154,7 +154,7 @@ describe("ClusterBus", () => {
       protocol,
       seeds,
       title: "ClusterBus without a majority",
-      faults: { stayAway: false },
+      faults: { stayDown: false },
       invariants: Invariant.membership({ within: "2 minutes" })
     })
     assert.strictEqual(found._tag, "Held", Simulation.format(found))

@@ -124,7 +124,7 @@ describe("16 nodes", () => {
   })
 })
 
-// with 8 nodes, `pnpm test` checks this in packages/lab/test/membership/membership.system.test.ts
+// with 8 nodes, `pnpm test` checks this in lab/test/membership/membership.system.test.ts
 if (isScale) {
   describe("32 nodes, 4 of which stall for 16 s repeatedly", () => {
     const run = (options: Partial<Swim.Options>) =>

@@ -57,9 +57,9 @@ const breaking = (after: number, isToBreak: (id: string) => boolean) =>
       const protocol = inner(options)
       return {
         ...protocol,
-        make: (context, kept) => {
-          const machine = protocol.make(context, kept)
-          if (kept !== undefined || !isToBreak(context.id)) return machine
+        make: (context, saved) => {
+          const machine = protocol.make(context, saved)
+          if (saved !== undefined || !isToBreak(context.id)) return machine
           context.setTimer(after, () => {
             throw new Error("planted defect")
           })

@@ -41,7 +41,7 @@ export interface Command {
 }
 
 export interface Options extends Omit<Support.Options, "id" | "address"> {
-  readonly kept?: ReturnType<MembershipMachine["keep"]>
+  readonly saved?: ReturnType<MembershipMachine["saveState"]>
   readonly index?: number
   readonly id?: string
   readonly seeds?: ReadonlyArray<Address>
@@ -53,7 +53,7 @@ export class TestNode<M extends MembershipMachine> extends Support.Harness {
   events: Array<MembershipEvent> = []
 
   constructor(
-    { index = 0, kept, metadata, seeds, ...options }: Options,
+    { index = 0, saved, metadata, seeds, ...options }: Options,
     makeProtocol: (options: NodeOptions) => DirectoryProtocol<MembershipMessage, MembershipMachine>,
     previous: MembershipMachine | undefined
   ) {
@@ -71,7 +71,7 @@ export class TestNode<M extends MembershipMachine> extends Support.Harness {
       metadata: metadata ?? new Uint8Array(0),
       onEvent: (event) => void this.events.push(event)
     })
-    this.machine = protocol.make(this, kept ?? previous?.keep(false)) as M
+    this.machine = protocol.make(this, saved ?? previous?.saveState(false)) as M
   }
 
   /** Answers each `VerifyRequest` at once, so that the nodes of a test pass admission. Members that are gone stay silent. */

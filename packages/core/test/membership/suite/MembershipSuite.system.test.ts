@@ -44,8 +44,8 @@ const brokenSwim = (options: {
       })
       return {
         ...protocol,
-        make: (context, kept) => {
-          const machine = protocol.make(replace(context, options.context?.(context) ?? {}), kept)
+        make: (context, saved) => {
+          const machine = protocol.make(replace(context, options.context?.(context) ?? {}), saved)
           return replace(machine, options.machine?.(machine, context) ?? {})
         }
       }

@@ -50,8 +50,11 @@ export const metadata = (test: Register): void => {
       yield* sim.crash(name)
       yield* sim.start(name)
       yield* eventually(fixture, "expected the second zone", bounds.updated, isIn("zone-2"))
-      const { far } = yield* sim.on(names[0]!, LocalNode.useSync(({ members }) => members))
-      assert.deepStrictEqual([far.get("zone-1"), far.get("zone-2")?.map(({ id }) => id)], [undefined, [name]])
+      const { remoteZones } = yield* sim.on(names[0]!, LocalNode.useSync(({ members }) => members))
+      assert.deepStrictEqual(
+        [remoteZones.get("zone-1"), remoteZones.get("zone-2")?.map(({ id }) => id)],
+        [undefined, [name]]
+      )
     }), () => {
     let starts = 0
     return { gossip: (_, index) => index === 1 ? { zone: `zone-${++starts}` } : {} }

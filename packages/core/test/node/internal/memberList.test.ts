@@ -44,8 +44,11 @@ describe("MemberList", () => {
   it("groups the members by zone, and regroups a member whose zone changes", () => {
     const peers = new MemberList({ id: "d", zone: "x" })
     for (const [id, zone] of ["fx", "gy", "ax", "by", "ex", "c"]) peers.set(id!, address(1), zone)
-    const names = (group: typeof peers.near) => group.map(({ id }) => id).join("")
-    const groups = () => [names(peers.near), ...Array.from(peers.far, ([zone, group]) => `${zone} ${names(group)}`)]
+    const names = (group: typeof peers.localZone) => group.map(({ id }) => id).join("")
+    const groups = () => [
+      names(peers.localZone),
+      ...Array.from(peers.remoteZones, ([zone, group]) => `${zone} ${names(group)}`)
+    ]
     assert.deepStrictEqual(groups(), ["efa", "y bg", "undefined c"])
     assert.isTrue(peers.set("c", address(1), "x"))
     peers.delete("b")

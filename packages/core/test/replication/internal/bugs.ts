@@ -1,7 +1,7 @@
 /** Bugs that are planted in the code, to test that the search in `search.ts` finds them. */
 import { Session } from "../../../src/replication/internal/antiEntropy/session.ts"
 import { never } from "../../../src/replication/internal/clock/timestamp.ts"
-import { ReplicatedCollection } from "../../../src/replication/internal/collection/collection.ts"
+import { CollectionState } from "../../../src/replication/internal/collection/collectionState.ts"
 import { TombstoneCollector } from "../../../src/replication/internal/deletes/tombstoneCollector.ts"
 import { AwaitedWrites } from "../../../src/replication/internal/stability/awaitedWrites.ts"
 import { ObservedWrites } from "../../../src/replication/internal/versions/observedWrites.ts"
@@ -49,9 +49,9 @@ export const bugs: ReadonlyArray<Bug> = [
   },
   {
     name: "a node adopts the version vector of a peer although it refused an entry",
-    plant: method(ReplicatedCollection.prototype, "receiveEntry", (sound) => {
+    plant: method(CollectionState.prototype, "receiveEntry", (sound) => {
       let entries = 0
-      return function(this: ReplicatedCollection, bytes, from) {
+      return function(this: CollectionState, bytes, from) {
         return ++entries % 5 === 0 ? "Known" : sound.call(this, bytes, from)
       }
     }),

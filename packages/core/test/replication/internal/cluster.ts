@@ -153,7 +153,7 @@ export class Node {
         }
       }),
       onEvent: (event) => this.#happened(event)
-    }).make(context, previous?.keep(false))
+    }).make(context, previous?.saveState(false))
     context.machine = this.machine
   }
 
@@ -191,7 +191,7 @@ export class Node {
 
   /** The members that this node knows. */
   get members() {
-    return this.machine.keep(true).members
+    return this.machine.saveState(true).members
   }
 
   updateMember(change: MemberChange): void {

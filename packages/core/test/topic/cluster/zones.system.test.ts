@@ -135,18 +135,18 @@ describe("three zones", () => {
     ))
 
   it.each([1000, 200_000])(
-    "get messages of %i bytes within 2 s after an entry loses power",
+    "get messages of %i bytes within 2 s after a gateway loses power",
     (size) =>
       simulate(
         three,
         Effect.fnUntraced(function*({ entered, heard, sim }) {
           yield* Effect.andThen(publish(sim, 10_000), sim.advance(100))
-          const entry = entered.findIndex((bytes) => bytes >= 10_000)
-          yield* sim.crash(`n${entry}`)
+          const gateway = entered.findIndex((bytes) => bytes >= 10_000)
+          yield* sim.crash(`n${gateway}`)
           const times: Array<number> = []
           while (times.push(sim.now()) <= 5) yield* Effect.andThen(publish(sim, size), sim.advance(500))
           yield* sim.advance("2 seconds")
-          for (const [, ...arrivals] of heard.toSpliced(entry, 1)) {
+          for (const [, ...arrivals] of heard.toSpliced(gateway, 1)) {
             assert.lengthOf(arrivals, 5)
             assert.isBelow(Math.max(...arrivals.map((at, index) => at - times[index]!)), 2000)
           }
@@ -154,28 +154,28 @@ describe("three zones", () => {
       )
   )
 
-  it("get a large message within 2 s if an entry loses power after it has announced the message", () =>
+  it("get a large message within 2 s if a gateway loses power after it has announced the message", () =>
     simulate(
       three,
       Effect.fnUntraced(function*({ heard, sim }) {
         const publishedAt = sim.now()
         yield* publish(sim, 200_000)
-        const entry = () => heard.findIndex(({ length }, index) => length > 0 && three[index] === "b")
-        yield* sim.until(Effect.sync(() => entry() >= 0), { atMost: "1 second", every: "1 millis" })
-        const crashed = entry()
+        const gateway = () => heard.findIndex(({ length }, index) => length > 0 && three[index] === "b")
+        yield* sim.until(Effect.sync(() => gateway() >= 0), { atMost: "1 second", every: "1 millis" })
+        const crashed = gateway()
         yield* sim.crash(`n${crashed}`)
         yield* sim.advance(publishedAt + 2000 - sim.now())
         assert.deepStrictEqual(heard.map(({ length }) => length), heard.map(() => 1))
       })
     ))
 
-  it("deliver bursts to a member without TCP, although its entry has a connection", () =>
+  it("deliver bursts to a member without TCP, although its gateway has a connection", () =>
     simulate(
       "abb",
       Effect.fnUntraced(function*({ entered, heard, sim }) {
         yield* Effect.andThen(publish(sim, 10_000), sim.advance(100))
-        const entry = entered.findIndex((bytes) => bytes >= 10_000)
-        const blocked = [entry === 1 ? "n2" : "n1"]
+        const gateway = entered.findIndex((bytes) => bytes >= 10_000)
+        const blocked = [gateway === 1 ? "n2" : "n1"]
         yield* Effect.andThen(sim.inject([Fault.resetConnections(blocked), Fault.blockTcp(blocked)]), sim.advance(100))
         yield* sim.on("n0", News.use(({ publish }) => Effect.replicateEffect(publish("x".repeat(100)), 50)))
         yield* sim.advance("1 second")
@@ -183,7 +183,7 @@ describe("three zones", () => {
       })
     ))
 
-  it("do not slow a publisher that has no link to an entry", () =>
+  it("do not slow a publisher that has no link to a gateway", () =>
     simulate(
       "abbb",
       Effect.fnUntraced(function*({ entered, heard, sim }) {

@@ -58,7 +58,10 @@ class Channel {
     const stream = this.#secured?.stream
     if ((stream?.writableLength ?? this.#waitingBytes) >= maxWaiting) return
     const bytes = frame(datagram)
-    if (stream !== undefined) return void stream.write(bytes)
+    if (stream !== undefined) {
+      stream.write(bytes)
+      return
+    }
     this.#waiting.push(bytes)
     this.#waitingBytes += bytes.length
   }

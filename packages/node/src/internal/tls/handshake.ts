@@ -127,7 +127,7 @@ export const make = (trust: Trust, onRefusal: RefusalReceiver) => {
     open: (socket: TcpSocket, to: Address, greeting: Greeting) => secure(asClient, socket, to, greeting),
     accept: (socket: TcpSocket, from: Address, greeting: Greeting) =>
       Effect.onExit(secure(asServer, socket, from, greeting), () =>
-        socket.isExpelled
+        socket.isHandshakeAborted
           ? Effect.ignore(refuse("SlowHandshake", from, "the peer has not finished its handshake in time"))
           : Effect.void)
   }

@@ -23,20 +23,25 @@ import * as Handshake from "./handshake.ts"
 import * as Trust from "./trust.ts"
 
 /** Holds one value at a time, until the scope of `hold` closes. Further calls of `hold` wait for their turn. */
-class Slot<A> {
+class ExclusiveRef<A> {
   current: A | undefined
   readonly #turn = Semaphore.makeUnsafe(1)
 
   hold(value: A) {
-    const set = (current: A | undefined) => Effect.sync(() => void (this.current = current))
+    const set = (current: A | undefined) =>
+      Effect.sync(() => {
+        this.current = current
+      })
     return Effect.andThen(this.#turn.takeScoped(1), Effect.acquireRelease(set(value), () => set(undefined)))
   }
 }
 
 export const make = Effect.fnUntraced(function*(settings: typeof Options.Type) {
   const { maxDatagramSize, verifyNames } = settings
-  const listener = new Slot<{ readonly receive: DatagramReceiver; readonly onRefusal: RefusalReceiver | undefined }>()
-  const acceptor = new Slot<{ readonly handle: Handler; readonly isReady: () => boolean }>()
+  const listener = new ExclusiveRef<
+    { readonly receive: DatagramReceiver; readonly onRefusal: RefusalReceiver | undefined }
+  >()
+  const acceptor = new ExclusiveRef<{ readonly handle: Handler; readonly isReady: () => boolean }>()
   const onRefusal: RefusalReceiver = (...refusal) => listener.current?.onRefusal?.(...refusal)
   const trust = yield* Trust.make(settings, onRefusal)
   const handshake = Handshake.make(trust, onRefusal)

@@ -94,7 +94,7 @@ export class Counts {
     if (isStricter && timeToLive > 0) this.#set(key, makeEntry(level, now + timeToLive, now - age, sender), now)
   }
 
-  /** Records that a node may have lost its counts, so that the next hand-over sends them to that node again. */
+  /** Records that a node may have lost its counts, so that the next handoff sends them to that node again. */
   forget(name: string): void {
     for (const entry of this.#entries.values()) if (entry.knownTo === name) entry.knownTo = undefined
   }

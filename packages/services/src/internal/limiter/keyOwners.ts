@@ -11,7 +11,10 @@ type Owner = PrimaryKey.PrimaryKey & { readonly name: string }
 const ringOf = (names: ReadonlyArray<string>) => {
   const nodes = names.map((name) => ({ name, [PrimaryKey.symbol]: () => name }))
   let ring: HashRing.HashRing<Owner> | undefined
-  return (key: string) => HashRing.get(ring ??= HashRing.addMany(HashRing.make<Owner>(), nodes), key)?.name
+  return (key: string) => {
+    ring ??= HashRing.addMany(HashRing.make<Owner>(), nodes)
+    return HashRing.get(ring, key)?.name
+  }
 }
 
 /** An immutable view of the owners. The node makes a new one when a role or the reachability of a peer changes. */

@@ -22,7 +22,7 @@ export class Roles extends Presence.Service<Roles>()(endpoint, {
 }) {}
 
 /** A role that a peer states in a call is used immediately. After this time, the role is read from `Presence` again. */
-const hintLifetime = "10 seconds"
+const statedRoleLifetime = "10 seconds"
 
 const retryInterval = "500 millis"
 
@@ -30,7 +30,7 @@ const retryInterval = "500 millis"
  * Fails after `millis`, as the timeout of a call. It sleeps in two steps: if this process was blocked during the first,
  * the second gives it time to read an answer that has arrived in the meantime.
  */
-const silence = (millis: number) =>
+const failAfter = (millis: number) =>
   Effect.sleep(0.8 * millis).pipe(
     Effect.andThen(Effect.sleep(0.2 * millis)),
     Effect.andThen(Effect.fail({ message: `no answer within ${Math.round(millis)} ms` }))
@@ -49,7 +49,7 @@ export const make = Effect.fnUntraced(function*(answerTime: number) {
   const { id: self } = yield* (yield* Membership).self
   const presence = yield* Roles
   const { to } = yield* MemberRpc.client(Requests, { endpoint })
-  const hints = yield* FiberMap.make<string>()
+  const roleRefreshes = yield* FiberMap.make<string>()
   const recoveries = yield* FiberMap.make<string>()
   const roles = new Map<string, Role>([[self, "Joining"]])
   const unreachable = new Set<string>()
@@ -76,7 +76,7 @@ export const make = Effect.fnUntraced(function*(answerTime: number) {
   yield* presence.changes.pipe(Stream.runForEach(({ owner }) => refresh(owner)), Effect.ignore, Effect.forkScoped)
 
   const greet = (name: string) =>
-    Effect.suspend(() => Effect.isSuccess(Effect.raceFirst(to(name).greet({ role: role() }), silence(answerTime))))
+    Effect.suspend(() => Effect.isSuccess(Effect.raceFirst(to(name).greet({ role: role() }), failAfter(answerTime))))
 
   // Greets an unreachable peer until it answers. The status of the member would not be enough, because a probe of the
   // failure detector can succeed through other members while direct calls fail.
@@ -85,7 +85,7 @@ export const make = Effect.fnUntraced(function*(answerTime: number) {
     if (unreachable.delete(name)) changed()
   })
 
-  const skip = Effect.fnUntraced(function*(name: string, problem: string) {
+  const markUnreachable = Effect.fnUntraced(function*(name: string, problem: string) {
     if (unreachable.has(name) || !roles.has(name)) return
     unreachable.add(name)
     changed()
@@ -99,8 +99,13 @@ export const make = Effect.fnUntraced(function*(answerTime: number) {
     self,
     role,
     greet,
-    owners: () => owners ??= new KeyOwners(self, roles, unreachable),
-    onChange: (listener: Listener) => void listeners.push(listener),
+    owners: () => {
+      owners ??= new KeyOwners(self, roles, unreachable)
+      return owners
+    },
+    onChange: (listener: Listener): void => {
+      listeners.push(listener)
+    },
 
     /** Waits until this node knows the roles of the members. */
     awaitSynced: presence.awaitSynced.pipe(
@@ -116,10 +121,10 @@ export const make = Effect.fnUntraced(function*(answerTime: number) {
     }),
 
     /** Records the role that a peer has stated in a call. */
-    hear: Effect.fnUntraced(function*(name: string, stated: Role) {
+    recordRole: Effect.fnUntraced(function*(name: string, stated: Role) {
       if (name === self || roles.get(name) === stated) return
       set(name, stated)
-      yield* FiberMap.run(hints, name, Effect.delay(refresh(name), hintLifetime))
+      yield* FiberMap.run(roleRefreshes, name, Effect.delay(refresh(name), statedRoleLifetime))
     }),
 
     /** Calls a peer. If the call fails or takes more than `millis`, the peer counts as unreachable. */
@@ -129,8 +134,8 @@ export const make = Effect.fnUntraced(function*(answerTime: number) {
       request: (client: ReturnType<typeof to>, role: Role) => Effect.Effect<A, { readonly message: string }>
     ) =>
       Effect.suspend(() => request(to(name), role())).pipe(
-        Effect.raceFirst(silence(millis)),
-        Effect.tapError(({ message }) => skip(name, message)),
+        Effect.raceFirst(failAfter(millis)),
+        Effect.tapError(({ message }) => markUnreachable(name, message)),
         Effect.withTracerEnabled(false)
       )
   }

@@ -19,11 +19,10 @@ import { monotonicTime } from "../monotonicTime.ts"
 import { uniqueId } from "../uniqueId.ts"
 import { makeWorker } from "../worker.ts"
 import type { Counts } from "./counts.ts"
-import type { HandOver } from "./handOver.ts"
+import type { Handoff } from "./handoff.ts"
 import { type Answer, answerSize, type Check, maxBatch, maxHops } from "./messages.ts"
 import { answerReader, type NumberedCheck, packAnswers, packChecks } from "./packing.ts"
 import type { Peers } from "./peers.ts"
-import { RecentAnswers } from "./recentAnswers.ts"
 
 interface Waiting extends NumberedCheck {
   readonly complete: (answer: Answer) => void
@@ -48,17 +47,46 @@ interface Trip {
  * A peer gives up before its caller does. Otherwise the caller would mark the peer as unreachable, although only the
  * node behind that peer is.
  */
-export const shares = { call: 0.5, serving: 0.4, nestedCall: 0.25 }
+export const timeoutFractions = { call: 0.5, serving: 0.4, nestedCall: 0.25 }
 
 const concurrently = { concurrency: "unbounded", discard: true } as const
 
+/** When `#current` holds this number of answers, it replaces `#previous`, whose answers are forgotten. */
+const maxRecentAnswers = 16_384
+
+/**
+ * Remembers the latest answers of this node to rate limit checks. A caller that times out sends its checks again
+ * through another node, so a check can arrive twice. It then gets the remembered answer, and consumes tokens only once.
+ */
+class RecentAnswers {
+  #current = new Map<string, Map<number, Answer>>()
+  #previous = new Map<string, Map<number, Answer>>()
+  #size = 0
+
+  /**
+   * Returns the answers for one batch of checks, by their index in the batch. `trip` is the id of the batch. The caller
+   * may add up to `count` answers to the map.
+   */
+  of(trip: string, count: number): Map<number, Answer> {
+    const answers = this.#current.get(trip) ?? this.#previous.get(trip) ?? new Map()
+    if (this.#size >= maxRecentAnswers) {
+      this.#previous = this.#current
+      this.#current = new Map()
+      this.#size = 0
+    }
+    this.#size += count
+    this.#current.set(trip, answers)
+    return answers
+  }
+}
+
 export type Router = Effect.Success<ReturnType<typeof make>>
 
-export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, handOver: HandOver, timeout: number) {
+export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, handoff: Handoff, timeout: number) {
   const now = yield* monotonicTime
   const scope = yield* Effect.scope
   const recent = new RecentAnswers()
-  const timeFor = (share: number, { deadline }: Trip) => Math.min(share * timeout, deadline - now())
+  const timeFor = (fraction: number, { deadline }: Trip) => Math.min(fraction * timeout, deadline - now())
 
   const nextHop = ({ key }: Check, hops: number): string => {
     if (hops === 0) return peers.owners().firstHopOf(key)
@@ -76,33 +104,37 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ha
   }
 
   /** Answers checks on this node in place of their owners, and schedules sending the changed counts to the owners. */
-  const substitute = (batch: Batch, trip: Trip): void => {
+  const answerForOwners = (batch: Batch, trip: Trip): void => {
     countHere(batch, trip)
-    handOver.schedule()
+    handoff.schedule()
   }
 
   const readFrom = Effect.fnUntraced(function*(source: string, keys: ReadonlyArray<string>, trip: Trip) {
-    const found = yield* peers.call(source, timeFor(shares.nestedCall, trip), (peer, role) => peer.read({ role, keys }))
+    const found = yield* peers.call(
+      source,
+      timeFor(timeoutFractions.nestedCall, trip),
+      (peer, role) => peer.read({ role, keys })
+    )
     for (const count of found) counts.merge(count.key, count, source, now())
   }, Effect.ignore())
 
   /**
-   * Answers checks on this node. During a hand-over, it first merges the counts of the former owners. If the owners
+   * Answers checks on this node. During a handoff, it first merges the counts of the former owners. If the owners
    * have changed in the meantime, it routes the checks again.
    */
   const decide = Effect.fnUntraced(function*(batch: Batch, trip: Trip, owners: ReturnType<Peers["owners"]>) {
-    const sources = handOver.sources()
+    const sources = handoff.sources()
     if (sources.length > 0) {
       const keys = [...new Set(batch.map(({ check }) => check.key))]
       yield* Effect.forEach(sources, (source) => readFrom(source, keys, trip), concurrently)
     }
     if (owners !== peers.owners()) return yield* route(batch, trip)
-    return trip.hops === maxHops ? substitute(batch, trip) : countHere(batch, trip)
+    return trip.hops === maxHops ? answerForOwners(batch, trip) : countHere(batch, trip)
   })
 
   const forward = (owner: string, batch: Batch, trip: Trip) => {
     const checks = packChecks(batch)
-    const millis = timeFor(trip.hops === 0 ? shares.call : shares.nestedCall, trip)
+    const millis = timeFor(trip.hops === 0 ? timeoutFractions.call : timeoutFractions.nestedCall, trip)
     const call = peers.call(owner, millis, (peer, role) =>
       Effect.filterOrFail(
         peer.check({ role, trip: trip.id, hops: trip.hops + 1, checks }),
@@ -123,7 +155,7 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ha
 
   const route = (batch: Batch, trip: Trip): Effect.Effect<void> =>
     Effect.suspend(() => {
-      if (now() >= trip.deadline) return Effect.succeed(substitute(batch, trip))
+      if (now() >= trip.deadline) return Effect.succeed(answerForOwners(batch, trip))
       const owners = peers.owners()
       return Effect.forEach(
         Object.entries(Arr.groupBy(batch, ({ check }) => nextHop(check, trip.hops))),
@@ -154,7 +186,9 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ha
       const waiting: Waiting = {
         index: queue.length % maxBatch,
         check,
-        complete: (answer) => unanswered.delete(waiting) && resume(Effect.succeed(answer))
+        complete: (answer) => {
+          if (unanswered.delete(waiting)) resume(Effect.succeed(answer))
+        }
       }
       unanswered.add(waiting)
       queue.push(waiting)
@@ -165,7 +199,7 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ha
     /** Answers a check of this node within the timeout. */
     check: (check: Check): Effect.Effect<Answer> =>
       Effect.suspend(() => {
-        const isOwn = nextHop(check, 0) === peers.self && handOver.sources().length === 0
+        const isOwn = nextHop(check, 0) === peers.self && handoff.sources().length === 0
         return isOwn || isClosed ? Effect.succeed(counts.consume(check, now())) : enqueue(check)
       }),
 
@@ -175,9 +209,11 @@ export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, ha
       const batch = checks.map(({ check, index }, at): Waiting => ({
         index,
         check,
-        complete: (answer) => answers[at] = answer
+        complete: (answer) => {
+          answers[at] = answer
+        }
       }))
-      yield* route(batch, { id, hops, deadline: now() + shares.serving * timeout })
+      yield* route(batch, { id, hops, deadline: now() + timeoutFractions.serving * timeout })
       return packAnswers(answers)
     })
   }

@@ -7,16 +7,16 @@ import * as Layer from "effect/Layer"
 import type { RateLimiterStore } from "effect/persistence/RateLimiter"
 import { monotonicTime } from "../monotonicTime.ts"
 import type { Counts } from "./counts.ts"
-import type { HandOver } from "./handOver.ts"
+import type { Handoff } from "./handoff.ts"
 import { endpoint, type KeyedCount, Requests, type Role } from "./messages.ts"
 import { unpackChecks } from "./packing.ts"
 import type { Peers } from "./peers.ts"
 import type { Router } from "./router.ts"
 
-export const make = Effect.fnUntraced(function*({ adaptive, counts, handOver, peers, router }: {
+export const make = Effect.fnUntraced(function*({ adaptive, counts, handoff, peers, router }: {
   readonly adaptive: RateLimiterStore["Service"]
   readonly counts: Counts
-  readonly handOver: HandOver
+  readonly handoff: Handoff
   readonly peers: Peers
   readonly router: Router
 }) {
@@ -25,28 +25,28 @@ export const make = Effect.fnUntraced(function*({ adaptive, counts, handOver, pe
   const track = Effect.withFiber((fiber) => FiberSet.add(running, fiber))
 
   /** Records the role of the caller, and returns its name. */
-  const hear = (role: Role, { headers }: { readonly headers: Headers.Headers }) => {
+  const recordRole = (role: Role, { headers }: { readonly headers: Headers.Headers }) => {
     const name = MemberRpc.caller(headers)
-    return Effect.as(peers.hear(name, role), name)
+    return Effect.as(peers.recordRole(name, role), name)
   }
 
   const merge = (batch: ReadonlyArray<KeyedCount>, sender: string): Role => {
     for (const count of batch) counts.merge(count.key, count, sender, now())
-    if (batch.some(({ key }) => peers.owners().ownerOf(key) !== peers.self)) handOver.schedule()
+    if (batch.some(({ key }) => peers.owners().ownerOf(key) !== peers.self)) handoff.schedule()
     return peers.role()
   }
 
   const handlers = Requests.toLayer({
-    greet: ({ role }, call) => Effect.asVoid(hear(role, call)),
+    greet: ({ role }, call) => Effect.asVoid(recordRole(role, call)),
     check: ({ checks, hops, role, trip }, call) =>
-      hear(role, call).pipe(
+      recordRole(role, call).pipe(
         Effect.andThen(track),
         Effect.andThen(router.serve(trip, unpackChecks(checks.keys, checks.rows), hops))
       ),
-    read: ({ keys, role }, call) => Effect.map(hear(role, call), () => counts.read(keys, now())),
-    merge: ({ counts, role }, call) => Effect.map(hear(role, call), (sender) => merge(counts, sender)),
+    read: ({ keys, role }, call) => Effect.map(recordRole(role, call), () => counts.read(keys, now())),
+    merge: ({ counts, role }, call) => Effect.map(recordRole(role, call), (sender) => merge(counts, sender)),
     handOver: ({ role }, call) =>
-      hear(role, call).pipe(Effect.map((name) => counts.forget(name)), Effect.andThen(handOver.push)),
+      recordRole(role, call).pipe(Effect.map((name) => counts.forget(name)), Effect.andThen(handoff.push)),
     adaptiveConsume: (options) => Effect.orDie(adaptive.adaptiveConsume(options)),
     adaptiveFeedback: (options) => Effect.orDie(adaptive.adaptiveFeedback(options))
   })

@@ -32,7 +32,7 @@ export interface Bounds {
   /** Whether some faults last 61 s to 3 minutes, even if that is longer than `longest`. */
   readonly hasLongFaults: boolean
   /** Whether a crashed node may stay down. */
-  readonly stayAway: boolean
+  readonly stayDown: boolean
   readonly loseDisks: boolean
   /** Whether a node may restart with a new address or id. */
   readonly moves: boolean
@@ -110,7 +110,7 @@ const faults = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
   const other = Schema.optionalKey(group)
   const restart = {
     at,
-    for: bounds.stayAway ? Schema.optionalKey(span) : span,
+    for: bounds.stayDown ? Schema.optionalKey(span) : span,
     node,
     disk: Schema.optionalKey(Schema.Literals(bounds.loseDisks ? ["kept", "lost"] : ["kept"])),
     address: Schema.optionalKey(Schema.Literal("new")),
@@ -121,7 +121,7 @@ const faults = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
     Kill: Schema.TaggedStruct("Kill", restart),
     Join: Schema.TaggedStruct("Join", {
       at,
-      for: bounds.stayAway ? Schema.optionalKey(span) : span,
+      for: bounds.stayDown ? Schema.optionalKey(span) : span,
       node: Schema.Literals(guests)
     }),
     Pause: Schema.TaggedStruct("Pause", lasting),
@@ -187,7 +187,7 @@ const faults = (bounds: Bounds): Arbitrary.Arbitrary<Schedule> => {
   const killsToo = bounds.kinds.includes("Crash") && bounds.kinds.includes("Kill")
   const drawn = bounds.kinds
     .filter((kind) => !killsToo || kind !== "Kill")
-    .filter((kind) => bounds.size > 1 || kind !== "Partition" && kind !== "OneWayPartition")
+    .filter((kind) => bounds.size > 1 || (kind !== "Partition" && kind !== "OneWayPartition"))
     .filter((kind) => bounds.nodes.length > 1 || kind !== "MissingLink")
   const fault = Schema.Union(
     drawn.map((kind): Schema.Codec<Fault> => kind === "MissingLink" ? missingLink() : schemas[kind])
@@ -218,8 +218,8 @@ const variantOf = (fault: Fault, killsToo: boolean): Fault => {
  * Removes the properties of a crash or a kill that the bounds do not allow. A new id is allowed only if nodes may stay down,
  * because the old id never returns.
  */
-const withinBounds = (fault: Fault, { moves, stayAway }: Bounds): Fault => {
-  if (fault._tag !== "Crash" && fault._tag !== "Kill" || moves && stayAway) return fault
+const withinBounds = (fault: Fault, { moves, stayDown }: Bounds): Fault => {
+  if ((fault._tag !== "Crash" && fault._tag !== "Kill") || (moves && stayDown)) return fault
   const { address, id: _, ...rest } = fault
   return address === undefined || !moves ? rest : { ...rest, address }
 }

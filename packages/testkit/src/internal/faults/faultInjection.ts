@@ -100,31 +100,17 @@ const firewallOf = ({ protocol, rejects }: typeof Fault.Block.Type) =>
 
 const decode = Schema.decodeUnknownEffect(Fault.Schedule)
 
-/**
- * Creates the service that injects faults. The service calls `onError` if a fault cannot be started or ended at its
- * scheduled time.
- */
-export const make = Effect.fnUntraced(function*<R>(
+// -----------------------------------------------------------------------------
+// faults of one node
+// -----------------------------------------------------------------------------
+
+/** Creates the functions that start a fault on one node. They keep track of faults that overlap. */
+const makeNodeFaults = <R>(
   nodes: Nodes<R>,
-  network: SimulatedNetwork["Service"],
-  timing: Timing,
   trace: Trace,
-  onError: (cause: Cause.Cause<SimulationError>) => void
-) {
-  const run = yield* FiberSet.makeRuntime<never>()
-  const active = new Set<Entry>()
-  const pending = new Set<Entry>()
-  let ids = 0
-  let disturbedAt = timing.now()
-  let endsAt = disturbedAt
-  const disturb = () => {
-    disturbedAt = timing.now()
-  }
-
-  // ---------------------------------------------------------------------------
-  // faults of one node
-  // ---------------------------------------------------------------------------
-
+  disturb: () => void,
+  schedule: (delay: number, step: Step) => unknown
+) => {
   /** The active faults, oldest first. The key consists of the kind and the node, for example `Pause n1`. */
   const stacks = new Map<string, Set<Entry>>()
   const stackOf = ({ _tag }: Pick<Fault.Fault, "_tag">, { info }: Node<R>): Set<Entry> => {
@@ -153,13 +139,6 @@ export const make = Effect.fnUntraced(function*<R>(
     return { end }
   }
 
-  // When a process ends, remove the pause faults of its node, because a pause applies only to that process.
-  nodes.onEnd = (node) => {
-    for (const entry of stacks.get(`Pause ${node.info.name}`) ?? []) forget(entry)
-    stacks.delete(`Pause ${node.info.name}`)
-    disturb()
-  }
-
   /**
    * Crashes or kills a node. If crashes overlap, the node restarts when the last of them ends. A node that was already
    * down before the crash stays down.
@@ -180,7 +159,13 @@ export const make = Effect.fnUntraced(function*<R>(
       const id = fault.id === undefined ? undefined : `${fault.node}-${node.starts + 1}`
       return nodes.start(fault.node, { address: fault.address, id }).pipe(
         // A process may refuse to start on a failing disk. In that case, try again after 1 s, as a supervisor does.
-        Effect.catch((error) => hasBadDisk() ? Effect.sync(() => void schedule(1000, end)) : Effect.fail(error)),
+        Effect.catch((error) =>
+          hasBadDisk() ?
+            Effect.sync(() => {
+              schedule(1000, end)
+            }) :
+            Effect.fail(error)
+        ),
         Effect.ensuring(Effect.sync(disturb))
       )
     })
@@ -211,20 +196,33 @@ export const make = Effect.fnUntraced(function*<R>(
     })
   }
 
-  // ---------------------------------------------------------------------------
-  // faults of the network
-  // ---------------------------------------------------------------------------
+  /** Removes the pause faults of a node, and calls `forget` with each of them. */
+  const removePauses = (node: Node<R>, forget: (entry: Entry) => void): void => {
+    for (const entry of stacks.get(`Pause ${node.info.name}`) ?? []) forget(entry)
+    stacks.delete(`Pause ${node.info.name}`)
+  }
 
-  /**
-   * Runs an effect that changes the network, and hides the resulting `Note` events from observers. They would only
-   * repeat the `FaultBegan` event, which already describes the change.
-   */
-  const withoutNotes = <A, E>(effect: Effect.Effect<A, E>): Effect.Effect<A, E> =>
-    Effect.suspend(() => {
-      trace.muted++
-      return Effect.ensuring(effect, Effect.sync(() => trace.muted--))
-    })
+  return { stacked, crash, join, pause, removePauses }
+}
 
+type NodeFaults<R> = ReturnType<typeof makeNodeFaults<R>>
+
+// -----------------------------------------------------------------------------
+// faults of the network
+// -----------------------------------------------------------------------------
+
+/**
+ * Runs an effect that changes the network, and hides the resulting `Note` events from observers. They would only
+ * repeat the `FaultBegan` event, which already describes the change.
+ */
+const withoutNotes = <A, E>(trace: Trace, effect: Effect.Effect<A, E>): Effect.Effect<A, E> =>
+  Effect.suspend(() => {
+    trace.muted++
+    return Effect.ensuring(effect, Effect.sync(() => trace.muted--))
+  })
+
+/** Creates the functions that apply a fault to groups of nodes in the network. */
+const makeNetworkFaults = <R>(nodes: Nodes<R>, trace: Trace) => {
   const addresses = <const A>(group: Fault.Group | undefined, otherwise: A) =>
     group === undefined
       ? Effect.succeed(otherwise)
@@ -249,13 +247,29 @@ export const make = Effect.fnUntraced(function*<R>(
   ): Effect.Effect<Started, SimulationError> =>
     Effect.gen(function*() {
       const groups = [yield* addresses(group, []), yield* addresses(others, otherwise)] as const
-      const setting = yield* orInvalid(withoutNotes(change(...groups)))
+      const setting = yield* orInvalid(withoutNotes(trace, change(...groups)))
       if (typeof setting === "number") return withoutEnd
-      return { end: withoutNotes("heal" in setting ? setting.heal : setting.reset) }
+      return { end: withoutNotes(trace, "heal" in setting ? setting.heal : setting.reset) }
     })
 
-  /** Starts a fault. */
-  const apply = Effect.fnUntraced(
+  return { addresses, orInvalid, onNetwork }
+}
+
+// -----------------------------------------------------------------------------
+// faults of any kind
+// -----------------------------------------------------------------------------
+
+/** Creates the function that starts a fault of any kind. */
+const makeApply = <R>(
+  nodes: Nodes<R>,
+  network: SimulatedNetwork["Service"],
+  trace: Trace,
+  nodeFaults: NodeFaults<R>
+) => {
+  const { crash, join, pause, stacked } = nodeFaults
+  const { addresses, onNetwork, orInvalid } = makeNetworkFaults(nodes, trace)
+
+  return Effect.fnUntraced(
     function*(entry: Entry, fault: Exclude<Fault.Fault, Operation>): Effect.fn.Return<Started, SimulationError> {
       switch (fault._tag) {
         case "Crash":
@@ -279,8 +293,8 @@ export const make = Effect.fnUntraced(function*<R>(
           return yield* nodes.leaseStore.outage(fault.mode, fault.group, fault.by, fault.store)
         case "Lookups": {
           const group = yield* addresses(fault.group, "all")
-          const { reset } = yield* orInvalid(withoutNotes(network.setLookups(group, fault.lookups)))
-          return { end: withoutNotes(reset) }
+          const { reset } = yield* orInvalid(withoutNotes(trace, network.setLookups(group, fault.lookups)))
+          return { end: withoutNotes(trace, reset) }
         }
       }
       const node = yield* nodes.get(fault.node)
@@ -296,8 +310,9 @@ export const make = Effect.fnUntraced(function*<R>(
           return stacked(entry, fault, node, (latest) => node.time.setRate(latest?.rate ?? 1))
         case "Nat": {
           const outside = natAddress(node.machine, node.info.address)
-          const { reset } = yield* withoutNotes(network.setNat(node.machine, { outside, reachable: fault.reachable }))
-          return { end: withoutNotes(reset) }
+          const setNat = network.setNat(node.machine, { outside, reachable: fault.reachable })
+          const { reset } = yield* withoutNotes(trace, setNat)
+          return { end: withoutNotes(trace, reset) }
         }
         case "Disk":
           return stacked(entry, fault, node, (latest) =>
@@ -311,19 +326,43 @@ export const make = Effect.fnUntraced(function*<R>(
       }
     }
   )
+}
 
-  // ---------------------------------------------------------------------------
-  // operations
-  // ---------------------------------------------------------------------------
+/** Decodes faults, and checks that their nodes exist and that each fault can have an effect. */
+const validate = Effect.fnUntraced(function*<R>(nodes: Nodes<R>, faults: Fault.Fault | Fault.Schedule) {
+  const faultSchedule = yield* Effect.mapError(
+    decode(Array.isArray(faults) ? faults : [faults]),
+    (error) => new InvalidFault({ problem: error.message })
+  ).pipe(Effect.catch(fail))
+  const joining = new Set(faultSchedule.flatMap((fault) => fault._tag === "Join" ? [fault.node] : []))
+  for (const fault of faultSchedule) {
+    for (const name of Fault.nodes(fault)) if (!joining.has(name)) yield* nodes.get(name)
+    const problem = withoutEffect(fault, nodes.all.map(({ info }) => info.name))
+    if (problem !== undefined) return yield* fail(new InvalidFault({ problem }))
+  }
+  return faultSchedule
+})
 
-  const orchestrator = Orchestrator.make(nodes, timing.now, (fault) => injection.inject(fault))
+// -----------------------------------------------------------------------------
+// operations
+// -----------------------------------------------------------------------------
+
+/** Creates the part that runs operations, such as a deploy, one at a time. */
+const makeOperations = <R>(
+  nodes: Nodes<R>,
+  timing: Timing,
+  trace: Trace,
+  disturb: () => void,
+  inject: FaultInjection["inject"]
+) => {
+  const orchestrator = Orchestrator.make(nodes, timing.now, inject)
   /** Ensures that only one operation runs at a time. */
   const turn = Semaphore.makeUnsafe(1)
   const aborted = Latch.makeUnsafe()
-  let operations = 0
+  let count = 0
 
-  const operate = Effect.fnUntraced(function*(id: number, operation: Operation) {
-    yield* Effect.acquireRelease(Effect.sync(() => operations++), () => Effect.sync(() => operations--))
+  const run = Effect.fnUntraced(function*(id: number, operation: Operation) {
+    yield* Effect.acquireRelease(Effect.sync(() => count++), () => Effect.sync(() => count--))
     yield* turn.withPermit(Effect.suspend(() => {
       trace.record({ _tag: "FaultBegan", id, fault: operation })
       return Effect.ensuring(
@@ -336,9 +375,33 @@ export const make = Effect.fnUntraced(function*<R>(
     }))
   }, Effect.scoped)
 
-  // ---------------------------------------------------------------------------
-  // start and end
-  // ---------------------------------------------------------------------------
+  return { run, aborted, retarget: orchestrator.retarget, isBusy: () => count > 0 }
+}
+
+// -----------------------------------------------------------------------------
+// make
+// -----------------------------------------------------------------------------
+
+/**
+ * Creates the service that injects faults. The service calls `onError` if a fault cannot be started or ended at its
+ * scheduled time.
+ */
+export const make = Effect.fnUntraced(function*<R>(
+  nodes: Nodes<R>,
+  network: SimulatedNetwork["Service"],
+  timing: Timing,
+  trace: Trace,
+  onError: (cause: Cause.Cause<SimulationError>) => void
+) {
+  const run = yield* FiberSet.makeRuntime<never>()
+  const active = new Set<Entry>()
+  const pending = new Set<Entry>()
+  let ids = 0
+  let disturbedAt = timing.now()
+  let endsAt = disturbedAt
+  const disturb = () => {
+    disturbedAt = timing.now()
+  }
 
   /** Removes a fault without running its `end`. */
   const forget = (entry: Entry): void => {
@@ -361,38 +424,39 @@ export const make = Effect.fnUntraced(function*<R>(
   const fork = (step: Step) => run(Effect.catchCause(step, (cause) => Effect.sync(() => onError(cause))))
   const schedule = (delay: number, step: Step) => timing.schedule(delay, () => fork(step))
 
+  const nodeFaults = makeNodeFaults(nodes, trace, disturb, schedule)
+  const apply = makeApply(nodes, network, trace, nodeFaults)
+  const operations = makeOperations(nodes, timing, trace, disturb, (faults) => injection.inject(faults))
+
+  // When a process ends, remove the pause faults of its node, because a pause applies only to that process.
+  nodes.onEnd = (node) => {
+    nodeFaults.removePauses(node, forget)
+    disturb()
+  }
+
   const begin = (entry: Entry): Step =>
     Effect.gen(function*() {
       if (!pending.delete(entry)) return
-      const fault = entry.fault = orchestrator.retarget(entry.fault)
-      if (isOperation(fault)) return void fork(Effect.raceFirst(aborted.await, operate(entry.id, fault)))
+      const fault = operations.retarget(entry.fault)
+      entry.fault = fault
+      if (isOperation(fault)) {
+        fork(Effect.raceFirst(operations.aborted.await, operations.run(entry.id, fault)))
+        return
+      }
       disturb()
       trace.record({ _tag: "FaultBegan", id: entry.id, fault })
       const { end } = yield* apply(entry, fault)
-      const lasts = Fault.durationOf(fault)
+      const duration = Fault.durationOf(fault)
       // a crash, kill or join without an end is a permanent change, and does not count as an active fault
-      if (end === undefined || ["Crash", "Kill", "Join"].includes(fault._tag) && lasts === Infinity) return
+      const isPermanent = ["Crash", "Kill", "Join"].includes(fault._tag) && duration === Infinity
+      if (end === undefined || isPermanent) return
       entry.end = end
       active.add(entry)
-      if (lasts !== Infinity) entry.timer = schedule(lasts, finish(entry))
+      if (duration !== Infinity) entry.timer = schedule(duration, finish(entry))
     })
 
-  const validate = Effect.fnUntraced(function*(faults: Fault.Fault | Fault.Schedule) {
-    const faultSchedule = yield* Effect.mapError(
-      decode(Array.isArray(faults) ? faults : [faults]),
-      (error) => new InvalidFault({ problem: error.message })
-    ).pipe(Effect.catch(fail))
-    const joining = new Set(faultSchedule.flatMap((fault) => fault._tag === "Join" ? [fault.node] : []))
-    for (const fault of faultSchedule) {
-      for (const name of Fault.nodes(fault)) if (!joining.has(name)) yield* nodes.get(name)
-      const problem = withoutEffect(fault, nodes.all.map(({ info }) => info.name))
-      if (problem !== undefined) return yield* fail(new InvalidFault({ problem }))
-    }
-    return faultSchedule
-  })
-
   const inject = Effect.fnUntraced(function*(faults: Fault.Fault | Fault.Schedule) {
-    const faultSchedule = yield* validate(faults)
+    const faultSchedule = yield* validate(nodes, faults)
     const entries = faultSchedule.map((fault): Entry => ({ id: ids++, fault, end: undefined, timer: undefined }))
     endsAt = Math.max(endsAt, timing.now() + Fault.endOf(faultSchedule))
     for (const entry of entries) {
@@ -405,15 +469,15 @@ export const make = Effect.fnUntraced(function*<R>(
 
   const injection: FaultInjection = {
     inject,
-    abortOperations: Effect.asVoid(aborted.open),
+    abortOperations: Effect.asVoid(operations.aborted.open),
     perform: (operation) =>
-      Effect.flatMap(validate(operation), () => Effect.delay(operate(ids++, operation), operation.at)),
+      Effect.flatMap(validate(nodes, operation), () => Effect.delay(operations.run(ids++, operation), operation.at)),
     pending: () => Array.from(pending, ({ fault }) => fault),
-    isOperating: () => operations > 0,
+    isOperating: operations.isBusy,
     heal: Effect.suspend(() => Effect.forEach([...active, ...pending], finish, { discard: true })).pipe(
-      Effect.andThen(withoutNotes(network.heal))
+      Effect.andThen(withoutNotes(trace, network.heal))
     ),
-    quietFor: () => active.size > 0 || operations > 0 || nodes.isChanging() ? 0 : timing.now() - disturbedAt,
+    quietFor: () => active.size > 0 || operations.isBusy() || nodes.isChanging() ? 0 : timing.now() - disturbedAt,
     endsAt: () => endsAt,
     now: timing.now,
     disturb

@@ -73,7 +73,11 @@ export const make = <R>(
       // platform does not delay its readiness probes either.
       const start = yield* Effect.forkDetach(nodes.start(name))
       yield* Effect.raceFirst(Effect.delay(poll, probeInterval), Effect.andThen(Fiber.join(start), Effect.never))
-    }).pipe(Effect.catch(({ message }) => Effect.sync(() => void (problems = [message]))))
+    }).pipe(Effect.catch(({ message }) =>
+      Effect.sync(() => {
+        problems = [message]
+      })
+    ))
     return Effect.gen(function*() {
       yield* attempt
       while (problems.length > 0) yield* Effect.delay(attempt, restartDelay)
@@ -147,7 +151,13 @@ export const make = <R>(
     const launch = Effect.fnUntraced(function*(group: ReadonlyArray<Node<R>>) {
       yield* firewall.admit(group)
       for (const node of group) node.startup = rollout.startup ?? 0
-      yield* together(group, (node) => Effect.ensuring(bringUp(node), Effect.sync(() => node.startup = 0)))
+      yield* together(group, (node) =>
+        Effect.ensuring(
+          bringUp(node),
+          Effect.sync(() => {
+            node.startup = 0
+          })
+        ))
     })
     const isRolling = rollout._tag === "RollingDeploy"
     const surge = isRolling ? rollout.surge ?? 0 : fleet.length

@@ -52,19 +52,23 @@ export class Endpoint {
   }
 
   get corruption(): Random.Random {
-    return this.corruptionRandom ??= this.random("corruption")
+    this.corruptionRandom ??= this.random("corruption")
+    return this.corruptionRandom
   }
 
   get spoofing(): Random.Random {
-    return this.spoofingRandom ??= this.random("spoofing")
+    this.spoofingRandom ??= this.random("spoofing")
+    return this.spoofingRandom
   }
 
   get lookups(): Random.Random {
-    return this.lookupsRandom ??= this.random("lookups")
+    this.lookupsRandom ??= this.random("lookups")
+    return this.lookupsRandom
   }
 
   queueTo(address: Address, now: number): LinkQueue {
-    return (this.queues ??= new LinkQueues()).to(address, now)
+    this.queues ??= new LinkQueues()
+    return this.queues.to(address, now)
   }
 
   private random(decision: string): Random.Random {
@@ -86,7 +90,10 @@ export class Endpoints {
 
   getOrMake(address: Address): Endpoint {
     let endpoint = this.endpoints.get(address)
-    if (endpoint === undefined) this.endpoints.set(address, endpoint = new Endpoint(this.seed, address))
+    if (endpoint === undefined) {
+      endpoint = new Endpoint(this.seed, address)
+      this.endpoints.set(address, endpoint)
+    }
     return endpoint
   }
 

@@ -29,13 +29,15 @@ export class LinkQueue {
     const waiting = Math.round((start - now) * bandwidth / 1000)
     if (start > now && waiting + size > capacity) return undefined
     this.busyUntil = this.append(now, size, bandwidth)
-    return this.datagramsUntil = Math.min(start + duration(size, bandwidth), now + day)
+    this.datagramsUntil = Math.min(start + duration(size, bandwidth), now + day)
+    return this.datagramsUntil
   }
 
   /** Adds `size` bytes of a TCP connection to the queue. Returns the time at which they will have been sent. */
   stream(now: number, size: number, bandwidth: number): number {
     this.setBandwidth(now, bandwidth)
-    return this.busyUntil = this.append(now, size, bandwidth)
+    this.busyUntil = this.append(now, size, bandwidth)
+    return this.busyUntil
   }
 
   isIdle(now: number): boolean {
@@ -78,7 +80,8 @@ export class LinkQueues {
       // constant time
       this.limit = Math.max(minLimit, 2 * this.queues.size)
     }
-    this.queues.set(address, queue = new LinkQueue())
+    queue = new LinkQueue()
+    this.queues.set(address, queue)
     return queue
   }
 

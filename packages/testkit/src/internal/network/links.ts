@@ -113,7 +113,10 @@ export class Links {
   get(from: Address, to: Address): CompiledLink {
     if (this.common !== undefined) return this.common
     let links = this.resolved.get(from)
-    if (links === undefined) this.resolved.set(from, links = new Map())
+    if (links === undefined) {
+      links = new Map()
+      this.resolved.set(from, links)
+    }
     const known = links.get(to)
     if (known !== undefined) return known
     const link = this.combine((setting) => LinkSet.includes(setting.links, from, to))

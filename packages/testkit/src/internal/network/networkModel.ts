@@ -1,9 +1,9 @@
 /** Delivers, delays and drops the datagrams of a simulated network, and keeps its connections. */
 import type { Address } from "@effect-gossip/core/Address"
 import type * as MemoryTransport from "@effect-gossip/core/transport/MemoryTransport"
+import type * as Random from "effect/Random"
 import type { DropReason, Totals } from "../../SimulatedNetwork.ts"
 import type { Timing } from "../virtualTime/timing.ts"
-import * as Corruption from "./corruption.ts"
 import { type Endpoint, Endpoints, MutableCounters } from "./endpoints.ts"
 import { type CompiledLink, Links } from "./links.ts"
 import * as LinkSet from "./linkSet.ts"
@@ -14,6 +14,22 @@ import { TcpConnection } from "./tcpConnection.ts"
 import { codes, NetworkTrace } from "./trace.ts"
 
 type Deliver = (packet: MemoryTransport.Packet, to: Address) => MemoryTransport.Arrival
+
+/** Maximum number of flipped bits in a datagram. */
+const maxFlips = 4
+
+/** Draws 1 to {@link maxFlips} random bit positions. Each position is a fraction of the datagram's length. */
+const drawBitFlips = (random: Random.Random): ReadonlyArray<number> =>
+  Array.from({ length: 1 + Math.floor(random.nextDoubleUnsafe() * maxFlips) }, () => random.nextDoubleUnsafe())
+
+/** Returns a copy in which the bits at these positions are flipped. */
+const flipBits = (payload: Uint8Array, positions: ReadonlyArray<number>): Uint8Array => {
+  const copy = new Uint8Array(payload)
+  for (const bit of new Set(positions.map((position) => Math.floor(position * payload.length * 8)))) {
+    copy[bit >>> 3]! ^= 1 << (bit & 7)
+  }
+  return copy
+}
 
 export class Network implements MemoryTransport.NetworkModel {
   readonly endpoints: Endpoints
@@ -84,7 +100,7 @@ export class Network implements MemoryTransport.NetworkModel {
     const isHeldUp = link.reordering > 0 && endpoint.reordering.nextDoubleUnsafe() < link.reordering
     const isDuplicated = link.duplication > 0 && endpoint.duplication.nextDoubleUnsafe() < link.duplication
     const flips = link.corruption > 0 && endpoint.corruption.nextDoubleUnsafe() < link.corruption
-      ? Corruption.draw(endpoint.corruption)
+      ? drawBitFlips(endpoint.corruption)
       : undefined
     const delay = isHeldUp ? latency + link.delay(endpoint.reordering) : latency
     const barrier = this.partitions.between(from, to)
@@ -99,7 +115,7 @@ export class Network implements MemoryTransport.NetworkModel {
     let arriving = source === from ? packet : { from: source, payload: packet.payload }
     // Corrupt the datagram only if it is not empty and can still arrive. A lost datagram can arrive as its duplicate.
     if (flips !== undefined && size > 0 && (isDuplicated || !isLost)) {
-      arriving = { from: source, payload: Corruption.flip(packet.payload, flips) }
+      arriving = { from: source, payload: flipBits(packet.payload, flips) }
       this.corrupted++
       this.trace.record(codes.corrupted, id, endpoint.hash, to)
       this.trace.hash.bytes(arriving.payload)

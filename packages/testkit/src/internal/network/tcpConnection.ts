@@ -68,7 +68,8 @@ export class TcpConnection {
   /** Called when a socket has closed. The first reason is the outcome of the connection. */
   onDropped(reason: Outcome): void {
     const { dial: { from, id, to }, network: { trace } } = this
-    const outcome = this.outcome ??= reason
+    this.outcome ??= reason
+    const outcome = this.outcome
     this.synTimer?.cancel()
     if (this.caller.isOpen || this.callee.isOpen) return
     this.onClosed()

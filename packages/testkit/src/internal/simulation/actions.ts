@@ -24,7 +24,7 @@ const preview = (value: unknown, depth = 0): string => {
   if (typeof value === "string") {
     return JSON.stringify(value.length > maxString ? `${value.slice(0, maxString)}…` : value)
   }
-  if (typeof value === "function" || depth > maxDepth && Predicate.isObjectKeyword(value)) return "…"
+  if (typeof value === "function" || (depth > maxDepth && Predicate.isObjectKeyword(value))) return "…"
   if (!Predicate.isObjectKeyword(value) || Predicate.isDate(value)) return Formatter.format(value)
   if (value instanceof Uint8Array) return many(value.length, "byte")
   if (Option.isOption(value)) return Option.isSome(value) ? preview(value.value, depth) : "none"

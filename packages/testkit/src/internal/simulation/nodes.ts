@@ -200,18 +200,21 @@ export const nodesOf = (
 
 const isName = (name: unknown): boolean => typeof name === "string" && name.length > 0 && name.length <= 128
 
+/** Returns what the option `nodes` should have been, or `undefined` if the option is valid. */
+const unmetExpectation = (nodes: Options["nodes"]): string | undefined => {
+  if (typeof nodes === "number") {
+    const isValid = Number.isSafeInteger(nodes) && nodes > 0 && nodes <= maxNodes
+    return isValid ? undefined : `a number from 1 to ${maxNodes}`
+  }
+  if (nodes.length === 0 || nodes.length > maxNodes) return `1 to ${maxNodes} names`
+  if (!nodes.every(isName)) return "names of 1 to 128 characters"
+  if (new Set(nodes).size < nodes.length) return "unique names"
+  return undefined
+}
+
 /** Checks the options `nodes` and `seed`. Fails with `InvalidOption`. */
 export const check = ({ nodes, seed }: Pick<Options, "nodes" | "seed">): Effect.Effect<void, SimulationError> => {
-  const names = typeof nodes === "number" ? [] : nodes
-  const expected = typeof nodes === "number"
-    ? Number.isSafeInteger(nodes) && nodes > 0 && nodes <= maxNodes ? undefined : `a number from 1 to ${maxNodes}`
-    : names.length === 0 || names.length > maxNodes
-    ? `1 to ${maxNodes} names`
-    : !names.every(isName)
-    ? "names of 1 to 128 characters"
-    : new Set(names).size < names.length
-    ? "unique names"
-    : undefined
+  const expected = unmetExpectation(nodes)
   if (expected !== undefined) {
     return fail(
       new InvalidOption({ option: "nodes", problem: `expected ${expected}, received ${JSON.stringify(nodes)}` })
@@ -223,42 +226,39 @@ export const check = ({ nodes, seed }: Pick<Options, "nodes" | "seed">): Effect.
 }
 
 // -----------------------------------------------------------------------------
-// make
+// the table of nodes
 // -----------------------------------------------------------------------------
 
-export const make = Effect.fnUntraced(function*<R, E>(
-  options: Options<R, E>,
-  network: SimulatedNetwork["Service"],
-  timing: Timing,
-  trace: Trace,
-  onDefect: (defect: unknown) => void,
+/** What all parts of this file share. It exists once for each simulation. */
+interface Shared<R, E> {
+  readonly options: Options<R, E>
+  readonly seed: string | number
+  readonly network: SimulatedNetwork["Service"]
+  readonly timing: Timing
+  readonly trace: Trace
+  readonly clock: Clock.Clock
+  readonly scheduler: Scheduler.Scheduler
+  readonly simulationScope: Scope.Scope
+  readonly registry: Metric.MetricRegistry
+  readonly fiberMetrics: { readonly recordFiberStart: () => void; readonly recordFiberEnd: () => void }
+  readonly sharedLayers: SharedLayers["Service"]
+  readonly leaseStore: SimulatedLeaseStore.SimulatedLeaseStore
+  readonly observerOf: ReturnType<typeof actionObservers>
+  readonly onDefect: (defect: unknown) => void
   /** Advances time while waiting for a fiber. */
-  join: <A, E>(fiber: Fiber.Fiber<A, E>) => Effect.Effect<A, E>
-) {
-  const clock = yield* Clock.Clock
-  const scheduler = yield* Scheduler.Scheduler
-  const simulationScope = yield* Effect.scope
-  const seed = options.seed ?? 0
-  const registry: Metric.MetricRegistry = new Map()
-  const memoMap = yield* Layer.makeMemoMap
-  // Build a shared layer in the context of the simulation, so that pauses and crashes of a node do not affect it.
-  const forkOutside = Effect.runForkWith(yield* Effect.context<never>())
-  const sharedLayers = SharedLayers.of({
-    build: (layer) =>
-      Effect.suspend(() => Fiber.join(forkOutside(Layer.buildWithMemoMap(layer, memoMap, simulationScope))))
-  })
-  const leaseStore = yield* SimulatedLeaseStore.make({ seed: `${seed}/lease store` })
-  const observerOf = actionObservers(trace)
-  let fibers = 0
-  const fiberMetrics = {
-    recordFiberStart: () => void fibers++,
-    recordFiberEnd: () => void fibers--
-  }
+  readonly join: <A, E2>(fiber: Fiber.Fiber<A, E2>) => Effect.Effect<A, E2>
+}
 
-  // ---------------------------------------------------------------------------
-  // nodes
-  // ---------------------------------------------------------------------------
+/** All nodes of a simulation, whether they run or not. */
+interface NodeTable<R> extends Pick<Nodes<R>, "all" | "get" | "running"> {
+  readonly byName: ReadonlyMap<string, Node<R>>
+  readonly add: (name: string, version: number) => Effect.Effect<Node<R>>
+  readonly newAddresses: (families: Families) => Arr.NonEmptyReadonlyArray<Address.Address>
+  readonly familiesOf: (name: string, index: number) => Families
+}
 
+const makeNodeTable = <R, E>(shared: Shared<R, E>): NodeTable<R> => {
+  const { clock, options, scheduler, seed, simulationScope, timing } = shared
   const all: Array<Node<R>> = []
   const byName = new Map<string, Node<R>>()
 
@@ -301,7 +301,6 @@ export const make = Effect.fnUntraced(function*<R, E>(
     byName.set(name, node)
     return node
   })
-  for (const { name } of nodesOf(options.nodes)) yield* add(name, firstVersion)
 
   const get = (name: string) => {
     const node = byName.get(name)
@@ -314,10 +313,15 @@ export const make = Effect.fnUntraced(function*<R, E>(
       return process === undefined ? fail(new NotRunning({ name })) : Effect.succeed({ node, process })
     })
 
-  // ---------------------------------------------------------------------------
-  // host names
-  // ---------------------------------------------------------------------------
+  return { all, byName, add, get, running, newAddresses, familiesOf }
+}
 
+// -----------------------------------------------------------------------------
+// host names
+// -----------------------------------------------------------------------------
+
+/** Creates the functions that register host names, and that convert a seed to an address. */
+const makeHosts = <R, E>({ network, onDefect }: Shared<R, E>, { all, byName }: NodeTable<R>) => {
   const hosts = new Set<string>()
   const setHost = (name: string, host: Host) => {
     const addressesOf = (names: ReadonlyArray<string>) =>
@@ -344,7 +348,6 @@ export const make = Effect.fnUntraced(function*<R, E>(
       hosts.add(name)
     })
   }
-  for (const [name, host] of Object.entries(options.hosts ?? {})) yield* setHost(name, host)
 
   /** Returns the address of a seed. The seed is the name of a node, the name of a host, or an address. */
   const seedAddress = (seed: string, own: ReadonlyArray<Address.Address>): string => {
@@ -354,17 +357,31 @@ export const make = Effect.fnUntraced(function*<R, E>(
     return node.addresses.find((address) => own.some((each) => isSameFamily(each, address))) ?? node.address
   }
 
-  // ---------------------------------------------------------------------------
-  // start
-  // ---------------------------------------------------------------------------
+  return { setHost, seedAddress }
+}
 
+// -----------------------------------------------------------------------------
+// the layer of a process
+// -----------------------------------------------------------------------------
+
+const layerDefaultProtocol = Layer.unwrap(
+  Effect.map(Effect.serviceOption(MembershipProtocol), (own) => Option.isSome(own) ? Layer.empty : Swim.layer())
+)
+
+/** Creates the function that returns the layer of a node's next process: its protocol, `Gossip` and the application. */
+const makeLayerOf = <R, E>(
+  options: Options<R, E>,
+  all: ReadonlyArray<Node<R>>,
+  seedAddress: (seed: string, own: ReadonlyArray<Address.Address>) => string,
+  isOrchestrated: () => boolean
+) => {
   const defaultSeeds = (): ReadonlyArray<string> | undefined => {
     if (all.length === 1) return undefined
-    const seeds = nodes.isOrchestrated ? all.filter(({ isWanted }) => isWanted).slice(0, maxSeeds) : all.slice(0, 1)
+    const seeds = isOrchestrated() ? all.filter(({ isWanted }) => isWanted).slice(0, maxSeeds) : all.slice(0, 1)
     return seeds.map(({ info }) => info.name)
   }
 
-  const layerOf = (node: Node<R>) => {
+  return (node: Node<R>) => {
     const { id, index, info, startup } = node
     node.earlyReadiness = undefined
     const delay = Layer.effectDiscard(Readiness.use((readiness) => {
@@ -398,7 +415,22 @@ export const make = Effect.fnUntraced(function*<R, E>(
     }
     return Layer.provideMerge(typeof layer === "function" ? layer(info, index) : layer, gossip)
   }
+}
 
+// -----------------------------------------------------------------------------
+// membership events
+// -----------------------------------------------------------------------------
+
+const memberChanged = (node: string, event: MembershipEvent) => {
+  const [member, incarnation] = event._tag === "Conflict"
+    ? [event.id, undefined]
+    : [event.member.id, event.member.incarnation]
+  return { _tag: "MemberChanged", node, member, change: event._tag, incarnation } as const
+}
+
+/** Creates the part that stores the membership events of each node, and records them in the trace on request. */
+const makeEventLog = <R, E>(shared: Shared<R, E>, all: ReadonlyArray<Node<R>>) => {
+  const { network, onDefect, options, simulationScope, trace } = shared
   let isTraced = options.trace === true
   const collectEvents = ({ events, info }: Node<R>, membership: Membership["Service"]) =>
     Effect.forkIn(
@@ -415,7 +447,119 @@ export const make = Effect.fnUntraced(function*<R, E>(
       simulationScope
     )
 
-  const start = Effect.fnUntraced(function*(name: string, { address, id }: StartOptions = {}) {
+  const traceChanges = Effect.sync(() => {
+    if (isTraced) return
+    isTraced = true
+    // start with the latest event that each node has seen about each member
+    for (const { events, info, process } of all) {
+      if (process === undefined) continue
+      const latest = new Map(events.map((event) => [event._tag === "Conflict" ? event.id : event.member.id, event]))
+      for (const event of latest.values()) if (event._tag !== "Reaped") trace.record(memberChanged(info.name, event))
+    }
+  })
+
+  return { collectEvents, traceChanges }
+}
+
+// -----------------------------------------------------------------------------
+// the end of a process
+// -----------------------------------------------------------------------------
+
+/** Creates the functions that stop, crash and kill processes. They call `onEnd` after a process has ended. */
+const makeShutdown = <R, E>(
+  { join, network, trace }: Shared<R, E>,
+  { all, get, running }: NodeTable<R>,
+  onEnd: (node: Node<R>) => void
+) => {
+  // The finalizers of ended processes run in separate fibers, because they may need virtual time, which only the caller
+  // can advance.
+  const closing = new Set<Fiber.Fiber<unknown, unknown>>()
+  const addClosing = (fiber: Fiber.Fiber<unknown, unknown>) => {
+    closing.add(fiber)
+    fiber.addObserver(() => closing.delete(fiber))
+  }
+
+  const close = Effect.fnUntraced(function*(
+    process: { readonly scope: Scope.Closeable; readonly context: Context.Context<never> }
+  ) {
+    const fiber = yield* Effect.forkDetach(
+      Effect.provideContext(Scope.close(process.scope, Exit.void), process.context),
+      { startImmediately: true }
+    )
+    addClosing(fiber)
+    return fiber
+  })
+
+  const stop = Effect.fnUntraced(function*(name: string) {
+    const { node, process } = yield* running(name)
+    node.process = undefined
+    node.isWanted = false
+    trace.record({ _tag: "NodeStopped", node: name })
+    const fiber = yield* close(process)
+    const leaving = { fiber, socket: process.socket }
+    node.leaving = leaving
+    yield* Effect.ensuring(
+      join(fiber),
+      Effect.suspend(() => {
+        if (node.leaving === leaving) {
+          node.leaving = undefined
+          onEnd(node)
+        }
+        return Scope.close(process.socket, Exit.void)
+      })
+    )
+  })
+
+  const crashNode = Effect.fnUntraced(function*(node: Node<R>, isKilled: boolean) {
+    const { leaving, process, starting } = node
+    node.process = undefined
+    node.starting = undefined
+    node.leaving = undefined
+    // A crash powers the machine off, so that peers get no notice. After a kill the machine keeps running, and the
+    // closing transport resets its connections.
+    if (!isKilled) yield* network.powerOff(node.machine)
+    for (const ending of [process, starting, leaving]) {
+      if (ending !== undefined) yield* Scope.close(ending.socket, Exit.void)
+    }
+    node.time.resume()
+    if (process !== undefined) yield* close(process)
+    if (starting !== undefined) {
+      starting.isAborted = true
+      starting.fiber.interruptUnsafe()
+      // the interrupted fiber runs the finalizers of the layers that it has built
+      addClosing(starting.fiber)
+      yield* close({ scope: starting.scope, context: Context.empty() })
+    }
+    onEnd(node)
+  })
+
+  const crash = Effect.fnUntraced(function*(name: string, isKilled: boolean) {
+    const node = yield* get(name)
+    if (!isUp(node) && node.leaving === undefined) return yield* fail(new NotRunning({ name }))
+    trace.record({ _tag: "NodeCrashed", node: name, ...isKilled && { isKilled } })
+    yield* crashNode(node, isKilled)
+  })
+
+  const crashAll = Effect.suspend(() => Effect.forEach(all, (node) => crashNode(node, false), { discard: true }))
+
+  return { closing, close, stop, crash, crashAll }
+}
+
+// -----------------------------------------------------------------------------
+// the start of a process
+// -----------------------------------------------------------------------------
+
+/** Creates the function that starts a process on a node, and waits until its layer is built. */
+const makeStart = <R, E>(
+  shared: Shared<R, E>,
+  { familiesOf, get, newAddresses }: NodeTable<R>,
+  layerOf: ReturnType<typeof makeLayerOf<R, E>>,
+  { collectEvents }: ReturnType<typeof makeEventLog<R, E>>,
+  { close }: ReturnType<typeof makeShutdown<R, E>>
+): Nodes<R>["start"] => {
+  const { fiberMetrics, join, leaseStore, network, observerOf, options, registry, seed, sharedLayers, trace } = shared
+
+  return Effect.fnUntraced(function*(name: string, { address, id }: StartOptions = {}) {
     const node = yield* get(name)
     if (isUp(node)) return yield* fail(new AlreadyRunning({ name }))
     // Wait until the previous process has left the cluster, because it uses the address until then.
@@ -488,77 +632,73 @@ export const make = Effect.fnUntraced(function*<R, E>(
     })
     yield* collectEvents(node, membership)
   })
+}
 
-  // ---------------------------------------------------------------------------
-  // end
-  // ---------------------------------------------------------------------------
+// -----------------------------------------------------------------------------
+// make
+// -----------------------------------------------------------------------------
 
-  // The finalizers of ended processes run in separate fibers, because they may need virtual time, which only the caller
-  // can advance.
-  const closing = new Set<Fiber.Fiber<unknown, unknown>>()
-  const addClosing = (fiber: Fiber.Fiber<unknown, unknown>) => {
-    closing.add(fiber)
-    fiber.addObserver(() => closing.delete(fiber))
+export const make = Effect.fnUntraced(function*<R, E>(
+  options: Options<R, E>,
+  network: SimulatedNetwork["Service"],
+  timing: Timing,
+  trace: Trace,
+  onDefect: (defect: unknown) => void,
+  /** Advances time while waiting for a fiber. */
+  join: <A, E>(fiber: Fiber.Fiber<A, E>) => Effect.Effect<A, E>
+) {
+  const clock = yield* Clock.Clock
+  const scheduler = yield* Scheduler.Scheduler
+  const simulationScope = yield* Effect.scope
+  const seed = options.seed ?? 0
+  const registry: Metric.MetricRegistry = new Map()
+  const memoMap = yield* Layer.makeMemoMap
+  // Build a shared layer in the context of the simulation, so that pauses and crashes of a node do not affect it.
+  const forkOutside = Effect.runForkWith(yield* Effect.context<never>())
+  const sharedLayers = SharedLayers.of({
+    build: (layer) =>
+      Effect.suspend(() => Fiber.join(forkOutside(Layer.buildWithMemoMap(layer, memoMap, simulationScope))))
+  })
+  const leaseStore = yield* SimulatedLeaseStore.make({ seed: `${seed}/lease store` })
+  const observerOf = actionObservers(trace)
+  let fibers = 0
+  const fiberMetrics = {
+    recordFiberStart: () => {
+      fibers++
+    },
+    recordFiberEnd: () => {
+      fibers--
+    }
+  }
+  const shared: Shared<R, E> = {
+    options,
+    seed,
+    network,
+    timing,
+    trace,
+    clock,
+    scheduler,
+    simulationScope,
+    registry,
+    fiberMetrics,
+    sharedLayers,
+    leaseStore,
+    observerOf,
+    onDefect,
+    join
   }
 
-  const close = Effect.fnUntraced(function*(
-    process: { readonly scope: Scope.Closeable; readonly context: Context.Context<never> }
-  ) {
-    const fiber = yield* Effect.forkDetach(
-      Effect.provideContext(Scope.close(process.scope, Exit.void), process.context),
-      { startImmediately: true }
-    )
-    addClosing(fiber)
-    return fiber
-  })
+  const table = makeNodeTable(shared)
+  const { add, all, byName, get, running } = table
+  for (const { name } of nodesOf(options.nodes)) yield* add(name, firstVersion)
 
-  const stop = Effect.fnUntraced(function*(name: string) {
-    const { node, process } = yield* running(name)
-    node.process = undefined
-    node.isWanted = false
-    trace.record({ _tag: "NodeStopped", node: name })
-    const fiber = yield* close(process)
-    const leaving = { fiber, socket: process.socket }
-    node.leaving = leaving
-    yield* Effect.ensuring(
-      join(fiber),
-      Effect.suspend(() => {
-        if (node.leaving === leaving) {
-          node.leaving = undefined
-          nodes.onEnd(node)
-        }
-        return Scope.close(process.socket, Exit.void)
-      })
-    )
-  })
+  const hosts = makeHosts(shared, table)
+  for (const [name, host] of Object.entries(options.hosts ?? {})) yield* hosts.setHost(name, host)
 
-  const crashNode = Effect.fnUntraced(function*(node: Node<R>, isKilled: boolean) {
-    const { leaving, process, starting } = node
-    node.process = node.starting = node.leaving = undefined
-    // A crash powers the machine off, so that peers get no notice. After a kill the machine keeps running, and the
-    // closing transport resets its connections.
-    if (!isKilled) yield* network.powerOff(node.machine)
-    for (const ending of [process, starting, leaving]) {
-      if (ending !== undefined) yield* Scope.close(ending.socket, Exit.void)
-    }
-    node.time.resume()
-    if (process !== undefined) yield* close(process)
-    if (starting !== undefined) {
-      starting.isAborted = true
-      starting.fiber.interruptUnsafe()
-      // the interrupted fiber runs the finalizers of the layers that it has built
-      addClosing(starting.fiber)
-      yield* close({ scope: starting.scope, context: Context.empty() })
-    }
-    nodes.onEnd(node)
-  })
-
-  const crash = Effect.fnUntraced(function*(name: string, isKilled: boolean) {
-    const node = yield* get(name)
-    if (!isUp(node) && node.leaving === undefined) return yield* fail(new NotRunning({ name }))
-    trace.record({ _tag: "NodeCrashed", node: name, ...isKilled && { isKilled } })
-    yield* crashNode(node, isKilled)
-  })
+  const layerOf = makeLayerOf(options, all, hosts.seedAddress, (): boolean => nodes.isOrchestrated)
+  const events = makeEventLog(shared, all)
+  const shutdown = makeShutdown(shared, table, (node): void => nodes.onEnd(node))
+  const start = makeStart(shared, table, layerOf, events, shutdown)
 
   const nodes: Nodes<R> = {
     all,
@@ -568,39 +708,19 @@ export const make = Effect.fnUntraced(function*<R, E>(
     add: (name) => add(name, nodes.version),
     registry,
     activeFibers: () => fibers,
-    traceChanges: Effect.sync(() => {
-      if (isTraced) return
-      isTraced = true
-      // start with the latest event that each node has seen about each member
-      for (const { events, info, process } of all) {
-        if (process === undefined) continue
-        const latest = new Map(events.map((event) => [event._tag === "Conflict" ? event.id : event.member.id, event]))
-        for (const event of latest.values()) if (event._tag !== "Reaped") trace.record(memberChanged(info.name, event))
-      }
-    }),
+    traceChanges: events.traceChanges,
     get,
     running,
-    setHost,
+    setHost: hosts.setHost,
     start,
     join: (name) => Effect.andThen(byName.has(name) ? Effect.void : nodes.add(name), start(name)),
-    stop,
-    crash: (name) => crash(name, false),
-    kill: (name) => crash(name, true),
+    stop: shutdown.stop,
+    crash: (name) => shutdown.crash(name, false),
+    kill: (name) => shutdown.crash(name, true),
     isChanging: () => all.some(({ leaving, starting }) => leaving !== undefined || starting !== undefined),
     onEnd: () => {},
-    crashAll: Effect.suspend(() => Effect.forEach(all, (node) => crashNode(node, false), { discard: true })),
-    closing
+    crashAll: shutdown.crashAll,
+    closing: shutdown.closing
   }
   return nodes
 })
-
-const layerDefaultProtocol = Layer.unwrap(
-  Effect.map(Effect.serviceOption(MembershipProtocol), (own) => Option.isSome(own) ? Layer.empty : Swim.layer())
-)
-
-const memberChanged = (node: string, event: MembershipEvent) => {
-  const [member, incarnation] = event._tag === "Conflict"
-    ? [event.id, undefined]
-    : [event.member.id, event.member.incarnation]
-  return { _tag: "MemberChanged", node, member, change: event._tag, incarnation } as const
-}

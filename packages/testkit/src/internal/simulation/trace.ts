@@ -55,8 +55,12 @@ export class Trace {
     }
     return Effect.andThen(
       Effect.acquireRelease(
-        Effect.sync(() => void this.observers.push(observer)),
-        () => Effect.sync(() => void this.observers.splice(this.observers.indexOf(observer), 1))
+        Effect.sync(() => {
+          this.observers.push(observer)
+        }),
+        () => Effect.sync(() => {
+          this.observers.splice(this.observers.indexOf(observer), 1)
+        })
       ),
       this.network.observe((event) => {
         if (event._tag !== "Note" || this.muted === 0) observer(event)

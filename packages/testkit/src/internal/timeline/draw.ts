@@ -85,19 +85,18 @@ export interface Drawing {
 // text
 // -----------------------------------------------------------------------------
 
+/** Estimates the width of one UTF-16 code unit, as a fraction of the font size. */
+const characterWidth = (character: string): number => {
+  if (character.charCodeAt(0) >= 0x2e80) return 1
+  if ("iljtfr.,:;'|!()[] ".includes(character)) return 0.36
+  if ("mwMW@%".includes(character)) return 0.92
+  return 0.6
+}
+
 /** Estimates the width of a string, so that the picture does not depend on the installed fonts. */
 const widthOf = (text: string, size: number): number => {
   let total = 0
-  for (let i = 0; i < text.length; i++) {
-    const code = text.charCodeAt(i)
-    total += code >= 0x2e80
-      ? 1
-      : "iljtfr.,:;'|!()[] ".includes(text[i]!)
-      ? 0.36
-      : "mwMW@%".includes(text[i]!)
-      ? 0.92
-      : 0.6
-  }
+  for (let i = 0; i < text.length; i++) total += characterWidth(text[i]!)
   return total * size
 }
 
@@ -128,17 +127,40 @@ const label = (
 }
 
 // -----------------------------------------------------------------------------
-// draw
+// layout
 // -----------------------------------------------------------------------------
 
-/** Draws a time window of a run. */
-export const draw = (model: Model, view: View): Drawing => {
+/** Something that is listed above the lanes: a fault, a note or a violation. */
+interface Item {
+  readonly at: number
+  readonly end: number
+  readonly text: string
+}
+
+/** The row of each item, and the number of rows. */
+interface Rows {
+  readonly rows: ReadonlyArray<number>
+  readonly count: number
+}
+
+/** A rectangle in pixels. */
+interface Box {
+  readonly x: number
+  readonly y: number
+  readonly w: number
+  readonly h: number
+}
+
+/** The height of a row of faults or violations, in pixels. */
+const rowHeight = 20
+
+/**
+ * Computes the positions that all parts of the drawing share. `left`, `right`, `top` and `bottom` are the edges of the
+ * area of the lanes. `x` converts a time to pixels, and `y` returns the position of the line of a lane.
+ */
+const layoutOf = (model: Model, view: View) => {
   const { focus, from, hidden, to, width } = view
   const lanes = model.lanes
-
-  // ---------------------------------------------------------------------------
-  // geometry
-  // ---------------------------------------------------------------------------
 
   let widest = 0
   for (const lane of lanes) {
@@ -150,13 +172,8 @@ export const draw = (model: Model, view: View): Drawing => {
   const scale = (right - left) / (to - from)
   const x = (at: number): number => left + (at - from) * scale
 
-  interface Item {
-    readonly at: number
-    readonly end: number
-    readonly text: string
-  }
   /** Assigns rows to items, so that their labels do not overlap. Uses at most `most` rows. */
-  const pack = (items: ReadonlyArray<Item>, size: number, most: number): { rows: Array<number>; count: number } => {
+  const pack = (items: ReadonlyArray<Item>, size: number, most: number): Rows => {
     const ends: Array<number> = []
     const rows = items.map((item) => {
       const start = Math.max(x(item.at), left)
@@ -171,7 +188,6 @@ export const draw = (model: Model, view: View): Drawing => {
     return { rows, count: ends.length }
   }
 
-  const rowHeight = 20
   const isInWindow = ({ at, end }: Item): boolean => end >= from && at <= to
   const violations = model.violations.map(({ at, invariant }) => ({ at, end: at, text: invariant })).filter(isInWindow)
   const notes = model.notes
@@ -196,11 +212,60 @@ export const draw = (model: Model, view: View): Drawing => {
   const laneTop = (lane: number): number => top + lane * laneHeight
   const y = (lane: number): number => Math.round(laneTop(lane) + aboveLine)
   const faint = (isRelated: boolean): number => focus < 0 || isRelated ? 1 : 0.1
+  /** Returns the diagonal lines that fill a rectangle. */
+  const hatch = (x0: number, y0: number, x1: number, y1: number, gap: number): Array<number> => {
+    const [a, b] = [Math.max(x0, left - 40), Math.min(x1, right + 40)]
+    const h = y1 - y0
+    const points: Array<number> = []
+    for (let at = Math.floor((a - h) / gap) * gap; at < b; at += gap) {
+      const [start, end] = [Math.max(at, a), Math.min(at + h, b)]
+      if (start < end) points.push(start, y1 - (start - at), end, y1 - (end - at))
+    }
+    return points
+  }
 
-  // ---------------------------------------------------------------------------
-  // axis
-  // ---------------------------------------------------------------------------
+  return {
+    model,
+    lanes,
+    focus,
+    from,
+    hidden,
+    to,
+    width,
+    left,
+    right,
+    top,
+    bottom,
+    height,
+    scale,
+    laneHeight,
+    aboveLine,
+    violations,
+    violationRows,
+    violationTop,
+    faults,
+    faultRows,
+    faultTop,
+    notes,
+    noteRows,
+    noteTop,
+    x,
+    y,
+    laneTop,
+    faint,
+    hatch
+  }
+}
 
+type Layout = ReturnType<typeof layoutOf>
+
+// -----------------------------------------------------------------------------
+// axis and background
+// -----------------------------------------------------------------------------
+
+/** Draws the time axis, and the vertical grid lines that continue its ticks. */
+const drawAxis = (layout: Layout): { axis: Array<Shape>; grid: Array<Shape> } => {
+  const { bottom, from, left, right, scale, to, top, x } = layout
   const axis: Array<Shape> = []
   const grid: Array<Shape> = []
   const wanted = 92 / scale
@@ -236,11 +301,23 @@ export const draw = (model: Model, view: View): Drawing => {
   axis.push({ k: "lines", c: "soft", a: 0.4, w: 1, dash: undefined, p: small })
   axis.push({ k: "lines", c: "soft", a: 0.7, w: 1, dash: undefined, p: [left, top - 0.5, right, top - 0.5] })
   grid.push({ k: "lines", c: "grid", a: 1, w: 1, dash: undefined, p: gridLines })
+  return { axis, grid }
+}
 
-  // ---------------------------------------------------------------------------
-  // background: stripes and faults
-  // ---------------------------------------------------------------------------
+/** Combines adjacent lanes into ranges, each given by its first and last lane. */
+const laneRanges = (indexes: ReadonlyArray<number>): Array<[number, number]> => {
+  const found: Array<[number, number]> = []
+  for (const lane of indexes) {
+    const last = found[found.length - 1]
+    if (last !== undefined && last[1] === lane - 1) last[1] = lane
+    else found.push([lane, lane])
+  }
+  return found
+}
 
+/** Draws the stripes of the lanes, the grid, and the areas that faults cover. */
+const drawBackground = (layout: Layout, grid: ReadonlyArray<Shape>): Array<Shape> => {
+  const { bottom, faults, from, hatch, laneHeight, lanes, laneTop, left, model, right, top, x } = layout
   const beneath: Array<Shape> = []
   for (let lane = 0; lane < lanes.length; lane++) {
     if (lane % 2 === 0) {
@@ -248,32 +325,12 @@ export const draw = (model: Model, view: View): Drawing => {
     }
   }
   beneath.push(...grid)
-  const hatch = (x0: number, y0: number, x1: number, y1: number, gap: number): Array<number> => {
-    const [a, b] = [Math.max(x0, left - 40), Math.min(x1, right + 40)]
-    const h = y1 - y0
-    const points: Array<number> = []
-    for (let at = Math.floor((a - h) / gap) * gap; at < b; at += gap) {
-      const [start, end] = [Math.max(at, a), Math.min(at + h, b)]
-      if (start < end) points.push(start, y1 - (start - at), end, y1 - (end - at))
-    }
-    return points
-  }
   if (model.missing.until > from) {
     const edge = Math.min(x(model.missing.until), right)
     beneath.push({ k: "lines", c: "grid", a: 1, w: 1, dash: undefined, p: hatch(x(0), top, edge, bottom, 12) })
     if (edge - left > 120) {
       label(beneath, "not recorded", Math.max(x(0), left) + 10, top + 16, { c: "soft", halo: true })
     }
-  }
-  // combines adjacent lanes into ranges, each given by its first and last lane
-  const runs = (indexes: ReadonlyArray<number>): Array<[number, number]> => {
-    const found: Array<[number, number]> = []
-    for (const lane of indexes) {
-      const last = found[found.length - 1]
-      if (last !== undefined && last[1] === lane - 1) last[1] = lane
-      else found.push([lane, lane])
-    }
-    return found
   }
   const edges: Array<Shape> = []
   for (const { at, colour, end, kind, lanes: concerned } of faults) {
@@ -283,16 +340,26 @@ export const draw = (model: Model, view: View): Drawing => {
     // a fault that affects all nodes appears only above the lanes
     if (concerned.length > 2 && concerned.length === lanes.length) continue
     const isWide = concerned.length > 2 && concerned.length * 2 > lanes.length
-    for (const [first, last] of runs(concerned)) {
+    for (const [first, last] of laneRanges(concerned)) {
       const [y0, y1] = [laneTop(first) + 1, laneTop(last) + laneHeight - 1]
       if (end > at) {
         const [a, b] = [Math.max(x0, left - 4), Math.min(x1, right + 4)]
         beneath.push({
-          ...{ k: "rect", c: colour, a: isQuiet ? 0.045 : isWide ? 0.06 : 0.1 },
-          ...{ x: a, y: y0, w: Math.max(b - a, 1), h: y1 - y0, r: 0 }
+          k: "rect",
+          c: colour,
+          a: isQuiet ? 0.045 : isWide ? 0.06 : 0.1,
+          x: a,
+          y: y0,
+          w: Math.max(b - a, 1),
+          h: y1 - y0,
+          r: 0
         })
         edges.push({
-          ...{ k: "lines", c: colour, a: isQuiet ? 0.25 : 0.55, w: 1, dash: [4, 3] },
+          k: "lines",
+          c: colour,
+          a: isQuiet ? 0.25 : 0.55,
+          w: 1,
+          dash: [4, 3],
           p: [x0, y0, x0, y1, x1, y0, x1, y1]
         })
       } else {
@@ -301,11 +368,36 @@ export const draw = (model: Model, view: View): Drawing => {
     }
   }
   beneath.push(...edges)
+  return beneath
+}
 
-  // ---------------------------------------------------------------------------
-  // messages
-  // ---------------------------------------------------------------------------
+// -----------------------------------------------------------------------------
+// messages
+// -----------------------------------------------------------------------------
 
+/** Arrows with the same appearance, which are drawn as one shape. */
+interface Batch {
+  readonly lines: Array<number>
+  readonly heads: Array<number>
+  readonly colour: Colour
+  readonly alpha: number
+  readonly width: number
+  readonly dash: ReadonlyArray<number> | undefined
+  readonly order: number
+}
+
+/** A label that an arrow gets if there is free space for it. */
+interface ArrowLabel {
+  readonly x: number
+  readonly y: number
+  readonly text: string
+  readonly c: Colour
+  readonly w: number
+}
+
+/** Draws the arrows. Returns their labels separately, because those are placed after all other labels. */
+const drawMessages = (layout: Layout): { messages: Array<Shape>; arrowLabels: Array<ArrowLabel> } => {
+  const { focus, from, hidden, laneHeight, left, model, right, to, width, x, y } = layout
   // An arrow can stand for several messages, and has the colour of the visible message with the highest rank. Messages
   // about the selected node rank highest. Otherwise the weight of the message's kind decides.
   const rank = ({ about, kind }: Part): number => model.kinds[kind]!.weight + (focus >= 0 && about === focus ? 100 : 0)
@@ -327,37 +419,33 @@ export const draw = (model: Model, view: View): Drawing => {
   for (const { arrow, isRelated } of drawn) if (isRelated) crowd[binOf(arrow)]!++
   const crowding = (arrow: Arrow): number => {
     const near = crowd[binOf(arrow)]!
-    return near <= 7 ? 1 : near <= 16 ? 0.62 : near <= 36 ? 0.4 : 0.24
+    if (near <= 7) return 1
+    if (near <= 16) return 0.62
+    if (near <= 36) return 0.4
+    return 0.24
   }
   const hasHeads = density < 0.35
   const hasLabels = related < 70
 
-  interface Batch {
-    readonly lines: Array<number>
-    readonly heads: Array<number>
-    readonly colour: Colour
-    readonly alpha: number
-    readonly width: number
-    readonly dash: ReadonlyArray<number> | undefined
-    readonly order: number
-  }
   const batches = new Map<string, Batch>()
   const crosses: { readonly near: Array<number>; readonly far: Array<number> } = { near: [], far: [] }
   const corrupted: Array<number> = []
-  const arrowLabels: Array<{ x: number; y: number; text: string; c: Colour; w: number }> = []
+  const arrowLabels: Array<ArrowLabel> = []
   for (const { arrow, isRelated, main, others } of drawn) {
     const kind = model.kinds[main.kind]!
     const isStream = arrow.sort === "Request" || arrow.sort === "Response"
     const isProbe = kind.weight < 2
     const style = isStream ? 3 : arrow.sort === "Copy" ? 1 : kind.weight >= 4 ? 2 : 0
     const ease = isStream ? 1 : crowding(arrow)
-    const key = `${kind.name}/${style}/${isRelated}/${arrow.fate === "UnderWay"}/${ease}`
+    const key = `${kind.name}/${style}/${isRelated}/${arrow.delivery === "UnderWay"}/${ease}`
     let batch = batches.get(key)
     if (batch === undefined) {
       const alpha = isStream ? Math.max(light, 0.7) : isProbe ? light * 0.8 : Math.min(1, light * 1.5)
       batch = {
-        ...{ lines: [], heads: [], colour: kind.colour },
-        alpha: (isRelated ? alpha * ease : alpha * 0.16) * (arrow.fate === "UnderWay" ? 0.6 : 1),
+        lines: [],
+        heads: [],
+        colour: kind.colour,
+        alpha: (isRelated ? alpha * ease : alpha * 0.16) * (arrow.delivery === "UnderWay" ? 0.6 : 1),
         width: isStream ? 2 : style === 2 && hasHeads ? 1.4 : 1,
         dash: isStream ? [7, 3] : style === 1 ? [2, 3] : kind.name === "PingRequest" ? [5, 2] : undefined,
         order: isRelated ? kind.weight + 1 : 0
@@ -369,7 +457,7 @@ export const draw = (model: Model, view: View): Drawing => {
     let y2 = y(arrow.to)
     const way = y2 < y1 ? -1 : 1
     if (arrow.from === arrow.to) y2 = y1 - laneHeight * 0.3
-    if (arrow.fate === "Lost") {
+    if (arrow.delivery === "Lost") {
       const reach = Math.abs(y2 - y1)
       // a message that the link has lost gets a short arrow; one that the receiver has dropped gets a long arrow
       const length = arrow.end - arrow.sent < 0.0005
@@ -388,7 +476,7 @@ export const draw = (model: Model, view: View): Drawing => {
       const [cx, cy] = [x1 + (x2 - x1) * 0.5, y1 + (y2 - y1) * 0.5]
       corrupted.push(cx - 5, cy + 3, cx - 2, cy - 4, cx - 2, cy - 4, cx + 2, cy + 4, cx + 2, cy + 4, cx + 5, cy - 3)
     }
-    if (hasHeads && arrow.fate === "Arrived" && isRelated) {
+    if (hasHeads && arrow.delivery === "Arrived" && isRelated) {
       const length = Math.hypot(x2 - x1, y2 - y1) || 1
       const [ux, uy] = [(x2 - x1) / length, (y2 - y1) / length]
       const size = isStream ? 8 : 6.5
@@ -402,8 +490,11 @@ export const draw = (model: Model, view: View): Drawing => {
       // place the label near the start of the arrow
       const share = Math.min(0.5, 15 / Math.max(Math.abs(y2 - y1), 1))
       arrowLabels.push({
-        ...{ x: x1 + (x2 - x1) * share + 5, y: y1 + (y2 - y1) * share + 3.5 },
-        ...{ text, c: arrow.fate === "Lost" ? "violation" : kind.colour, w: widthOf(text, 10) }
+        x: x1 + (x2 - x1) * share + 5,
+        y: y1 + (y2 - y1) * share + 3.5,
+        text,
+        c: arrow.delivery === "Lost" ? "violation" : kind.colour,
+        w: widthOf(text, 10)
       })
     }
   }
@@ -417,11 +508,31 @@ export const draw = (model: Model, view: View): Drawing => {
   const crossed = { k: "lines", c: "violation", w: 1.3, dash: undefined } as const
   if (crosses.far.length > 0) messages.push({ ...crossed, a: 0.12, p: crosses.far })
   if (crosses.near.length > 0) messages.push({ ...crossed, a: Math.max(0.6, light), p: crosses.near })
+  return { messages, arrowLabels }
+}
 
-  // ---------------------------------------------------------------------------
-  // lanes
-  // ---------------------------------------------------------------------------
+/** Draws the labels of arrows that overlap with no box in `taken`, and adds their boxes to `taken`. */
+const drawArrowLabels = (arrowLabels: ReadonlyArray<ArrowLabel>, taken: Array<Box>): Array<Shape> => {
+  const arrowTexts: Array<Shape> = []
+  for (const { c, text, w, x: at, y: line } of arrowLabels) {
+    const box = { x: at, y: line - 8, w, h: 10 }
+    const isFree = taken.every((other) =>
+      other.x > box.x + box.w || other.x + other.w < box.x || other.y > box.y + box.h || other.y + other.h < box.y
+    )
+    if (!isFree) continue
+    taken.push(box)
+    label(arrowTexts, text, at, line, { c, size: 10, halo: true })
+  }
+  return arrowTexts
+}
 
+// -----------------------------------------------------------------------------
+// lanes
+// -----------------------------------------------------------------------------
+
+/** Draws the line of each lane, which shows when the node runs, leaves or is paused. */
+const drawLifelines = (layout: Layout): Array<Shape> => {
+  const { hatch, lanes, left, right, x, y } = layout
   const lives: Array<Shape> = []
   for (let i = 0; i < lanes.length; i++) {
     const lane = lanes[i]!
@@ -442,77 +553,80 @@ export const draw = (model: Model, view: View): Drawing => {
       lives.push({ k: "lines", c: "faultPause", a: 0.9, w: 1.2, dash: undefined, p: hatch(x0, at - 5, x1, at + 5, 6) })
     }
   }
+  return lives
+}
 
-  // ---------------------------------------------------------------------------
-  // strips that show how each node sees the selected node
-  // ---------------------------------------------------------------------------
-
-  const beliefs: Array<Shape> = []
-  if (focus >= 0) {
-    const strips: { readonly [change: string]: { readonly c: Colour; readonly h: number } | null } = {
-      Joined: { c: "alive", h: 4 },
-      Refuted: { c: "alive", h: 4 },
-      Updated: { c: "alive", h: 4 },
-      Suspected: { c: "suspect", h: 6 },
-      Died: { c: "dead", h: 8 },
-      Left: { c: "left", h: 3 },
-      Reaped: null
-    }
-    const open: Array<{ readonly at: number; readonly strip: { readonly c: Colour; readonly h: number } } | undefined> =
-      []
-    const close = (lane: number, end: number): void => {
-      const last = open[lane]
-      open[lane] = undefined
-      if (last === undefined) return
-      const [x0, x1] = [Math.max(x(last.at), left), Math.min(x(end), right)]
-      if (x1 <= x0) return
-      const room = Math.min(1, laneHeight * (1 - 0.6) / 14)
-      const h = Math.max(2, last.strip.h * room)
-      beliefs.push({ k: "rect", c: last.strip.c, a: 0.9, x: x0, y: y(lane) + 4, w: Math.max(x1 - x0, 1), h, r: 0 })
-    }
-    for (const mark of model.marks) {
-      const { isFate, kind } = model.looks[mark.look]!
-      if (isFate) {
-        // End the strip when the lane's process crashes or starts, because a new process does not know the selected
-        // node yet.
-        if (kind === "Crashed" || kind === "Started") close(mark.lane, mark.at)
-      } else if (mark.member === focus && mark.lane !== focus && strips[kind] !== undefined) {
-        close(mark.lane, mark.at)
-        const strip = strips[kind]
-        if (strip !== null) open[mark.lane] = { at: mark.at, strip }
-      }
-    }
-    for (let lane = 0; lane < lanes.length; lane++) {
-      const life = lanes[lane]!.lives[lanes[lane]!.lives.length - 1]
-      close(lane, life === undefined ? model.end : life.to)
+/** Draws a strip in each lane that shows how that node sees the selected node. */
+const drawMemberStatus = (layout: Layout): Array<Shape> => {
+  const { focus, laneHeight, lanes, left, model, right, x, y } = layout
+  if (focus < 0) return []
+  const shapes: Array<Shape> = []
+  const strips: { readonly [change: string]: { readonly c: Colour; readonly h: number } | null } = {
+    Joined: { c: "alive", h: 4 },
+    Refuted: { c: "alive", h: 4 },
+    Updated: { c: "alive", h: 4 },
+    Suspected: { c: "suspect", h: 6 },
+    Died: { c: "dead", h: 8 },
+    Left: { c: "left", h: 3 },
+    Reaped: null
+  }
+  const open: Array<{ readonly at: number; readonly strip: { readonly c: Colour; readonly h: number } } | undefined> =
+    []
+  const close = (lane: number, end: number): void => {
+    const last = open[lane]
+    open[lane] = undefined
+    if (last === undefined) return
+    const [x0, x1] = [Math.max(x(last.at), left), Math.min(x(end), right)]
+    if (x1 <= x0) return
+    const room = Math.min(1, laneHeight * (1 - 0.6) / 14)
+    const h = Math.max(2, last.strip.h * room)
+    shapes.push({ k: "rect", c: last.strip.c, a: 0.9, x: x0, y: y(lane) + 4, w: Math.max(x1 - x0, 1), h, r: 0 })
+  }
+  for (const mark of model.marks) {
+    const { isProcessEvent, kind } = model.looks[mark.look]!
+    if (isProcessEvent) {
+      // End the strip when the lane's process crashes or starts, because a new process does not know the selected
+      // node yet.
+      if (kind === "Crashed" || kind === "Started") close(mark.lane, mark.at)
+    } else if (mark.member === focus && mark.lane !== focus && strips[kind] !== undefined) {
+      close(mark.lane, mark.at)
+      const strip = strips[kind]
+      if (strip !== null) open[mark.lane] = { at: mark.at, strip }
     }
   }
+  for (let lane = 0; lane < lanes.length; lane++) {
+    const life = lanes[lane]!.lives[lanes[lane]!.lives.length - 1]
+    close(lane, life === undefined ? model.end : life.to)
+  }
+  return shapes
+}
 
-  // ---------------------------------------------------------------------------
-  // marks: adjacent marks of a lane are combined
-  // ---------------------------------------------------------------------------
+/** Adjacent marks of a lane, which are drawn together. */
+interface Cluster {
+  readonly x0: number
+  x1: number
+  readonly of: Array<number>
+  readonly looks: Array<number>
+}
 
+/** Draws the marks, and combines adjacent marks of a lane. Adds the space that they use to `taken`. */
+const drawMarks = (layout: Layout, taken: Array<Box>): Array<Shape> => {
+  const { faint, focus, laneHeight, lanes, left, model, right, x, y } = layout
   const marks: Array<Shape> = []
-  interface Cluster {
-    readonly x0: number
-    x1: number
-    readonly of: Array<number>
-    readonly looks: Array<number>
-  }
-  const taken: Array<{ readonly x: number; readonly y: number; readonly w: number; readonly h: number }> = []
-  for (const isFate of [false, true]) {
+  for (const isProcessEvent of [false, true]) {
     const clusters: Array<Array<Cluster>> = lanes.map(() => [])
     for (let i = 0; i < model.marks.length; i++) {
       const mark = model.marks[i]!
       const look = model.looks[mark.look]!
-      if (look.isFate !== isFate) continue
+      if (look.isProcessEvent !== isProcessEvent) continue
       const at = x(mark.at)
       if (at < left - 12 || at > right + 12) continue
       const row = clusters[mark.lane]!
       const last = row[row.length - 1]
       // from this position on, a new mark does not overlap with the last one
       const reach = last === undefined ? 0 : last.x0 + 10 + 11 * (Math.min(last.looks.length, 3) - 1)
-      if (last !== undefined && (at < reach || at - last.x1 < 10 && at - last.x0 < 26)) {
+      const isClose = last !== undefined && at - last.x1 < 10 && at - last.x0 < 26
+      if (last !== undefined && (at < reach || isClose)) {
         last.x1 = at
         last.of.push(i)
         if (!last.looks.includes(mark.look)) last.looks.push(mark.look)
@@ -527,15 +641,15 @@ export const draw = (model: Model, view: View): Drawing => {
         // highest weight first
         const looks = cluster.looks.sort((a, b) => model.looks[b]!.weight - model.looks[a]!.weight)
         const a = faint(isRelated)
-        const size = isFate ? 1.15 : laneHeight < 34 ? 0.82 : 0.95
-        const at = isFate ? y(lane) : y(lane) - (laneHeight < 34 ? 8 : 11)
-        let pen = isFate ? cluster.x1 : cluster.x0
+        const size = isProcessEvent ? 1.15 : laneHeight < 34 ? 0.82 : 0.95
+        const at = isProcessEvent ? y(lane) : y(lane) - (laneHeight < 34 ? 8 : 11)
+        let pen = isProcessEvent ? cluster.x1 : cluster.x0
         const begin = pen
-        for (const look of isFate ? looks.slice(0, 1).reverse() : looks.slice(0, 3)) {
+        for (const look of isProcessEvent ? looks.slice(0, 1).reverse() : looks.slice(0, 3)) {
           const { colour, glyph } = model.looks[look]!
           // draw a background behind the mark, so that it is visible among arrows
           const half = 5.6 * size
-          if (isFate) {
+          if (isProcessEvent) {
             marks.push({
               k: "rect",
               c: "paper",
@@ -556,7 +670,7 @@ export const draw = (model: Model, view: View): Drawing => {
           if (name !== "" && !names.includes(name)) names.push(name)
         }
         const room = next - pen - 2
-        const listed = isFate ? names.slice(-1).join("") : names.join(" ")
+        const listed = isProcessEvent ? names.slice(-1).join("") : names.join(" ")
         const counted = cluster.of.length > 1 ? `×${cluster.of.length}` : ""
         // label the marks with the names of the members, or with the number of marks if there is not enough space
         const fits = widthOf(listed, 10) <= Math.min(room, 150) && looks.length === 1
@@ -566,7 +680,7 @@ export const draw = (model: Model, view: View): Drawing => {
           const w = widthOf(text, 10)
           // move a label to the left of its mark if it would be cut off at the right edge
           if (pen + w > right) pen = begin - w - 8
-          label(marks, text, pen - 2, at + (isFate ? 13 : 3.5), {
+          label(marks, text, pen - 2, at + (isProcessEvent ? 13 : 3.5), {
             c,
             a,
             size: 10,
@@ -579,11 +693,15 @@ export const draw = (model: Model, view: View): Drawing => {
       }
     }
   }
+  return marks
+}
 
-  // ---------------------------------------------------------------------------
-  // actions of the application: a mark on the line, and a label below it
-  // ---------------------------------------------------------------------------
-
+/**
+ * Draws the actions of the application: a mark on the line, and a label below it. Adds the space that the labels use to
+ * `taken`.
+ */
+const drawActions = (layout: Layout, taken: Array<Box>): Array<Shape> => {
+  const { aboveLine, focus, from, laneHeight, lanes, left, model, right, to, x, y } = layout
   const acts: Array<Shape> = []
   const actLabels: Array<Shape> = []
   const labelTop = focus < 0 ? 8 : 13
@@ -626,23 +744,45 @@ export const draw = (model: Model, view: View): Drawing => {
       taken.push(box)
     }
   }
+  return [...acts, ...actLabels]
+}
 
-  // arrows get a label only where there is free space
-  const arrowTexts: Array<Shape> = []
-  for (const { c, text, w, x: at, y: line } of arrowLabels) {
-    const box = { x: at, y: line - 8, w, h: 10 }
-    const isFree = taken.every((other) =>
-      other.x > box.x + box.w || other.x + other.w < box.x || other.y > box.y + box.h || other.y + other.h < box.y
-    )
-    if (!isFree) continue
-    taken.push(box)
-    label(arrowTexts, text, at, line, { c, size: 10, halo: true })
+/** Draws the name and the address of each node, to the left of its lane. */
+const drawNames = (layout: Layout): Array<Shape> => {
+  const { bottom, focus, laneHeight, lanes, left, top, y } = layout
+  const names: Array<Shape> = [{ k: "rect", c: "paper", a: 1, x: 0, y: top, w: left, h: bottom - top, r: 0 }]
+  for (let i = 0; i < lanes.length; i++) {
+    const lane = lanes[i]!
+    const at = y(i)
+    const isFocus = focus === i
+    const size = lane.isUnknown ? 10.5 : 13
+    const text = cut(lane.name, size, (left - 26) / (lane.isUnknown ? 1 : 1.12))
+    if (isFocus) {
+      names.push({ k: "rect", c: "ping", a: 0.2, x: 4, y: at - 11, w: left - 10, h: 22, r: 6 })
+    }
+    const hasAddress = laneHeight >= 40 && !lane.isUnknown
+    label(names, text, left - 14, at + 4.5, {
+      c: lane.isUnknown ? "soft" : "ink",
+      size,
+      anchor: "end",
+      isBold: !lane.isUnknown,
+      a: focus < 0 || isFocus ? 1 : 0.55
+    })
+    if (hasAddress) {
+      label(names, cut(lane.address, 8.5, left - 12), left - 14, at + 15, { c: "soft", size: 8.5, anchor: "end" })
+    }
   }
+  names.push({ k: "lines", c: "grid", a: 1, w: 1, dash: undefined, p: [left - 0.5, top, left - 0.5, bottom] })
+  return names
+}
 
-  // ---------------------------------------------------------------------------
-  // above the lanes: faults, notes and violations
-  // ---------------------------------------------------------------------------
+// -----------------------------------------------------------------------------
+// above the lanes
+// -----------------------------------------------------------------------------
 
+/** Draws the rows of faults and notes. */
+const drawFaultsAndNotes = (layout: Layout): Array<Shape> => {
+  const { faultRows, faults, faultTop, left, noteRows, notes, noteTop, right, top, x } = layout
   const strip: Array<Shape> = []
   // returns the position and text of a label; the label stays visible as long as its item is visible, and ends before
   // the next label
@@ -692,6 +832,12 @@ export const draw = (model: Model, view: View): Drawing => {
     strip.push({ k: "triangles", c: "note", a: 0.9, p: [at, line + 2, at + 6, line + 5, at, line + 8] })
     label(strip, text, Math.max(start + 3, left), line + 10, { c: "note", size: 10.5, halo: true })
   }
+  return strip
+}
+
+/** Draws a flag for each violation, with a line through all lanes. */
+const drawViolations = (layout: Layout): Array<Shape> => {
+  const { bottom, left, right, top, violationRows, violations, violationTop, x } = layout
   const alarm: Array<Shape> = []
   for (let i = 0; i < violations.length; i++) {
     const at = x(violations[i]!.at)
@@ -705,31 +851,29 @@ export const draw = (model: Model, view: View): Drawing => {
     alarm.push({ k: "glyph", c: "paper", a: 1, x: start + 11, y: line + 9.5, g: "cross", scale: 0.8 })
     label(alarm, text, start + 20, line + 13.5, { c: "paper", isBold: true })
   }
+  return alarm
+}
 
-  // ---------------------------------------------------------------------------
-  // names
-  // ---------------------------------------------------------------------------
+// -----------------------------------------------------------------------------
+// draw
+// -----------------------------------------------------------------------------
 
-  const names: Array<Shape> = [{ k: "rect", c: "paper", a: 1, x: 0, y: top, w: left, h: bottom - top, r: 0 }]
-  for (let i = 0; i < lanes.length; i++) {
-    const lane = lanes[i]!
-    const at = y(i)
-    const isFocus = focus === i
-    const size = lane.isUnknown ? 10.5 : 13
-    const text = cut(lane.name, size, (left - 26) / (lane.isUnknown ? 1 : 1.12))
-    if (isFocus) {
-      names.push({ k: "rect", c: "ping", a: 0.2, x: 4, y: at - 11, w: left - 10, h: 22, r: 6 })
-    }
-    const hasAddress = laneHeight >= 40 && !lane.isUnknown
-    label(names, text, left - 14, at + 4.5, {
-      ...{ c: lane.isUnknown ? "soft" : "ink", size, anchor: "end", isBold: !lane.isUnknown },
-      a: focus < 0 || isFocus ? 1 : 0.55
-    })
-    if (hasAddress) {
-      label(names, cut(lane.address, 8.5, left - 12), left - 14, at + 15, { c: "soft", size: 8.5, anchor: "end" })
-    }
-  }
-  names.push({ k: "lines", c: "grid", a: 1, w: 1, dash: undefined, p: [left - 0.5, top, left - 0.5, bottom] })
+/** Draws a time window of a run. */
+export const draw = (model: Model, view: View): Drawing => {
+  const layout = layoutOf(model, view)
+  const { bottom, height, left, right, top } = layout
+
+  const { axis, grid } = drawAxis(layout)
+  const background = drawBackground(layout, grid)
+  const { arrowLabels, messages } = drawMessages(layout)
+  const lifelines = drawLifelines(layout)
+  const memberStatus = drawMemberStatus(layout)
+
+  // Marks and actions take their space first, so that arrows get a label only where space is left.
+  const taken: Array<Box> = []
+  const marks = drawMarks(layout, taken)
+  const actions = drawActions(layout, taken)
+  const arrowTexts = drawArrowLabels(arrowLabels, taken)
 
   const plot = [left, top, right - left + 1, bottom - top] as const
   const beside = [left - 8, 0, right - left + 26, height] as const
@@ -737,10 +881,10 @@ export const draw = (model: Model, view: View): Drawing => {
     { clip: undefined, shapes: axis },
     {
       clip: plot,
-      shapes: [...beneath, ...messages, ...beliefs, ...lives, ...marks, ...arrowTexts, ...acts, ...actLabels]
+      shapes: [...background, ...messages, ...memberStatus, ...lifelines, ...marks, ...arrowTexts, ...actions]
     },
-    { clip: [0, top, left, bottom - top], shapes: names },
-    { clip: beside, shapes: [...strip, ...alarm] }
+    { clip: [0, top, left, bottom - top], shapes: drawNames(layout) },
+    { clip: beside, shapes: [...drawFaultsAndNotes(layout), ...drawViolations(layout)] }
   ]
   return { layers, height }
 }

@@ -53,7 +53,7 @@ export interface Arrow {
   readonly sent: number
   /** Time at which the message arrived or was lost. For a message in transit, the end of the run. */
   readonly end: number
-  readonly fate: "Arrived" | "Lost" | "UnderWay"
+  readonly delivery: "Arrived" | "Lost" | "UnderWay"
   readonly isCorrupted: boolean
   readonly content: ReadonlyArray<Part>
 }
@@ -85,7 +85,7 @@ export interface MarkLook {
   readonly colour: Colour
   readonly weight: number
   /** True if the event happened to the node itself, and false if the node's view of a member changed. */
-  readonly isFate: boolean
+  readonly isProcessEvent: boolean
 }
 
 /** Something that the application has done in a node. */
@@ -231,7 +231,7 @@ interface Sent {
   readonly content: ReadonlyArray<Part>
   isCorrupted: boolean
   /** The number of arrows that were added for this datagram. A duplicated datagram gets two. */
-  fates: number
+  arrowCount: number
 }
 
 interface Write {
@@ -346,10 +346,10 @@ class Builder {
     return this.kinds.add(name, () => ({ name, count: 0 }))
   }
 
-  private look(kind: string, isFate: boolean): number {
+  private look(kind: string, isProcessEvent: boolean): number {
     return this.looks.add(kind, () => {
       const { colour, glyph, weight } = lookOf(kind)
-      return { kind: shorten(kind), glyph, colour, weight, isFate }
+      return { kind: shorten(kind), glyph, colour, weight, isProcessEvent }
     })
   }
 
@@ -387,18 +387,18 @@ class Builder {
     const rounded = { ...arrow, sent: round(arrow.sent), end: round(arrow.end) }
     this.arrows.push(rounded)
     this.lanes[arrow.from]!.active = Math.max(this.lanes[arrow.from]!.active, rounded.sent)
-    if (arrow.fate === "Arrived") this.lanes[arrow.to]!.active = Math.max(this.lanes[arrow.to]!.active, rounded.end)
+    if (arrow.delivery === "Arrived") this.lanes[arrow.to]!.active = Math.max(this.lanes[arrow.to]!.active, rounded.end)
   }
 
   /** Adds the arrow of a datagram. Later calls for the same datagram add its duplicates. */
-  private fate(sent: Sent, at: number, fate: Arrow["fate"]): void {
+  private addDatagram(sent: Sent, at: number, delivery: Arrow["delivery"]): void {
     this.arrow({
-      sort: sent.fates++ === 0 ? "Datagram" : "Copy",
+      sort: sent.arrowCount++ === 0 ? "Datagram" : "Copy",
       from: sent.from,
       to: sent.to,
       sent: sent.at,
       end: at,
-      fate,
+      delivery,
       isCorrupted: sent.isCorrupted,
       content: sent.content
     })
@@ -412,11 +412,11 @@ class Builder {
     return connection
   }
 
-  private write({ opening }: Connection, write: Write, end: number, fate: Arrow["fate"]): void {
+  private write({ opening }: Connection, write: Write, end: number, delivery: Arrow["delivery"]): void {
     const kind = this.kind("Stream")
     this.kinds.values[kind]!.count++
     const sort = write.from === opening.from ? "Request" : "Response"
-    this.arrow({ ...write, sort, end, fate, isCorrupted: false, content: [{ kind, subject: "", about: -1 }] })
+    this.arrow({ ...write, sort, end, delivery, isCorrupted: false, content: [{ kind, subject: "", about: -1 }] })
   }
 
   add(event: SimulationEvent): void {
@@ -426,7 +426,14 @@ class Builder {
         this.totals.datagrams++
         this.firstArrow ??= at
         const [from, to] = [this.at(event.from), this.at(event.to)]
-        this.sent.set(event.id, { from, to, at, content: this.content(event.payload), isCorrupted: false, fates: 0 })
+        this.sent.set(event.id, {
+          from,
+          to,
+          at,
+          content: this.content(event.payload),
+          isCorrupted: false,
+          arrowCount: 0
+        })
         return
       }
       case "DatagramCorrupted": {
@@ -439,11 +446,12 @@ class Builder {
         if (event._tag === "DatagramDropped") this.totals.lost++
         const sent = this.sent.get(event.id)
         if (sent === undefined) return
-        return this.fate(sent, at, event._tag === "DatagramDelivered" ? "Arrived" : "Lost")
+        return this.addDatagram(sent, at, event._tag === "DatagramDelivered" ? "Arrived" : "Lost")
       }
       case "StreamOpened":
         this.totals.connections++
-        return void this.connection(event)
+        this.connection(event)
+        return
       case "StreamSent": {
         const connection = this.connection(event)
         connection.isUsed = true
@@ -468,7 +476,8 @@ class Builder {
       }
       case "Note":
         if (this.notes.length >= maxFlags) return
-        return void this.notes.push({ at: round(at), text: shorten(this.named(event.text)) })
+        this.notes.push({ at: round(at), text: shorten(this.named(event.text)) })
+        return
       case "NodeStarted": {
         const lane = this.laneOfName.get(event.node)
         if (lane !== undefined) this.begin(lane, round(at))
@@ -493,7 +502,8 @@ class Builder {
         return this.mark(event.node, at, "Resumed", "")
       }
       case "FaultBegan":
-        return void this.faults.set(event.id, { at, end: undefined, fault: event.fault })
+        this.faults.set(event.id, { at, end: undefined, fault: event.fault })
+        return
       case "FaultEnded": {
         const fault = this.faults.get(event.id)
         if (fault !== undefined) fault.end = at
@@ -502,25 +512,28 @@ class Builder {
       case "MemberChanged":
         return this.mark(event.node, at, event.change, event.member, event.member)
       case "ActionBegan":
-        return void this.actions.set(event.id, { began: event })
+        this.actions.set(event.id, { began: event })
+        return
       case "ActionEnded": {
         const action = this.actions.get(event.id)
         if (action !== undefined) action.ended = event
         return
       }
       case "Failed":
-        return void this.violations.push({
+        this.violations.push({
           at: round(at),
           invariant: "the test fails",
           problem: shorten(event.problem)
         })
+        return
       case "Violated":
         if (this.violations.length >= maxFlags) return
-        return void this.violations.push({
+        this.violations.push({
           at: round(at),
           invariant: shorten(event.invariant),
           problem: shorten(event.problem)
         })
+        return
     }
   }
 
@@ -558,7 +571,10 @@ class Builder {
           ? ` fails${duration < 1 ? "" : ` after ${seconds(duration)}`}: ${ended.outcome}`
           : `${ended.outcome === "" ? "" : ` → ${ended.outcome}`}${duration < 500 ? "" : ` after ${seconds(duration)}`}`
         return [id, {
-          ...{ lane: this.laneOfName.get(node)!, at: round(at), end: round(ended?.at ?? at), kind },
+          lane: this.laneOfName.get(node)!,
+          at: round(at),
+          end: round(ended?.at ?? at),
+          kind,
           glyph: actionLooks[kind].glyph,
           colour: ended?.isFailure === true ? "violation" : actionLooks[kind].colour,
           text: shorten(text + outcome)
@@ -604,7 +620,7 @@ class Builder {
   }
 
   finish(timeline: Timeline): Model {
-    for (const sent of this.sent.values()) if (sent.fates === 0) this.fate(sent, this.end, "UnderWay")
+    for (const sent of this.sent.values()) if (sent.arrowCount === 0) this.addDatagram(sent, this.end, "UnderWay")
     for (const connection of this.connections.values()) {
       for (const write of connection.undelivered) this.write(connection, write, this.end, "UnderWay")
     }
@@ -634,7 +650,9 @@ class Builder {
       end: this.end,
       whole: [round(-this.end * 0.008), round(this.end * 1.008)],
       lanes: this.lanes.map(({ address, isUnknown, lives, name, pauses }) => ({
-        ...{ name, address, isUnknown },
+        name,
+        address,
+        isUnknown,
         lives: lives.map((life) => {
           const to = Math.min(life.to, this.end)
           return { from: life.from, to, leaves: Math.min(life.leaves, to) }
@@ -642,7 +660,11 @@ class Builder {
         pauses: pauses.map(([from, to]) => [from, Math.min(to, this.end)] as const)
       })),
       kinds: this.kinds.values.map(({ count, name }) => ({
-        ...{ name, count, colour: colours.get(name)!, weight: weights[name] ?? 3, isRoutine: !eventful.has(name) }
+        name,
+        count,
+        colour: colours.get(name)!,
+        weight: weights[name] ?? 3,
+        isRoutine: !eventful.has(name)
       })),
       arrows: this.arrows,
       looks: this.looks.values,

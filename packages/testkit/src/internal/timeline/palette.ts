@@ -104,7 +104,7 @@ export const changes: Readonly<Record<string, Look>> = {
 }
 
 /** Events that happen to the nodes themselves. */
-export const fates: Readonly<Record<string, Look>> = {
+export const processEvents: Readonly<Record<string, Look>> = {
   Started: { glyph: "play", colour: "alive", words: "start", weight: 1 },
   Resumed: { glyph: "play", colour: "faultPause", words: "resume", weight: 2 },
   Paused: { glyph: "bars", colour: "faultPause", words: "pause", weight: 3 },
@@ -124,7 +124,7 @@ export const actions = {
 
 /** Returns the appearance of a mark. Unknown kinds get a default. */
 export const lookOf = (kind: string): Look =>
-  changes[kind] ?? fates[kind] ?? { glyph: "ring", colour: "soft", words: kind, weight: 0 }
+  changes[kind] ?? processEvents[kind] ?? { glyph: "ring", colour: "soft", words: kind, weight: 0 }
 
 export type Glyph = keyof typeof glyphs
 

@@ -1,7 +1,7 @@
 /** Draws a run, or a part of it, as an SVG picture. */
 import { draw, type Layer, type Shape, type View } from "./draw.ts"
 import { legend, type Model, routine, summary } from "./model.ts"
-import { actions, changes, type Colour, colours, fates, type Glyph, glyphs } from "./palette.ts"
+import { actions, changes, type Colour, colours, type Glyph, glyphs, processEvents } from "./palette.ts"
 import { count, escape, many, seconds } from "./text.ts"
 
 /** Options of the picture. */
@@ -130,7 +130,7 @@ const key = (model: Model, hidden: View["hidden"], left: number, right: number, 
         text(words, x + 26, y, 11, "soft")
     }
   })
-  const looks = [...Object.entries(actions), ...Object.entries(fates), ...Object.entries(changes)]
+  const looks = [...Object.entries(actions), ...Object.entries(processEvents), ...Object.entries(changes)]
     .filter(([kind]) => [model.looks, model.actions].some((all) => all.some((each) => each.kind === kind)))
     .map(([, look]) => ({
       w: 18 + widthOf(look.words, 11),

@@ -126,7 +126,8 @@ export class NodeTime implements Clock.Clock, Scheduler.Scheduler {
     const inner = this.scheduler.makeDispatcher()
     // Reuse the wrapper if the inner dispatcher is the same. Virtual time uses one dispatcher for all fibers.
     if (this.dispatcher?.inner === inner) return this.dispatcher
-    return this.dispatcher = new Dispatcher(this, inner)
+    this.dispatcher = new Dispatcher(this, inner)
+    return this.dispatcher
   }
 
   hold(task: () => void): void {

@@ -15,11 +15,13 @@ class SeededSpan extends Tracer.NativeSpan {
   }
 
   override get traceId(): string {
-    return this.#traceId ??= Option.getOrUndefined(this.parent)?.traceId ?? hex(this.random, 32)
+    this.#traceId ??= Option.getOrUndefined(this.parent)?.traceId ?? hex(this.random, 32)
+    return this.#traceId
   }
 
   override get spanId(): string {
-    return this.#spanId ??= hex(this.random, 16)
+    this.#spanId ??= hex(this.random, 16)
+    return this.#spanId
   }
 }
 

@@ -216,7 +216,7 @@ describe("a search", () => {
     const found = Simulation.explore({
       nodes: 2,
       seeds: 1,
-      faults: { kinds: ["Crash"], minFaults: 2, maxFaults: 4, from: 0, within: "1 second", stayAway: false },
+      faults: { kinds: ["Crash"], minFaults: 2, maxFaults: 4, from: 0, within: "1 second", stayDown: false },
       program: (sim) =>
         Effect.gen(function*() {
           const crashed = sim.running().length < 2

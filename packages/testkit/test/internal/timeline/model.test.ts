@@ -16,13 +16,13 @@ describe("timeline/model", () => {
   it("combines the send and delivery events of a datagram into one arrow", () => {
     const [arrow, ...others] = arrowsOf(datagram(5, [0, 2], [1000, 1023.4567], frame(ping(9, "c"), suspect("b", "a"))))
     assert.deepStrictEqual(others, [])
-    assert.deepInclude(arrow, { from: 0, to: 2, sent: 1000, end: 1023.457, fate: "Arrived", sort: "Datagram" })
+    assert.deepInclude(arrow, { from: 0, to: 2, sent: 1000, end: 1023.457, delivery: "Arrived", sort: "Datagram" })
     assert.deepStrictEqual(arrow!.kinds, ["Ping", "Suspect"])
     assert.deepStrictEqual(arrow!.subjects, ["c", "b"])
   })
 
   it("marks a lost datagram", () => {
-    assert.strictEqual(arrowsOf(datagram(0, [0, 1], [5, 5], frame(ping(1, "b")), "Loss"))[0]!.fate, "Lost")
+    assert.strictEqual(arrowsOf(datagram(0, [0, 1], [5, 5], frame(ping(1, "b")), "Loss"))[0]!.delivery, "Lost")
   })
 
   it("draws the second arrival of a duplicated datagram as a copy", () => {
@@ -46,7 +46,7 @@ describe("timeline/model", () => {
 
   it("keeps messages that are in transit at the end of the run", () => {
     const [sent] = datagram(0, [0, 1], [9990, 0], frame(ping(1, "b")))
-    assert.deepInclude(arrowsOf([sent!])[0], { fate: "UnderWay", end: 10_000 })
+    assert.deepInclude(arrowsOf([sent!])[0], { delivery: "UnderWay", end: 10_000 })
   })
 
   it("labels a datagram that cannot be decoded", () => {
@@ -67,17 +67,20 @@ describe("timeline/model", () => {
       { _tag: "StreamDelivered", at: 9, ...back },
       { _tag: "StreamClosed", at: 9, outcome: "Closed", ...ends }
     ])
-    assert.deepStrictEqual(answered.map(({ end, fate, from, sent, sort, to }) => [sort, from, to, sent, end, fate]), [
-      ["Request", 0, 1, 1, 4, "Arrived"],
-      ["Response", 1, 0, 4, 9, "Arrived"]
-    ])
+    assert.deepStrictEqual(
+      answered.map(({ end, delivery, from, sent, sort, to }) => [sort, from, to, sent, end, delivery]),
+      [
+        ["Request", 0, 1, 1, 4, "Arrived"],
+        ["Response", 1, 0, 4, 9, "Arrived"]
+      ]
+    )
     const broken = arrowsOf([...opened, { _tag: "StreamClosed", at: 3, outcome: "Reset", ...ends }])
-    assert.deepStrictEqual(broken.map(({ fate, sort }) => [sort, fate]), [["Request", "Lost"]])
+    assert.deepStrictEqual(broken.map(({ delivery, sort }) => [sort, delivery]), [["Request", "Lost"]])
     const refused = arrowsOf([
       opened[0]!,
       { _tag: "StreamClosed", at: 9, outcome: "Refused", ...ends }
     ])
-    assert.deepStrictEqual(refused.map(({ fate }) => fate), ["Lost"])
+    assert.deepStrictEqual(refused.map(({ delivery }) => delivery), ["Lost"])
   })
 
   it("adds lanes for a limited number of unknown addresses", () => {

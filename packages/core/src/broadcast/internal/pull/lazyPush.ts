@@ -95,8 +95,11 @@ export class LazyPush {
     }
     const successor = this.#successor
     if (selector !== undefined) return including(successor, selector.next(count))
-    const { near } = members
-    const chosen = including(near[0], new Uniform({ size: near.length, at: (at) => near[at]! }, random).next(count))
+    const { localZone } = members
+    const chosen = including(
+      localZone[0],
+      new Uniform({ size: localZone.length, at: (at) => localZone[at]! }, random).next(count)
+    )
     // Also announce to the successor if it has no zone. Nodes with a zone choose only peers in that zone, so the
     // successor would otherwise have no predecessor that announces every rumor to it.
     return successor === undefined || successor.zone !== undefined ? chosen : [...chosen, successor]

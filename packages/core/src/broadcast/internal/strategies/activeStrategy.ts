@@ -79,12 +79,12 @@ export class ActiveStrategy implements Host {
     this.#environment.sender.announce([to], rumors, this.counts)
   }
 
-  isBehind({ address }: Peer): boolean {
+  isSlow({ address }: Peer): boolean {
     return this.#environment.upperLayer.isSlow(address)
   }
 
-  lazyPush(rumor: Rumor, peers: number, isNear = false): void {
-    this.#lazyPush.add(isNear ? this.#inZone : this, rumor, peers)
+  lazyPush(rumor: Rumor, peers: number, inOwnZone = false): void {
+    this.#lazyPush.add(inOwnZone ? this.#inZone : this, rumor, peers)
   }
 
   send(to: Address, message: StrategyMessage): void {

@@ -26,7 +26,7 @@ import type { Host, PushOptions, Rumor, Strategy, StrategyInstance } from "../..
 import { maxStreamedSize } from "../messageSizes.ts"
 import { lazyPushes } from "../pull/lazyPush.ts"
 import * as kinds from "./kinds.ts"
-import { backupsOf, entryOf, usesZones } from "./zones.ts"
+import { backupsOf, gatewayOf, usesZones } from "./zones.ts"
 
 /** See `DirectMailWithRepair.Options`. */
 interface Settings {
@@ -106,7 +106,7 @@ class DirectMailWithRepair implements StrategyInstance {
     const { batchInterval, extra, fanOut, roundInterval } = this.#settings
     const { members, now, round } = this.#host
     const isZoned = usesZones(members, rumor)
-    const peers = lazyPushes((isZoned ? members.near.length : members.size) + 1, extra)
+    const peers = lazyPushes((isZoned ? members.localZone.length : members.size) + 1, extra)
     const isLazy = requested || rumor.payload.length > maxStreamedSize || fanOut === 0
     if (isLazy) this.#host.lazyPush(rumor, peers, isZoned)
     if (isZoned && from === undefined) this.#sendToZones(rumor, isLazy)
@@ -114,7 +114,10 @@ class DirectMailWithRepair implements StrategyInstance {
     const backups = isZoned ? backupsOf(members, rumor, from) : none
     if (isLazy && backups.length === 0) return
     this.#waiting.set(rumor.id, {
-      ...{ rumor, isLazy, isZoned, backups },
+      rumor,
+      isLazy,
+      isZoned,
+      backups,
       arrivedIn: round,
       // wait until the pushed payloads have arrived at all nodes
       announceAt: now + roundInterval / 2 + batchInterval + (rumor.isLarge ? queueTime : 0),
@@ -124,21 +127,21 @@ class DirectMailWithRepair implements StrategyInstance {
   }
 
   /**
-   * Sends a rumor of this node to the entry of each other zone, and pushes it within the own zone. If an entry lags
+   * Sends a rumor of this node to the gateway of each other zone, and pushes it within the own zone. If a gateway lags
    * behind, the next node of its zone that keeps up takes its place. Members without a zone get the rumor directly.
-   * With `isLazy`, the function only announces the rumor to the entries.
+   * With `isLazy`, the function only announces the rumor to the gateways.
    */
   #sendToZones(rumor: Rumor, isLazy: boolean): void {
-    const { far, near } = this.#host.members
-    for (const [zone, peers] of far) {
+    const { remoteZones, localZone } = this.#host.members
+    for (const [zone, peers] of remoteZones) {
       let offset = 0
-      while (offset < peers.length && this.#host.isBehind(entryOf(peers, rumor, offset))) offset++
-      const { address } = entryOf(peers, rumor, offset)
+      while (offset < peers.length && this.#host.isSlow(gatewayOf(peers, rumor, offset))) offset++
+      const { address } = gatewayOf(peers, rumor, offset)
       if (isLazy) this.#host.announce(address, [rumor])
       else if (zone === undefined) this.#pushToNext(rumor, peers.length, peers)
       else this.#push(address, rumor, wholeZone)
     }
-    if (!isLazy) this.#pushToNext(rumor, near.length, near)
+    if (!isLazy) this.#pushToNext(rumor, localZone.length, localZone)
   }
 
   /**
@@ -149,10 +152,10 @@ class DirectMailWithRepair implements StrategyInstance {
     const { fanOut } = this.#settings
     const { members } = this.#host
     if (counter < inZone) return this.#pushToNext(rumor, Math.min(counter, groupSize(members.size, fanOut, rumor.hops)))
-    const { near, zone } = members
-    // Do not count the hop from the origin to the entry, because the entry is responsible for its whole zone.
+    const { localZone, zone } = members
+    // Do not count the hop from the origin to the gateway, because the gateway is responsible for its whole zone.
     const hops = zone === undefined ? rumor.hops : rumor.hops - 1
-    this.#pushToNext(rumor, Math.min(counter - inZone, groupSize(near.length, fanOut, hops)), near)
+    this.#pushToNext(rumor, Math.min(counter - inZone, groupSize(localZone.length, fanOut, hops)), localZone)
   }
 
   /**
@@ -170,10 +173,11 @@ class DirectMailWithRepair implements StrategyInstance {
       let others = Math.ceil((count - distance + 1) / (groups - group)) - 1
       // Push directly to a node that lags behind, and let the next node forward to the group. A slow node would
       // otherwise delay its whole group.
-      for (; others > 0 && this.#host.isBehind(peerAt(distance)); others--) {
+      for (; others > 0 && this.#host.isSlow(peerAt(distance)); others--) {
         this.#push(peerAt(distance++).address, rumor)
       }
-      const counter = others === 0 ? undefined : zone === undefined ? others : inZone + others
+      const zoneFlag = zone === undefined ? 0 : inZone
+      const counter = others === 0 ? undefined : zoneFlag + others
       if (counter !== options?.counter) options = counter === undefined ? undefined : { counter }
       this.#push(peerAt(distance).address, rumor, options)
       distance += 1 + others
@@ -187,7 +191,8 @@ class DirectMailWithRepair implements StrategyInstance {
   #push(to: Address, rumor: Rumor, options?: PushOptions): void {
     const { batchInterval } = this.#settings
     if (batchInterval === 0) return this.#host.mail(to, rumor, options)
-    if (this.#batch.push({ to, rumor, options }) > 1) return
+    this.#batch.push({ to, rumor, options })
+    if (this.#batch.length > 1) return
     this.#host.setTimer(Math.max(0, this.#batchSentAt + batchInterval - this.#host.now), () => {
       this.#batchSentAt = this.#host.now
       for (const { options, rumor, to } of this.#batch.splice(0)) this.#host.mail(to, rumor, options)
@@ -198,8 +203,8 @@ class DirectMailWithRepair implements StrategyInstance {
     const { now, round } = this.#host
     for (const { announceAt, arrivedIn, backups, isLazy, isZoned, peers, rumor } of this.#waiting.values()) {
       if (arrivedIn >= round || now < announceAt) continue
-      // Wait if a peer has just requested the rumor over a connection. That peer may be an entry that is still fetching
-      // it, and an announcement would make its backup fetch a second copy.
+      // Wait if a peer has just requested the rumor over a connection. That peer may be a gateway that is still
+      // fetching it, and an announcement would make its backup fetch a second copy.
       if (backups.length > 0 && now < this.#host.pulledAt(rumor) + queueTime) continue
       this.#waiting.delete(rumor.id)
       if (!isLazy) this.#host.lazyPush(rumor, peers, isZoned)

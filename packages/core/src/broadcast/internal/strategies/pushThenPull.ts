@@ -100,7 +100,8 @@ class PushThenPull implements StrategyInstance {
 
   onRumor(rumor: Rumor, from: Address | undefined, counter: number | undefined, requested: boolean): void {
     const isPushed = !requested && !rumor.isLarge
-    const rounds = !isPushed ? Infinity : from === undefined ? 0 : counter ?? Infinity
+    const roundsIfPushed = from === undefined ? 0 : counter ?? Infinity
+    const rounds = isPushed ? roundsIfPushed : Infinity
     this.#active.set(rumor.id, { rumor, arrivedIn: this.#host.round, rounds })
     this.#host.requestRounds()
   }
@@ -154,7 +155,7 @@ class PushThenPull implements StrategyInstance {
     let room = maxPulled
     for (const { arrivedIn, rounds, rumor } of this.#active.values()) {
       if (room === 0) return
-      if (have.has(rumor.id) || rumor.bornAt < since || round - arrivedIn > pullRounds(pushing)) continue
+      if (have.has(rumor.id) || rumor.localPublishTime < since || round - arrivedIn > pullRounds(pushing)) continue
       // as in the paper, do not answer with a rumor in the push phase, or in the round in which it arrived
       if (arrivedIn >= round || rounds + round - arrivedIn <= pushing) continue
       room--
@@ -168,7 +169,7 @@ class PushThenPull implements StrategyInstance {
    */
   #earliest(have: IdSet): number {
     let earliest = Infinity
-    for (const id of have) earliest = Math.min(earliest, this.#host.rumor(id)?.bornAt ?? Infinity)
+    for (const id of have) earliest = Math.min(earliest, this.#host.rumor(id)?.localPublishTime ?? Infinity)
     return earliest
   }
 

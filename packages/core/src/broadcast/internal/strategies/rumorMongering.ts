@@ -173,7 +173,7 @@ class RumorMongering implements StrategyInstance {
 
   #onPull({ have }: Of<"Pull">, from: Address): void {
     const isAnswerToOffer = this.#pushes && this.#offered.delete(from)
-    if (!isAnswerToOffer && !this.#accepts(from)) {
+    if (!isAnswerToOffer && !this.#tryAccept(from)) {
       if (this.#settings.connectionLimit !== Infinity) {
         this.#host.send(from, { _tag: "Feedback", strategy: kinds.rumorMongering, refused: packIds([]) })
       }
@@ -185,7 +185,7 @@ class RumorMongering implements StrategyInstance {
 
   #onOffer({ ids }: Of<"Offer">, from: Address): void {
     const strategy = kinds.rumorMongering
-    if (!this.#accepts(from)) return this.#host.send(from, { _tag: "Feedback", strategy, refused: ids })
+    if (!this.#tryAccept(from)) return this.#host.send(from, { _tag: "Feedback", strategy, refused: ids })
     if (this.#pulls) {
       const offered = new IdSet(unpack(ids))
       for (const hot of this.#nextRumors()) if (!offered.has(hot.rumor.id)) this.#push(from, hot)
@@ -194,7 +194,7 @@ class RumorMongering implements StrategyInstance {
   }
 
   /** Returns whether this node accepts another contact from a peer in this round. */
-  #accepts(from: Address): boolean {
+  #tryAccept(from: Address): boolean {
     if (this.#accepted.count >= this.#settings.connectionLimit) return false
     if (this.#accepted.take(from)) return true
     this.#host.drop("TooManyPulls")
@@ -223,14 +223,21 @@ class RumorMongering implements StrategyInstance {
     this.#arrived.clear()
     this.#accepted.reset()
     this.#offered.clear()
-    for (const [id, hot] of this.#hot) if (this.#losesInterest(hot)) this.#hot.delete(id)
+    for (const [id, hot] of this.#hot) {
+      const hasLostInterest = this.#evaluateRound(hot)
+      if (hasLostInterest) this.#hot.delete(id)
+    }
   }
 
-  /** Returns whether the node should stop spreading a rumor, based on the contacts in the previous round. */
-  #losesInterest(hot: HotRumor): boolean {
+  /**
+   * Evaluates and resets the contacts of the previous round. Returns whether the node should stop spreading the rumor.
+   */
+  #evaluateRound(hot: HotRumor): boolean {
     const { interest, k, stop } = this.#settings
     const { isSent, rumor, wasKnown, wasNew } = hot
-    hot.isSent = hot.wasNew = hot.wasKnown = false
+    hot.isSent = false
+    hot.wasNew = false
+    hot.wasKnown = false
     if (interest === "feedback") {
       if (wasNew) {
         hot.counter = 0
@@ -269,7 +276,8 @@ class RumorMongering implements StrategyInstance {
     const rumors: Array<HotRumor> = []
     for (const hot of this.#hot.values()) {
       if (!this.#settings.eager && hot.arrivedIn === this.#round) continue
-      if (rumors.push(hot) === maxPerContact) break
+      rumors.push(hot)
+      if (rumors.length === maxPerContact) break
     }
     if (rumors.length < this.#hot.size) {
       for (const hot of rumors) {

@@ -22,7 +22,8 @@ export class SpreadCounts {
   of(strategy: string): Counts {
     let counts = this.#byStrategy.get(strategy)
     if (counts === undefined) {
-      this.#byStrategy.set(strategy, counts = { ...empty })
+      counts = { ...empty }
+      this.#byStrategy.set(strategy, counts)
       this.#onStrategy(strategy)
     }
     return counts

@@ -1,7 +1,7 @@
 /**
  * A claim tells other nodes which lease store a node uses. The node publishes it as an announcement: a named value in
- * its answer to `Kernel.inquire`, which other nodes can read before they join. A node that claims another store is
- * called a rival. `storeGuard.ts` describes the check for rivals.
+ * its answer to `Kernel.queryNodeInfo`, which other nodes can read before they join. A node that claims another store
+ * is called a rival. `storeGuard.ts` describes the check for rivals.
  */
 import { fieldId, toCodec } from "effect/encoding/SchemaBinary"
 import * as Option from "effect/Option"

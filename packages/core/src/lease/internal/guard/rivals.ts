@@ -15,7 +15,7 @@ import { type Claim, claimOf } from "./claim.ts"
  * After this number of checks, a node stops waiting for a possible rival that does not answer. The limit counts checks
  * and not time, because a time limit could pass while this process is frozen.
  */
-const maxSilentChecks = 4
+const maxUnansweredChecks = 4
 
 /** The reason why this node must not take leases yet. */
 export interface Obstacle {
@@ -39,7 +39,7 @@ export class Rivals {
   readonly #self: Self
   /** The addresses of the active rivals in the last check that found any. */
   known: ReadonlyArray<Address> = []
-  #silentChecks = 0
+  #unansweredChecks = 0
 
   constructor(self: Self) {
     this.#self = self
@@ -50,7 +50,7 @@ export class Rivals {
    *
    * @param mustAnswer whether the node at an address may be a rival, so that this node has to wait for its answer
    */
-  judge(
+  evaluate(
     answers: ReadonlyMap<Address, Answer>,
     mustAnswer: (address: Address) => boolean
   ): Obstacle | undefined {
@@ -58,7 +58,7 @@ export class Rivals {
     const active = rivals.filter(({ state }) => state === "Active")
     if (active.length > 0) {
       this.known = active.map(({ at }) => at)
-      this.#silentChecks = 0
+      this.#unansweredChecks = 0
       const rivalAge = Math.max(...active.map(({ age = Infinity }) => age))
       return { state: "Waiting", reason: active[0]!.reason, rivalAge }
     }
@@ -66,11 +66,13 @@ export class Rivals {
       const isFirst = rivals.every((rival) => rankOf(this.#self) < rankOf(rival))
       return { state: isFirst ? "Checking" : "Waiting", reason: rivals[0]!.reason }
     }
-    const silent = [...answers].find(([at, { _tag }]) =>
+    const unanswered = [...answers].find(([at, { _tag }]) =>
       _tag === "Silent" && (this.known.includes(at) || mustAnswer(at))
     )
-    if (silent === undefined || ++this.#silentChecks > maxSilentChecks) return undefined
-    return { state: "Checking", reason: `the node at ${silent[0]} does not answer, and may grant leases` }
+    if (unanswered === undefined) return undefined
+    this.#unansweredChecks++
+    if (this.#unansweredChecks > maxUnansweredChecks) return undefined
+    return { state: "Checking", reason: `the node at ${unanswered[0]} does not answer, and may grant leases` }
   }
 
   #rivalOf(at: Address, answer: Answer) {

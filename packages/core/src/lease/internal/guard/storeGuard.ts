@@ -7,7 +7,7 @@
  * ```text
  * starting node                              seed or member
  *   publishes (store A, Checking)
- *   inquire                            ->
+ *   queryNodeInfo                            ->
  *                                      <-    claim (store A, Active)
  *   publishes (store A, Active), and takes leases
  * ```
@@ -22,8 +22,8 @@ import * as Clock from "effect/Clock"
 import * as Effect from "effect/Effect"
 import * as Latch from "effect/Latch"
 import type { Address } from "../../../Address.ts"
+import { askInWaves, shuffled } from "../../../internal/hedgedRequests.ts"
 import { monotonicMillis } from "../../../internal/monotonicTime.ts"
-import { shuffled, survey } from "../../../internal/survey.ts"
 import { Lifecycle } from "../../../lifecycle/Lifecycle.ts"
 import { type Answer, Kernel, noAnswer } from "../../../node/kernel.ts"
 import { Readiness } from "../../../node/Readiness.ts"
@@ -43,7 +43,7 @@ const maxInterval = 1000
  * durations if that is longer. Later it only logs a warning, so that one misconfigured process cannot stop a running
  * cluster.
  */
-const probation = 60_000
+const yieldWindow = 60_000
 
 /** Maximum number of members that one check asks, and of seed addresses. */
 const maxAddresses = 256
@@ -51,11 +51,11 @@ const maxAddresses = 256
 const wrongLeases = { kind: "WrongLeases", severity: "Error" } as const
 
 /** Asks the known rivals, the members and the seeds for their claims, and then the rivals that these claims name. */
-const askAround = Effect.fnUntraced(function*(rivals: ReadonlyArray<Address>) {
+const collectClaims = Effect.fnUntraced(function*(rivals: ReadonlyArray<Address>) {
   const node = yield* Kernel
   const answers = new Map<Address, Answer>()
   const ask = (address: Address) =>
-    node.inquire(address).pipe(
+    node.queryNodeInfo(address).pipe(
       Effect.timeout(answerTimeout),
       Effect.orElseSucceed(() => noAnswer),
       Effect.tap((answer) => Effect.sync(() => answers.set(address, answer)))
@@ -63,7 +63,7 @@ const askAround = Effect.fnUntraced(function*(rivals: ReadonlyArray<Address>) {
   const askAll = (addresses: ReadonlyArray<Address>) => {
     const others = [...new Set(addresses)].filter((address) => address !== node.address && !answers.has(address))
     // Stop at the first active node, because that node has already made this check itself.
-    return survey(others, ask, isActive)
+    return askInWaves(others, ask, isActive)
   }
   const hasActive = () => [...answers.values()].some(isActive)
   const members = Effect.suspend(() => shuffled(node.members)).pipe(
@@ -84,9 +84,9 @@ const askAround = Effect.fnUntraced(function*(rivals: ReadonlyArray<Address>) {
 const findObstacle = Effect.fnUntraced(function*(rivals: Rivals) {
   const node = yield* Kernel
   const hadJoined = (yield* Lifecycle).hasJoined()
-  const { answers, hadMembers, hasActive } = yield* askAround(rivals.known)
+  const { answers, hadMembers, hasActive } = yield* collectClaims(rivals.known)
   const mustAnswer = (address: Address) => !hasActive && node.members.hasAddress(address)
-  const obstacle = rivals.judge(answers, mustAnswer)
+  const obstacle = rivals.evaluate(answers, mustAnswer)
   if (obstacle !== undefined || hasActive || hadJoined) return obstacle
   // This node has not joined yet. If the answers show that there is a cluster to join, wait for the join.
   const isOutside = [...answers.values()].some((answer) =>
@@ -99,16 +99,20 @@ const findObstacle = Effect.fnUntraced(function*(rivals: Rivals) {
 const awaitRival = Effect.fnUntraced(function*(rivals: Rivals, age: () => number, duration: number) {
   const node = yield* Kernel
   let hasRival = false
-  const diagnosis = { ...wrongLeases, remedy: "Stop one of the two groups of nodes", lasts: () => hasRival }
-  yield* Effect.addFinalizer(() => Effect.sync(() => hasRival = false))
+  const diagnosis = { ...wrongLeases, remedy: "Stop one of the two groups of nodes", isActive: () => hasRival }
+  yield* Effect.addFinalizer(() =>
+    Effect.sync(() => {
+      hasRival = false
+    })
+  )
   while (true) {
-    yield* Effect.sleep(Math.min(probation, Math.max(duration / 6, age() / 3)))
+    yield* Effect.sleep(Math.min(yieldWindow, Math.max(duration / 6, age() / 3)))
     // Read this node's age before the rivals report theirs. If two nodes have the same age, each then sees the other as
     // at least as old. So both yield, instead of neither.
     const ownAge = age()
-    const isYoung = ownAge < Math.max(probation, 2 * duration)
-    const { answers } = yield* askAround(rivals.known)
-    const obstacle = rivals.judge(answers, () => false)
+    const isYoung = ownAge < Math.max(yieldWindow, 2 * duration)
+    const { answers } = yield* collectClaims(rivals.known)
+    const obstacle = rivals.evaluate(answers, () => false)
     hasRival = obstacle?.rivalAge !== undefined
     if (obstacle?.rivalAge === undefined) continue
     if (isYoung && ownAge <= obstacle.rivalAge) return obstacle
@@ -136,7 +140,7 @@ export const guard = Effect.fnUntraced(function*(client: StoreClient, duration: 
       const rival = state === "Waiting" ? rivals.known[0] : undefined
       claim = () => ({ source, address, state, ...rival && { rival } })
     }
-    const beActive = Effect.gen(function*() {
+    const becomeActive = Effect.gen(function*() {
       const since = monotonicMillis(clock)
       const age = () => Math.floor(monotonicMillis(clock) - since)
       claim = () => ({ source, address, state: "Active", age: age() })
@@ -153,7 +157,7 @@ export const guard = Effect.fnUntraced(function*(client: StoreClient, duration: 
         publish("Checking")
         continue
       }
-      const obstacle = found ?? (yield* beActive)
+      const obstacle = found ?? (yield* becomeActive)
       yield* passed.close
       publish(obstacle.state)
       yield* condition.missing(obstacle.reason)
@@ -164,7 +168,7 @@ export const guard = Effect.fnUntraced(function*(client: StoreClient, duration: 
           {
             ...wrongLeases,
             remedy: "Give all nodes the same lease store",
-            lasts: () => !passed.isOpen()
+            isActive: () => !passed.isOpen()
           }
         )
       }

@@ -45,10 +45,10 @@ interface Checkout {
   server?: string
   /**
    * - `Usable`: the connection returns to the pool after this use.
-   * - `Spoiled`: the connection still runs statements, but is evicted after this use.
+   * - `Invalidated`: the connection still runs statements, but is evicted after this use.
    * - `Lost`: the connection leads to a former server. It refuses further statements, and is also evicted.
    */
-  state: "Usable" | "Spoiled" | "Lost"
+  state: "Usable" | "Invalidated" | "Lost"
 }
 
 /** A statement that was sent, and has no answer yet. `abort` makes it fail with a `ConnectionError`. */
@@ -59,10 +59,10 @@ interface Pending {
 }
 
 /** How long the driver gets to cancel a statement before its connection closes, in milliseconds. */
-const cancelTime = 250
+const cancelTimeout = 250
 
 /** For this many milliseconds after a failover, the former server does not count as the primary. */
-const formerTime = 30_000
+const failoverWindow = 30_000
 
 /**
  * Asks a server for its start time, and whether it is read-only. The start time serves as the id of the server, so a
@@ -88,9 +88,9 @@ export const isPool = (sql: Client): Effect.Effect<boolean> =>
  * Wraps the pool of a client. Until the scope closes, background fibers inspect the pool and abort the statements that
  * wait for a former server.
  *
- * @param patience the timeout for a trivial statement, in milliseconds
+ * @param probeTimeout the timeout for a trivial statement, in milliseconds
  */
-export const make = Effect.fnUntraced(function*(sql: Client, patience: number) {
+export const make = Effect.fnUntraced(function*(sql: Client, probeTimeout: number) {
   const clock = yield* Clock.Clock
   const now = () => monotonicMillis(clock)
   const checkouts = new WeakMap<Connection, Checkout>()
@@ -103,16 +103,16 @@ export const make = Effect.fnUntraced(function*(sql: Client, patience: number) {
   let formerServer: string | undefined
   let changedAt = -Infinity
   /** Whether a time is before the end of the 30 s that follow the last failover. It is false if there was none. */
-  const followsFailover = (time: number) => time < changedAt + formerTime
+  const followsFailover = (time: number) => time < changedAt + failoverWindow
 
   const noteFailure = (checkout: Checkout, error: SqlError) => {
     if (error.reason._tag === "ConnectionError") needsInspection = true
-    // After a read-only error, evict the connection, but at most one per `patience`. A database can be read-only for
-    // hours, and each statement would otherwise open a new connection.
-    if (!isReadOnly(error) || now() - readOnlyAt < patience) return
+    // After a read-only error, evict the connection, but at most one per `probeTimeout`. A database can be read-only
+    // for hours, and each statement would otherwise open a new connection.
+    if (!isReadOnly(error) || now() - readOnlyAt < probeTimeout) return
     readOnlyAt = now()
     needsInspection = true
-    spoil(checkout)
+    invalidate(checkout)
   }
 
   /**
@@ -123,7 +123,10 @@ export const make = Effect.fnUntraced(function*(sql: Client, patience: number) {
     Effect.uninterruptibleMask(Effect.fnUntraced(function*(restore) {
       if (checkout.state === "Lost") return yield* lost
       const result = Deferred.makeUnsafe<A, SqlError>()
-      const entry = { checkout, sentAt: now(), abort: () => void Deferred.doneUnsafe(result, lost) }
+      const abort = () => {
+        Deferred.doneUnsafe(result, lost)
+      }
+      const entry = { checkout, sentAt: now(), abort }
       pending.add(entry)
       const fiber = yield* statement.pipe(
         Effect.tapError((error) => Effect.sync(() => noteFailure(checkout, error))),
@@ -135,7 +138,7 @@ export const make = Effect.fnUntraced(function*(sql: Client, patience: number) {
       })
       return yield* Effect.onInterrupt(restore(Deferred.await(result)), () =>
         Effect.sync(() => {
-          spoil(checkout)
+          invalidate(checkout)
           fiber.interruptUnsafe()
         }))
     }))
@@ -146,7 +149,7 @@ export const make = Effect.fnUntraced(function*(sql: Client, patience: number) {
    */
   const discard = Effect.fnUntraced(function*(connection: Connection) {
     const begin = yield* Effect.forkDetach(connection.executeValuesUnprepared("BEGIN", []), { startImmediately: true })
-    const answer = yield* Effect.timeoutOption(Fiber.await(begin), cancelTime)
+    const answer = yield* Effect.timeoutOption(Fiber.await(begin), cancelTimeout)
     if (answer._tag === "None") needsInspection = true
   })
 
@@ -194,7 +197,8 @@ export const make = Effect.fnUntraced(function*(sql: Client, patience: number) {
       changedAt = now()
       needsInspection = true
     }
-    server = checkout.server = String(found)
+    server = String(found)
+    checkout.server = server
     return true
   })
 
@@ -209,17 +213,21 @@ export const make = Effect.fnUntraced(function*(sql: Client, patience: number) {
 
   /** Takes one connection, and evicts it unless it leads to the primary and answers in time. */
   const probe = Effect.gen(function*() {
-    const connection = yield* Effect.timeout(connect, patience)
-    if (!(yield* Effect.timeout(identify(connection), patience))) spoil(checkouts.get(connection)!)
+    const connection = yield* Effect.timeout(connect, probeTimeout)
+    const isPrimary = yield* Effect.timeout(identify(connection), probeTimeout)
+    if (!isPrimary) invalidate(checkouts.get(connection)!)
   }).pipe(Effect.scoped, Effect.ignore)
 
   /**
    * Evicts one idle connection if the pool is full. A full pool opens no new connection, so it would never reach a new
    * primary.
    */
-  const makeRoom = Effect.gen(function*() {
+  const evictOneIfFull = Effect.gen(function*() {
     const { idle, max, used } = yield* statsOf(sql)
-    if (idle > 0 && idle + used >= max) spoil(checkouts.get(yield* Effect.timeout(connect, patience))!)
+    if (idle > 0 && idle + used >= max) {
+      const connection = yield* Effect.timeout(connect, probeTimeout)
+      invalidate(checkouts.get(connection)!)
+    }
   }).pipe(Effect.scoped, Effect.ignore)
 
   /**
@@ -227,7 +235,7 @@ export const make = Effect.fnUntraced(function*(sql: Client, patience: number) {
    * time, because each connection that does not answer would otherwise cost a caller its whole timeout.
    */
   const inspect = Effect.gen(function*() {
-    if (overdue().length > 0) yield* makeRoom
+    if (overdue().length > 0) yield* evictOneIfFull
     else if (!needsInspection) return
     needsInspection = false
     const startedAt = now()
@@ -236,10 +244,10 @@ export const make = Effect.fnUntraced(function*(sql: Client, patience: number) {
     yield* Effect.replicateEffect(probe, count, { concurrency: count, discard: true })
     // Pause before the next inspection, unless `needsInspection` was set again in the meantime. That happens if a
     // connection has not answered, or if a probe has found a new server.
-    if (!needsInspection) yield* Effect.sleep(startedAt + patience - now())
+    if (!needsInspection) yield* Effect.sleep(startedAt + probeTimeout - now())
   })
 
-  const overdue = () => [...pending].filter(({ sentAt }) => now() - sentAt > patience)
+  const overdue = () => [...pending].filter(({ sentAt }) => now() - sentAt > probeTimeout)
 
   /**
    * Aborts the overdue statements that may wait for a former server. Without a failover, a slow statement is left
@@ -254,7 +262,12 @@ export const make = Effect.fnUntraced(function*(sql: Client, patience: number) {
   })
 
   for (const task of [inspect, abortLost]) {
-    yield* task.pipe(Effect.delay(patience / 4), Effect.forever, Effect.withTracerEnabled(false), Effect.forkScoped)
+    yield* task.pipe(
+      Effect.delay(probeTimeout / 4),
+      Effect.forever,
+      Effect.withTracerEnabled(false),
+      Effect.forkScoped
+    )
   }
 
   const stateOf = (connection: Connection) => checkouts.get(connection)?.state
@@ -263,6 +276,6 @@ export const make = Effect.fnUntraced(function*(sql: Client, patience: number) {
 })
 
 /** Marks a connection for eviction at the end of its current use. */
-const spoil = (checkout: Checkout) => {
-  if (checkout.state === "Usable") checkout.state = "Spoiled"
+const invalidate = (checkout: Checkout) => {
+  if (checkout.state === "Usable") checkout.state = "Invalidated"
 }

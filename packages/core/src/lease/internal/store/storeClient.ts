@@ -58,7 +58,7 @@ const timesOf = (duration: number) => ({
    */
   timeout: duration / 2,
   /** The shortest timeout for a renewal that follows a failed one. It leaves time for a third attempt. */
-  lastChance: duration / 6,
+  minRetryTimeout: duration / 6,
   /** How long a caller waits for a round. It is long, because each conflict costs several calls of a slow store. */
   round: 10 * duration,
   /**
@@ -74,7 +74,7 @@ const storeFailure = {
   kind: "LeaseStoreFails",
   severity: "Error",
   remedy: "Check the store and the permissions of this node. A slow store needs a longer lease duration",
-  patience: 2000
+  gracePeriod: 2000
 } as const
 
 export interface Settings {
@@ -111,7 +111,7 @@ export const make = Effect.fnUntraced(function*(
   const renewalTimeout = () => {
     const left = leases.timeLeft
     const isUrgent = hasRenewalFailed && left > 0 && left < times.timeout
-    return isUrgent ? Math.min(Math.max(times.lastChance, 2 * latency), times.timeout) : times.timeout
+    return isUrgent ? Math.min(Math.max(times.minRetryTimeout, 2 * latency), times.timeout) : times.timeout
   }
   const session = yield* StoreSession.make(withDeadline(store, renewalTimeout), leases, timing)
   let latest: { readonly table: LeaseTable; readonly at: number } | undefined
@@ -130,7 +130,7 @@ export const make = Effect.fnUntraced(function*(
   const warn = (error: LeaseError<LeaseStoreFailed>) =>
     Effect.sync(() => {
       warnAbout("lease store", error.message)
-      node.raise(error.message, storeFailure)
+      node.reportProblem(error.message, storeFailure)
     })
 
   // ---------------------------------------------------------------------------

@@ -27,7 +27,7 @@ import type { Sender } from "../../../node/Protocol.ts"
 import * as MembershipMetrics from "../../metrics.ts"
 import { BaseMachine, type MembershipMachine, type NodeOptions } from "../baseMachine.ts"
 import { ownAddress, type SeedQuery } from "../joining/joining.ts"
-import type { Kept } from "../membershipState.ts"
+import type { SavedState } from "../membershipState.ts"
 import { type Alive, maxMemberUpdates, type MemberUpdate } from "../messages.ts"
 import { membershipTraffic, type Message } from "../protocol.ts"
 import { type Entry, keyOf } from "../table/memberTable.ts"
@@ -70,10 +70,10 @@ export class BusMachine extends BaseMachine {
     settings: BusSettings,
     options: NodeOptions,
     onQuorum: () => void,
-    kept: Kept | undefined
+    saved: SavedState | undefined
   ) {
     const pauseTolerance = Math.max(tickOf(settings), settings.nodeTimeout / retriesPerTimeout)
-    super(context, settings, { ...options, votes: settings.votes, pauseTolerance }, kept)
+    super(context, settings, { ...options, votes: settings.votes, pauseTolerance }, saved)
     this.#settings = settings
     this.#onQuorum = onQuorum
     this.#startedAt = context.now
@@ -112,7 +112,7 @@ export class BusMachine extends BaseMachine {
   }
 
   /** Called when the set of voters, or their reachability from this node, may have changed. */
-  override onDoubt(): void {
+  override onReachabilityChange(): void {
     this.#voters = undefined
     if (this.#isQuorumTold) return
     this.#isQuorumTold = true
@@ -172,7 +172,7 @@ export class BusMachine extends BaseMachine {
   // ---------------------------------------------------------------------------
 
   spread(entry: Entry, update: MemberUpdate): void {
-    this.onDoubt()
+    this.onReachabilityChange()
     if (entry === this.state.self) this.#bus.broadcast(update)
     else if (!entry.isGone) this.#pinging.renew(entry)
   }
@@ -189,7 +189,7 @@ export class BusMachine extends BaseMachine {
 
   override onForgotten(entry: Entry): void {
     super.onForgotten(entry)
-    this.onDoubt()
+    this.onReachabilityChange()
   }
 
   override probe(entry: Entry): void {
@@ -198,7 +198,7 @@ export class BusMachine extends BaseMachine {
   }
 
   /** Pings a member. If the member does not answer within `nodeTimeout`, it becomes PFAIL. */
-  protected override examine(entry: Entry): void {
+  protected override probeOnDemand(entry: Entry): void {
     this.probe(entry)
     // A failed probe is normally reported when the member becomes PFAIL. If the member is PFAIL already, that does not
     // happen again, so report the failure after a fixed time.
@@ -308,9 +308,9 @@ export class BusMachine extends BaseMachine {
     this.rules.receive(sender, "gossip")
     if (entry === self) return entry
     const isCurrent = !entry.isGone && sender.incarnation === entry.state.incarnation
-    const isBehind = entry.isGone || sender.incarnation < entry.state.incarnation ||
-      isCurrent && !isSameProfile(fromUpdate(sender).profile!, entry.state.profile!)
-    if (isBehind) this.#bus.sendState(entry, from)
+    const hasOtherProfile = isCurrent && !isSameProfile(fromUpdate(sender).profile!, entry.state.profile!)
+    const isSenderOutdated = entry.isGone || sender.incarnation < entry.state.incarnation || hasOtherProfile
+    if (isSenderOutdated) this.#bus.sendState(entry, from)
     return isCurrent ? entry : undefined
   }
 
@@ -335,7 +335,8 @@ export class BusMachine extends BaseMachine {
    */
   #askForVoters(): void {
     const { now } = this.state
-    if (!this.joining.isIsolated || this.#openMeets > 0 || now - this.#askedAt < this.#settings.nodeTimeout) return
+    const hasAskedRecently = now - this.#askedAt < this.#settings.nodeTimeout
+    if (!this.joining.isIsolated || this.#openMeets > 0 || hasAskedRecently) return
     const [peer] = this.state.choosePeers(1)
     if (peer === undefined) return
     this.#askedAt = now
@@ -351,7 +352,7 @@ export class BusMachine extends BaseMachine {
     if (this.state.phase !== "running") return undefined
     return {
       ...this.#pong(0, undefined),
-      members: this.#updatesAndDoubts(),
+      members: this.#updatesAndLocalSuspicions(),
       ...this.rules.clock.refusal(self.incarnation)
     }
   }
@@ -360,16 +361,12 @@ export class BusMachine extends BaseMachine {
     const { context, joining, rules, state } = this
     this.#openMeets--
     // Recalculate the quorum. It has the status `Lost` until another node has answered, so this answer can change it.
-    this.onDoubt()
-    const problem = response === undefined
-      ? failure
-      : response._tag !== "BusPong"
-      ? `answered with ${response._tag}`
-      : response.members === undefined
-      ? "answered without a list of members"
-      : keyOf(response.self) === state.self.key
-      ? ownAddress
-      : undefined
+    this.onReachabilityChange()
+    let problem: string | undefined
+    if (response === undefined) problem = failure
+    else if (response._tag !== "BusPong") problem = `answered with ${response._tag}`
+    else if (response.members === undefined) problem = "answered without a list of members"
+    else if (keyOf(response.self) === state.self.key) problem = ownAddress
     if (problem === ownAddress) return joining.answeredByItself(to, query)
     if (problem !== undefined || response?._tag !== "BusPong") {
       context.count(MembershipMetrics.syncs, { reason: "failed" })
@@ -402,18 +399,19 @@ export class BusMachine extends BaseMachine {
    */
   #receiveTable(updates: ReadonlyArray<MemberUpdate>, isJoining: boolean): void {
     const { rules, state: { self, table } } = this
-    const doubted = new Set<string>()
-    for (const update of updates) if (update._tag === "Suspect") doubted.add(keyOf(update))
+    const suspects = new Set<string>()
+    for (const update of updates) if (update._tag === "Suspect") suspects.add(keyOf(update))
     for (const update of updates) {
       if (update._tag === "Suspect") continue
       const key = keyOf(update)
       const known = table.get(key)
-      const isDoubted = update._tag === "Alive" && known === undefined && doubted.has(key)
-      const isIgnored = known !== self && (update._tag === "Dead" && known?.isGone === false || isDoubted && !isJoining)
+      const isUnknownSuspect = update._tag === "Alive" && known === undefined && suspects.has(key)
+      const isDeathOfLiveMember = update._tag === "Dead" && known?.isGone === false
+      const isIgnored = known !== self && (isDeathOfLiveMember || (isUnknownSuspect && !isJoining))
       if (isIgnored) continue
       rules.receive(update, "sync")
-      const entry = isDoubted ? table.get(key) : undefined
-      if (entry !== undefined) rules.setDoubt(entry, true)
+      const entry = isUnknownSuspect ? table.get(key) : undefined
+      if (entry !== undefined) rules.setLocalSuspicion(entry, true)
     }
   }
 
@@ -429,11 +427,11 @@ export class BusMachine extends BaseMachine {
    * Returns the member table for another node. A `Suspect` in this list stands for a member that does not answer this
    * node.
    */
-  #updatesAndDoubts(): Array<MemberUpdate> {
+  #updatesAndLocalSuspicions(): Array<MemberUpdate> {
     const updates = this.updates()
     let left = updates.reduce((left, update) => left - sizeOf(update), this.#room)
-    for (const { isDoubted, state: { address, id, incarnation } } of this.state.table.live) {
-      if (!isDoubted) continue
+    for (const { isLocallySuspected, state: { address, id, incarnation } } of this.state.table.live) {
+      if (!isLocallySuspected) continue
       const update = { _tag: "Suspect", id, address, incarnation, from: this.context.id } as const
       left -= sizeOf(update)
       if (left < 0 || updates.length === maxMemberUpdates) break
@@ -453,5 +451,5 @@ export const makeProtocol = (
   name: "ClusterBus",
   messages: BusMessage,
   probes: ["BusPing"],
-  make: (context, kept) => new BusMachine(context, settings, options, onQuorum, kept)
+  make: (context, saved) => new BusMachine(context, settings, options, onQuorum, saved)
 })

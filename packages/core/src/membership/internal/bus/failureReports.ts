@@ -42,7 +42,10 @@ export class FailureReports {
     const { settings, state: { context, now } } = this.#bus
     if (!votes(by.state) || subject === by) return
     let reports = this.#reports.get(subject)
-    if (reports === undefined) this.#reports.set(subject, reports = new Map())
+    if (reports === undefined) {
+      reports = new Map()
+      this.#reports.set(subject, reports)
+    }
     if (!reports.delete(by)) {
       if (this.#count >= reportsPerMember * settings.maxMembers) return context.drop("ReportsFull")
       this.#count++

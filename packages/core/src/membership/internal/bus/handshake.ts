@@ -103,7 +103,7 @@ export class Handshakes {
   }
 
   /** Returns the candidates that the member `to` has reported, and that have not answered within `nodeTimeout`. */
-  *silent(to: Entry): Iterable<Section> {
+  *unansweredCandidates(to: Entry): Iterable<Section> {
     const { settings: { nodeTimeout }, state: { now, table } } = this.#bus
     for (const [key, { address, id, incarnation, reporters, since }] of this.#candidates) {
       if (now - since > nodeTimeout && reporters.has(to) && !table.get(key)) yield { id, address, incarnation }

@@ -6,7 +6,7 @@
 import { fieldId } from "effect/encoding/SchemaBinary"
 import * as Schema from "effect/Schema"
 import { Address } from "../../../Address.ts"
-import { Incarnation, NodeId, refusingClock, Uint32 } from "../../../internal/fields.ts"
+import { ClockOnRefusal, Incarnation, NodeId, Uint32 } from "../../../internal/fields.ts"
 import { admissionMessages } from "../joining/admissionMessages.ts"
 import { Alive, Dead, Left, maxMemberUpdates, MemberUpdate } from "../messages.ts"
 
@@ -59,7 +59,7 @@ export const BusPong = Schema.TaggedStruct("BusPong", {
   uptime: Uint32.pipe(fieldId(4)),
   /** The other members, only in the answer to a MEET. A `Suspect` stands for a member that does not answer the sender. */
   members: Schema.optionalKey(Schema.Array(MemberUpdate).check(Schema.isMaxLength(maxMemberUpdates))).pipe(fieldId(5)),
-  clock: refusingClock.pipe(fieldId(6))
+  clock: ClockOnRefusal.pipe(fieldId(6))
 })
 
 /** FAIL: tells a node that a member is dead, because a majority of the voters cannot reach that member. */

@@ -149,7 +149,7 @@ export class Pinging {
     peer.uptime = 0
     this.pfails.delete(entry)
     // publish no event here, because the update already causes one
-    entry.isDoubted = false
+    entry.isLocallySuspected = false
   }
 
   // ---------------------------------------------------------------------------
@@ -226,7 +226,7 @@ export class Pinging {
     this.pfails.add(entry)
     context.count(MembershipMetrics.probes, { result: "failed" })
     context.count(MembershipMetrics.suspicions, { outcome: "started" })
-    rules.setDoubt(entry, true)
+    rules.setLocalSuspicion(entry, true)
     this.#actions.onPfail(entry)
   }
 

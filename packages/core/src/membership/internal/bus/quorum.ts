@@ -25,10 +25,10 @@ export const quorumOf = (table: MemberTable, minVoters: number): QuorumState => 
   for (const { state } of table.dead) {
     if (votes(state)) isReachable.set(state.id, false)
   }
-  for (const { isDoubted, state } of table.live) {
+  for (const { isLocallySuspected, state } of table.live) {
     // If the live member does not vote, its name does not count, even if a dead process with that name was a voter.
     if (!votes(state)) isReachable.delete(state.id)
-    else if (!isDoubted || !isReachable.has(state.id)) isReachable.set(state.id, !isDoubted)
+    else if (!isLocallySuspected || !isReachable.has(state.id)) isReachable.set(state.id, !isLocallySuspected)
   }
   let reachable = 0
   for (const isCounted of isReachable.values()) if (isCounted) reachable++

@@ -118,7 +118,7 @@ export class Sections {
       const { address, id, incarnation } = entry.state
       if (entry !== to) yield { id, address, incarnation }
     }
-    yield* this.#handshakes.silent(to)
+    yield* this.#handshakes.unansweredCandidates(to)
   }
 
   #sectionOf(entry: Entry): Section {
@@ -136,7 +136,7 @@ export class Sections {
   #receive(section: Section, by: Entry): void {
     const { rules, state: { self, table } } = this.#bus
     // ignore incarnations that are too far in the future: other nodes would refuse a FAIL with such an incarnation
-    if (rules.clock.refuses(section)) return
+    if (rules.clock.rejectIfAhead(section)) return
     const entry = table.get(keyOf(section))
     if (entry === self || entry === by) return
     const isPfail = section.pong === undefined

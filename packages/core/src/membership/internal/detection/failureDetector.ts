@@ -7,7 +7,7 @@ import type { Entry } from "../table/memberTable.ts"
  * Finds members that have failed. The membership protocol does everything else: joining, spreading updates, comparing
  * tables, handling suspicions and removing members.
  *
- * The detector reports its results to a {@link Verdicts}.
+ * The detector reports its results to a {@link DetectorListener}.
  */
 export interface FailureDetector {
   /** Called when the node joins a cluster, for the first time or again after it had left. */
@@ -22,17 +22,17 @@ export interface FailureDetector {
   readonly onGone: (entry: Entry) => void
   /** Called when a member was removed from the table. */
   readonly onForgotten: (entry: Entry) => void
-  /** Finds out whether a suspected member responds. Reports `responds`, `isHeard` or `isSilent` to the `Verdicts`. */
+  /** Finds out whether a suspected member responds. Calls the listener's `onAnswer`, `onHeartbeat` or `onNoAnswer`. */
   readonly check: (entry: Entry) => void
   /** Whether {@link FailureDetector.check} sends messages to each suspect. */
   readonly isCheckCostly: boolean
-  /** Probes a member directly, and reports `responds` if the member answers. */
+  /** Probes a member directly, and calls `onAnswer` if the member answers. */
   readonly probe: (entry: Entry) => void
   /**
-   * Probes a member at the request of the application. Reports `responds` if the member answers. If not, reports
-   * `suspect` and `isSilent`.
+   * Probes a member at the request of the application. Calls `onAnswer` if the member answers. If not, calls
+   * `suspect` and `onNoAnswer`.
    */
-  readonly examine: (entry: Entry) => void
+  readonly probeOnDemand: (entry: Entry) => void
   /** Time that a member has to answer {@link FailureDetector.probe}, in milliseconds. */
   readonly probeTime: number
   readonly receive: (from: Address, message: Message) => void
@@ -54,11 +54,8 @@ export interface FailureDetector {
   readonly localHealth: number | undefined
 }
 
-/**
- * The callbacks through which a failure detector reports its results. All of them are commands, even those with a name
- * like `isSilent`.
- */
-export interface Verdicts {
+/** The callbacks through which a failure detector reports its results. */
+export interface DetectorListener {
   /**
    * Reports that a member has failed in the given incarnation. The node tells all members about this suspicion, and the
    * member can refute it.
@@ -68,22 +65,22 @@ export interface Verdicts {
    * Reports that the port of a member refuses connections. The node suspects the member, and tells other members
    * immediately.
    */
-  readonly refuses: (entry: Entry) => void
+  readonly onPortRefused: (entry: Entry) => void
   /**
    * Reports that a member whose port refuses connections has not answered the probes either. The node declares the
    * member dead without waiting for the suspicion timeout.
    */
-  readonly hasEnded: (entry: Entry) => void
+  readonly onProcessEnded: (entry: Entry) => void
   /** Reports that a member has answered this node. */
-  readonly responds: (entry: Entry) => void
+  readonly onAnswer: (entry: Entry) => void
   /**
    * Reports that new heartbeats from a member still arrive through other nodes. The member is then not declared dead.
-   * This is weaker evidence than `responds`, because such heartbeats do not show which process now has the member's
+   * This is weaker evidence than `onAnswer`, because such heartbeats do not show which process now has the member's
    * name and address.
    */
-  readonly isHeard: (entry: Entry) => void
+  readonly onHeartbeat: (entry: Entry) => void
   /** Reports that a member has not answered this node, either directly or through other nodes. */
-  readonly isSilent: (entry: Entry) => void
+  readonly onNoAnswer: (entry: Entry) => void
   /**
    * Compares the hash of a peer's table with the hash of this node's table. A detector sends the hash of its own table
    * to a random member about once per second.

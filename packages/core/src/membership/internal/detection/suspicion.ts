@@ -68,7 +68,7 @@ interface Suspicion {
   /** The time at which this node checks the suspect. Infinity after the check has begun. */
   checkAt: number
   /** Whether this node has checked the suspect, and got no answer. */
-  isSilent: boolean
+  hasFailedCheck: boolean
   /** Whether this node has sent the single ping that replaces a check. */
   hasPinged: boolean
   /** From this time on, the single ping counts as unanswered. Infinity if this node is not waiting for its answer. */
@@ -92,7 +92,7 @@ export class Suspicions {
   /** The time of the last message from any peer. */
   heardAt = -Infinity
 
-  /** @param detector checks suspects. Its results must go to {@link responds} and {@link silent} */
+  /** @param detector checks suspects. Its results must go to {@link onAnswer} and {@link onNoAnswer} */
   constructor(state: MembershipState, rules: UpdateRules, settings: SuspicionSettings, detector: FailureDetector) {
     this.#state = state
     this.rules = rules
@@ -128,7 +128,7 @@ export class Suspicions {
       // Check at a random time between a quarter and a half of the minimum timeout, so that not all nodes check the
       // suspect at the same moment.
       checkAt: now + min * (1 + context.random.nextDoubleUnsafe()) / 4,
-      isSilent: false,
+      hasFailedCheck: false,
       hasPinged: false,
       pingFailsAt: Infinity,
       isReported: false,
@@ -177,13 +177,15 @@ export class Suspicions {
    * the suspicion lasts longer than its deadline. In this extra time, another node that has run a full check can report
    * the death.
    */
-  #expiresAt({ deadline, isReported, isSilent, pingFailsAt }: Suspicion): number {
-    const awaitsReport = pingFailsAt < Infinity && !isReported && !isSilent
+  #expiresAt({ deadline, isReported, hasFailedCheck, pingFailsAt }: Suspicion): number {
+    const awaitsReport = pingFailsAt < Infinity && !isReported && !hasFailedCheck
     return awaitsReport ? deadline + 2 * this.#spreadTime : deadline
   }
 
   #setTimer(entry: Entry, suspicion: Suspicion): void {
-    const timer = suspicion.timer = ++this.#timers
+    this.#timers++
+    const timer = this.#timers
+    suspicion.timer = timer
     const at = Math.min(this.#expiresAt(suspicion), suspicion.checkAt)
     this.#state.context.setTimer(Math.max(0, at - this.#state.now), () => this.expire(entry, timer))
   }
@@ -198,10 +200,10 @@ export class Suspicions {
       return
     }
     if (now >= this.#expiresAt(suspicion)) this.#postponeIfIsolated(suspicion)
-    if (now >= this.#expiresAt(suspicion)) return this.condemn(entry)
+    if (now >= this.#expiresAt(suspicion)) return this.markExpired(entry)
     if (now >= suspicion.checkAt) {
       suspicion.checkAt = Infinity
-      if (!suspicion.isSilent) this.#checkOrPing(entry, suspicion)
+      if (!suspicion.hasFailedCheck) this.#checkOrPing(entry, suspicion)
     }
     this.#setTimer(entry, suspicion)
   }
@@ -243,23 +245,23 @@ export class Suspicions {
     const suspicion = this.#suspicions.get(entry)
     if (suspicion === undefined) return
     suspicion.isReported = true
-    this.condemn(entry)
+    this.markExpired(entry)
   }
 
   /** Marks the suspicion as expired. The suspect is declared dead, unless it answers this node. */
-  condemn(entry: Entry): void {
+  markExpired(entry: Entry): void {
     const suspicion = this.#suspicions.get(entry)
     if (suspicion === undefined) return
-    if (suspicion.isSilent) return this.#declareDead(entry, suspicion)
+    if (suspicion.hasFailedCheck) return this.#declareDead(entry, suspicion)
     suspicion.isExpired = true
-    if (suspicion.isReported && this.isSilent(entry)) this.silent(entry)
+    if (suspicion.isReported && this.isUnresponsive(entry)) this.onNoAnswer(entry)
     else this.#detector.check(entry)
   }
 
   #declareDead(entry: Entry, suspicion: Suspicion): void {
     if (this.#isTransferring(entry, suspicion)) {
       suspicion.isExpired = true
-      return this.responds(entry)
+      return this.onAnswer(entry)
     }
     this.#suspicions.delete(entry)
     this.#state.context.count(MembershipMetrics.suspicions, { outcome: "confirmed" })
@@ -276,17 +278,17 @@ export class Suspicions {
   }
 
   /** Returns whether a member is suspected, has not answered this node, and is not transferring data to it. */
-  isSilent(entry: Entry): boolean {
+  isUnresponsive(entry: Entry): boolean {
     const suspicion = this.#suspicions.get(entry)
     if (suspicion === undefined || this.#isTransferring(entry, suspicion)) return false
-    return suspicion.isSilent || this.#state.now >= suspicion.pingFailsAt
+    return suspicion.hasFailedCheck || this.#state.now >= suspicion.pingFailsAt
   }
 
   /** Called when a member has not answered this node. */
-  silent(entry: Entry): void {
+  onNoAnswer(entry: Entry): void {
     const suspicion = this.#suspicions.get(entry)
     if (suspicion === undefined) return
-    suspicion.isSilent = true
+    suspicion.hasFailedCheck = true
     suspicion.pingFailsAt = Infinity
     if (suspicion.isExpired) this.#declareDead(entry, suspicion)
     else if (suspicion.hasPinged) this.#setTimer(entry, suspicion)
@@ -296,10 +298,10 @@ export class Suspicions {
    * Called when a member has answered this node. If the suspicion timeout has already expired, the member gets more
    * time, because it may not have received the suspicion yet.
    */
-  responds(entry: Entry): void {
+  onAnswer(entry: Entry): void {
     const suspicion = this.#suspicions.get(entry)
     if (suspicion === undefined) return
-    suspicion.isSilent = false
+    suspicion.hasFailedCheck = false
     suspicion.pingFailsAt = Infinity
     if (!suspicion.isExpired) return
     suspicion.isExpired = false

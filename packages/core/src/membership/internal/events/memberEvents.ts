@@ -33,7 +33,8 @@ export const eventsOf = (
   // The name has passed from a live member to a gone member that has reserved it. Users have never seen the new owner,
   // so they only get an event that says that the member with this name is gone.
   if (after === undefined && before !== undefined && isLive(before)) {
-    return [gone(entry.isGone && entry.member || { ...before, status: "Dead" })]
+    const departed = entry.isGone ? entry.member : undefined
+    return [gone(departed ?? { ...before, status: "Dead" })]
   }
   // users do not see a new member before its own `Alive` has arrived
   if (after === undefined || after === before) return events

@@ -68,9 +68,10 @@ export class MembersStatus {
     if (_tag === "Updated") return
     if (_tag === "Reaped" || _tag === "Left") this.#lost.delete(id)
     const wasLive = members.get(id) !== undefined
+    if (_tag === "Reaped") return
     // Do not record the departure of a member that this node has never seen alive. A joining node also learns of
     // members that have departed long ago.
-    if (_tag === "Reaped" || !wasLive && !isLive(member) && !this.#departed.has(id)) return
+    if (!wasLive && !isLive(member) && !this.#departed.has(id)) return
     status.recordUnsafe({ kind: _tag, node: id, message: `${id} at ${address} ${verbs[_tag]}` })
     if (_tag === "Joined" && !wasLive) this.#joined(member)
     if (_tag === "Suspected") this.#suspectedAt.set(id, this.#now())

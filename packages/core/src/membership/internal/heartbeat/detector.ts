@@ -21,7 +21,7 @@ import { fnv1a, mix } from "../../../internal/hash.ts"
 import type { DirectoryProtocol } from "../../../node/directory.ts"
 import * as MembershipMetrics from "../../metrics.ts"
 import type { MembershipMachine, NodeOptions } from "../baseMachine.ts"
-import type { FailureDetector, Verdicts } from "../detection/failureDetector.ts"
+import type { DetectorListener, FailureDetector } from "../detection/failureDetector.ts"
 import { DetectorMachine } from "../detectorMachine.ts"
 import type { MembershipState } from "../membershipState.ts"
 import { membershipTraffic, type Message } from "../protocol.ts"
@@ -53,8 +53,8 @@ import {
  */
 const lastHeartbeat = 0x8000_0000
 
-/** Number of rounds within which a member must answer a probe sent by `examine`. */
-const examinationRounds = 2
+/** Number of rounds within which a member must answer a probe sent by `probeOnDemand`. */
+const onDemandProbeRounds = 2
 
 /** The heartbeats of a member. */
 interface Peer extends Digest {
@@ -74,7 +74,7 @@ export class AccrualDetector implements FailureDetector {
   readonly localHealth = undefined
   readonly #state: MembershipState
   readonly #settings: HeartbeatSettings
-  readonly #verdicts: Verdicts
+  readonly #listener: DetectorListener
   readonly #peers = new Map<Entry, Peer>()
   readonly #byFingerprint = new Map<number, Peer>()
   readonly #fingerprint: number
@@ -84,15 +84,15 @@ export class AccrualDetector implements FailureDetector {
   #nonce: number | undefined
   /** Total time for which this process was paused, in milliseconds. The node received no messages in that time. */
   #paused = 0
-  /** Maps each member that `examine` is probing to the nonce of the request. */
-  readonly #examined = new Map<Entry, number>()
+  /** Maps each member that `probeOnDemand` is probing to the nonce of the request. */
+  readonly #onDemandProbes = new Map<Entry, number>()
   /** The time at which the computer of this node last woke up from a long sleep. */
   #awakeSince = -Infinity
 
-  constructor(state: MembershipState, settings: HeartbeatSettings, verdicts: Verdicts) {
+  constructor(state: MembershipState, settings: HeartbeatSettings, listener: DetectorListener) {
     this.#state = state
     this.#settings = settings
-    this.#verdicts = verdicts
+    this.#listener = listener
     this.#fingerprint = fingerprintOf(state.self)
     this.#generation = state.self.state.incarnation
   }
@@ -156,7 +156,7 @@ export class AccrualDetector implements FailureDetector {
   }
 
   onForgotten(entry: Entry): void {
-    this.#examined.delete(entry)
+    this.#onDemandProbes.delete(entry)
     const peer = this.#peers.get(entry)
     if (peer === undefined) return
     this.#peers.delete(entry)
@@ -167,20 +167,21 @@ export class AccrualDetector implements FailureDetector {
   check(entry: Entry): void {
     const peer = this.#peers.get(entry)
     if (peer === undefined || entry.isGone) return
-    if (this.#isLate(peer)) this.#verdicts.isSilent(entry)
-    else if (!this.#state.isUnconfirmed(entry)) this.#verdicts.isHeard(entry)
+    if (this.#isLate(peer)) this.#listener.onNoAnswer(entry)
+    else if (!this.#state.isUnconfirmed(entry)) this.#listener.onHeartbeat(entry)
     else this.probe(entry)
   }
 
   /** Probes a member by sending it a heartbeat request over a connection. */
   probe(entry: Entry): void {
-    const examination = this.#examined.get(entry)
+    const onDemandNonce = this.#onDemandProbes.get(entry)
     this.#state.context.request(entry.state.address, this.#request(), (response) => {
       if (response?._tag !== "HeartbeatResponse") return
       this.#merge(response.digests)
-      // Ignore the answer if `examine` has started a newer probe since this request was sent, because the member may
-      // have crashed in between.
-      if (!this.#examined.has(entry) || this.#examined.get(entry) === examination) this.#onAnswer(entry, response)
+      // Ignore the answer if `probeOnDemand` has started a newer probe since this request was sent, because the member
+      // may have crashed in between.
+      const isCurrent = !this.#onDemandProbes.has(entry) || this.#onDemandProbes.get(entry) === onDemandNonce
+      if (isCurrent) this.#onAnswer(entry, response)
     })
   }
 
@@ -191,8 +192,8 @@ export class AccrualDetector implements FailureDetector {
   #onAnswer(entry: Entry, { digests }: typeof HeartbeatResponse.Type): void {
     const [responder] = unpackDigests(digests) ?? []
     if (responder?.fingerprint !== fingerprintOf(entry)) return
-    this.#examined.delete(entry)
-    this.#verdicts.responds(entry)
+    this.#onDemandProbes.delete(entry)
+    this.#listener.onAnswer(entry)
   }
 
   /**
@@ -200,22 +201,22 @@ export class AccrualDetector implements FailureDetector {
    * member if no answer arrives. The suspect is declared dead only if no new heartbeats arrive through other members
    * either.
    */
-  examine(entry: Entry): void {
-    if (this.#examined.has(entry)) return
+  probeOnDemand(entry: Entry): void {
+    if (this.#onDemandProbes.has(entry)) return
     const request = this.#request()
     const { incarnation } = entry.state
-    this.#examined.set(entry, request.nonce)
+    this.#onDemandProbes.set(entry, request.nonce)
     this.#state.context.send(entry.state.address, request, entry.state.id)
     this.probe(entry)
-    this.#state.context.setTimer(examinationRounds * this.#settings.gossipInterval, () => {
-      if (this.#examined.get(entry) !== request.nonce) return
-      this.#examined.delete(entry)
+    this.#state.context.setTimer(onDemandProbeRounds * this.#settings.gossipInterval, () => {
+      if (this.#onDemandProbes.get(entry) !== request.nonce) return
+      this.#onDemandProbes.delete(entry)
       if (entry.isGone || this.#state.phase !== "running") return
       // Probe again if the member has announced a new incarnation since the requests were sent.
-      if (entry.state.incarnation !== incarnation) return this.examine(entry)
+      if (entry.state.incarnation !== incarnation) return this.probeOnDemand(entry)
       this.#state.context.count(MembershipMetrics.probes, { result: "failed" })
-      this.#verdicts.suspect(entry, incarnation)
-      this.#verdicts.isSilent(entry)
+      this.#listener.suspect(entry, incarnation)
+      this.#listener.onNoAnswer(entry)
     })
   }
 
@@ -272,8 +273,8 @@ export class AccrualDetector implements FailureDetector {
       const peer = this.#peers.get(entry)
       if (peer === undefined || entry.state.status !== "Alive" || !this.#isLate(peer)) continue
       this.#state.context.count(MembershipMetrics.probes, { result: "failed" })
-      this.#verdicts.suspect(entry, entry.state.incarnation)
-      this.#verdicts.isSilent(entry)
+      this.#listener.suspect(entry, entry.state.incarnation)
+      this.#listener.onNoAnswer(entry)
     }
   }
 
@@ -317,7 +318,7 @@ export class AccrualDetector implements FailureDetector {
         const { context, table } = this.#state
         const isMember = table.liveAt(from) !== undefined
         context.send(from, this.#respond(message, isMember, context.maxDatagramSize))
-        return this.#verdicts.compareTables(from, message.table)
+        return this.#listener.compareTables(from, message.table)
       }
       case "HeartbeatResponse":
         return this.#onResponse(from, message)
@@ -351,12 +352,14 @@ export class AccrualDetector implements FailureDetector {
   #onResponse(from: Address, response: typeof HeartbeatResponse.Type): void {
     const { context, table } = this.#state
     const sender = table.liveAt(from)
-    if (sender !== undefined && this.#examined.get(sender) === response.nonce) return this.#onAnswer(sender, response)
+    if (sender !== undefined && this.#onDemandProbes.get(sender) === response.nonce) {
+      return this.#onAnswer(sender, response)
+    }
     if (response.nonce !== this.#nonce) return context.drop("LateAck")
     this.#nonce = undefined
     context.count(MembershipMetrics.probes, { result: "direct" })
     this.#merge(response.digests)
-    this.#verdicts.compareTables(from, response.table, sender)
+    this.#listener.compareTables(from, response.table, sender)
   }
 
   /** Merges the digests of another node, and returns the digests in which this node is ahead. */
@@ -384,9 +387,9 @@ export class AccrualDetector implements FailureDetector {
     peer.generation = generation
     peer.heartbeat = heartbeat
     peer.window.add(this.#clock, prior)
-    if (entry.state.status === "Suspect") this.#verdicts.isHeard(entry)
-    const isMissing = entry.isDoubted || this.#state.isUnconfirmed(entry)
-    if (isMissing && this.#isNews(entry)) this.#verdicts.responds(entry)
+    if (entry.state.status === "Suspect") this.#listener.onHeartbeat(entry)
+    const isMissing = entry.isLocallySuspected || this.#state.isUnconfirmed(entry)
+    if (isMissing && this.#isNews(entry)) this.#listener.onAnswer(entry)
   }
 
   /**
@@ -395,7 +398,7 @@ export class AccrualDetector implements FailureDetector {
    * the member went missing is no proof, because the last heartbeats from before a crash still spread for some time.
    */
   #isNews(entry: Entry): boolean {
-    const missingSince = Math.max(this.#awakeSince, entry.isDoubted ? entry.doubtedAt : -Infinity)
+    const missingSince = Math.max(this.#awakeSince, entry.isLocallySuspected ? entry.locallySuspectedAt : -Infinity)
     return this.#state.now - missingSince > spreadRounds(this.#state.clusterSize) * this.#settings.gossipInterval
   }
 
@@ -420,12 +423,12 @@ export const makeProtocol = (
   name: "Heartbeat",
   messages: HeartbeatMessage,
   probes: ["HeartbeatRequest"],
-  make: (context, kept) =>
+  make: (context, saved) =>
     new DetectorMachine(
       context,
       gossipSettings(settings),
       options,
-      (state, verdicts) => new AccrualDetector(state, settings, verdicts),
-      kept
+      (state, listener) => new AccrualDetector(state, settings, listener),
+      saved
     )
 })

@@ -44,13 +44,13 @@ export class JoinAndLeave {
     const state = this.#state
     // After a restart, emit no events for members that subscribers already know. The `Membership` service publishes the
     // differences.
-    state.isQuiet = known !== undefined
+    state.isRestoring = known !== undefined
     for (const update of known ?? []) this.#rules.receive(update, "sync")
     this.#forgetting.startReaping()
     const { incarnation } = state.self.state
     if (state.phase === "left") this.#rules.refutation.announceLeave(incarnation)
     else this.#rules.refutation.announceAlive(incarnation)
-    state.isQuiet = false
+    state.isRestoring = false
     if (state.phase !== "left") this.#participate(false)
   }
 
@@ -94,7 +94,8 @@ export class JoinAndLeave {
    */
   completeLeaveIfSent(): void {
     const state = this.#state
-    if (state.phase !== "leaving" || state.clusterSize > 0 && !this.#steps.hasSentLeave()) return
+    if (state.phase !== "leaving") return
+    if (state.clusterSize > 0 && !this.#steps.hasSentLeave()) return
     state.phase = "left"
     this.#completeLeave()
   }

@@ -73,7 +73,7 @@ const aloneTolerance = 5000
 const maxFormerPeers = 8
 
 /** Maximum number of dead members that a node looks for at the same time. */
-const maxSought = 32
+const maxReconnectTargets = 32
 
 export class Joining {
   /** Whether this node has no seeds, or is one of its own seeds. */
@@ -237,7 +237,7 @@ export class Joining {
    * should not set timers.
    */
   #nextSearch(): number {
-    const isSampling = this.#sample !== undefined && this.#sample.entries.length === maxSought
+    const isSampling = this.#sample !== undefined && this.#sample.entries.length === maxReconnectTargets
     if (this.#missing.size > 0 || isSampling || this.#state.clusterSize === 1) return this.#tick
     return Math.max(this.#tick, this.#seeds.nextLookup - this.#state.now)
   }
@@ -289,18 +289,18 @@ export class Joining {
   }
 
   /**
-   * Returns the dead members that this node tries to reach. If there are more than `maxSought`, half of the result are
-   * those that died last, and the other half is a random sample that changes over time. Otherwise the many members that
-   * crashed long ago would take the attempts away from the seeds and from the other side of a partition.
+   * Returns the dead members that this node tries to reach. If there are more than `maxReconnectTargets`, half of the
+   * result are those that died last, and the other half is a random sample that changes over time. Otherwise the many
+   * members that crashed long ago would take the attempts away from the seeds and from the other side of a partition.
    */
   #sought(): Iterable<Entry> {
     const { now, settings, table } = this.#state
     if (this.#sample !== undefined && now >= this.#sample.until) this.#sample = undefined
-    if (table.dead.size <= maxSought) return table.dead
+    if (table.dead.size <= maxReconnectTargets) return table.dead
     if (this.#sample === undefined) {
       const dead = [...table.dead].filter(({ state }) => table.liveAt(state.address) === undefined)
-      const latest = dead.sort((a, b) => b.changedAt - a.changedAt).splice(0, maxSought / 2)
-      const entries = [...this.#state.shuffle(dead).slice(0, maxSought / 2), ...latest.reverse()]
+      const latest = dead.sort((a, b) => b.changedAt - a.changedAt).splice(0, maxReconnectTargets / 2)
+      const entries = [...this.#state.shuffle(dead).slice(0, maxReconnectTargets / 2), ...latest.reverse()]
       this.#sample = { entries, until: now + settings.reconnectInterval }
     }
     return this.#sample.entries

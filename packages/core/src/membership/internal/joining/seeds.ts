@@ -8,7 +8,7 @@ import { type Address, isNumeric } from "../../../Address.ts"
 import { discoverySeed, maxAddresses } from "../../seedNames.ts"
 
 /** A node forgets an address when no lookup has returned it for this many times `reconnectInterval`. */
-const intervalsKept = 5
+const retentionIntervals = 5
 
 /** The results of the lookups of one host name. */
 interface Name {
@@ -121,10 +121,10 @@ export class Seeds {
     }
     // The `Discovery` service returns all addresses each time, unlike a name service. So an address that it no longer
     // lists is dropped immediately.
-    const timeKept = seed === discoverySeed && addresses.length > 0 ? 1 : intervalsKept * this.#interval
+    const retention = seed === discoverySeed && addresses.length > 0 ? 1 : retentionIntervals * this.#interval
     // the first addresses in the map are those that lookups have not returned for the longest time
     for (const [address, at] of name.addresses) {
-      if (name.addresses.size <= maxAddresses && now - at < timeKept) break
+      if (name.addresses.size <= maxAddresses && now - at < retention) break
       name.addresses.delete(address)
       this.#advertised.delete(address)
     }

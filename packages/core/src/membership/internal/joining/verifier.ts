@@ -96,7 +96,8 @@ export class Verifier {
     if ((this.#batches.get(to)?.size ?? 0) + size > context.maxDatagramSize) this.#send(to)
     let batch = this.#batches.get(to)
     if (batch === undefined) {
-      this.#batches.set(to, batch = { askedAt: now, members: [], onKnown: [], size: overhead })
+      batch = { askedAt: now, members: [], onKnown: [], size: overhead }
+      this.#batches.set(to, batch)
       context.setTimer(0, () => this.#send(to))
     }
     batch.size += size

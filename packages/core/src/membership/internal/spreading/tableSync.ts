@@ -128,7 +128,8 @@ export class TableSync {
     }
     this.#differsSince ??= state.now
     const isSpreading = state.now - this.#differsSince < spreadTime(this.#settings, state.clusterSize)
-    if (!isLost && isSpreading || !this.#takeCredit()) return
+    if (!isLost && isSpreading) return
+    if (!this.#takeCredit()) return
     this.#differsSince = state.now
     this.#request("divergence", from, isLost ? this.#neededBy() : undefined)
   }
@@ -224,13 +225,10 @@ export class TableSync {
     failure: string
   ): void {
     const { gossip, joining, rules, state: { context }, state } = this.#parts
-    const problem = response === undefined
-      ? failure
-      : response._tag !== "SyncResponse"
-      ? `answered with ${response._tag}`
-      : response.id === context.id && response.address === context.address
-      ? ownAddress
-      : undefined
+    let problem: string | undefined
+    if (response === undefined) problem = failure
+    else if (response._tag !== "SyncResponse") problem = `answered with ${response._tag}`
+    else if (response.id === context.id && response.address === context.address) problem = ownAddress
     if (problem === ownAddress) return joining.answeredByItself(to, query)
     if (problem !== undefined || response?._tag !== "SyncResponse") {
       context.count(MembershipMetrics.syncs, { reason: "failed" })

@@ -64,13 +64,13 @@ export class TransmitQueue {
   #select(budget: number, urgent: Entry | undefined): Array<Entry> {
     const taken = urgent !== undefined && urgent.bytes.length <= budget ? [urgent] : []
     let room = budget - (taken[0]?.bytes.length ?? 0)
-    let misfits = 0
+    let skippedAsTooLarge = 0
     search: for (const entries of this.#byTransmits) {
       for (const entry of entries) {
         if (entry === urgent) continue
         if (entry.bytes.length > room) {
           // give up once several updates have failed to fit, because most updates have a similar size
-          if (++misfits > 8) break search
+          if (++skippedAsTooLarge > 8) break search
           continue
         }
         room -= entry.bytes.length

@@ -25,7 +25,7 @@ export interface GossipSettings {
 const maxForwarded = 300
 
 /** In each round, at most about this many nodes tell a dead member of its death, however large the cluster is. */
-const maxInformers = 16
+const maxDeathNotifiers = 16
 
 /**
  * Returns the time until all members know an update, in milliseconds. This is the number of rounds that gossip needs
@@ -159,7 +159,7 @@ export class UpdateGossip {
       if (!isRecent) this.#recentlyDead.delete(entry)
     }
     if (this.#recentlyDead.size === 0) return undefined
-    const choices = Math.max(this.#recentlyDead.size, Math.floor(this.#state.clusterSize / maxInformers))
+    const choices = Math.max(this.#recentlyDead.size, Math.floor(this.#state.clusterSize / maxDeathNotifiers))
     return [...this.#recentlyDead][this.#state.draw(choices)]
   }
 }

@@ -2,16 +2,15 @@
 import type { Address } from "../../../Address.ts"
 import type { DirectoryProtocol } from "../../../node/directory.ts"
 import type { MembershipMachine, NodeOptions } from "../baseMachine.ts"
-import type { FailureDetector, Verdicts } from "../detection/failureDetector.ts"
+import type { DetectorListener, FailureDetector } from "../detection/failureDetector.ts"
 import { DetectorMachine } from "../detectorMachine.ts"
 import type { MembershipState } from "../membershipState.ts"
 import { membershipTraffic, type Message } from "../protocol.ts"
 import type { Entry } from "../table/memberTable.ts"
-import { IndirectProbes } from "./indirectProbes.ts"
 import { LocalHealth } from "./localHealth.ts"
 import { Message as SwimMessage } from "./messages.ts"
 import * as probeCodec from "./probeCodec.ts"
-import { Probing } from "./probing.ts"
+import { IndirectProbes, Probing } from "./probing.ts"
 import { RefusalProbes } from "./refusalProbes.ts"
 import type { SwimSettings } from "./settings.ts"
 import { Watching } from "./watching.ts"
@@ -25,15 +24,15 @@ export class SwimDetector implements FailureDetector {
   readonly #refusalProbes: RefusalProbes
   readonly #watching: Watching | undefined
 
-  constructor(state: MembershipState, settings: SwimSettings, verdicts: Verdicts) {
+  constructor(state: MembershipState, settings: SwimSettings, listener: DetectorListener) {
     this.#state = state
     this.#health = new LocalHealth(settings.localHealthMax)
-    this.#probing = new Probing(state, settings, verdicts, this.#health)
-    this.#indirectProbes = new IndirectProbes(state, settings, verdicts)
+    this.#probing = new Probing(state, settings, listener, this.#health)
+    this.#indirectProbes = new IndirectProbes(state, settings, listener)
     this.#refusalProbes = new RefusalProbes(
       state,
       settings,
-      verdicts,
+      listener,
       this.#health,
       (target, nonce) => this.#probing.probeIndirectly(target, nonce)
     )
@@ -44,7 +43,7 @@ export class SwimDetector implements FailureDetector {
         // Start the fast probe only if the member is not suspected, and has answered its last probe in time and in a
         // datagram. Only then are missing acks a second piece of evidence besides the refusal. Otherwise the member may
         // have been frozen already, or may be reachable only over connections.
-        const isNew = entry.state.status === "Alive" && this.#probing.isPrompt(entry) === true
+        const isNew = entry.state.status === "Alive" && this.#probing.hasAnsweredInTime(entry) === true
         if (isNew) this.#refusalProbes.witness(entry)
       }
     })
@@ -66,7 +65,7 @@ export class SwimDetector implements FailureDetector {
   receive(from: Address, message: Message): void {
     switch (message._tag) {
       case "Ping":
-        return this.#indirectProbes.onPing(from, message)
+        return this.#probing.onPing(from, message)
       case "PingRequest":
         return this.#indirectProbes.onPingRequest(from, message)
       case "Ack": {
@@ -81,7 +80,7 @@ export class SwimDetector implements FailureDetector {
   }
 
   respond(_from: Address, message: Message): Message | undefined {
-    return message._tag === "Ping" ? this.#indirectProbes.ackOf(message) : undefined
+    return message._tag === "Ping" ? this.#probing.ackOf(message) : undefined
   }
 
   check(entry: Entry): void {
@@ -91,15 +90,15 @@ export class SwimDetector implements FailureDetector {
   onRefusal(entry: Entry): void {
     // Skip the fast probe if the member has answered its last probe late, or only over a connection. Such a member gets
     // the normal check during its suspicion timeout.
-    if (this.#probing.isPrompt(entry) !== false) this.#refusalProbes.follow(entry)
+    if (this.#probing.hasAnsweredInTime(entry) !== false) this.#refusalProbes.follow(entry)
   }
 
   probe(entry: Entry): void {
     this.#probing.check(entry)
   }
 
-  examine(entry: Entry): void {
-    this.#probing.examine(entry)
+  probeOnDemand(entry: Entry): void {
+    this.#probing.probeOnDemand(entry)
   }
 
   get probeTime(): number {
@@ -146,13 +145,13 @@ export const makeProtocol = (
     messages: SwimMessage,
     fastCodec: probeCodec,
     probes: ["Ping"],
-    make: (context, kept) =>
+    make: (context, saved) =>
       new DetectorMachine(
         context,
         { ...settings, pauseTolerance },
         options,
-        (state, verdicts) => new SwimDetector(state, settings, verdicts),
-        kept
+        (state, listener) => new SwimDetector(state, settings, listener),
+        saved
       )
   }
 }

@@ -14,24 +14,60 @@
  * The relays are other members (SWIM §3.1). Together with the `PingRequest`, the node also sends a ping over a
  * connection, which this file calls a "stream".
  *
+ * Every node plays all three roles. {@link Probing} sends the pings and ping-reqs of this node, and answers pings as
+ * the target. {@link IndirectProbes} handles ping-reqs as the relay.
+ *
  * Members are probed in random order, each once per round (§4.3). A member that does not answer is suspected (§4.2). A
  * node that probably has a problem itself has bad local health, and gives members more time to answer (Lifeguard
  * §IV-A).
  *
  * There are two kinds of probes besides the periodic one. A "check" is an immediate probe, for example of a suspect,
- * and does not start a suspicion if it fails. An "examination" is a check that the application has requested, and does
- * start one.
+ * and does not start a suspicion if it fails. An "on-demand probe" is a check that the application has requested, and
+ * does start one.
  */
 import type { Address } from "../../../Address.ts"
 import type { Timer } from "../../../node/Protocol.ts"
 import * as MembershipMetrics from "../../metrics.ts"
-import type { Verdicts } from "../detection/failureDetector.ts"
+import type { DetectorListener } from "../detection/failureDetector.ts"
 import type { MembershipState } from "../membershipState.ts"
-import type { Entry } from "../table/memberTable.ts"
-import { pingOf, sendPing } from "./indirectProbes.ts"
+import { type Entry, keyOf } from "../table/memberTable.ts"
 import type { LocalHealth } from "./localHealth.ts"
-import type { Ack, Nack } from "./messages.ts"
+import type { Ack, Nack, Ping, PingRequest } from "./messages.ts"
 import type { SwimSettings } from "./settings.ts"
+
+// -----------------------------------------------------------------------------
+// pings
+// -----------------------------------------------------------------------------
+
+const hashedKeyOf = (entry: Entry): string => entry.keyHash.toString(36)
+
+/**
+ * Returns a ping for a member. Normally its `target` is the member's name. If the table has this name at several
+ * addresses, `target` is a hash of the name and the address instead. Otherwise a new process that has the same name and
+ * listens on the same socket would answer for the old member, which would then never be declared dead.
+ */
+export const pingOf = ({ table }: MembershipState, entry: Entry, nonce: number): typeof Ping.Type => ({
+  _tag: "Ping",
+  nonce,
+  target: table.named(entry.state.id).length > 1 ? hashedKeyOf(entry) : entry.state.id,
+  table: table.hash
+})
+
+/**
+ * Sends a ping. If the member is suspected, the same datagram tells it about the suspicion, so that it can refute
+ * immediately (Lifeguard's buddy system).
+ */
+export const sendPing = (state: MembershipState, settings: SwimSettings, entry: Entry, nonce: number): void => {
+  const { context } = state
+  const { state: { address, id, incarnation, status }, suspectedBy = context.id } = entry
+  context.send(address, pingOf(state, entry, nonce), id)
+  if (status !== "Suspect" || !settings.buddySystem) return
+  context.send(address, { _tag: "Suspect", id, address, incarnation, from: suspectedBy }, id)
+}
+
+// -----------------------------------------------------------------------------
+// answering pings, and this node's own probes
+// -----------------------------------------------------------------------------
 
 /** Maximum number of open probes over connections. A stream to a dead member stays open until it times out. */
 const maxStreams = 8
@@ -58,7 +94,7 @@ interface Probe {
   /** True if {@link Probing.check} has started this probe, and false for the periodic probe. */
   readonly isCheck: boolean
   /** Whether a failed check makes this node suspect the target. */
-  isExamination: boolean
+  isOnDemand: boolean
   /** The time at which this node asks other members to probe the target. */
   askAt: number
   askTimer: Timer | undefined
@@ -71,10 +107,11 @@ interface Probe {
   isAckedByStream: boolean
 }
 
+/** Answers the pings of other nodes, and runs this node's own probes. */
 export class Probing {
   readonly #state: MembershipState
   readonly #settings: SwimSettings
-  readonly #verdicts: Verdicts
+  readonly #listener: DetectorListener
   readonly #health: LocalHealth
   /** The members of this round, in the order in which they are probed. */
   #round: Array<Entry> = []
@@ -88,17 +125,37 @@ export class Probing {
   readonly #relays = new Map<Entry, Entry>()
   /** The peer that last forwarded an ack from any member. */
   #lastRelay: Entry | undefined
-  /** Whether each member is "prompt": it has answered its last probe within `probeTimeout`, and in a datagram. */
-  readonly #prompt = new WeakMap<Entry, boolean>()
+  /** For each member, whether it has answered its last probe within `probeTimeout`, and in a datagram. */
+  readonly #answeredInTime = new WeakMap<Entry, boolean>()
   #periodEndsAt = Infinity
   /** Open probes over connections. */
   readonly #streams = new Set<Probe>()
 
-  constructor(state: MembershipState, settings: SwimSettings, verdicts: Verdicts, health: LocalHealth) {
+  constructor(state: MembershipState, settings: SwimSettings, listener: DetectorListener, health: LocalHealth) {
     this.#state = state
     this.#settings = settings
-    this.#verdicts = verdicts
+    this.#listener = listener
     this.#health = health
+  }
+
+  // ---------------------------------------------------------------------------
+  // answering pings
+  // ---------------------------------------------------------------------------
+
+  /** Answers a ping with an ack. A ping over a stream does not come here: it gets the result of `ackOf`. */
+  onPing(from: Address, ping: typeof Ping.Type): void {
+    const ack = this.ackOf(ping)
+    if (ack === undefined) return
+    this.#state.context.send(from, ack)
+    this.#listener.compareTables(from, ping.table)
+  }
+
+  /** Returns the answer to a ping. Returns undefined if the ping is for another node that had this address before. */
+  ackOf({ nonce, target }: typeof Ping.Type): typeof Ack.Type | undefined {
+    const { context, self, table } = this.#state
+    if (target === context.id || target === hashedKeyOf(self)) return { _tag: "Ack", nonce, table: table.hash }
+    context.drop("Misdirected")
+    return undefined
   }
 
   // ---------------------------------------------------------------------------
@@ -134,7 +191,7 @@ export class Probing {
     const { probeInterval } = this.#settings
     const left = this.#current === undefined || this.#current.isAcked ? 0 : this.#current.deadline - this.#state.now
     if (left > 0) return this.#setPeriodTimer(Math.min(left, probeInterval))
-    this.#judge()
+    this.#evaluatePeriodicProbe()
     const target = this.#nextTarget()
     if (target !== undefined) this.#current = this.#begin(target, false, probeInterval)
     this.#setPeriodTimer(probeInterval)
@@ -181,7 +238,7 @@ export class Probing {
       target,
       incarnation: target.state.incarnation,
       isCheck,
-      isExamination: false,
+      isOnDemand: false,
       askAt: now + probeTimeout,
       askTimer: undefined,
       deadline: now + this.#health.scale(duration),
@@ -220,7 +277,7 @@ export class Probing {
    * time.
    */
   #askOthers(probe: Probe): void {
-    this.#prompt.set(probe.target, false)
+    this.#answeredInTime.set(probe.target, false)
     probe.asked = this.probeIndirectly(probe.target, probe.nonce)
     this.#probeOverStream(probe)
   }
@@ -256,7 +313,7 @@ export class Probing {
 
   #probeOverStream(probe: Probe): void {
     if (!this.#settings.streamProbe || this.#streams.size >= maxStreams) return
-    const isReserved = probe.isCheck && !probe.isExamination
+    const isReserved = probe.isCheck && !probe.isOnDemand
     if (isReserved && [...this.#streams].filter(({ isCheck }) => isCheck).length >= maxCheckStreams) return
     this.#streams.add(probe)
     const { nonce, target, target: { state: { address } } } = probe
@@ -265,7 +322,7 @@ export class Probing {
       if (response?._tag !== "Ack" || response.nonce !== nonce) return
       probe.isAckedByStream = true
       if (response.table !== undefined && this.#isOpen(probe)) {
-        this.#verdicts.compareTables(address, response.table, target)
+        this.#listener.compareTables(address, response.table, target)
       }
     })
   }
@@ -287,9 +344,12 @@ export class Probing {
     // Remember the relay that has forwarded the ack. Only a forwarded ack has no hash of the member table.
     const relay = table === undefined ? members.liveAt(from) : undefined
     if (relay === undefined) this.#relays.delete(target)
-    else this.#relays.set(target, this.#lastRelay = relay)
-    if (table !== undefined) this.#verdicts.compareTables(target.state.address, table, target)
-    this.#verdicts.responds(target)
+    else {
+      this.#lastRelay = relay
+      this.#relays.set(target, relay)
+    }
+    if (table !== undefined) this.#listener.compareTables(target.state.address, table, target)
+    this.#listener.onAnswer(target)
     return true
   }
 
@@ -304,13 +364,13 @@ export class Probing {
    * Returns whether a member has answered its last probe in time and in a datagram. Only then is it a sign of a new
    * failure if the member stops answering datagrams. Returns `undefined` before the first probe.
    */
-  isPrompt(target: Entry): boolean | undefined {
-    return this.#prompt.get(target)
+  hasAnsweredInTime(target: Entry): boolean | undefined {
+    return this.#answeredInTime.get(target)
   }
 
   /**
-   * Sends one datagram to a member, so that `isPrompt` has a recent result. In a large cluster, the next periodic probe
-   * of the member can be minutes away.
+   * Sends one datagram to a member, so that `hasAnsweredInTime` has a recent result. In a large cluster, the next
+   * periodic probe of the member can be minutes away.
    */
   tryDatagram(target: Entry): void {
     const dueAt = this.#state.now + this.#settings.probeTimeout
@@ -319,7 +379,7 @@ export class Probing {
 
   #recordAnswer(target: Entry, dueAt: number): void {
     const { context, now } = this.#state
-    this.#prompt.set(target, now < dueAt && !context.isOverConnection())
+    this.#answeredInTime.set(target, now < dueAt && !context.isOverConnection())
   }
 
   // ---------------------------------------------------------------------------
@@ -351,11 +411,11 @@ export class Probing {
    * Probes a member immediately, and suspects it if it does not answer. The timeout is the same as for a periodic
    * probe, so that this probe does not cause more false suspicions.
    */
-  examine(target: Entry): void {
+  probeOnDemand(target: Entry): void {
     this.check(target)
     const probe = this.#checks.get(target)
-    if (probe === undefined || probe.isExamination) return
-    probe.isExamination = true
+    if (probe === undefined || probe.isOnDemand) return
+    probe.isOnDemand = true
     probe.deadline = Math.max(probe.deadline, this.#state.now + this.#health.scale(this.#settings.probeInterval))
   }
 
@@ -366,13 +426,13 @@ export class Probing {
       if (probe.deadline > this.#state.now) return this.#setCheckTimer(probe)
       this.#checks.delete(target)
       if (this.#state.phase !== "running" || target.isGone) return
-      if (probe.isAckedByStream) return this.#verdicts.responds(target)
+      if (probe.isAckedByStream) return this.#listener.onAnswer(target)
       this.#state.context.count(MembershipMetrics.probes, { result: "failed" })
       // ignore the failure if the member has announced a new incarnation since the check began
       if (target.state.incarnation === probe.incarnation) {
-        if (probe.isExamination && !this.#isUnreachable(target)) this.#verdicts.suspect(target, probe.incarnation)
-        this.#verdicts.isSilent(target)
-      } else if (probe.isExamination) this.examine(target)
+        if (probe.isOnDemand && !this.#isUnreachable(target)) this.#listener.suspect(target, probe.incarnation)
+        this.#listener.onNoAnswer(target)
+      } else if (probe.isOnDemand) this.probeOnDemand(target)
     })
   }
 
@@ -390,11 +450,11 @@ export class Probing {
   }
 
   // ---------------------------------------------------------------------------
-  // verdicts
+  // results
   // ---------------------------------------------------------------------------
 
   /** Evaluates the periodic probe at the end of its period, and suspects the target if no ack has arrived. */
-  #judge(): void {
+  #evaluatePeriodicProbe(): void {
     const { context, phase } = this.#state
     const probe = this.#current
     this.#current = undefined
@@ -403,22 +463,22 @@ export class Probing {
     if (probe.isAckedByStream) {
       this.#health.improve()
       context.count(MembershipMetrics.probes, { result: "stream" })
-      return this.#verdicts.responds(target)
+      return this.#listener.onAnswer(target)
     }
     context.count(MembershipMetrics.probes, { result: "failed" })
     if (target.isGone) return
-    this.#judgeSelf(probe)
+    this.#worsenLocalHealth(probe)
     // ignore the failure if the member has announced a new incarnation since the probe began
     if (target.state.incarnation !== incarnation || this.#isUnreachable(target)) return
-    this.#verdicts.suspect(target, incarnation)
-    this.#verdicts.isSilent(target)
+    this.#listener.suspect(target, incarnation)
+    this.#listener.onNoAnswer(target)
   }
 
   /**
    * Changes the local health after a failed probe. Each member that was asked to probe the target should have sent at
    * least a nack. If nacks are missing, the connection of this node itself may be the problem.
    */
-  #judgeSelf({ asked, nacks }: Probe): void {
+  #worsenLocalHealth({ asked, nacks }: Probe): void {
     this.#health.worsen(this.#settings.nacks && asked > 0 ? asked - nacks.size : 1)
   }
 
@@ -439,7 +499,7 @@ export class Probing {
         kind: "WrongAddress",
         severity: "Error",
         nodes: [id],
-        lasts: () => !target.isGone && context.isMissing(address)
+        isActive: () => !target.isGone && context.isMissing(address)
       }
     )
     return true
@@ -458,6 +518,82 @@ export class Probing {
       if (probe === undefined || probe.isAcked) continue
       probe.askAt = Math.max(probe.askAt, now) + Math.min(pause, probeTimeout)
       probe.deadline = Math.max(probe.deadline, now) + Math.min(pause, probeInterval)
+    }
+  }
+}
+
+// -----------------------------------------------------------------------------
+// probes for other nodes (ping-req)
+// -----------------------------------------------------------------------------
+
+/** Maximum number of simultaneous probes on behalf of other nodes. */
+const maxIndirectProbes = 1024
+
+interface IndirectProbe {
+  readonly requester: Address
+  /** The nonce that the requester has chosen. This node echoes the nonce in its ack. */
+  readonly nonce: number
+  readonly target: Entry
+  readonly expiresAt: number
+}
+
+/**
+ * Time until a nack is sent, in milliseconds. The nack must arrive before the requester decides whether the probe has
+ * failed. With memberlist's timing, the nack would arrive one round trip too late.
+ */
+const nackTimeout = ({ probeInterval, probeTimeout }: SwimSettings): number =>
+  Math.min(probeTimeout, 0.8 * (probeInterval - probeTimeout))
+
+/**
+ * Probes members for other nodes (SWIM's ping-req, §3.1). If the member does not answer, this node sends a nack to the
+ * requester. The nack shows the requester that its own connection works (Lifeguard §IV-A).
+ */
+export class IndirectProbes {
+  readonly state: MembershipState
+  readonly #settings: SwimSettings
+  readonly #listener: DetectorListener
+  /** The open probes, the oldest first. The key is the nonce of the ping that this node has sent to the member. */
+  readonly #probes = new Map<number, IndirectProbe>()
+
+  constructor(state: MembershipState, settings: SwimSettings, listener: DetectorListener) {
+    this.state = state
+    this.#settings = settings
+    this.#listener = listener
+  }
+
+  onPingRequest(from: Address, { address, nonce, target }: typeof PingRequest.Type): void {
+    const { context, now, self, table } = this.state
+    // probe only known members: otherwise an attacker could make this node send datagrams to any address
+    const entry = table.get(keyOf({ id: target, address }))
+    if (entry === undefined || entry === self) return context.drop("Misdirected")
+    this.#removeExpired()
+    if (this.#probes.size >= maxIndirectProbes) return context.drop("RelaysFull")
+    const own = this.state.nonce()
+    const expiresAt = now + this.#settings.probeInterval
+    this.#probes.set(own, { requester: from, nonce, target: entry, expiresAt })
+    sendPing(this.state, this.#settings, entry, own)
+    if (!this.#settings.nacks) return
+    this.state.context.setTimer(nackTimeout(this.#settings), () => {
+      // keep the probe, because this node still forwards an ack that arrives after the nack
+      if (this.#probes.has(own)) context.send(from, { _tag: "Nack", nonce })
+    })
+  }
+
+  /** Forwards an ack to the requester. Returns false if the ack does not belong to an indirect probe. */
+  onAck({ nonce, table }: typeof Ack.Type): boolean {
+    const probe = this.#probes.get(nonce)
+    if (probe === undefined) return false
+    this.#probes.delete(nonce)
+    // leave out the hash of the member table: the requester would mistake it for the hash of this node's table
+    this.state.context.send(probe.requester, { _tag: "Ack", nonce: probe.nonce })
+    if (table !== undefined) this.#listener.compareTables(probe.target.state.address, table, probe.target)
+    return true
+  }
+
+  #removeExpired(): void {
+    for (const [nonce, { expiresAt }] of this.#probes) {
+      if (expiresAt > this.state.now) return
+      this.#probes.delete(nonce)
     }
   }
 }

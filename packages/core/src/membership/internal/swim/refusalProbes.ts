@@ -14,11 +14,11 @@
  * An ack from the member ends the probe of the node that receives it.
  */
 import * as MembershipMetrics from "../../metrics.ts"
-import type { Verdicts } from "../detection/failureDetector.ts"
+import type { DetectorListener } from "../detection/failureDetector.ts"
 import type { MembershipState } from "../membershipState.ts"
 import type { Entry } from "../table/memberTable.ts"
-import { sendPing } from "./indirectProbes.ts"
 import type { LocalHealth } from "./localHealth.ts"
+import { sendPing } from "./probing.ts"
 import type { SwimSettings } from "./settings.ts"
 
 /**
@@ -43,7 +43,7 @@ interface Probe {
 export class RefusalProbes {
   readonly #state: MembershipState
   readonly #settings: SwimSettings
-  readonly #verdicts: Verdicts
+  readonly #listener: DetectorListener
   readonly #health: LocalHealth
   readonly #askOthers: (target: Entry, nonce: number) => void
   readonly #probes = new Map<Entry, Probe>()
@@ -56,13 +56,13 @@ export class RefusalProbes {
   constructor(
     state: MembershipState,
     settings: SwimSettings,
-    verdicts: Verdicts,
+    listener: DetectorListener,
     health: LocalHealth,
     askOthers: (target: Entry, nonce: number) => void
   ) {
     this.#state = state
     this.#settings = settings
-    this.#verdicts = verdicts
+    this.#listener = listener
     this.#health = health
     this.#askOthers = askOthers
   }
@@ -109,9 +109,9 @@ export class RefusalProbes {
     }
     if (step === steps) {
       this.#state.context.count(MembershipMetrics.probes, { result: isWitness ? "refused" : "failed" })
-      return isWitness ? this.#verdicts.hasEnded(target) : this.#verdicts.isSilent(target)
+      return isWitness ? this.#listener.onProcessEnded(target) : this.#listener.onNoAnswer(target)
     }
-    if (isWitness && step === suspicionStep) this.#verdicts.refuses(target)
+    if (isWitness && step === suspicionStep) this.#listener.onPortRefused(target)
     if (step === 0 || !isSingle) sendPing(this.#state, this.#settings, target, nonce)
     const delay = this.#health.scale(this.#settings.probeTimeout) / steps
     this.#state.context.setTimer(delay, () => this.#step(probe, step + 1))
@@ -123,7 +123,7 @@ export class RefusalProbes {
       if (probe.nonce !== nonce) continue
       if (!isAck) return true
       this.#probes.delete(probe.target)
-      this.#verdicts.responds(probe.target)
+      this.#listener.onAnswer(probe.target)
       return true
     }
     return false

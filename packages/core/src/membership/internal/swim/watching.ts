@@ -27,11 +27,11 @@ import type { SwimSettings } from "./settings.ts"
 const choiceInterval = 500
 
 /**
- * After a failed connection, the node waits before it tries again. The wait starts at `firstPause` milliseconds, and
- * doubles up to `lastPause`.
+ * After a failed connection, the node waits before it tries again. The wait starts at `minBackoff` milliseconds, and
+ * doubles up to `maxBackoff`.
  */
-const firstPause = 1000
-const lastPause = 60_000
+const minBackoff = 1000
+const maxBackoff = 60_000
 
 /**
  * Maximum number of attempts to reconnect within `probeTimeout` after the member has closed the connection. The first
@@ -46,7 +46,7 @@ interface Watch {
   closedAt: number
   /** Until this time, a refused connection counts as evidence that the process has ended. */
   evidenceUntil: number
-  pause: number
+  backoff: number
 }
 
 export interface Observer {
@@ -97,7 +97,7 @@ export class Watching {
     }
     for (const entry of chosen) {
       if (this.#watches.has(entry)) continue
-      const watch: Watch = { pending: undefined, closedAt: -Infinity, evidenceUntil: -Infinity, pause: firstPause }
+      const watch: Watch = { pending: undefined, closedAt: -Infinity, evidenceUntil: -Infinity, backoff: minBackoff }
       this.#watches.set(entry, watch)
       this.#open(entry, watch)
     }
@@ -135,12 +135,12 @@ export class Watching {
     const { probeTimeout } = this.#settings
     if (event === "Opened") {
       watch.evidenceUntil = -Infinity
-      watch.pause = firstPause
+      watch.backoff = minBackoff
       return this.#observer.onOpened(entry)
     }
-    // Reconnect immediately after a close, to see whether the port refuses. Do so at most once per `firstPause`,
+    // Reconnect immediately after a close, to see whether the port refuses. Do so at most once per `minBackoff`,
     // because a peer that closes each connection at once would otherwise cause a busy loop.
-    if (event === "Closed" && now - watch.closedAt >= firstPause) {
+    if (event === "Closed" && now - watch.closedAt >= minBackoff) {
       watch.closedAt = now
       watch.evidenceUntil = now + probeTimeout
       return this.#open(entry, watch)
@@ -150,8 +150,8 @@ export class Watching {
       this.#observer.onRefused(entry)
     }
     const isQuick = now < watch.evidenceUntil
-    const delay = isQuick ? probeTimeout / quickAttempts : watch.pause
-    if (!isQuick) watch.pause = Math.min(lastPause, 2 * watch.pause)
+    const delay = isQuick ? probeTimeout / quickAttempts : watch.backoff
+    if (!isQuick) watch.backoff = Math.min(maxBackoff, 2 * watch.backoff)
     watch.pending = context.setTimer(delay, () => this.#open(entry, watch))
   }
 }

@@ -29,7 +29,8 @@ export class ClockCheck {
 
   constructor(context: KernelContext<Message>) {
     this.#context = context
-    this.#offset = this.#presentOffset = context.wallClock - context.now
+    this.#presentOffset = context.wallClock - context.now
+    this.#offset = this.#presentOffset
   }
 
   /**
@@ -58,7 +59,7 @@ export class ClockCheck {
    * Returns whether this node must ignore an update because of its incarnation. Counts the ignored update, and logs a
    * warning for the first one.
    */
-  refuses({ address, id, incarnation }: Pick<MemberUpdate, "id" | "address" | "incarnation">): boolean {
+  rejectIfAhead({ address, id, incarnation }: Pick<MemberUpdate, "id" | "address" | "incarnation">): boolean {
     if (!this.isAhead(incarnation)) return false
     this.#context.drop("FutureIncarnation")
     if (this.#hasWarned) return true

@@ -14,7 +14,7 @@ import { updatesOf } from "./memberUpdate.ts"
 import { isMissing, type UpdateRules } from "./updateRules.ts"
 
 /** Maximum number of members that this node notifies directly when an operator removes a member. */
-const maxTold = 256
+const maxRecipients = 256
 
 /**
  * After an operator has removed a member, each node keeps sending the update about the removal for `repeatFor`
@@ -64,7 +64,7 @@ export class Forgetting {
       if (forgotten) continue
       const update: MemberUpdate = { _tag: "Left", id, address, incarnation, forgotten: true }
       this.#rules.apply(update)
-      for (const peer of this.#state.choosePeers(maxTold)) context.send(peer.state.address, update)
+      for (const peer of this.#state.choosePeers(maxRecipients)) context.send(peer.state.address, update)
     }
     return { _tag: "Forgotten" }
   }
@@ -118,7 +118,7 @@ export class Forgetting {
   remove(entry: Entry): void {
     const { table } = this.#state
     const { member, state: { address, id, status } } = entry
-    if (status === "Dead") this.recall([{ id, address }])
+    if (status === "Dead") this.addFormerMembers([{ id, address }])
     const isListed = table.ownerOf(id) === entry
     table.remove(entry)
     this.#rules.names.end(entry)
@@ -149,7 +149,7 @@ export class Forgetting {
   }
 
   /** Adds members to those that this node tries to reach. */
-  recall(members: ReadonlyArray<FormerMember>): void {
+  addFormerMembers(members: ReadonlyArray<FormerMember>): void {
     this.#former = [...this.former, ...members].slice(-maxFormer)
   }
 }

@@ -64,7 +64,7 @@ export class Entry {
   contribution = 0
   /** Whether this entry describes this node itself. The table then never removes it. */
   isPinned = false
-  #isDoubted = false
+  #isLocallySuspected = false
   #member: Member | undefined
 
   constructor(key: string, state: MemberState, now: number) {
@@ -80,19 +80,19 @@ export class Entry {
     return isGone(this.state.status)
   }
 
-  /** The last time at which `isDoubted` became true. */
-  doubtedAt = -Infinity
+  /** The last time at which `isLocallySuspected` became true. */
+  locallySuspectedAt = -Infinity
 
   /**
    * Whether the member does not answer this node, although the cluster still considers it alive (Redis: PFAIL). Users
    * see the member as `Suspect`.
    */
-  get isDoubted(): boolean {
-    return this.#isDoubted
+  get isLocallySuspected(): boolean {
+    return this.#isLocallySuspected
   }
 
-  set isDoubted(isDoubted: boolean) {
-    this.#isDoubted = isDoubted && !this.isGone
+  set isLocallySuspected(isLocallySuspected: boolean) {
+    this.#isLocallySuspected = isLocallySuspected && !this.isGone
     this.#member = undefined
   }
 
@@ -102,21 +102,22 @@ export class Entry {
     if (state.profile === undefined || state.forgotten) return undefined
     if (this.#member !== undefined) return this.#member
     const zone = zoneOf(state.profile.metadata)
-    return this.#member = {
+    this.#member = {
       id: state.id,
       address: state.address,
       ...zone && { zone },
-      status: this.#isDoubted && state.status === "Alive" ? "Suspect" : state.status,
+      status: this.#isLocallySuspected && state.status === "Alive" ? "Suspect" : state.status,
       incarnation: state.incarnation,
       metadata: state.profile.metadata,
       protocolVersion: state.profile.protocolVersion
     }
+    return this.#member
   }
 
   set(state: MemberState): void {
     this.state = state
     this.#member = undefined
-    if (this.isGone) this.#isDoubted = false
+    if (this.isGone) this.#isLocallySuspected = false
   }
 }
 
@@ -126,7 +127,7 @@ export interface Change {
   /** The previous state. Undefined for a new member. */
   readonly before: MemberState | undefined
   /** Whether the incarnation, the status or `forgotten` has changed. Otherwise only the profile has changed. */
-  readonly isNewStanding: boolean
+  readonly hasNewPrecedence: boolean
 }
 
 export class MemberTable {
@@ -272,8 +273,10 @@ export class MemberTable {
   /** Sorts entries for a peer, so that the peer learns the claims of each name in the same order as this node. */
   firstClaimsFirst(entries: Array<Entry>): Array<Entry> {
     if (this.#byId.size === this.#entries.size) return entries
-    const rank = ({ claim, isGone, isReserved, state }: Entry) =>
-      this.named(state.id).length === 1 ? 0 : isGone && !isReserved ? this.#claims + 1 : claim
+    const rank = ({ claim, isGone, isReserved, state }: Entry) => {
+      if (this.named(state.id).length === 1) return 0
+      return isGone && !isReserved ? this.#claims + 1 : claim
+    }
     return entries.sort((a, b) => rank(a) - rank(b) || (rank(a) === 0 ? 0 : a.state.incarnation - b.state.incarnation))
   }
 
@@ -318,23 +321,23 @@ export class MemberTable {
       if (others === undefined) this.#byId.set(received.id, [added])
       else others.push(added)
       this.#index(added)
-      return { entry: added, before: undefined, isNewStanding: true }
+      return { entry: added, before: undefined, hasNewPrecedence: true }
     }
     const before = entry.state
     const merged = merge(before, received)
     if (merged === before) return undefined
-    const isNewStanding = merged.incarnation !== before.incarnation || merged.status !== before.status ||
+    const hasNewPrecedence = merged.incarnation !== before.incarnation || merged.status !== before.status ||
       merged.forgotten !== before.forgotten
     const isBack = entry.isGone && !isGone(merged.status)
     if (isBack && since - entry.changedAt > sameTime) entry.aliveSince = since
     if (isBack && !entry.isReserved && since - entry.changedAt > sameTime) entry.claim = this.claimOf(merged, since)
     if (entry.isGone !== isGone(merged.status)) {
-      entry.isReserved = !isBack && !entry.isDoubted && !entry.isPinned
+      entry.isReserved = !isBack && !entry.isLocallySuspected && !entry.isPinned
     }
     entry.set(merged)
-    if (isNewStanding) entry.changedAt = since
+    if (hasNewPrecedence) entry.changedAt = since
     this.#index(entry)
-    return { entry, before, isNewStanding }
+    return { entry, before, hasNewPrecedence }
   }
 
   /**
@@ -375,8 +378,8 @@ export class MemberTable {
       this.#goneAt.set(state.address, entry)
       return
     }
-    const standing = mix(mix(entry.keyHash, state.incarnation), statusCode[state.status])
-    this.#setContribution(entry, state.profile === undefined ? standing : mixProfile(standing, state.profile))
+    const stateHash = mix(mix(entry.keyHash, state.incarnation), statusCode[state.status])
+    this.#setContribution(entry, state.profile === undefined ? stateHash : mixProfile(stateHash, state.profile))
     this.#gone.delete(entry)
     if (entry.position === -1) {
       // Two members can be live at one address: a crashed process, and the process that has replaced it. Their updates
@@ -449,7 +452,7 @@ const evictable = (named: ReadonlyArray<Entry>): ReadonlyArray<Entry> => {
 const precedes = (a: Entry, b: Entry): boolean => {
   if (a.isGone !== b.isGone) return b.isGone
   if (!a.isGone) {
-    if (a.isDoubted !== b.isDoubted) return b.isDoubted
+    if (a.isLocallySuspected !== b.isLocallySuspected) return b.isLocallySuspected
     if (a.claim !== b.claim) return a.claim < b.claim
     if (Math.abs(a.aliveSince - b.aliveSince) > sameTime) return a.aliveSince < b.aliveSince
   }

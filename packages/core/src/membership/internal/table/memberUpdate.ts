@@ -38,7 +38,7 @@ export interface MemberState {
   /** Undefined until the first `Alive` of the member arrives. */
   readonly profile: Profile | undefined
   /** Whether another node has reported that the member does not vote. Only used while the profile is undefined. */
-  readonly abstains: boolean
+  readonly isReportedNonVoter: boolean
   /** Whether an operator has removed the member. A removed member has the status `Left`, and users no longer see it. */
   readonly forgotten: boolean
 }
@@ -65,7 +65,7 @@ export const fromUpdate = (update: MemberUpdate): MemberState => ({
       votes: update.votes ?? true
     }
     : undefined,
-  abstains: update._tag === "Dead" && update.votes === false,
+  isReportedNonVoter: update._tag === "Dead" && update.votes === false,
   forgotten: update._tag === "Left" && update.forgotten === true
 })
 
@@ -73,14 +73,14 @@ export const fromUpdate = (update: MemberUpdate): MemberState => ({
  * Returns whether a member is a voter. A member without a known profile is a voter, unless another node has reported
  * that it does not vote.
  */
-export const votes = ({ abstains, profile }: Pick<MemberState, "abstains" | "profile">): boolean =>
-  profile?.votes ?? !abstains
+export const votes = ({ isReportedNonVoter, profile }: Pick<MemberState, "isReportedNonVoter" | "profile">): boolean =>
+  profile?.votes ?? !isReportedNonVoter
 
 /** The fields that decide which of two states of a member takes precedence. */
-type Standing = Pick<MemberState, "incarnation" | "status" | "forgotten">
+type Precedence = Pick<MemberState, "incarnation" | "status" | "forgotten">
 
 /** Whether `a` wins over `b`. Neither wins if both are equal. */
-export const outranks = (a: Standing, b: Standing): boolean => {
+export const outranks = (a: Precedence, b: Precedence): boolean => {
   if (a.incarnation !== b.incarnation) return a.incarnation > b.incarnation
   return a.status === b.status ? a.forgotten && !b.forgotten : rank[a.status] > rank[b.status]
 }
@@ -89,10 +89,12 @@ export const outranks = (a: Standing, b: Standing): boolean => {
 export const merge = (a: MemberState, b: MemberState): MemberState => {
   const winner = outranks(b, a) ? b : a
   const profile = mergeProfile(a.profile, b.profile)
-  const abstains = a.incarnation === b.incarnation ? a.abstains || b.abstains : winner.abstains
-  if (winner === a && profile === a.profile && abstains === a.abstains) return a
+  const isReportedNonVoter = a.incarnation === b.incarnation
+    ? a.isReportedNonVoter || b.isReportedNonVoter
+    : winner.isReportedNonVoter
+  if (winner === a && profile === a.profile && isReportedNonVoter === a.isReportedNonVoter) return a
   const { forgotten, incarnation, status } = winner
-  return { id: a.id, address: a.address, incarnation, status, profile, abstains, forgotten }
+  return { id: a.id, address: a.address, incarnation, status, profile, isReportedNonVoter, forgotten }
 }
 
 // Returns the profile with the higher incarnation. If the incarnations are equal, the other fields break the tie, so

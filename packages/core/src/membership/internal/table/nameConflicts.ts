@@ -28,7 +28,7 @@ const tolerance = 125
 const announceInterval = 10_000
 
 /** Maximum number of members to which this node directly announces its new address. */
-const maxTold = 256
+const maxRecipients = 256
 
 /** The progress of the probes for one of several live members with the same name. */
 interface Claimant {
@@ -42,7 +42,7 @@ interface Claimant {
 export class NameConflicts {
   readonly #state: MembershipState
   readonly #handlers: Handlers
-  readonly #doubt: (entry: Entry) => void
+  readonly #suspectLocally: (entry: Entry) => void
   readonly #claimants = new Map<Entry, Claimant>()
   readonly #release: (entry: Entry) => void
   /** Members that are gone, and that this node probes because a live member claims their name. */
@@ -50,19 +50,19 @@ export class NameConflicts {
   #announcedAt = -Infinity
 
   /**
-   * @param doubt called for a live member that does not answer
+   * @param suspectLocally called for a live member that does not answer
    * @param release called for a member that is gone and does not answer
    */
   constructor(
     state: MembershipState,
     handlers: Handlers,
-    doubt: (entry: Entry) => void,
+    suspectLocally: (entry: Entry) => void,
     release: (entry: Entry) => void
   ) {
     this.#release = release
     this.#state = state
     this.#handlers = handlers
-    this.#doubt = doubt
+    this.#suspectLocally = suspectLocally
   }
 
   /** Called when a live member announces itself with a new incarnation. */
@@ -88,7 +88,7 @@ export class NameConflicts {
       if (claimant === undefined || claimant.hasAnswered || claimant.probes === 0) return
       if (this.#state.now - dueAt <= tolerance) claimant.probes--
       if (claimant.probes > 0) this.#probe(entry)
-      else if (this.#state.phase === "running") this.#doubt(entry)
+      else if (this.#state.phase === "running") this.#suspectLocally(entry)
     })
   }
 
@@ -125,14 +125,14 @@ export class NameConflicts {
   }
 
   /** Called when a member has not answered any of the failure detector's probes. */
-  silent(entry: Entry): void {
+  onNoAnswer(entry: Entry): void {
     const claimant = this.#claimants.get(entry)
     if (claimant === undefined || claimant.hasAnswered || claimant.probes === 0) return
     claimant.probes = 0
-    if (this.#state.phase === "running") this.#doubt(entry)
+    if (this.#state.phase === "running") this.#suspectLocally(entry)
   }
 
-  answered(entry: Entry): void {
+  onAnswer(entry: Entry): void {
     const claimant = this.#claimants.get(entry)
     if (claimant === undefined || claimant.hasAnswered) return
     claimant.hasAnswered = true
@@ -179,6 +179,6 @@ export class NameConflicts {
 
   #announce(): void {
     const update = this.#state.alive()
-    for (const peer of this.#state.choosePeers(maxTold)) this.#state.context.send(peer.state.address, update)
+    for (const peer of this.#state.choosePeers(maxRecipients)) this.#state.context.send(peer.state.address, update)
   }
 }

@@ -33,7 +33,7 @@ export class UpdateRules {
     this.names = new NameConflicts(
       state,
       handlers,
-      (entry) => this.setDoubt(entry, true),
+      (entry) => this.setLocalSuspicion(entry, true),
       (entry) => this.#release(entry)
     )
     this.refutation = new Refutation(state, handlers, this.names)
@@ -46,7 +46,7 @@ export class UpdateRules {
    */
   receive(update: MemberUpdate, source: Source, encoded?: Uint8Array): void {
     const { settings, table, self } = this.state
-    if (this.clock.refuses(update)) return
+    if (this.clock.rejectIfAhead(update)) return
     const entry = table.get(keyOf(update))
     if (entry === self) return this.refutation.receive(update)
     const age = ageOf(update)
@@ -81,16 +81,16 @@ export class UpdateRules {
     if (change === undefined) return this.#handlers.onKnown(update, encoded)
     if (change === "Full") return context.drop("TableFull")
     if (change === "NameTaken") return context.drop("NameTaken")
-    const { entry, isNewStanding } = change
-    if (isNewStanding && update._tag === "Suspect") entry.suspectedBy = update.from
+    const { entry, hasNewPrecedence } = change
+    if (hasNewPrecedence && update._tag === "Suspect") entry.suspectedBy = update.from
     if (change.before !== undefined && entry.state.incarnation > change.before.incarnation) this.state.confirm(entry)
-    if (isNewStanding) this.#handlers.spread(entry, update, encoded)
+    if (hasNewPrecedence) this.#handlers.spread(entry, update, encoded)
     if (entry.state.forgotten) this.#onRemoved()
     this.#react(change)
     this.#emit(entry, before, update)
   }
 
-  #react({ before, entry, isNewStanding }: Change): void {
+  #react({ before, entry, hasNewPrecedence }: Change): void {
     const { state } = entry
     const wasLive = before !== undefined && !isGone(before.status)
     if (entry.isGone) {
@@ -101,7 +101,7 @@ export class UpdateRules {
     }
     this.names.checkReservations(state.id)
     if (state.id === this.state.context.id && before === undefined) this.names.moved()
-    if (state.status === "Suspect" && isNewStanding) this.#handlers.onSuspect(entry)
+    if (state.status === "Suspect" && hasNewPrecedence) this.#handlers.onSuspect(entry)
     if (entry.isGone && wasLive) this.#handlers.onGone(entry)
   }
 
@@ -109,8 +109,8 @@ export class UpdateRules {
   // the entry describes another process that uses the same name.
   #emit(entry: Entry, before: Member | undefined, update: MemberUpdate | undefined): void {
     const { id } = entry.state
-    const { context, isQuiet, table } = this.state
-    if (id === context.id || isQuiet) return
+    const { context, isRestoring, table } = this.state
+    if (id === context.id || isRestoring) return
     for (const event of eventsOf(entry, before, table.ownerOf(id)?.member)) {
       this.state.emit(event)
       this.#log.changed(event, before, update)
@@ -118,16 +118,16 @@ export class UpdateRules {
   }
 
   /**
-   * Sets the flag `isDoubted`, which means that the member does not answer this node. Users then see the member as
-   * `Suspect`. The flag is local to this node, and is not an update that spreads by gossip.
+   * Sets the flag `isLocallySuspected`, which means that the member does not answer this node. Users then see the
+   * member as `Suspect`. The flag is local to this node, and is not an update that spreads by gossip.
    */
-  setDoubt(entry: Entry, isDoubted: boolean): void {
-    if (entry.isDoubted === isDoubted) return
+  setLocalSuspicion(entry: Entry, isLocallySuspected: boolean): void {
+    if (entry.isLocallySuspected === isLocallySuspected) return
     const { table } = this.state
     const before = table.ownerOf(entry.state.id)?.member
-    entry.isDoubted = isDoubted
-    if (isDoubted) entry.doubtedAt = this.state.now
-    this.#handlers.onDoubt()
+    entry.isLocallySuspected = isLocallySuspected
+    if (isLocallySuspected) entry.locallySuspectedAt = this.state.now
+    this.#handlers.onReachabilityChange()
     this.#emit(entry, before, undefined)
   }
 
@@ -139,17 +139,17 @@ export class UpdateRules {
     const { table } = this.state
     const before = table.ownerOf(entry.state.id)?.member
     entry.isReserved = false
-    this.#handlers.onDoubt()
+    this.#handlers.onReachabilityChange()
     this.#emit(entry, before, undefined)
   }
 
   /** Called when a member has answered this node. */
   onAnswer(entry: Entry): void {
     this.state.confirm(entry)
-    this.setDoubt(entry, false)
-    this.names.answered(entry)
+    this.setLocalSuspicion(entry, false)
+    this.names.onAnswer(entry)
   }
 }
 
 /** Returns whether a member is dead, has left, or does not answer this node. */
-export const isMissing = (entry: Entry): boolean => entry.isGone || entry.isDoubted
+export const isMissing = (entry: Entry): boolean => entry.isGone || entry.isLocallySuspected

@@ -1,6 +1,6 @@
 /**
  * Stores the announcements of a node. An announcement is a small named value that other nodes can read without joining
- * the cluster. The node adds all of them to its answer when a peer asks who it is (`Kernel.inquire`).
+ * the cluster. The node adds all of them to its answer when a peer asks who it is (`Kernel.queryNodeInfo`).
  */
 import * as Effect from "effect/Effect"
 import type { Kernel } from "../../kernel.ts"
@@ -15,7 +15,8 @@ export const make = (warn: Warn) => {
     if (readers.has(name)) return refusal("this name is taken")
     if (name.length > limits.nameLength) return refusal(`this name has over ${limits.nameLength} characters`)
     if (readers.size === limits.count) return refusal(`it already has ${limits.count} announcements`)
-    return Effect.succeed(void readers.set(name, read))
+    readers.set(name, read)
+    return Effect.void
   }
 
   const announce: Kernel["announce"] = (name, read) =>

@@ -41,7 +41,7 @@ export const empty = new Uint8Array(0)
 export interface Remote extends Peer {
   /**
    * The peer's answer in the handshake. Present only if this node has connected to an address without expecting a
-   * certain name there, as `Kernel.inquire` does.
+   * certain name there, as `Kernel.queryNodeInfo` does.
    */
   readonly welcome?: typeof Welcome.Type
 }
@@ -251,7 +251,8 @@ export class Connection {
   }
 
   get #isWritable(): boolean {
-    return this.end !== undefined || this.remote !== undefined && this.#writing === 0 && this.#queued < batchSize
+    if (this.end !== undefined) return true
+    return this.remote !== undefined && this.#writing === 0 && this.#queued < batchSize
   }
 
   #keepAlive(type: number): void {

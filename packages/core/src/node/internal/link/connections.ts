@@ -131,31 +131,82 @@ const logDefect = (purpose: string) => (defect: unknown) =>
   Effect.logError(`a connection for ${purpose} has a defect`, Cause.die(defect))
 
 export const make = Effect.fnUntraced(function*(options: Options) {
-  const { counters, drop, maxRequestSize } = options
   const transport = yield* Transport.Transport
   const clock = yield* Clock.Clock
   const fork = Effect.runForkWith(yield* Effect.context<never>())
   const track = Fiber.runIn(yield* Effect.scope)
   const dispatcher = yield* Effect.withFiber((fiber) => Effect.succeed(fiber.currentDispatcher))
   const now = (): number => monotonicMillis(clock)
-  const entries = new Map<Connection, Entry>()
   const servers = new Map<string, Server>()
-  const handshakes = new HandshakeLimit()
+  const local: Local = { ...options, isReady: () => connections.isReady() }
+
+  const table = makeTable(options, { fork, schedule: (task) => dispatcher.scheduleTask(task, 0) }, now)
+  const { add, bytes, entriesOf, run, runtime, select } = table
+  for (const [direction, side] of [["in", "accepted"], ["out", "opened"]] as const) {
+    const count = () => select((entry) => entry.side === side).length
+    options.counters.counter(GossipMetrics.connectionBytes, { direction }, () => bytes[direction])
+    options.counters.gauge(GossipMetrics.connections, { direction }, count)
+  }
+  yield* Effect.forkScoped(table.tickForever)
+
+  const accept = makeAcceptor(table, local, servers)
+  const acceptOwn = (socket: Transport.Connection) => track(fork(accept(options.address, socket)))
+  const { connect, isCutOff } = makeConnector({ options, local, transport, now, acceptOwn })
+
+  const connections: Connections = {
+    servers,
+    isReady: constFalse,
+    isCutOff,
+    accepted: (purpose) =>
+      select(({ side, target }) => side === "accepted" && target.purpose === purpose).map((entry) => entry.connection),
+    list: () =>
+      select(({ connection }) => connection.remote !== undefined).map(({ side, target }) => ({
+        peer: target.name ?? target.address,
+        purpose: target.purpose,
+        direction: side === "opened" ? "Opened" : "Accepted"
+      })),
+    accept,
+    open: (target, handlers) => {
+      const connection = new Connection(runtime)
+      const opening = Effect.map(connect(connection, target), () => handlers.onOpen?.())
+      const life = run(add(connection, "opened", target, handlers), opening)
+      // start later, so that no handler runs before the caller has the connection
+      runtime.schedule(() => track(fork(life)))
+      return connection
+    },
+    isHeardSince: (member, time) =>
+      entriesOf(member).some(({ connection, heardAt }) => heardAt > time && connection.remote !== undefined),
+    disconnect: (member) => {
+      for (const { connection, heardAt } of entriesOf(member)) {
+        if (now() - heardAt >= 2 * tickInterval) connection.reset(ended("it has died"))
+      }
+    },
+    close: table.close
+  }
+  return connections
+})
+
+// ---------------------------------------------------------------------------
+// the table of connections
+// ---------------------------------------------------------------------------
+
+type Table = ReturnType<typeof makeTable>
+
+/** Keeps the connections of both sides. It reads their records, enforces the limits, and closes the unused ones. */
+const makeTable = (
+  { drop, maxRequestSize }: Options,
+  { fork, schedule }: Pick<Runtime, "fork" | "schedule">,
+  now: () => number
+) => {
+  const entries = new Map<Connection, Entry>()
   /** This latch is open while any connection needs regular calls of `tick`. Otherwise the timer loop sleeps. */
   const active = Latch.makeUnsafe()
   const bytes = { in: 0, out: 0 }
   let isClosed = false
-  let isCutOff = false
-  const local: Local = { ...options, isReady: () => connections.isReady() }
-
-  for (const [direction, side] of [["in", "accepted"], ["out", "opened"]] as const) {
-    counters.counter(GossipMetrics.connectionBytes, { direction }, () => bytes[direction])
-    counters.gauge(GossipMetrics.connections, { direction }, () => select((entry) => entry.side === side).length)
-  }
 
   const runtime: Runtime = {
     fork,
-    schedule: (task) => dispatcher.scheduleTask(task, 0),
+    schedule,
     onBytes: (connection, direction, size) => {
       bytes[direction] += size
       active.openUnsafe()
@@ -167,10 +218,6 @@ export const make = Effect.fnUntraced(function*(options: Options) {
       if (sizeOf(entry) > 64 * 1024) limitMemory()
     }
   }
-
-  // ---------------------------------------------------------------------------
-  // limits
-  // ---------------------------------------------------------------------------
 
   const select = (predicate: (entry: Entry) => boolean): Array<Entry> =>
     [...entries.values()].filter((entry) => entry.connection.end === undefined && predicate(entry))
@@ -227,19 +274,16 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     if (connection.tick(isNeeded || entry.group === "calls")) active.openUnsafe()
   }
 
-  yield* Effect.forkScoped(Effect.gen(function*() {
+  const tickForever = Effect.gen(function*() {
     while (true) {
       yield* entries.size === 0 ? active.await : Effect.timeoutOption(active.await, idleTimeout)
       yield* Effect.sleep(tickInterval)
       active.closeUnsafe()
       select(() => true).forEach(tick)
     }
-  }))
+  })
 
-  // ---------------------------------------------------------------------------
-  // the life of a connection
-  // ---------------------------------------------------------------------------
-
+  /** Runs `opening`, and then passes each record to the handlers until the connection ends. */
   const run = ({ connection, handlers, target }: Entry, opening: Effect.Effect<void, End, Scope.Scope>) => {
     const onDefect = logDefect(target.purpose)
     const maxSize = target.purpose === watchPurpose ? maxWatchRecordSize : maxRequestSize
@@ -258,9 +302,28 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     )
   }
 
-  const accept: Transport.Handler = (from, socket) =>
+  const close = () => {
+    isClosed = true
+    for (const { connection } of select(() => true)) connection.close(stopped)
+  }
+
+  return { runtime, bytes, select, entriesOf, add, run, tickForever, close, isClosed: () => isClosed }
+}
+
+// ---------------------------------------------------------------------------
+// accepting and opening
+// ---------------------------------------------------------------------------
+
+/** Returns the handler for connections from peers. It answers the handshake, and then calls the purpose's server. */
+const makeAcceptor = (
+  { add, isClosed, run, runtime }: Table,
+  local: Local,
+  servers: ReadonlyMap<string, Server>
+): Transport.Handler => {
+  const handshakes = new HandshakeLimit()
+  return (from, socket) =>
     Effect.gen(function*() {
-      if (isClosed) return
+      if (isClosed()) return
       const connection = new Connection(runtime)
       yield* connection.attach(socket)
       const handshake = new Handshake(local, connection, socket).accept(from, (remote, purpose) => {
@@ -280,12 +343,25 @@ export const make = Effect.fnUntraced(function*(options: Options) {
         Effect.void
       )
     }).pipe(Effect.scoped, Effect.ignore)
+}
+
+/** Returns `connect`, which connects to a peer and performs the handshake. */
+const makeConnector = ({ acceptOwn, local, now, options, transport }: {
+  readonly options: Options
+  readonly local: Local
+  readonly transport: Transport.Transport["Service"]
+  readonly now: () => number
+  /** Accepts the other end of a connection from this node to itself. */
+  readonly acceptOwn: (socket: Transport.Connection) => void
+}) => {
+  let isCutOff = false
 
   /** Connects this node to itself in memory, because it may not be able to reach the address that it advertises. */
   const connectToSelf = Effect.sync((): Transport.Connection => {
     const near = new ConnectionEnd(mebibyte)
-    const far = near.peer = new ConnectionEnd(mebibyte, near)
-    track(fork(accept(options.address, far.socket)))
+    const far = new ConnectionEnd(mebibyte, near)
+    near.peer = far
+    acceptOwn(far.socket)
     return near.socket
   })
 
@@ -316,41 +392,8 @@ export const make = Effect.fnUntraced(function*(options: Options) {
     connection.open(remote)
   }, Effect.timeoutOrElse({ duration: handshakeTimeout, orElse: () => Effect.fail(silent) }))
 
-  const connections: Connections = {
-    servers,
-    isReady: constFalse,
-    isCutOff: () => isCutOff,
-    accepted: (purpose) =>
-      select(({ side, target }) => side === "accepted" && target.purpose === purpose).map((entry) => entry.connection),
-    list: () =>
-      select(({ connection }) => connection.remote !== undefined).map(({ side, target }) => ({
-        peer: target.name ?? target.address,
-        purpose: target.purpose,
-        direction: side === "opened" ? "Opened" : "Accepted"
-      })),
-    accept,
-    open: (target, handlers) => {
-      const connection = new Connection(runtime)
-      const opening = Effect.map(connect(connection, target), () => handlers.onOpen?.())
-      const life = run(add(connection, "opened", target, handlers), opening)
-      // start later, so that no handler runs before the caller has the connection
-      runtime.schedule(() => track(fork(life)))
-      return connection
-    },
-    isHeardSince: (member, time) =>
-      entriesOf(member).some(({ connection, heardAt }) => heardAt > time && connection.remote !== undefined),
-    disconnect: (member) => {
-      for (const { connection, heardAt } of entriesOf(member)) {
-        if (now() - heardAt >= 2 * tickInterval) connection.reset(ended("it has died"))
-      }
-    },
-    close: () => {
-      isClosed = true
-      for (const { connection } of select(() => true)) connection.close(stopped)
-    }
-  }
-  return connections
-})
+  return { connect, isCutOff: () => isCutOff }
+}
 
 const isServingProtocols = ({ group, side }: Entry): boolean => side === "accepted" && group === "protocols"
 

@@ -125,7 +125,7 @@ export class Handshake {
         yield* this.#send({ _tag: "Proof", nonce: answer.nonce, ...self && { self } })
         answer = yield* this.#readAnswer(to)
       }
-      if (answer._tag !== "Welcome" || name !== undefined && answer.id !== name) return yield* Effect.fail(malformed)
+      if (answer._tag !== "Welcome" || (name !== undefined && answer.id !== name)) return yield* Effect.fail(malformed)
       if (!this.#isCertified(answer.id, to)) return yield* Effect.fail(refused("its certificate lacks its name"))
       if (name === undefined) return { id: answer.id, address: to, welcome: answer }
       // Check the address as well as the name, because the network can lead a connection to any node, and two nodes can
@@ -203,9 +203,10 @@ export class Handshake {
       }
       const directory = this.#local.directory()
       const isOtherSeed = hello.seed !== undefined && (hello.seed !== address || directory?.isSeed !== true)
-      if (isOtherSeed || hello.to !== undefined && hello.to !== id) return yield* this.#refuse("Misdirected")
+      const isOtherNode = hello.to !== undefined && hello.to !== id
+      if (isOtherSeed || isOtherNode) return yield* this.#refuse("Misdirected")
       const isKnown = directory === undefined ||
-        directory.nameAt(hello.address, true) === hello.id && parts(hello.address).host === host
+        (directory.nameAt(hello.address, true) === hello.id && parts(hello.address).host === host)
       const remote = { id: hello.id, address: hello.address }
       // Challenge an unknown opener, and let the membership protocol decide on it. Skip this for a `watch` connection,
       // which carries no messages. Its opener does not become a member.

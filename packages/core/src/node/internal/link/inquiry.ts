@@ -10,7 +10,7 @@ import { type Connection, type End, ended, type Remote } from "./connection.ts"
 import type { Connections } from "./connections.ts"
 import { inquiryPurpose } from "./handshake.ts"
 
-export const inquire = (connections: Connections, address: Address): Effect.Effect<Answer> =>
+export const queryNodeInfo = (connections: Connections, address: Address): Effect.Effect<Answer> =>
   Effect.callback((resume) => {
     const connection: Connection = connections.open(
       { address, purpose: inquiryPurpose },

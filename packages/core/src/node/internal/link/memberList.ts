@@ -25,7 +25,7 @@ export class MemberList implements LiveMembers {
   readonly #self: string
   /** Views of the members, which are made on demand and dropped at each change. */
   #sorted: ReadonlyArray<Peer> | undefined
-  #zones: Pick<LiveMembers, "near" | "far"> | undefined
+  #zones: Pick<LiveMembers, "localZone" | "remoteZones"> | undefined
 
   constructor(self: Pick<Peer, "id" | "zone"> = { id: "" }) {
     this.#self = self.id
@@ -72,28 +72,32 @@ export class MemberList implements LiveMembers {
   }
 
   /** The members in the zone of this node. */
-  get near(): LiveMembers["near"] {
-    return (this.#zones ??= this.#byZone()).near
+  get localZone(): LiveMembers["localZone"] {
+    this.#zones ??= this.#byZone()
+    return this.#zones.localZone
   }
 
   /** The members in the other zones, by zone. */
-  get far(): LiveMembers["far"] {
-    return (this.#zones ??= this.#byZone()).far
+  get remoteZones(): LiveMembers["remoteZones"] {
+    this.#zones ??= this.#byZone()
+    return this.#zones.remoteZones
   }
 
   #byName(): ReadonlyArray<Peer> {
-    return this.#sorted ??= this.#peers.toSorted((a, b) => a.id < b.id ? -1 : 1)
+    this.#sorted ??= this.#peers.toSorted((a, b) => a.id < b.id ? -1 : 1)
+    return this.#sorted
   }
 
-  #byZone(): Pick<LiveMembers, "near" | "far"> {
-    const far = new Map<string | undefined, Array<Peer>>()
+  #byZone(): Pick<LiveMembers, "localZone" | "remoteZones"> {
+    const remoteZones = new Map<string | undefined, Array<Peer>>()
     for (const peer of this.#byName()) {
-      if (!far.has(peer.zone)) far.set(peer.zone, [])
-      far.get(peer.zone)!.push(peer)
+      if (!remoteZones.has(peer.zone)) remoteZones.set(peer.zone, [])
+      remoteZones.get(peer.zone)!.push(peer)
     }
-    const own = far.get(this.zone) ?? []
-    far.delete(this.zone)
-    return { near: [...own.filter(({ id }) => id > this.#self), ...own.filter(({ id }) => id <= this.#self)], far }
+    const own = remoteZones.get(this.zone) ?? []
+    remoteZones.delete(this.zone)
+    const localZone = [...own.filter(({ id }) => id > this.#self), ...own.filter(({ id }) => id <= this.#self)]
+    return { localZone, remoteZones }
   }
 
   /** Adds a member, or changes its address or zone. Returns false if nothing has changed. */
@@ -130,7 +134,8 @@ export class MemberList implements LiveMembers {
 
   #changed(): void {
     this.version++
-    this.#sorted = this.#zones = undefined
+    this.#sorted = undefined
+    this.#zones = undefined
   }
 
   #count(peer: Peer, change: number): void {

@@ -190,7 +190,8 @@ export class Paths {
   #path(to: Address): Path {
     let path = this.#paths.get(to)
     if (path !== undefined) return path
-    this.#paths.set(to, path = new Path(to))
+    path = new Path(to)
+    this.#paths.set(to, path)
     return path
   }
 
@@ -496,7 +497,7 @@ export class Paths {
     const { next } = path
     path.next = 0
     if (next > (isRecent ? path.arrived : safeSize) && path.limit === Infinity) return this.#start(path, next)
-    if (path.limit === Infinity || size === 0 && path.limit > 0) return
+    if (path.limit === Infinity || (size === 0 && path.limit > 0)) return
     path.limit = Infinity
     path.retries = 0
     path.checkAt = now
@@ -621,21 +622,21 @@ export class Paths {
     )
   }
 
-  #wrongAddress(to: Address, lasts: () => boolean): Diagnosis {
+  #wrongAddress(to: Address, isActive: () => boolean): Diagnosis {
     const name = this.#nameOf(to)
     return {
       kind: "WrongAddress",
       severity: "Error",
       nodes: [name ?? to],
       remedy: "Check the address that the node advertises",
-      lasts: () => this.#nameOf(to) !== undefined && lasts()
+      isActive: () => this.#nameOf(to) !== undefined && isActive()
     }
   }
 
-  #badPath(kind: string, path: Path, lasts: () => boolean): Diagnosis {
+  #badPath(kind: string, path: Path, isActive: () => boolean): Diagnosis {
     const { to } = path
     const nodes = [this.#nameOf(to) ?? to]
-    return { kind, nodes, lasts: () => path.isReported && this.#nameOf(to) !== undefined && lasts() }
+    return { kind, nodes, isActive: () => path.isReported && this.#nameOf(to) !== undefined && isActive() }
   }
 
   #describe(to: Address): string {

@@ -4,7 +4,7 @@
  * changed its schema.
  *
  * A short burst is not reported, because it can come from an old process during a deploy. This class has its own rule
- * for that instead of the option `Diagnosis.patience`. That option starts counting again after a pause of 15 s, so it
+ * for that instead of the option `Diagnosis.gracePeriod`. That option starts counting again after a pause of 15 s, so it
  * would miss a member that sends only one such message in each push-pull sync.
  */
 import { RecentMap } from "../../../internal/recentMap.ts"

@@ -63,7 +63,9 @@ export class Watches {
         },
         // A member sends a record only in `release`, to say that it stops on purpose.
         onRecord: () => Effect.sync(() => connection.close(stopping)),
-        onEnd: (end) => Effect.sync(() => void (this.#opened.delete(connection) && onEvent(eventOf(end))))
+        onEnd: (end) => Effect.sync(() => {
+          if (this.#opened.delete(connection)) onEvent(eventOf(end))
+        })
       }
     )
     this.#opened.add(connection)

@@ -86,7 +86,7 @@ export const joinCauses = (documents: Documents, compared: ReadonlyArray<Problem
   const isCause = (problem: Reported): boolean => {
     const { kind, nodes, reporter } = problem
     if (isAboutLink(problem) && [reporter, ...nodes].some((name) => apart.has(name))) return false
-    if (comparedKinds.has(kind) || apart.size > 0 && symptoms.has(kind)) return false
+    if (comparedKinds.has(kind) || (apart.size > 0 && symptoms.has(kind))) return false
     if (kind === "WrongKey" && comparedKinds.has("WrongTransport")) return false
     if (kind === "BlockedTcp") return !nodes.some((node) => silent.includes(node))
     // Do not blame the lease store if the node has stalled, because a stall makes its requests time out.

@@ -18,7 +18,8 @@ interface Report {
 
 const describe = (offset: number): string => {
   const seconds = Math.round(Math.abs(offset) / 1000)
-  return `${seconds < 7200 ? `${seconds} s` : `${Math.round(seconds / 3600)} h`} ${offset > 0 ? "ahead of" : "behind"}`
+  const amount = seconds < 7200 ? `${seconds} s` : `${Math.round(seconds / 3600)} h`
+  return `${amount} ${offset > 0 ? "ahead of" : "behind"}`
 }
 
 export const compareClocks = (reports: ReadonlyArray<Report>): Array<Status.Problem> => {

@@ -19,7 +19,7 @@ const recentEvents = ({ events, writtenAt }: Status.Document) =>
 const seenBy = (document: Status.Document): ReadonlySet<string> => {
   const recent = new Set(recentEvents(document).filter(({ kind }) => kind === "Suspected").map(({ node }) => node))
   const seen = document.members.filter(({ name, status }) =>
-    status === "Alive" || status === "Suspect" && recent.has(name)
+    status === "Alive" || (status === "Suspect" && recent.has(name))
   )
   return new Set(seen.map(({ name }) => name))
 }

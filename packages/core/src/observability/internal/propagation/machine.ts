@@ -48,7 +48,7 @@ const maxUint32 = 0xffff_ffff
 interface Received {
   readonly id: number
   /** The time at which the origin has published the canary. */
-  readonly bornAt: number
+  readonly localPublishTime: number
   readonly arrivedAt: number
 }
 
@@ -129,15 +129,17 @@ export class PropagationMachine implements KernelMachine<Message> {
   // the members
   // ---------------------------------------------------------------------------
 
-  receiveRumor({ bornAt, origin, payload }: { origin: string; bornAt: number; payload: Uint8Array }): void {
+  receiveRumor(
+    { localPublishTime, origin, payload }: { origin: string; localPublishTime: number; payload: Uint8Array }
+  ): void {
     const context = this.#context
     if (origin === context.id) return
     const canary = unpackCanary(payload)
     if (canary === undefined) return context.drop("InvalidPayload")
     const previous = this.#received.get(origin)
     // Ignore an older canary, which anti-entropy can deliver after a newer one.
-    if (previous !== undefined && bornAt < previous.bornAt) return
-    this.#received.set(origin, { id: canary.id, bornAt, arrivedAt: context.now })
+    if (previous !== undefined && localPublishTime < previous.localPublishTime) return
+    this.#received.set(origin, { id: canary.id, localPublishTime, arrivedAt: context.now })
     const member = context.members.get(origin)
     if (member === undefined) return
     if (canary.isPeriodic && origin < context.id) this.#outrankedAt = context.now

@@ -130,7 +130,10 @@ export class Measurement {
     if (this.#open.delete(subject)) this.#open.add(subject)
     context.send(via.address, {
       _tag: "CanaryQuery",
-      ...{ origin: context.id, member: subject.name, nonce, canary: this.canary }
+      origin: context.id,
+      member: subject.name,
+      nonce,
+      canary: this.canary
     })
   }
 

@@ -23,7 +23,7 @@ import { codecOf } from "../../../internal/codec.ts"
 import { mix } from "../../../internal/hash.ts"
 import { RecentMap } from "../../../internal/recentMap.ts"
 import { atMillis } from "../clock/timestamp.ts"
-import type { ReplicatedCollection } from "../collection/collection.ts"
+import type { CollectionState } from "../collection/collectionState.ts"
 import type { ReplicaContext } from "../context.ts"
 import type { Member } from "../members.ts"
 import { Message, summarySize } from "../messages.ts"
@@ -33,7 +33,7 @@ import { type Outcome, Session } from "./session.ts"
 const maxSessions = 8
 
 /** Number of peers to which a node sends a summary after a clock correction. */
-const defaultGreeted = 4
+const defaultSummaryCount = 4
 
 /** Maximum size of each map below whose keys are pairs of a collection and a peer. */
 const maxPairs = 1024
@@ -61,7 +61,7 @@ interface Pause {
 
 export class AntiEntropy {
   readonly #context: ReplicaContext
-  readonly #collections: ReadonlyMap<string, ReplicatedCollection>
+  readonly #collections: ReadonlyMap<string, CollectionState>
   readonly #sessions = new Set<Session>()
   /**
    * The pauses caused by refused entries, by collection and peer. `#collectionPauses` holds the end times of the pauses
@@ -81,7 +81,7 @@ export class AntiEntropy {
   /** A hash of the writes that this node had when it made its last summary. */
   #summarized = 0
 
-  constructor(context: ReplicaContext, collections: ReadonlyMap<string, ReplicatedCollection>) {
+  constructor(context: ReplicaContext, collections: ReadonlyMap<string, CollectionState>) {
     this.#context = context
     this.#collections = collections
   }
@@ -172,12 +172,12 @@ export class AntiEntropy {
       if (!hasSameEntries) collection.lag.differs(now)
       else {
         collection.lag.caughtUp()
-        collection.folding.compared()
+        collection.pruning.compared()
         const versions = { own: collection.writes.committed.hash, theirs: new Reader(theirs.subarray(-4)).uint32() }
         const former = this.#equalPairs.get(pairOf(collection, peer.id))
         const isKnown = former?.own === versions.own && former.theirs === versions.theirs
         if (versions.own === versions.theirs || isKnown) continue
-        if (collection.folding.explainsDifference(versions.theirs, clock)) continue
+        if (collection.pruning.explainsDifference(versions.theirs, clock)) continue
       }
       const isPeerEmpty = theirs.subarray(4, 8).every((byte) => byte === 0)
       if (isPeerEmpty && collection.entries.index.size > 0) offered.push(own)
@@ -198,7 +198,7 @@ export class AntiEntropy {
   }
 
   /** Sends a summary to some peers, because they may now accept entries that they refused before. */
-  greet(count = defaultGreeted): void {
+  sendSummaries(count = defaultSummaryCount): void {
     this.#pauses.clear()
     this.#collectionPauses.clear()
     for (const { address } of this.#context.selector.next(count)) this.sendSummary(address)
@@ -209,7 +209,7 @@ export class AntiEntropy {
   // ---------------------------------------------------------------------------
 
   /** Opens a session, unless a session for the collection is open, or too many sessions are open. */
-  open(collection: ReplicatedCollection, peer: Member): void {
+  open(collection: CollectionState, peer: Member): void {
     if (this.#context.isReserved?.(collection.name) === true) return
     if (this.#sessions.size >= maxSessions || this.#isPaused(collection, peer.id)) return
     for (const session of this.#sessions) if (session.collection === collection) return
@@ -230,7 +230,7 @@ export class AntiEntropy {
    * interval. Two nodes can each appear to be behind the other until a third member confirms their version vectors.
    * Without the limit, they would open sessions in turn without a pause.
    */
-  openInReturn(collection: ReplicatedCollection, peer: Member): void {
+  openInReturn(collection: CollectionState, peer: Member): void {
     const { now, settings: { antiEntropy } } = this.#context
     const endedAt = this.#endedAt.get(pairOf(collection, peer.id)) ?? -Infinity
     if (now - endedAt >= antiEntropy.interval) this.open(collection, peer)
@@ -240,7 +240,7 @@ export class AntiEntropy {
    * Returns whether this node is loading a collection from a peer for the first time. Meanwhile, the node must not open
    * a second session, which would transfer the same entries again.
    */
-  isFilling(collection: ReplicatedCollection): boolean {
+  isFilling(collection: CollectionState): boolean {
     for (const session of this.#sessions) if (session.isFirst && session.collection === collection) return true
     return false
   }
@@ -265,17 +265,17 @@ export class AntiEntropy {
   }
 
   /** Returns whether sessions with the peer are paused because entries were refused recently. */
-  #isPaused(collection: ReplicatedCollection, peer: string): boolean {
+  #isPaused(collection: CollectionState, peer: string): boolean {
     const { now } = this.#context
     return now < (this.#collectionPauses.get(collection.name) ?? 0) ||
       now < (this.#pauses.get(pairOf(collection, peer))?.until ?? 0)
   }
 }
 
-const pairOf = (collection: ReplicatedCollection, peer: string): string => `${collection.name} ${peer}`
+const pairOf = (collection: CollectionState, peer: string): string => `${collection.name} ${peer}`
 
 /** Returns the hash of the name, the checksum of the entries, and the hash of the version vector. */
-export const summaryOf = (collection: ReplicatedCollection): Uint8Array => {
+export const summaryOf = (collection: CollectionState): Uint8Array => {
   collection.entries.refresh()
   const { checked, count, high, low } = collection.entries.index.checksum
   return new Writer(summarySize)

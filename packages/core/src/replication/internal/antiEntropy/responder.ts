@@ -7,7 +7,7 @@ import { chunkSize } from "../../../node/Protocol.ts"
 import { EntryPacker } from "../../../reconciliation/entryPacker.ts"
 import type { SessionRequest, SessionResponse } from "../../../reconciliation/messages.ts"
 import { respond } from "../../../reconciliation/responder.ts"
-import type { ReplicatedCollection } from "../collection/collection.ts"
+import type { CollectionState } from "../collection/collectionState.ts"
 import type { ReplicaContext } from "../context.ts"
 import type { Member } from "../members.ts"
 import type { Message } from "../messages.ts"
@@ -24,15 +24,15 @@ export class Responder {
    * Called if the peer has observed writes that this node lacks. The peer may know that some of this node's entries
    * were deleted. To learn about those deletes, this node must open a session itself.
    */
-  readonly #onBehind: (collection: ReplicatedCollection, peer: Member) => void
+  readonly #onBehind: (collection: CollectionState, peer: Member) => void
 
-  constructor(context: ReplicaContext, onBehind: (collection: ReplicatedCollection, peer: Member) => void) {
+  constructor(context: ReplicaContext, onBehind: (collection: CollectionState, peer: Member) => void) {
     this.#context = context
     this.#onBehind = onBehind
   }
 
   /** Handles a session message, and returns the response. Returns `undefined` for a malformed request. */
-  respond(collection: ReplicatedCollection, message: SessionMessage, from: Member): Message | undefined {
+  respond(collection: CollectionState, message: SessionMessage, from: Member): Message | undefined {
     collection.entries.refresh()
     switch (message._tag) {
       case "SessionOpen":
@@ -46,7 +46,7 @@ export class Responder {
     }
   }
 
-  #open(collection: ReplicatedCollection, message: Of<"SessionOpen">, from: Member): Message | undefined {
+  #open(collection: CollectionState, message: Of<"SessionOpen">, from: Member): Message | undefined {
     const received = collection.readVersions(message.versions, from.id)
     if (received === undefined) return undefined
     const theirs = completeVersions(received, message.versionsHash, collection.writes.committed)
@@ -72,7 +72,7 @@ export class Responder {
   }
 
   #reconcile(
-    collection: ReplicatedCollection,
+    collection: CollectionState,
     request: SessionRequest,
     { id: peer }: Member
   ): SessionResponse | undefined {
@@ -104,7 +104,7 @@ export class Responder {
     return deleted.count === 0 ? response : { ...response, ...deleted.packed() }
   }
 
-  #close(collection: ReplicatedCollection, message: Of<"SessionClose">, from: Member): Message | undefined {
+  #close(collection: CollectionState, message: Of<"SessionClose">, from: Member): Message | undefined {
     const { instance, missed } = collection.entries.index
     const received = message.versions && collection.readVersions(message.versions, from.id)
     if (message.versions !== undefined && received === undefined) return undefined

@@ -27,7 +27,7 @@ import type { SessionRequest } from "../../../reconciliation/messages.ts"
 import type { Mode } from "../../../reconciliation/reconcilable.ts"
 import { defaults, type Report, Session as Reconciliation } from "../../../reconciliation/session.ts"
 import { isZero, type Time, zero } from "../clock/timestamp.ts"
-import type { ReplicatedCollection } from "../collection/collection.ts"
+import type { CollectionState } from "../collection/collectionState.ts"
 import { packTime, unpackTime } from "../collection/encoding.ts"
 import type { StoredEntry } from "../collection/entries.ts"
 import type { ReplicaContext } from "../context.ts"
@@ -88,7 +88,7 @@ export const watermarkField = (watermark: Time): { readonly watermark?: Uint8Arr
 export const timeOfField = (bytes: Uint8Array | undefined): Time => bytes === undefined ? zero : unpackTime(bytes)
 
 export class Session {
-  readonly collection: ReplicatedCollection
+  readonly collection: CollectionState
   readonly member: Member
   readonly peer: string
   /** Whether this node had no entries at the start. */
@@ -127,7 +127,7 @@ export class Session {
    */
   constructor(
     context: ReplicaContext,
-    collection: ReplicatedCollection,
+    collection: CollectionState,
     member: Member,
     mode?: Mode
   ) {

@@ -18,7 +18,7 @@ import { RecentMap } from "../../../internal/recentMap.ts"
 import type { Members } from "../members.ts"
 
 /** Maximum number of members whose clocks are kept. */
-const maxHeard = 16
+const maxSamples = 16
 
 /**
  * Number of members whose times a node must know before it checks its own clock. In a small cluster, a majority of the
@@ -27,10 +27,10 @@ const maxHeard = 16
 const quorum = 4
 
 /** How long a node waits to learn the times of enough members before it relies on its own clock, in milliseconds. */
-const lonelyTime = 2000
+const sampleTimeout = 2000
 
 /** The last clock sample from a member: the offset of its clock, and whether that clock is tentative. */
-interface Heard {
+interface ClockSample {
   readonly clock: number
   readonly isTentative: boolean
 }
@@ -51,7 +51,7 @@ export class MemberClocks {
   /** Number of milliseconds by which the node's own clock was last set back. */
   setBack: number | undefined
   readonly #members: Members
-  readonly #heard = new RecentMap<string, Heard>(maxHeard)
+  readonly #samples = new RecentMap<string, ClockSample>(maxSamples)
   #own: number
   /**
    * The last time at which this node knew the times of enough members. The initial value is the start time of the node.
@@ -88,10 +88,10 @@ export class MemberClocks {
   receive(member: string, clock: number, isTentative: boolean): void {
     // If this clock is wrong, forget the other wrong clocks that may belong to the same member. Otherwise a member that
     // restarts under a new name would count twice.
-    for (const [id, other] of this.#isNear(clock, this.latest) ? [] : this.#heard) {
-      if (!this.#isNear(other.clock, this.latest) && !this.#members.areIndependent(id, member)) this.#heard.delete(id)
+    for (const [id, other] of this.#isNear(clock, this.latest) ? [] : this.#samples) {
+      if (!this.#isNear(other.clock, this.latest) && !this.#members.areIndependent(id, member)) this.#samples.delete(id)
     }
-    this.#heard.set(member, { clock, isTentative })
+    this.#samples.set(member, { clock, isTentative })
   }
 
   /** Records that the node's own clock was adjusted. */
@@ -102,7 +102,7 @@ export class MemberClocks {
     if (change > this.tolerance) {
       // The clock has jumped forward, so the computer may have slept. Forget the other clocks: the monotonic clock can
       // stop during sleep, so their offsets may be wrong now.
-      this.#heard.clear()
+      this.#samples.clear()
       this.isKnown = false
       this.isTentative = true
       this.latest = own
@@ -114,14 +114,14 @@ export class MemberClocks {
   }
 
   /** Calculates which time this node uses. */
-  settle(now: number): void {
+  estimate(now: number): void {
     const clocks = this.#clocks()
     this.isKnown = clocks.length >= this.#needed
     if (this.isKnown) {
       this.#knownAt = now
       if (this.#agree(clocks, this.#own)) this.isTentative = false
     } else {
-      if (now - this.#knownAt >= lonelyTime) this.isTentative = false
+      if (now - this.#knownAt >= sampleTimeout) this.isTentative = false
       // keep using the time that was last agreed with other members
       if (this.isTentative) return
     }
@@ -142,17 +142,17 @@ export class MemberClocks {
   /** Returns the clocks of live members that this node takes into account. */
   #clocks(): ReadonlyArray<number> {
     if (this.#members.changes !== this.#memberChanges) this.#updateMembers()
-    const heard = [...this.#heard.values()]
-    const confirmed = heard.flatMap(({ clock, isTentative }) => isTentative ? [] : [clock])
+    const samples = [...this.#samples.values()]
+    const confirmed = samples.flatMap(({ clock, isTentative }) => isTentative ? [] : [clock])
     this.#isConfirmed = confirmed.length >= this.#needed
-    return this.#isConfirmed || !this.isTentative ? confirmed : heard.map(({ clock }) => clock)
+    return this.#isConfirmed || !this.isTentative ? confirmed : samples.map(({ clock }) => clock)
   }
 
   #updateMembers(): void {
     this.#memberChanges = this.#members.changes
     const { live } = this.#members
     this.#needed = Math.min(quorum, Math.floor(live.size / 2) + 1)
-    for (const id of this.#heard.keys()) if (!live.has(id)) this.#heard.delete(id)
+    for (const id of this.#samples.keys()) if (!live.has(id)) this.#samples.delete(id)
   }
 }
 

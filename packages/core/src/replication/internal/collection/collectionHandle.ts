@@ -9,18 +9,18 @@
  */
 import type { Time } from "../clock/timestamp.ts"
 import type { CollectionSize, DroppedEntry, Entry, Progress, Version, Write, WriteResult } from "../model.ts"
-import type { ReplicatedCollection } from "./collection.ts"
+import type { CollectionDriver, Mutate } from "./collectionDriver.ts"
+import type { CollectionState } from "./collectionState.ts"
 import { entryOf } from "./entries.ts"
-import type { Mutate, OpenCollection } from "./openCollection.ts"
 
 export class CollectionHandle {
   readonly name: string
   isClosed = false
   /** The collection that serves reads. */
-  collection: ReplicatedCollection | undefined
+  collection: CollectionState | undefined
   /** The collection from before a restart, if the new state machine may take over its entries. */
-  inherited: ReplicatedCollection | undefined
-  #open: OpenCollection | undefined
+  inherited: CollectionState | undefined
+  #driver: CollectionDriver | undefined
   #lastIncarnation = -1
   readonly #watches = new Map<(progress: Progress) => void, Version>()
 
@@ -30,7 +30,7 @@ export class CollectionHandle {
 
   /** Whether the current state machine runs the collection. */
   get isOpen(): boolean {
-    return this.#open !== undefined
+    return this.#driver !== undefined
   }
 
   /** The incarnation of this node's replica. Each restart of the node changes it. */
@@ -42,21 +42,22 @@ export class CollectionHandle {
   // for the state machine
   // ---------------------------------------------------------------------------
 
-  attach(open: OpenCollection): void {
-    this.#open = open
-    this.collection = this.inherited = open.collection
-    for (const [onProgress, version] of this.#watches) open.stability.watch(version, onProgress)
+  attach(driver: CollectionDriver): void {
+    this.#driver = driver
+    this.inherited = driver.collection
+    this.collection = driver.collection
+    for (const [onProgress, version] of this.#watches) driver.stability.watch(version, onProgress)
   }
 
   /** Called at a restart. `keepsEntries` is false if the entries may be the cause of the defect. */
   detach(keepsEntries: boolean): void {
-    this.#open = undefined
+    this.#driver = undefined
     if (!keepsEntries) this.inherited = undefined
   }
 
   close(): void {
     this.isClosed = true
-    this.#open?.close()
+    this.#driver?.close()
     this.#lastIncarnation = this.incarnation
     this.collection = undefined
     this.detach(false)
@@ -112,28 +113,28 @@ export class CollectionHandle {
   }
 
   write(writes: ReadonlyArray<Write>, complete: (result: WriteResult) => void): void {
-    if (this.#open === undefined) complete({ _tag: "NotOpen" })
-    else this.#open.write(writes, complete)
+    if (this.#driver === undefined) complete({ _tag: "NotOpen" })
+    else this.#driver.write(writes, complete)
   }
 
   update(key: Uint8Array, mutate: Mutate, complete: (result: WriteResult) => void): void {
-    if (this.#open === undefined) complete({ _tag: "NotOpen" })
-    else this.#open.update(key, mutate, complete)
+    if (this.#driver === undefined) complete({ _tag: "NotOpen" })
+    else this.#driver.update(key, mutate, complete)
   }
 
   /** Receives a rumor with writes from another node. The function copies the bytes that it keeps. */
   receiveRumor(batch: Uint8Array, origin: string, publishedAt: number): void {
-    this.#open?.collection.receiveRumor(batch, origin, publishedAt)
+    this.#driver?.collection.receiveRumor(batch, origin, publishedAt)
   }
 
   /** Reports the progress of a write, and continues to do so after a restart. Call {@link unwatch} at the end. */
   watch(version: Version, onProgress: (progress: Progress) => void): void {
     this.#watches.set(onProgress, version)
-    this.#open?.stability.watch(version, onProgress)
+    this.#driver?.stability.watch(version, onProgress)
   }
 
   unwatch(onProgress: (progress: Progress) => void): void {
     this.#watches.delete(onProgress)
-    this.#open?.stability.unwatch(onProgress)
+    this.#driver?.stability.unwatch(onProgress)
   }
 }

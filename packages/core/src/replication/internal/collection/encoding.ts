@@ -198,7 +198,7 @@ export const unpackBatch = (bytes: Uint8Array): Batch | undefined =>
     let last = previous
     while (!reader.isAtEnd) {
       const time = reader.time()
-      if (time.millis < last.millis || time.millis === last.millis && time.counter <= last.counter) {
+      if (time.millis < last.millis || (time.millis === last.millis && time.counter <= last.counter)) {
         throw new Malformed("increasing times")
       }
       last = time

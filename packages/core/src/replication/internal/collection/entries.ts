@@ -17,7 +17,40 @@ import type { CollectionKind, CollectionLimits, CollectionSize, Entry, Version }
 import type { Dot, ReplicaId } from "../versions/versionVector.ts"
 import { packEntry, packRecord, packTextEntry, type VersionedValue } from "./encoding.ts"
 import { Expiry, type Lifetime } from "./expiry.ts"
-import { Writers } from "./writers.ts"
+
+/**
+ * Interns the ids of the replicas that have written the entries of a map. All entries of a replica share one id object,
+ * because a separate object for each entry would double the memory.
+ *
+ * The version vector also has such objects, but it does not contain every writer. A writer can be missing while the
+ * node loads entries from a peer or from its store, and after the vector has pruned the writer's row.
+ */
+class Writers {
+  /** Each id, with the number of entries that refer to it. */
+  readonly #rows = new Map<string, { readonly replica: ReplicaId; entries: number }>()
+
+  get(key: string): ReplicaId | undefined {
+    return this.#rows.get(key)?.replica
+  }
+
+  /** Counts an entry of a replica. Returns the id that the entry must use. */
+  add(replica: ReplicaId): ReplicaId {
+    let row = this.#rows.get(replica.key)
+    if (row === undefined) {
+      row = { replica, entries: 0 }
+      this.#rows.set(replica.key, row)
+    }
+    row.entries++
+    return row.replica
+  }
+
+  /** Subtracts one entry from the count of a replica. Forgets the replica if that was its last entry. */
+  remove({ key }: ReplicaId): void {
+    const row = this.#rows.get(key)!
+    row.entries--
+    if (row.entries === 0) this.#rows.delete(key)
+  }
+}
 
 /** Properties that most entries do not have. */
 interface Details {
@@ -200,7 +233,7 @@ export class Entries {
         .text(id)
         .time(value)
         .raw(bytes)
-        .byte(value.lifetime !== undefined ? 2 : value.value === undefined ? 0 : 1)
+        .byte(itemFlag(value))
         // Include a hash of the value, so that nodes notice if a defect has given two values the same version. Omit the
         // hash for an entry with a time to live, because its item must not change when the value expires.
         .uint32(value.value === undefined || value.lifetime !== undefined ? 0 : fnv1aBytes(value.value))
@@ -358,4 +391,10 @@ export const isNewer = (a: VersionedValue, b: VersionedValue): boolean => {
   // two values with the same version are the result of a defect, but all nodes must still choose the same value
   if (a.value === undefined || b.value === undefined) return a.value === undefined && b.value !== undefined
   return idOf(a.value) > idOf(b.value)
+}
+
+/** Returns the byte that tells in an item whether the entry is a tombstone (0), is permanent (1), or expires (2). */
+const itemFlag = ({ lifetime, value }: VersionedValue): number => {
+  if (lifetime !== undefined) return 2
+  return value === undefined ? 0 : 1
 }

@@ -22,7 +22,7 @@ export interface Lifetime {
    * Whether the write has replaced an entry that had no time to live. Members that were absent may still have the
    * replaced entry.
    */
-  readonly hidesLasting?: boolean | undefined
+  readonly shadowsPermanent?: boolean | undefined
 }
 
 /** An entry that may expire. */

@@ -95,7 +95,7 @@ export class Retirement {
    * open for less than the retention. A retirement takes longer than that, so it cannot include the writes of this
    * process.
    */
-  wasBornRetired(replica: Replica, own: State<unknown>, theirs: State<unknown>): boolean {
+  hasRetiredId(replica: Replica, own: State<unknown>, theirs: State<unknown>): boolean {
     const { now, settings: { retention } } = this.#context
     const hasWritten = (lastCounter(own.context, replica) ?? 0) > 0
     return hasWritten && isRetired(theirs.context, replica.incarnation) && now - this.#openedAt < retention
@@ -107,7 +107,10 @@ export class Retirement {
    * @param room number of bytes by which the state can still grow
    */
   next(state: State<unknown>, room: number): RetirementStep | undefined {
-    if (this.#isCutOff) return this.#watched = undefined
+    if (this.#isCutOff) {
+      this.#watched = undefined
+      return undefined
+    }
     if (state.seal !== undefined && state.seal.below > retiredBelow(state.context)) return this.#wait(state, state.seal)
     const former = this.#formerWriters(state)
     const isDue = former.length >= sealThreshold && (this.#hasCounters || room < former.length * reservePerWriter)
@@ -155,12 +158,13 @@ export class Retirement {
     if (former?.seal.age === seal.age) return former
     // A process that has just started raises the age after a short time, because it may also end soon.
     const step = Math.min(Math.max(firstStep, now - this.#openedAt), retention / stepsPerRetention)
-    return this.#watched = {
+    this.#watched = {
       seal,
       since: Math.min(former?.since ?? now, now - seal.age),
       matchedAt: former?.matchedAt ?? now,
       dueAt: now + step * (1 + random.nextDoubleUnsafe())
     }
+    return this.#watched
   }
 }
 

@@ -15,7 +15,7 @@
  *    entries can be restored until the retention period ends (`droppedEntries.ts`).
  * 3. A peer may send an entry that is new to this node, but that a third member reports having observed. The entry was
  *    probably deleted. This node then waits for some time, so that the third member can report the delete to the peer
- *    ({@link TombstoneCollector.isDoubtful}).
+ *    ({@link TombstoneCollector.mayBeDeleted}).
  *
  * **When tombstones are removed.** A node removes a tombstone at the age of `maxTombstoneAge`, or earlier if the map is
  * full. It asks no other member. Because of the rules above, the removal is safe on one condition: V must cover the
@@ -30,7 +30,7 @@
  * Each commit stores V together with the entries, so an old copy of a store has an equally old V. Each process writes
  * under a new replica id, so its writes never make V cover those of another process that has used the same store. A
  * store that has lost entries loses its V too. The one exception is the floor of V, a single time that replaces the
- * rows of former writers: see `../versions/vectorFolding.ts`.
+ * rows of former writers: see `../versions/vectorPruning.ts`.
  */
 import { RecentMap } from "../../../internal/recentMap.ts"
 import { atMillis, earlier, isAfter, isZero, later, type Time, timeOf, zero } from "../clock/timestamp.ts"
@@ -133,7 +133,7 @@ export class TombstoneCollector {
   }
 
   /** Returns whether an entry from a peer was probably deleted, although this node has never observed it. */
-  isDoubtful(key: Uint8Array, entry: VersionedValue, peer: string): boolean {
+  mayBeDeleted(key: Uint8Array, entry: VersionedValue, peer: string): boolean {
     const { entries, writes } = this.#parts
     if (entry.value === undefined || isAfter(entry, this.watermark) || entries.get(idOf(key)) !== undefined) {
       return false
@@ -228,7 +228,7 @@ export class TombstoneCollector {
       this.watermark = timeOf(later(this.watermark, tombstone))
       // Remember the delete. That is unnecessary only if the entry has expired, and so has every entry that it
       // replaced.
-      if (tombstone.lifetime === undefined || tombstone.lifetime.hidesLasting || !this.isSettled(tombstone)) {
+      if (tombstone.lifetime === undefined || tombstone.lifetime.shadowsPermanent || !this.isSettled(tombstone)) {
         this.remembered.add(tombstone.id, tombstone.versioned)
       }
       this.#remove(tombstone)
@@ -257,7 +257,7 @@ export class TombstoneCollector {
   /** Removes the tombstone of an expired entry, because a peer has already removed it. */
   collectExpired(tombstone: StoredEntry): void {
     if (!this.isSettled(tombstone)) return
-    if (tombstone.lifetime?.hidesLasting === true) this.remembered.add(tombstone.id, tombstone.versioned)
+    if (tombstone.lifetime?.shadowsPermanent === true) this.remembered.add(tombstone.id, tombstone.versioned)
     this.#remove(tombstone)
     this.raiseWatermark(tombstone)
   }
@@ -280,7 +280,7 @@ export class TombstoneCollector {
    *
    * @param ahead number of milliseconds by which the clock was ahead
    */
-  restamp(ahead: number): void {
+  rewriteTimestamps(ahead: number): void {
     const now = atMillis(this.#context.clock.now)
     this.watermark = timeOf(earlier(this.watermark, now))
     for (const { id, millis, replica } of [...this.remembered.all()]) {

@@ -6,7 +6,7 @@ import * as Stream from "effect/Stream"
 import { decode, requiredDuration } from "../../../internal/optionSchema.ts"
 import { fail, NotStable } from "../../errors.ts"
 import type { End } from "../../syncGate.ts"
-import type { Progress } from "../replica.ts"
+import type { Progress } from "../model.ts"
 
 const Options = Schema.Struct({ timeout: requiredDuration({ minimum: 0, maximum: "7 days" }) })
 
@@ -19,7 +19,11 @@ export const awaitStable = Effect.fnUntraced(function*(
   const { timeout } = yield* decode(Options, options)
   let latest: Progress = { isStable: false, count: undefined, lacking: [] }
   const done = yield* progress.pipe(
-    Stream.runForEach((progress) => Effect.sync(() => (latest = progress))),
+    Stream.runForEach((progress) =>
+      Effect.sync(() => {
+        latest = progress
+      })
+    ),
     Effect.timeoutOption(timeout)
   )
   if (Option.isSome(done) && latest.isStable) return

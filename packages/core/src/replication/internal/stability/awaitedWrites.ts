@@ -7,7 +7,7 @@
  */
 import type { LaggingMember } from "../../errors.ts"
 import { earlier, isAfter, type Time, zero } from "../clock/timestamp.ts"
-import type { ReplicatedCollection } from "../collection/collection.ts"
+import type { CollectionState } from "../collection/collectionState.ts"
 import { packTime } from "../collection/encoding.ts"
 import type { ReplicaContext } from "../context.ts"
 import type { Member } from "../members.ts"
@@ -40,13 +40,13 @@ export class AwaitedWrites {
   /** The oldest write comes first. */
   readonly watches: Array<Watch> = []
   readonly #context: ReplicaContext
-  readonly #collection: ReplicatedCollection
+  readonly #collection: CollectionState
   readonly #acknowledgements = new Map<string, Acknowledgement>()
   /** The write that the node has asked for. `#lacking` holds the live members that have not acknowledged it. */
   #asked: Dot | undefined
   readonly #lacking = new Set<string>()
 
-  constructor(context: ReplicaContext, collection: ReplicatedCollection) {
+  constructor(context: ReplicaContext, collection: CollectionState) {
     this.#context = context
     this.#collection = collection
   }

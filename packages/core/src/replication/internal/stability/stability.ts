@@ -14,7 +14,7 @@
 import { attempt } from "../../../internal/bytes.ts"
 import { RecentMap } from "../../../internal/recentMap.ts"
 import { type Time, timeOf, zero } from "../clock/timestamp.ts"
-import type { ReplicatedCollection } from "../collection/collection.ts"
+import type { CollectionState } from "../collection/collectionState.ts"
 import { packTime, unpackTime } from "../collection/encoding.ts"
 import type { ReplicaContext } from "../context.ts"
 import type { Member } from "../members.ts"
@@ -46,14 +46,14 @@ interface Pending {
 
 export class Stability {
   readonly #context: ReplicaContext
-  readonly #collection: ReplicatedCollection
+  readonly #collection: CollectionState
   /** The writes that the application waits for, by the key of their replica. */
   readonly #awaited = new Map<string, AwaitedWrites>()
   /** The requests for writes that this node lacks, by member and replica. */
   readonly #pending = new RecentMap<string, Pending>(maxPending)
   #hasTimer = false
 
-  constructor(context: ReplicaContext, collection: ReplicatedCollection) {
+  constructor(context: ReplicaContext, collection: CollectionState) {
     this.#context = context
     this.#collection = collection
   }

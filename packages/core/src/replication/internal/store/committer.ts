@@ -33,5 +33,7 @@ export const makeCommitter = Effect.fnUntraced(function*(
       Effect.andThen(done(commit, true))
     )
   yield* Effect.forkScoped(Effect.forever(Effect.flatMap(Queue.take(waiting), run)))
-  return (commit: Commit): void => void Queue.offerUnsafe(waiting, commit)
+  return (commit: Commit): void => {
+    Queue.offerUnsafe(waiting, commit)
+  }
 })

@@ -69,7 +69,9 @@ export const make = Effect.fnUntraced(
      */
     let own: string | undefined
     let confirmedAt = -Infinity
-    const confirmed = Effect.map(Clock.currentTimeMillis, (now) => void (confirmedAt = now))
+    const confirmed = Effect.map(Clock.currentTimeMillis, (now) => {
+      confirmedAt = now
+    })
 
     const read = Effect.map(Effect.option(fs.readFileString(path)), Option.getOrUndefined)
     const isOwn = Effect.map(read, (found) => found !== undefined && found === own)
@@ -126,10 +128,16 @@ export const make = Effect.fnUntraced(
     const take = Effect.gen(function*() {
       for (let attempt = 0; attempt < maxAttempts; attempt++) {
         const created = yield* Effect.result(create)
-        if (created._tag === "Success") return void (own = created.success)
+        if (created._tag === "Success") {
+          own = created.success
+          return
+        }
         // The disk is full, so the file may exist without content. This process can still touch the file to show that
         // the lock is held.
-        if (isFull(created.failure)) return void (own = "")
+        if (isFull(created.failure)) {
+          own = ""
+          return
+        }
         if (created.failure.reason._tag !== "AlreadyExists") return yield* Effect.fail(created.failure)
         const found = yield* read
         if (found === undefined) continue

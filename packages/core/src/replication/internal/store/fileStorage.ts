@@ -30,7 +30,7 @@ interface OpenLog {
   /** Number of the commit that will overwrite the end mark. */
   next: number
   /** Whether a failed write may have left bytes beyond the offset `size`. */
-  hasRemains: boolean
+  hasTornWrite: boolean
 }
 
 /**
@@ -93,7 +93,9 @@ export const make = Effect.fnUntraced(function*(
   const finish = (name: string) =>
     Effect.map(
       infoOf(name),
-      (info) => void finished.set(name, Option.match(info, { onNone: () => "", onSome: stampOf }))
+      (info) => {
+        finished.set(name, Option.match(info, { onNone: () => "", onSome: stampOf }))
+      }
     )
   const remove = (name: string) => {
     finished.delete(name)
@@ -110,13 +112,13 @@ export const make = Effect.fnUntraced(function*(
     function*(name: string, flag: "r+" | "wx+", size: number, next: number): Effect.fn.Return<OpenLog, PlatformError> {
       const own = yield* Scope.fork(scope)
       const file = yield* Scope.provide(fs.open(pathOf(name), { flag, mode: fileMode }), own)
-      return { name, file, scope: own, identity: identityOf(yield* file.stat), size, next, hasRemains: false }
+      return { name, file, scope: own, identity: identityOf(yield* file.stat), size, next, hasTornWrite: false }
     }
   )
 
   /** Whether the log still ends with the mark that this process has written. */
-  const hasEndMark = Effect.fnUntraced(function*({ file, hasRemains, next, size }: OpenLog) {
-    if (hasRemains) return true
+  const hasEndMark = Effect.fnUntraced(function*({ file, hasTornWrite, next, size }: OpenLog) {
+    if (hasTornWrite) return true
     const mark = encode(id, { kind: Kind.end, number: next })
     const end = new Uint8Array(mark.length + 1)
     const count = yield* file.read(end, { position: BigInt(size) })
@@ -124,12 +126,12 @@ export const make = Effect.fnUntraced(function*(
   })
 
   const write = Effect.fnUntraced(function*(log: OpenLog, bytes: Uint8Array) {
-    if (log.hasRemains) yield* log.file.truncate(log.size)
-    log.hasRemains = true
+    if (log.hasTornWrite) yield* log.file.truncate(log.size)
+    log.hasTornWrite = true
     yield* log.file.seek(BigInt(log.size), "start")
     yield* log.file.writeAll(bytes)
     yield* flush(log.file)
-    log.hasRemains = false
+    log.hasTornWrite = false
   })
 
   const prepare = Effect.andThen(fs.makeDirectory(directory, { recursive: true, mode: directoryMode }), lock.acquire)
@@ -228,7 +230,7 @@ export const make = Effect.fnUntraced(function*(
         // keep the log that contains the first commit after the snapshot
         const isOld = piece.kind === "log"
           ? (logs[logs.indexOf(piece) + 1]?.number ?? Infinity) <= number + 1
-          : piece.number < number || piece.kind === "tmp" && piece.number === number
+          : piece.number < number || (piece.kind === "tmp" && piece.number === number)
         if (isOld) yield* remove(piece.name)
       }
     }),

@@ -47,7 +47,7 @@ export const keepMembers = Effect.fnUntraced(function*(store: Store, membership:
   const [record] = [...entries]
   let written = record === undefined ? "[]" : new TextDecoder().decode(record[1])
   const former = yield* Effect.orElseSucceed(decode(written), () => [])
-  yield* Effect.ignore(membership.recall(former.slice(0, maxMembers)))
+  yield* Effect.ignore(membership.contactFormerMembers(former.slice(0, maxMembers)))
   const unseen = new Map(former.map((member) => [member.id, member]))
   const self = yield* membership.self
   // each node sorts the members differently, so that together the nodes store all members of a large cluster

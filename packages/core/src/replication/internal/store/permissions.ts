@@ -24,7 +24,7 @@ const isStoreFile = (name: string): boolean => /@(lock|\d{15}\.(log|snapshot|tmp
  * a volume, but that is safe, because other containers cannot reach it.
  */
 const isVolume = ({ dev, mode, uid }: FileSystem.File.Info, parent: FileSystem.File.Info): boolean =>
-  Option.contains(uid, 0) && ((mode & setGroupBit) !== 0 || dev !== parent.dev && (mode & stickyBit) === 0)
+  Option.contains(uid, 0) && ((mode & setGroupBit) !== 0 || (dev !== parent.dev && (mode & stickyBit) === 0))
 
 /**
  * Fails if all users of the machine can write to the directory. Any of them could then add data to the store, and the

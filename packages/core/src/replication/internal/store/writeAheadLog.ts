@@ -220,7 +220,9 @@ export const open = Effect.fnUntraced(function*<E>(
     Effect.catchCause((cause) =>
       Effect.logWarning(`could not write a snapshot of ${name}; the node will try again`, cause)
     ),
-    Effect.ensuring(Effect.sync(() => (isCompacting = false)))
+    Effect.ensuring(Effect.sync(() => {
+      isCompacting = false
+    }))
   )
 
   const commit = (batch: Batch): Effect.Effect<void, E> =>

@@ -14,14 +14,10 @@ import { RecentMap } from "../../../internal/recentMap.ts"
 import type { KernelContext } from "../../../node/kernel.ts"
 import type { Peer } from "../../../node/Protocol.ts"
 import { summaryOf } from "../antiEntropy/antiEntropy.ts"
-import type { ReplicatedCollection } from "../collection/collection.ts"
+import type { CollectionState } from "../collection/collectionState.ts"
 import { packTime } from "../collection/encoding.ts"
-import { type CopyState as CopyStateSchema, maxCopies, type Message, type ReplicaStatesRequest } from "../messages.ts"
-
-export type CopyState = typeof CopyStateSchema.Type & {
-  /** Whether this node's copy had the same digest when the answer arrived. */
-  readonly isEqual?: boolean
-}
+import { maxCopies, type Message, type ReplicaStatesRequest } from "../messages.ts"
+import type { CopyState } from "../model.ts"
 
 interface Question {
   readonly name: string
@@ -36,7 +32,7 @@ export class CopyStates {
   readonly own: (name: string) => CopyState
   readonly #node: KernelContext<Message>
   /** Returns a collection, unless the node is still loading it. */
-  readonly #loaded: (name: string) => ReplicatedCollection | undefined
+  readonly #loaded: (name: string) => CollectionState | undefined
   /** The callback of the last unanswered `ReplicaStateQuery`, by collection and member. */
   readonly #unanswered = new RecentMap<string, Question["complete"]>(maxUnanswered, (complete) => complete(undefined))
   /** For each member with an open request: the questions for the next request. */
@@ -44,7 +40,7 @@ export class CopyStates {
 
   constructor(
     node: KernelContext<Message>,
-    loaded: (name: string) => ReplicatedCollection | undefined,
+    loaded: (name: string) => CollectionState | undefined,
     own: CopyStates["own"] = () => ({ copy: "Synced", isLeaving: false })
   ) {
     this.#node = node

@@ -5,7 +5,7 @@
  */
 import type { Peer } from "../../../node/Protocol.ts"
 import { Session } from "../antiEntropy/session.ts"
-import type { ReplicatedCollection } from "../collection/collection.ts"
+import type { CollectionState } from "../collection/collectionState.ts"
 import type { ReplicaContext } from "../context.ts"
 
 /**
@@ -37,13 +37,13 @@ const maxSessions = 3
 
 export class Exchanges {
   readonly #context: ReplicaContext
-  readonly #collections: ReadonlyMap<string, ReplicatedCollection>
+  readonly #collections: ReadonlyMap<string, CollectionState>
   /** The running exchanges, each with the time of its start or of its last response. */
   readonly #running = new Map<Exchange, number>()
   readonly #waiting: Array<Exchange> = []
   #progressAt = -Infinity
 
-  constructor(context: ReplicaContext, collections: ReadonlyMap<string, ReplicatedCollection>) {
+  constructor(context: ReplicaContext, collections: ReadonlyMap<string, CollectionState>) {
     this.#context = context
     this.#collections = collections
   }

@@ -16,7 +16,7 @@ import { firstSync } from "../../firstSync.ts"
 import { gateMaker, type SyncGate } from "../../syncGate.ts"
 import type { CollectionHandle } from "../collection/collectionHandle.ts"
 import type { ReplicaMachine } from "../machine.ts"
-import type { CopyState } from "./copyStates.ts"
+import type { CopyState } from "../model.ts"
 
 /** Maximum number of closed collections whose names the node remembers. */
 const maxClosed = 4096
@@ -50,7 +50,7 @@ export const makeLocalCopies = Effect.gen(function*() {
     yield* Effect.acquireRelease(Effect.sync(() => gates.set(name, gate)), () => Effect.sync(() => gates.delete(name)))
     closed.delete(name)
     const copies = makeCopies(name, attached)
-    const cargo = {
+    const handoff = {
       ...copies,
       name,
       isEmpty: () => handle.isEmpty(),
@@ -66,10 +66,10 @@ export const makeLocalCopies = Effect.gen(function*() {
       /** Starts the first sync. When the scope closes, `stopWrites` runs, and then the hand-over. */
       start: Effect.fnUntraced(function*(stopWrites: Effect.Effect<unknown>) {
         yield* sync
-        yield* lifecycle.addCargo(cargo)
+        yield* lifecycle.addHandoff(handoff)
         yield* Effect.addFinalizer(() => {
           closed.set(name, true)
-          return Effect.andThen(stopWrites, lifecycle.handOver(cargo))
+          return Effect.andThen(stopWrites, lifecycle.runHandoff(handoff))
         })
       }),
       /** Repeats the first sync, because a restart has discarded the entries. */
@@ -86,8 +86,13 @@ export const makeLocalCopies = Effect.gen(function*() {
     stateOf: (name: string): CopyState => {
       const gate = gates.get(name)
       if (gate !== undefined) answers.set(gate, (answers.get(gate) ?? 0) + 1)
-      const copy = gate === undefined ? "Absent" : gate.isSynced() ? "Synced" : "Syncing"
-      return { copy, isLeaving: lifecycle.isLeaving() || closed.has(name), ...lifecycle.isPlain && { isPlain: true } }
+      let copy: CopyState["copy"] = "Absent"
+      if (gate !== undefined) copy = gate.isSynced() ? "Synced" : "Syncing"
+      return {
+        copy,
+        isLeaving: lifecycle.isLeaving() || closed.has(name),
+        ...lifecycle.mayBeReadyEarly && { isPlain: true }
+      }
     },
     /**
      * Returns whether the first sync of a collection is running and not failing. Anti-entropy then opens no session.

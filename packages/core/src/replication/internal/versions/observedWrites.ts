@@ -83,7 +83,7 @@ export class ObservedWrites {
    * has accepted all of the peer's entries.
    *
    * Members do not lie, but a vector can be wrong. Its *floor* is a single time that replaces the rows of former
-   * writers (`vectorFolding.ts`), and it also covers old writes that the peer has never received. A node that adopted
+   * writers (`vectorPruning.ts`), and it also covers old writes that the peer has never received. A node that adopted
    * such a vector would report live entries as deleted, and would pass the mistake on. This node therefore accepts a
    * time only if a second member has reported the same time or a later one.
    *
@@ -131,9 +131,9 @@ export class ObservedWrites {
     }
   }
 
-  /** Forgets replicas that have not written after a time: see `VersionVector.fold`. */
-  fold(since: Time, keptRows: number): void {
-    this.observed.fold(since, keptRows)
+  /** Forgets replicas that have not written after a time: see `VersionVector.prune`. */
+  prune(since: Time, keptRows: number): void {
+    this.observed.prune(since, keptRows)
     for (const [key, ranges] of this.#waiting) {
       if (ranges.some(({ to }) => isAfter(to, since))) continue
       this.#waiting.delete(key)

@@ -67,7 +67,8 @@ class LazyReplicaId implements ReplicaId {
     if (this.#bytes !== undefined) return this.#bytes
     const name = toUtf8(this.node)
     const writer = new Writer(sizeOf(name) + numberSize(this.incarnation))
-    return this.#bytes = writer.bytes(name).number(this.incarnation).done()
+    this.#bytes = writer.bytes(name).number(this.incarnation).done()
+    return this.#bytes
   }
 }
 
@@ -207,7 +208,7 @@ export class VersionVector {
    * Prunes the vector: removes the replicas that have not written after `since`, and raises the floor to their last
    * write. The `keptRows` most recent of these replicas stay in the vector.
    */
-  fold(since: Time, keptRows: number): void {
+  prune(since: Time, keptRows: number): void {
     const last = this.#byTime().filter((row) => !isAfter(row, since)).at(-keptRows - 1)
     if (last !== undefined) this.raiseFloor(last)
   }

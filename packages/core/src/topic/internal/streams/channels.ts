@@ -22,7 +22,7 @@ export interface Options<A> extends Omit<Limits, "onDrop"> {
   readonly topic: string
   readonly node: Pick<Kernel, "drop" | "warn">
   readonly decode: Payloads<A>["decode"]
-  /** The clock of `Rumor.bornAt`. */
+  /** The clock of `Rumor.localPublishTime`. */
   readonly now: () => number
 }
 
@@ -67,14 +67,14 @@ export class Channels<A> {
 
   deliver(rumor: Rumor): void {
     if (this.#channels.size === 0) return
-    const { bornAt } = rumor
+    const { localPublishTime } = rumor
     const found = splitBatch(rumor.payload, this.#channels)
     if (found === undefined) {
       this.#reportUnreadable(rumor, ["the batch is malformed"])
-      return this.#tellAll({ _tag: "Gap", bornAt, kind: "Unreadable" })
+      return this.#publishToAllChannels({ _tag: "Gap", localPublishTime, kind: "Unreadable" })
     }
     for (const [key, runs] of found) {
-      this.#channels.get(key)!.publish({ _tag: "Delivery", bornAt, rumor, runs, decoded: undefined })
+      this.#channels.get(key)!.publish({ _tag: "Delivery", localPublishTime, rumor, runs, decoded: undefined })
     }
   }
 
@@ -82,12 +82,12 @@ export class Channels<A> {
    * Reports batches that have not arrived. All channels get the gap, because the batches can have had messages of any
    * channel.
    */
-  reportGap(bornAt: number, cause: GapCause): void {
-    if (bornAt < this.since) return
+  reportGap(localPublishTime: number, cause: GapCause): void {
+    if (localPublishTime < this.since) return
     const { node, topic } = this.#options
     node.drop("MessagesMissed")
     node.warn(`MessagesMissed ${topic}`, gapWarnings[cause](topic))
-    this.#tellAll({ _tag: "Gap", bornAt, kind: "Lost" })
+    this.#publishToAllChannels({ _tag: "Gap", localPublishTime, kind: "Lost" })
   }
 
   /** Ends all streams, including later ones. See `Subscriptions.end`. */
@@ -119,7 +119,7 @@ export class Channels<A> {
     return Effect.map(Effect.acquireRelease(join, ({ leave }) => leave), ({ stream }) => stream)
   }
 
-  #tellAll(gap: Gap): void {
+  #publishToAllChannels(gap: Gap): void {
     for (const subscriptions of this.#channels.values()) subscriptions.publish(gap)
   }
 
@@ -158,7 +158,8 @@ export class Channels<A> {
       if (delivery.decoded !== undefined) return delivery.decoded
       this.delivered += countOf(delivery) - problems.length
       if (problems.length > 0) this.#reportUnreadable(delivery.rumor, problems)
-      return delivery.decoded = parts
+      delivery.decoded = parts
+      return parts
     })
   }
 

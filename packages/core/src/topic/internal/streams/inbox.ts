@@ -2,18 +2,17 @@
  * The buffer of one subscriber of a topic. It holds _batches_, which are groups of messages that have arrived together,
  * and _gaps_, which tell the subscriber that it may have missed messages.
  */
-import type * as Effect from "effect/Effect"
+import * as Effect from "effect/Effect"
 import type { Rumor } from "../../../broadcast/Strategy.ts"
 import { RingBuffer } from "../../../internal/ringBuffer.ts"
 import { batchSize, type Buffer } from "../../../internal/subscription.ts"
 import type { Run } from "../batch.ts"
 import type * as Element from "./element.ts"
-import { Watcher } from "./watcher.ts"
 
 /** The messages of one channel in one batch. All subscribers of the channel share it. */
 export interface Delivery<A> {
   readonly _tag: "Delivery"
-  readonly bornAt: number
+  readonly localPublishTime: number
   readonly rumor: Rumor
   readonly runs: ReadonlyArray<Run>
   /** Set by the first subscriber that reads the delivery. */
@@ -23,7 +22,7 @@ export interface Delivery<A> {
 export interface Gap {
   readonly _tag: "Gap"
   /** The time at or before which the last missed message was published. */
-  readonly bornAt: number
+  readonly localPublishTime: number
   readonly kind: Element.Gap["kind"]
 }
 
@@ -38,12 +37,12 @@ export const countOf = ({ runs }: Delivery<unknown>): number => runs.reduce((sum
 const maxTaken = 1024
 
 /**
- * A subscriber is _behind_ if its buffer is filled to this fraction, and `Watcher` may then slow the publishers down.
- * The rest of the buffer is for the batches that are already on their way.
+ * If the buffer of a subscriber is filled beyond this fraction, `BackPressure` may slow the publishers down. The rest
+ * of the buffer is for the batches that are already on their way.
  */
-const behindShare = 1 / 8
+const highWatermark = 1 / 8
 
-const overflow: Gap = { _tag: "Gap", bornAt: Infinity, kind: "BufferFull" }
+const overflow: Gap = { _tag: "Gap", localPublishTime: Infinity, kind: "BufferFull" }
 
 export interface Limits {
   /** Maximum number of batches. */
@@ -51,8 +50,8 @@ export interface Limits {
   /** Maximum total size of the batches, in bytes. The buffer always keeps the newest one, even if it is larger. */
   readonly maxBytes: number
   readonly onDrop: (delivery: Delivery<unknown>) => void
-  /** Runs an effect, and makes publishers wait until it has ended (back-pressure). See `Watcher`. */
-  readonly holdBack: (effect: Effect.Effect<void>) => void
+  /** Runs an effect, and makes publishers wait until it has ended (back-pressure). See `BackPressure`. */
+  readonly blockPublishers: (effect: Effect.Effect<void>) => void
 }
 
 /** If the buffer is full, a gap replaces its oldest batches. */
@@ -64,7 +63,7 @@ export class Inbox<A> implements Buffer<Event<A>> {
   /** How often the subscriber has taken events. */
   takes = 0
   readonly #limits: Limits
-  readonly #watcher: Watcher
+  readonly #backPressure: BackPressure
   readonly #events = new RingBuffer<Event<A>>()
   #batches = 0
   #bytes = 0
@@ -75,12 +74,12 @@ export class Inbox<A> implements Buffer<Event<A>> {
   constructor(since: number, limits: Limits) {
     this.since = since
     this.#limits = limits
-    this.#watcher = new Watcher(limits.holdBack)
+    this.#backPressure = new BackPressure(limits.blockPublishers)
   }
 
-  get isBehind(): boolean {
+  get isAboveHighWatermark(): boolean {
     const { capacity, maxBytes } = this.#limits
-    return this.#batches > Math.ceil(capacity * behindShare) || this.#bytes > maxBytes * behindShare
+    return this.#batches > Math.ceil(capacity * highWatermark) || this.#bytes > maxBytes * highWatermark
   }
 
   get size(): number {
@@ -88,7 +87,7 @@ export class Inbox<A> implements Buffer<Event<A>> {
   }
 
   add(event: Event<A>): void {
-    if (event.bornAt < this.since) return
+    if (event.localPublishTime < this.since) return
     if (event._tag === "Gap") {
       if (this.#lastGap === "Lost" || this.#lastGap === event.kind) return
       this.#lastGap = event.kind
@@ -99,12 +98,12 @@ export class Inbox<A> implements Buffer<Event<A>> {
     this.#batches++
     this.#bytes += event.rumor.payload.length
     const { capacity, maxBytes, onDrop } = this.#limits
-    while (this.#batches > capacity || this.#bytes > maxBytes && this.#batches > 1) {
+    while (this.#batches > capacity || (this.#bytes > maxBytes && this.#batches > 1)) {
       const dropped = this.#shift()
       this.#hasOverflown = true
       if (dropped._tag === "Delivery") onDrop(dropped)
     }
-    this.#watcher.check(this)
+    this.#backPressure.check(this)
   }
 
   take(): ReadonlyArray<Event<A>> {
@@ -127,5 +126,49 @@ export class Inbox<A> implements Buffer<Event<A>> {
     this.#batches--
     this.#bytes -= event.rumor.payload.length
     return event
+  }
+}
+
+/**
+ * If a subscriber takes no batch of messages in this many turns of the event loop, `BackPressure` concludes that it
+ * waits for I/O or a timer, and not for the CPU.
+ */
+const maxIdleTurns = 1024
+
+/**
+ * Applies back-pressure: slows the publishers of a topic down while a subscriber is behind only because it needs the
+ * CPU. A node accepts a batch of messages much faster than a subscriber handles it, so a flood would otherwise fill the
+ * buffer (the _inbox_) of a healthy subscriber.
+ *
+ * A subscriber that waits for I/O or a timer delays nobody. This class counts turns of the event loop, so it needs no
+ * clock.
+ */
+class BackPressure {
+  readonly #blockPublishers: (effect: Effect.Effect<void>) => void
+  #isWatching = false
+  /**
+   * `takes` counts how often the subscriber has read from its inbox. This is its value when the subscriber was last
+   * found waiting for I/O or a timer. This class ignores the subscriber until it has read again.
+   */
+  #waitsAt = -1
+
+  /** @param blockPublishers runs an effect, and makes publishers wait until it has ended */
+  constructor(blockPublishers: (effect: Effect.Effect<void>) => void) {
+    this.#blockPublishers = blockPublishers
+  }
+
+  /** Call this function when the inbox has got a batch. */
+  check(inbox: { readonly isAboveHighWatermark: boolean; readonly takes: number }): void {
+    if (this.#isWatching || !inbox.isAboveHighWatermark || inbox.takes === this.#waitsAt) return
+    this.#isWatching = true
+    this.#blockPublishers(Effect.gen({ self: this }, function*() {
+      for (let idleTurns = 0; inbox.isAboveHighWatermark && idleTurns < maxIdleTurns;) {
+        const { takes } = inbox
+        yield* Effect.yieldNow
+        idleTurns = inbox.takes === takes ? idleTurns + 1 : 0
+      }
+      if (inbox.isAboveHighWatermark) this.#waitsAt = inbox.takes
+      this.#isWatching = false
+    }))
   }
 }

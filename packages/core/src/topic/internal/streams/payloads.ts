@@ -67,7 +67,8 @@ export const makePayloads = <A>(schema: Schema.Codec<A, unknown>) => {
         else if (Cause.hasInterrupts(exit.cause)) return yield* Effect.failCause(Cause.interrupt())
         else {
           problems.push(Cause.squash(exit.cause))
-          parts.push("Unreadable", messages = [])
+          messages = []
+          parts.push("Unreadable", messages)
         }
       }
     }

@@ -45,7 +45,7 @@ const messageSize = keySize + tagSize
 const accepted = 0
 
 /** Tells the peer why this node refuses it. */
-type Tell = (reason: SealRefusal["reason"]) => Effect.Effect<undefined>
+type WriteRefusal = (reason: SealRefusal["reason"]) => Effect.Effect<undefined>
 
 const headerOf = (key: Key): Uint8Array => Uint8Array.of(marker, version, ...key.id)
 
@@ -106,10 +106,15 @@ const connect = (sealing: Sealing, to: Address) =>
  * Runs the responder's side of the handshake. The caller has already read the first byte. Returns `undefined` if the
  * peer is refused.
  */
-const respond = Effect.fnUntraced(function*(sealing: Sealing, from: Address, inner: OpenConnection, tell: Tell) {
+const respond = Effect.fnUntraced(function*(
+  sealing: Sealing,
+  from: Address,
+  inner: OpenConnection,
+  writeRefusal: WriteRefusal
+) {
   const sendRefusal = (reason: "UnknownKey" | "ForeignVersion", detail: string, mayBeScan: boolean) => {
     refuse(sealing, reason, from, { detail, mayBeScan })
-    return tell(reason)
+    return writeRefusal(reason)
   }
   const [peerVersion] = yield* read(inner, 1)
   if (peerVersion !== version) {
@@ -137,10 +142,10 @@ const respond = Effect.fnUntraced(function*(sealing: Sealing, from: Address, inn
 const admit = Effect.fnUntraced(
   function*(sealing: Sealing, from: Address, connection: Connection, isReady: () => boolean) {
     const inner = yield* open(connection)
-    const tell: Tell = (reason) =>
+    const writeRefusal: WriteRefusal = (reason) =>
       Effect.as(Effect.ignore(inner.writer.write(packRefusal({ reason, isReady: isReady() }))), undefined)
     const first = yield* read(inner, 1)
-    if (first[0] === marker) return yield* respond(sealing, from, inner, tell)
+    if (first[0] === marker) return yield* respond(sealing, from, inner, writeRefusal)
     if (sealing.mode !== "require") return unread(inner, first)
     if (first[0] !== magic) return refuse(sealing, "PlainPeer", from, { mayBeScan: true })
     // The peer begins like a node that does not encrypt. Wait for a second byte, so that the refusal of 2 bytes is not
@@ -148,7 +153,7 @@ const admit = Effect.fnUntraced(
     // suggests a port scan.
     const [second] = yield* read(inner, 1)
     refuse(sealing, "PlainPeer", from, { mayBeScan: second !== 0 })
-    return yield* tell("PlainPeer")
+    return yield* writeRefusal("PlainPeer")
   }
 )
 

@@ -30,7 +30,7 @@ const controls = { challenge: 0, proof: 1 }
 const controlSize = 1 + cookieSize
 
 /** Marks a refusal as a possible port scan. A datagram that no key can decrypt may not come from a node at all. */
-const unsure = { mayBeScan: true }
+const possibleScan = { mayBeScan: true }
 
 export const make = (
   sealing: Sealing,
@@ -79,14 +79,16 @@ export const make = (
 
   const receiver = (receive: DatagramReceiver): DatagramReceiver => (from, datagram) => {
     if (datagram[0] === magic) {
-      return mode === "require" ? refuse(sealing, "PlainPeer", from, unsure) : receive(from, datagram)
+      return mode === "require" ? refuse(sealing, "PlainPeer", from, possibleScan) : receive(from, datagram)
     }
-    if (datagram.length < overhead) return refuse(sealing, "BadSeal", from, unsure)
+    if (datagram.length < overhead) return refuse(sealing, "BadSeal", from, possibleScan)
     const keyId = datagram.subarray(0, keyIdSize)
     const candidates = keys.withId(keyId)
-    if (candidates.length === 0) return refuse(sealing, "UnknownKey", from, { ...unsure, detail: describeKey(keyId) })
+    if (candidates.length === 0) {
+      return refuse(sealing, "UnknownKey", from, { ...possibleScan, detail: describeKey(keyId) })
+    }
     const opened = sessions.open(candidates, datagram)
-    if (opened === undefined) return refuse(sealing, "BadSeal", from, unsure)
+    if (opened === undefined) return refuse(sealing, "BadSeal", from, possibleScan)
     if (opened.purpose === "control") return receiveControl(from, opened, receive)
     const freshness = sessions.admit(opened)
     if (freshness === "Fresh") return receive(from, opened.plaintext)

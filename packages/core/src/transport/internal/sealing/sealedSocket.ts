@@ -18,7 +18,7 @@ import { Records } from "./records.ts"
 import { refuse, type Sealing } from "./sealing.ts"
 
 /** Tells the reader that bytes have arrived, but no whole record with data. */
-const signOfLife = [new Uint8Array(0)] as const
+const progressSignal = [new Uint8Array(0)] as const
 
 export const make = Effect.fnUntraced(function*(
   sealing: Sealing,
@@ -43,7 +43,7 @@ export const make = Effect.fnUntraced(function*(
     for (const chunk of chunks) inner.received.push(chunk)
     const data = records.open(inner.received)
     if (data === undefined) return abort("BadSeal")
-    return Effect.succeed(Arr.isArrayNonEmpty(data) ? data : signOfLife)
+    return Effect.succeed(Arr.isArrayNonEmpty(data) ? data : progressSignal)
   }
 
   // The handshake may already have received the first records. If so, the first read decrypts them without waiting.

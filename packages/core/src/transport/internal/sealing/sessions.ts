@@ -277,7 +277,11 @@ export class Sessions {
 const even = (value: number): number => value - value % 2
 
 const writeTimestamp = (bytes: Uint8Array, at: number, timestamp: number): void => {
-  for (let i = at + 5, rest = timestamp; i >= at; i--, rest = Math.floor(rest / 256)) bytes[i] = rest % 256
+  let rest = timestamp
+  for (let i = at + 5; i >= at; i--) {
+    bytes[i] = rest % 256
+    rest = Math.floor(rest / 256)
+  }
 }
 
 const readTimestamp = (bytes: Uint8Array, at: number): number => {

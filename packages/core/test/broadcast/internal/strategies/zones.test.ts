@@ -63,14 +63,14 @@ describe("direct mail with zones", () => {
     assert.strictEqual(spread(0), zones.length)
   })
 
-  it.each([10, 5000, 70_000])("sends %i bytes through a backup if the entry is gone", (size) => {
+  it.each([10, 5000, 70_000])("sends %i bytes through a backup if the gateway is gone", (size) => {
     const { cluster, spread } = make("abbbb")
-    let entry: Lab | undefined
-    cluster.loses = (_, __, to) => to === (entry ??= to)
+    let gateway: Lab | undefined
+    cluster.loses = (_, __, to) => to === (gateway ??= to)
     assert.strictEqual(spread(0, size), 4)
   })
 
-  it("sends no second copy while an entry fetches the pieces of a payload", () => {
+  it("sends no second copy while a gateway fetches the pieces of a payload", () => {
     const { cluster, entered } = make("abbb")
     cluster.latency = () => 150
     const id = cluster.publish(0, new Uint8Array(1_000_000))

@@ -11,7 +11,7 @@ const tableOf = (...updates: ReadonlyArray<MemberUpdate>) => {
 }
 
 const doubt = (table: MemberTable, index: number) => {
-  table.get(keyOf(peer(index)))!.isDoubted = true
+  table.get(keyOf(peer(index)))!.isLocallySuspected = true
 }
 
 describe("quorumOf", () => {

@@ -97,7 +97,7 @@ describe("a node", () => {
 
   it("after a second defect in a row, starts with an empty member list", () => {
     const before = new SwimNode({ peers: 3 })
-    const after = new SwimNode({ kept: before.machine.keep(true) })
+    const after = new SwimNode({ saved: before.machine.saveState(true) })
     assert.strictEqual(after.machine.members().length, 1)
     assert.strictEqual(after.syncs.length, 3)
   })

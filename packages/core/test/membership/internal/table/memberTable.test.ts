@@ -110,7 +110,7 @@ describe("a table after any updates and removals", () => {
           if (typeof change === "object") {
             assert.deepStrictEqual(change.before, before)
             assert.strictEqual(
-              change.isNewStanding,
+              change.hasNewPrecedence,
               before?.incarnation !== after.incarnation || before.status !== after.status
             )
           }

@@ -29,7 +29,7 @@ const state: Arbitrary.Arbitrary<MemberState> = Arbitrary.map(
     incarnation: number(0, 3),
     status: of<Status>(["Alive", "Suspect", "Dead", "Left"]),
     profile: Arbitrary.flatMap(number(0, 3), (n) => n === 0 ? Arbitrary.Constant(undefined) : profile),
-    abstains: of([true, false]),
+    isReportedNonVoter: of([true, false]),
     forgotten: of([true, false])
   }),
   ({ forgotten, ...state }) => ({
@@ -96,7 +96,7 @@ describe("merge", () => {
 })
 
 describe("outranks", () => {
-  const standing = (incarnation: number, status: Status) => ({ incarnation, status, forgotten: false })
+  const precedence = (incarnation: number, status: Status) => ({ incarnation, status, forgotten: false })
 
   it.prop(
     "orders updates by incarnation first, and then by status",
@@ -116,13 +116,13 @@ describe("outranks", () => {
     const order: ReadonlyArray<Status> = ["Alive", "Suspect", "Dead", "Left"]
     order.forEach((status, i) => {
       for (const below of order.slice(0, i)) {
-        assert.isTrue(outranks(standing(1, status), standing(1, below)))
+        assert.isTrue(outranks(precedence(1, status), precedence(1, below)))
       }
-      assert.isTrue(outranks(standing(2, "Alive"), standing(1, status)))
+      assert.isTrue(outranks(precedence(2, "Alive"), precedence(1, status)))
     })
-    const forgotten = { ...standing(1, "Left"), forgotten: true }
-    assert.isTrue(outranks(forgotten, standing(1, "Left")))
-    assert.isTrue(outranks(standing(2, "Alive"), forgotten))
+    const forgotten = { ...precedence(1, "Left"), forgotten: true }
+    assert.isTrue(outranks(forgotten, precedence(1, "Left")))
+    assert.isTrue(outranks(precedence(2, "Alive"), forgotten))
   })
 })
 

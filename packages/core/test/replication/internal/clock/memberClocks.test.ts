@@ -9,9 +9,9 @@ it("a node keeps the members' time if its clock is set back while another clock 
   for (const index of [1, 2]) {
     members.update({ id: `n${index}`, address: addressOf(index), incarnation: 1, status: "Alive" }, 0)
     clocks.receive(`n${index}`, wallClock, index === 2)
-    clocks.settle(0)
+    clocks.estimate(0)
   }
   clocks.set(wallClock - 3_600_000)
-  clocks.settle(1000)
+  clocks.estimate(1000)
   assert.strictEqual(clocks.latest, wallClock)
 })

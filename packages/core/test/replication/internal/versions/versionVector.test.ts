@@ -64,17 +64,17 @@ describe("version vectors", () => {
     assert.isUndefined(VersionVector.unpack(unnamed))
   })
 
-  it("a fold replaces all but the last few old replicas with a floor", () => {
+  it("a prune replaces all but the last few old replicas with a floor", () => {
     const vector = new VersionVector()
     for (let i = 0; i < maxReplicas; i++) vector.raise(replicaId("a", i), at(i + 1))
     const keptRows = 16
-    vector.fold(at(100 + keptRows), keptRows)
+    vector.prune(at(100 + keptRows), keptRows)
     assert.strictEqual(vector.size, maxReplicas - 100)
     assert.isTrue(vector.covers("50 a", at(51)))
     assert.isTrue(vector.covers("7 somebody", at(100)))
     assert.isFalse(vector.covers("7 somebody", at(101)))
     assert.isTrue(vector.raise(replicaId("b", 1), at(10_000)))
-    vector.fold(at(Infinity), keptRows)
+    vector.prune(at(Infinity), keptRows)
     assert.strictEqual(vector.size, keptRows)
   })
 

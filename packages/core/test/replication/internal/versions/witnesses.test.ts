@@ -37,7 +37,7 @@ for (const status of ["Left", "Dead", "Alive"] as const) {
       clocks.isTentative = false
       clocks.receive("n001", 0, false)
       claimTwice(node, (id) => clocks.receive(id, 3_600_000, false))
-      clocks.settle(0)
+      clocks.estimate(0)
       assert.strictEqual(clocks.latest, 0)
     })
   })

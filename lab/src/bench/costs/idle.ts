@@ -1,0 +1,80 @@
+/** The CPU time and the memory of an idle process with one node, in a cluster of three. */
+import { Array, Effect, FileSystem, Number } from "effect"
+import { randomBytes } from "node:crypto"
+import * as Path from "node:path"
+import { startWorker } from "../../../../scripts/processes.ts"
+import { freePort } from "../../../../scripts/servers/freePort.ts"
+import type { Build } from "../builds.ts"
+import * as Experiment from "./experiment.ts"
+
+/** `seeds` has seeds and a key. Each further set-up adds one thing: local discovery, `GossipCluster`, a durable entity. */
+export type Setup = "seeds" | "local" | "cluster" | "durable"
+
+/** The time since the start of a process and its CPU time, in milliseconds, and its resident memory, in MB. */
+export interface Usage {
+  readonly at: number
+  readonly cpu: number
+  readonly memory: number
+}
+
+const processes = 3
+
+/** The nodes exchange their data in the first seconds. V8 frees the memory of the start up to 40 s later. */
+const settling = "50 seconds"
+const measuring = "20 seconds"
+
+/** Returns the means of the processes: CPU time in ms per second, and memory in MB. */
+const measure = Effect.fnUntraced(function*(build: Build, setup: Setup) {
+  const program = yield* build.program(Path.join(import.meta.dirname, "idleProcess.ts"))
+  const folder = yield* (yield* FileSystem.FileSystem).makeTempDirectoryScoped({ prefix: "idle-" })
+  const port = String(yield* freePort)
+  const seeds = { GOSSIP_SEEDS: `127.0.0.1:${port}`, GOSSIP_KEYS: randomBytes(32).toString("base64") }
+  const workers = yield* Effect.all(
+    Array.makeBy(processes, (index) =>
+      startWorker<object, Usage>(program, {
+        SETUP: setup,
+        ROLE: "process",
+        PROCESSES: String(processes),
+        GOSSIP_LOCAL_DIRECTORY: folder,
+        ...setup === "seeds" && { ...seeds, GOSSIP_HOST: "127.0.0.1", GOSSIP_PORT: index === 0 ? port : "0" }
+      })),
+    { concurrency: "unbounded" }
+  )
+  const read = Effect.forEach(workers, (ask) => ask({}))
+  const first = yield* Effect.delay(read, settling)
+  const last = yield* Effect.delay(read, measuring)
+  const mean = (values: ReadonlyArray<number>) => Number.sumAll(values) / processes
+  return {
+    cpu: mean(Array.zipWith(first, last, (from, to) => 1000 * (to.cpu - from.cpu) / (to.at - from.at))),
+    memory: mean(last.map(({ memory }) => memory))
+  }
+})
+
+const experiment = (setup: Setup, title: string, cpu: Pick<Experiment.Row, "atMost" | "reference"> = {}) => {
+  const name = `idle${setup[0]!.toUpperCase()}${setup.slice(1)}`
+  const { atMost: _, ...memory } = cpu
+  return Experiment.make({
+    rows: {
+      [`${name}Cpu`]: { title: `idle process, ${title}, CPU`, unit: "ms/s", ...cpu },
+      [`${name}Memory`]: { title: `idle process, ${title}, memory`, unit: "MB", ...memory }
+    },
+    rounds: 1,
+    measure: Effect.fnUntraced(function*({ inBoth, inTurn, now: build }) {
+      // the older commit has no durable entities
+      const { now, reference } = yield* setup === "durable"
+        ? inTurn({ reference: measure(build, "cluster"), now: measure(build, setup) })
+        : inBoth((build) => measure(build, setup))
+      return {
+        [`${name}Cpu`]: { reference: reference.cpu, now: now.cpu },
+        [`${name}Memory`]: { reference: reference.memory, now: now.memory }
+      }
+    })
+  })
+}
+
+export const idle = [
+  experiment("seeds", "seeds and key"),
+  experiment("local", "local discovery"),
+  experiment("cluster", "GossipCluster", { atMost: 1 }),
+  experiment("durable", "durable entity", { reference: "GossipCluster" })
+]

@@ -1,0 +1,86 @@
+/** The costs of a `ReplicatedMap` with keys of 10 bytes and values of 100 bytes, with one node in each process. */
+import { Duration, Effect } from "effect"
+import { randomBytes } from "node:crypto"
+import * as Path from "node:path"
+import { startWorker } from "../../../../scripts/processes.ts"
+import { freePort } from "../../../../scripts/servers/freePort.ts"
+import type { Build } from "../builds.ts"
+import * as Experiment from "./experiment.ts"
+import type { Order } from "./mapProcess.ts"
+
+/** Maximum number of writes in one order, which must end before its timeout. The rate is measured with one order. */
+const maxWrites = 200_000
+
+/** Returns a function that starts a process of a new cluster. The first process is the seed. */
+const makeCluster = Effect.fnUntraced(function*(build: Build) {
+  const program = yield* build.program(Path.join(import.meta.dirname, "mapProcess.ts"))
+  const seedPort = yield* freePort
+  const key = randomBytes(32).toString("base64")
+  return Effect.fnUntraced(function*(index: number) {
+    const ask = yield* startWorker<Order, [number]>(program, {
+      SETUP: "maps",
+      ROLE: `process ${index}`,
+      NODE_OPTIONS: "--expose-gc",
+      GOSSIP_KEYS: key,
+      GOSSIP_SEEDS: `127.0.0.1:${seedPort}`,
+      GOSSIP_PORT: `${index === 0 ? seedPort : 0}`
+    })
+    return (name: Order["name"], count = 0) => Effect.map(ask({ name, count }), ([answer]) => answer)
+  })
+})
+
+const secondsOf = <A, E, R>(effect: Effect.Effect<A, E, R>) =>
+  Effect.map(Effect.timed(effect), ([duration]) => Duration.toSeconds(duration))
+
+/** One of three processes writes. A write counts when all of them have it. */
+const writesPerSecond = Effect.fnUntraced(function*(build: Build, keys: number, order: "write" | "writeAlone") {
+  const processes = yield* Effect.forEach([0, 1, 2], yield* makeCluster(build))
+  const askAll = (name: Order["name"], count: number) =>
+    Effect.forEach(processes, (ask) => ask(name, count), { concurrency: "unbounded" })
+  const writeUntil = (count: number) => Effect.andThen(processes[0]!(order, count), askAll("awaitKeys", count))
+  const total = Math.min(keys, maxWrites)
+  const warmUp = Math.floor(total / 5)
+  yield* processes[0]!("awaitKeys", 0)
+  yield* askAll("awaitMembers", processes.length)
+  yield* writeUntil(warmUp)
+  return (total - warmUp) / (yield* secondsOf(writeUntil(total)))
+})
+
+/** One process writes all keys, and then another one joins. The time includes the start of its node. */
+const join = Effect.fnUntraced(function*(build: Build, keys: number) {
+  const start = yield* makeCluster(build)
+  const writer = yield* start(0)
+  yield* writer("awaitKeys", 0)
+  const empty = yield* writer("heap")
+  for (let count = 0; count < keys; count += maxWrites) yield* writer("fill", Math.min(keys, count + maxWrites))
+  const heapPerKey = (ask: typeof writer) => Effect.map(ask("heap"), (bytes) => (bytes - empty) / keys)
+  const joiner = yield* start(1)
+  const seconds = yield* secondsOf(joiner("awaitKeys", keys))
+  return { seconds, writerHeap: yield* heapPerKey(writer), joinerHeap: yield* heapPerKey(joiner) }
+})
+
+export const maps = [
+  Experiment.make({
+    rows: { mapWrites: { title: "map writes, 64 writers, 3 processes", unit: "/s", atLeast: 1.5 } },
+    measure: ({ inBoth, keys }) =>
+      Effect.map(inBoth((build) => writesPerSecond(build, keys, "write")), (mapWrites) => ({ mapWrites }))
+  }),
+  Experiment.make({
+    rows: { singleWriter: { title: "map writes, 1 writer, 3 processes", unit: "/s" } },
+    rounds: 2,
+    measure: ({ inBoth, keys }) =>
+      Effect.map(inBoth((build) => writesPerSecond(build, keys, "writeAlone")), (singleWriter) => ({ singleWriter }))
+  }),
+  Experiment.make({
+    rows: {
+      joinerHeap: { title: "heap of a joiner, for each key", unit: "B", reference: "the writer", atMost: 1.1 },
+      firstSync: { title: "first sync of a joiner", unit: "s", atMost: 0.7 }
+    },
+    rounds: 2,
+    measure: ({ inBoth, keys }) =>
+      Effect.map(inBoth((build) => join(build, keys)), ({ now, reference }) => ({
+        joinerHeap: { reference: now.writerHeap, now: now.joinerHeap },
+        firstSync: { reference: reference.seconds, now: now.seconds }
+      }))
+  })
+]

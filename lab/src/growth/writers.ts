@@ -1,0 +1,172 @@
+/** Measures the cost of processes that wrote to a collection and have left. */
+import { GCounter } from "@effect-gossip/core/crdt/Crdt"
+import * as Swim from "@effect-gossip/core/membership/Swim"
+import { memory, ReplicaStore } from "@effect-gossip/core/replication/ReplicaStore"
+import * as ReplicatedCrdt from "@effect-gossip/core/replication/ReplicatedCrdt"
+import * as ReplicatedMap from "@effect-gossip/core/replication/ReplicatedMap"
+import * as Simulation from "@effect-gossip/testkit/Simulation"
+import * as Clock from "effect/Clock"
+import * as Effect from "effect/Effect"
+import * as Layer from "effect/Layer"
+import * as Schema from "effect/Schema"
+import { packMetadata } from "../../../packages/core/src/replication/internal/collection/encoding.ts"
+import { replicaId, VersionVector } from "../../../packages/core/src/replication/internal/versions/versionVector.ts"
+import type { Curve, Row } from "./row.ts"
+import { bytesDuring } from "./traffic.ts"
+
+class Flags extends ReplicatedMap.Service<Flags>()("app/Flags", { key: Schema.String, value: Schema.Int }) {}
+class Visits extends ReplicatedCrdt.Service<Visits>()("app/Visits", { crdt: GCounter }) {}
+
+const day = 86_400_000
+const nodes = 3
+const maxRatio = 1.5
+
+const podName = (index: number) => `api-7d9f8c6b54-${String(index).padStart(5, "0")}`
+
+/** Former writers, spread evenly over `days`. The last one wrote `daysAgo`. */
+interface History {
+  readonly writers: number
+  readonly days: number
+  readonly daysAgo: number
+  /** A map that has had deletes remembers more writers. */
+  readonly hasDeletes?: boolean
+}
+
+const noHistory: History = { writers: 0, days: 0, daysAgo: 0 }
+
+const metadataOf = ({ days, daysAgo, hasDeletes, writers }: History, now: number): Uint8Array => {
+  const versions = new VersionVector()
+  versions.raiseAll(Array.from({ length: writers }, (_, index) => {
+    const millis = Math.floor(now - (daysAgo + days * index / writers) * day)
+    return { replica: replicaId(podName(index), millis), millis, counter: 0 }
+  }))
+  const zero = { millis: 0, counter: 0 }
+  const watermark = hasDeletes === true ? { millis: now - day, counter: 0 } : zero
+  return packMetadata({ isMap: true, watermark, clock: zero, replica: replicaId(podName(0), 0), versions })
+}
+
+/** A store that starts each node with the same version vector, in which no writer is forgotten yet. */
+const storeWith = (history: History) => {
+  let meta: Uint8Array | undefined
+  const load = Effect.map(Clock.currentTimeMillis, (now) => {
+    meta ??= metadataOf(history, now)
+    return { entries: [], meta, losses: [], isConsistent: true }
+  })
+  return Layer.succeed(ReplicaStore, {
+    isDurable: true,
+    open: (name) => name === Flags.key ? Effect.succeed({ load, commit: () => Effect.void }) : memory.open(name)
+  })
+}
+
+/** Returns the bytes per second that a node sends. */
+const traffic = (history: History, writesPerSecond: number, seed: string): number =>
+  Simulation.runUnsafe(
+    { nodes, seed, link: { latency: 1 }, layer: Layer.provide(Flags.layer, storeWith(history)) },
+    Effect.fnUntraced(function*(sim) {
+      const seconds = writesPerSecond === 0 ? 120 : 20
+      const write = Effect.gen(function*() {
+        for (let i = 0; i < seconds * writesPerSecond; i++) {
+          yield* sim.on("n0", Flags.use((flags) => flags.set(`key ${i % 100}`, i)))
+          yield* sim.advance(1000 / writesPerSecond)
+        }
+      })
+      yield* sim.advance("70 seconds")
+      const bytes = yield* bytesDuring(sim, writesPerSecond === 0 ? sim.advance(seconds * 1000) : write)
+      return Math.round(bytes / nodes / seconds)
+    })
+  )
+
+const trafficRow = (name: string, work: string, history: History, writesPerSecond: number): Row => ({
+  name,
+  measure: ({ seed }) =>
+    Effect.sync(() => {
+      const fresh = traffic(noHistory, writesPerSecond, seed)
+      const old = traffic(history, writesPerSecond, seed)
+      return {
+        work,
+        measured: `${old} bytes/s, and ${fresh} in a new cluster`,
+        target: `at most ${maxRatio} times a new cluster's`,
+        holds: old <= maxRatio * fresh,
+        figures: { freshBytesPerSecond: fresh, oldBytesPerSecond: old }
+      }
+    })
+})
+
+/** One node applies the increments of all processes. The retention is 100 s, and each second has a new process. */
+const count = (processes: number, seed: string) =>
+  Simulation.runUnsafe(
+    {
+      nodes: 1,
+      atMost: 2000 * processes,
+      seed,
+      protocol: Swim.layer(),
+      gossip: { replication: { retention: "100 seconds" } },
+      layer: Visits.layer
+    },
+    (sim) =>
+      sim.on(
+        "n0",
+        Effect.gen(function*() {
+          const visits = yield* Visits
+          let maxStateBytes = 0
+          for (let i = 1; i <= processes; i++) {
+            const writer = { node: podName(i), incarnation: yield* Clock.currentTimeMillis }
+            yield* visits.update((state) => GCounter.increment(state, writer))
+            yield* Effect.sleep("1 second")
+            if (i % 100 !== 0) continue
+            const bytes = yield* Schema.encodeEffect(GCounter.schema)(yield* visits.state)
+            maxStateBytes = Math.max(maxStateBytes, bytes.length)
+          }
+          return { processes, value: yield* visits.value, maxStateBytes }
+        })
+      )
+  )
+
+const counter: Row = {
+  name: "counter",
+  measure: ({ quick, seed }) =>
+    Effect.sync(() => {
+      const figures = count(quick ? 1000 : 100_000, seed)
+      return {
+        work: `a counter written by ${figures.processes} processes, 100 in each retention period`,
+        measured: `${figures.value}, in at most ${figures.maxStateBytes} bytes`,
+        target: "exact",
+        holds: figures.value === figures.processes,
+        figures
+      }
+    })
+}
+
+export const rows: ReadonlyArray<Row> = [
+  trafficRow("idle", "an idle node after 4200 writers within a day", { writers: 4200, days: 1, daysAgo: 0 }, 0),
+  trafficRow(
+    "writes",
+    "100 writes per second, a day after 4000 writers",
+    { writers: 4000, days: 1, daysAgo: 1.05 },
+    100
+  ),
+  trafficRow(
+    "writesAfterDeletes",
+    "100 writes per second, a day after 4000 writers and a delete",
+    { writers: 4000, days: 1, daysAgo: 1.05, hasDeletes: true },
+    100
+  ),
+  counter
+]
+
+export const curves: ReadonlyArray<Curve> = [{
+  name: "age",
+  title: "A cluster of 3 nodes gets older",
+  axis: "age",
+  unit: "days, with 100 new writers a day",
+  measure: ({ quick, seed }) =>
+    Effect.sync(() =>
+      (quick ? [0.1, 10] : [0.1, 1, 10, 100, 1000]).flatMap((days) => {
+        const history = { writers: 100 * days, days, daysAgo: 0 }
+        return [
+          { series: "idle", x: days, bytesPerSecond: traffic(history, 0, seed) },
+          { series: "100 writes/s", x: days, bytesPerSecond: traffic(history, 100, seed) }
+        ]
+      })
+    )
+}]

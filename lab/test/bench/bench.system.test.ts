@@ -1,0 +1,66 @@
+import { assert, describe, it } from "@effect/vitest"
+import type * as Effect from "effect/Effect"
+import * as path from "node:path"
+import { isInstalled, runSync } from "../../../scripts/processes.ts"
+import type * as calls from "../../src/bench/calls/measure.ts"
+
+type CallFigures = Effect.Success<ReturnType<typeof calls.measure>>
+
+const bench = (...args: ReadonlyArray<string>) =>
+  runSync(process.execPath, [path.join(import.meta.dirname, "../../src/bench/main.ts"), ...args])
+
+const isClone = isInstalled("git") && runSync("git", ["rev-parse", "HEAD"]).status === 0
+
+describe("pnpm bench", () => {
+  it("broadcast prints one JSON object on the last line, and every message reaches all nodes", () => {
+    const { status, stderr, stdout } = bench("broadcast", "--nodes", "8", "--publishes", "20", "--json")
+    assert.strictEqual(status, 0, stderr)
+    const figures = JSON.parse(stdout.trim().split("\n").at(-1)!) as { readonly [name: string]: number }
+    const { complete, controlBytesPerNode, nodes, payloadPerNode, publishes, t100Ms, t50Ms, t99Ms } = figures
+    assert.deepStrictEqual({ nodes, publishes, complete }, { nodes: 8, publishes: 20, complete: 20 })
+    assert(0 < t50Ms! && t50Ms! <= t99Ms! && t99Ms! <= t100Ms!, stdout)
+    // each node except the publisher needs one copy, and hardly any node gets a second one
+    assert.isAtLeast(payloadPerNode!, 7 / 8)
+    assert.isBelow(payloadPerNode!, 1.1)
+    // announcements cost bytes, but fewer than a second copy of the payload
+    assert.isAbove(controlBytesPerNode!, 0)
+    assert.isBelow(controlBytesPerNode!, 100)
+  })
+
+  it("replication prints one JSON object on the last line, and loses no write", () => {
+    const args = ["--nodes", "3", "--keys", "1000", "--writes-per-second", "300", "--seconds", "2", "--json"]
+    const { status, stderr, stdout } = bench("replication", ...args)
+    assert.strictEqual(status, 0, stderr)
+    const figures = JSON.parse(stdout.trim().split("\n").at(-1)!) as { readonly [name: string]: number }
+    const { joinMs, keys, lost, nodes, written } = figures
+    assert.deepStrictEqual({ nodes, keys, written, lost }, { nodes: 3, keys: 1000, written: 600, lost: 0 })
+    assert.isAbove(joinMs!, 0)
+  })
+
+  it.runIf(isClone)("costs compares a single row with a commit, and prints it on the last line", () => {
+    const args = ["--against", "HEAD", "--only", "cpuPerJoiningNode", "--rounds", "2", "--json"]
+    const { status, stderr, stdout } = bench("costs", ...args)
+    assert.strictEqual(status, 0, stdout + stderr)
+    const { cpuPerJoiningNode: row, ...rest } = JSON.parse(stdout.trim().split("\n").at(-1)!)
+    assert.deepStrictEqual(rest, { holds: row.now <= row.reference })
+    assert.deepStrictEqual([row.against, row.ratios.length], ["HEAD", 2])
+    assert.isAbove(Math.min(row.reference, row.now), 0)
+  })
+
+  it("calls prints the geometric means of its cases on the last line", () => {
+    const args = ["--payload", "stream", "--callers", "1", "--turns", "1", "--millis", "50", "--json"]
+    const { status, stderr, stdout } = bench("calls", ...args)
+    assert.strictEqual(status, 0, stderr)
+    const { cases, holds, plain, sealed, tls } = JSON.parse(stdout.trim().split("\n").at(-1)!) as CallFigures
+    assert.deepStrictEqual(cases.map(({ kind }) => kind), ["rpc", "entity"])
+    const [rpc, entity] = cases.map((figures) => figures.plain.callsPerSecond / figures.sockets.callsPerSecond)
+    assert.closeTo(plain, Math.sqrt(rpc! * entity!), 0.01)
+    assert.strictEqual(holds, plain >= 0.8 && sealed >= 0.5 && tls >= 0.6)
+  }, 120_000)
+
+  it("explains what is wrong with invalid arguments", () => {
+    const { status, stderr, stdout } = bench("broadcast", "--strategy", "shouting")
+    assert.notStrictEqual(status, 0)
+    assert.include(stdout + stderr, "push-then-pull")
+  })
+})

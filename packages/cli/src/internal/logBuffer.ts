@@ -1,0 +1,64 @@
+/**
+ * Buffers the first log lines of the processes that the command `dev` starts. So the message "The cluster is ready",
+ * which has the links to open, appears before them.
+ */
+import * as Effect from "effect/Effect"
+import * as Latch from "effect/Latch"
+import * as Semaphore from "effect/Semaphore"
+import type { Entry } from "./devLog.ts"
+
+/**
+ * The buffer is printed early after this time from its first line, or when it has `maxBufferedLines` lines. If the
+ * cluster is not ready by then, the log may tell why.
+ */
+const maxBufferTime = "10 seconds"
+const maxBufferedLines = 200
+
+/**
+ * Matches the log lines about joins. They are dropped from the buffer once the cluster is ready, as they add nothing.
+ */
+const joined = / INFO \(#\d+\): (member \S+ at \S+ joined: it is new|joined the cluster through .*) \{ node: '/
+
+/**
+ * Matches a line that is hidden while the processes stop. A leaving node asks its seeds for a member that stays, and
+ * then logs "joined the cluster", which would look like a new start.
+ */
+const rejoined = / INFO \(#\d+\): joined the cluster through .* \{ node: '/
+
+const error = /^\[[\d:.]+\] (ERROR|FATAL) /
+
+/**
+ * Returns a function that prints entries, but buffers log lines at first. The buffering ends at the first line with an
+ * error, or at the first entry that is not a log line.
+ */
+export const make = Effect.fnUntraced(function*<R>(print: (entry: Entry) => Effect.Effect<void, never, R>) {
+  const withLock = Semaphore.makeUnsafe(1).withPermit
+  let buffered: Array<Entry & { readonly _tag: "Line" }> | undefined = []
+  let isStopping = false
+
+  const flush = (isReady: boolean) => {
+    const lines = buffered?.filter(({ line }) => !isReady || !joined.test(line)) ?? []
+    buffered = undefined
+    return Effect.forEach(lines, print, { discard: true })
+  }
+  const hasLine = Latch.makeUnsafe()
+  yield* withLock(Effect.suspend(() => flush(false))).pipe(
+    Effect.delay(maxBufferTime),
+    hasLine.whenOpen,
+    Effect.forkScoped
+  )
+
+  return (entry: Entry) =>
+    withLock(Effect.suspend(() => {
+      isStopping ||= entry._tag === "Stopping"
+      if (isStopping && entry._tag === "Line" && rejoined.test(entry.line)) return Effect.void
+      if (entry._tag === "Ready") return Effect.andThen(print(entry), flush(true))
+      if (
+        entry._tag !== "Line" || buffered === undefined || buffered.length >= maxBufferedLines || error.test(entry.line)
+      ) {
+        return Effect.andThen(flush(false), print(entry))
+      }
+      buffered.push(entry)
+      return Effect.asVoid(hasLine.open)
+    }))
+})

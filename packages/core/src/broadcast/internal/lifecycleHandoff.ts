@@ -1,0 +1,55 @@
+/**
+ * Connects the handoff of rumors (see `handoff.ts`) to `Lifecycle`. A `Handoff` is data that a node must pass on before
+ * it leaves. `Lifecycle` chooses the members that get the rumors, and calls `transfer` for each of them.
+ */
+import * as Effect from "effect/Effect"
+import { pause } from "../../internal/pause.ts"
+import type { Handoff } from "../../lifecycle/Lifecycle.ts"
+import type { Attached } from "../../node/LocalNode.ts"
+import type { Peer } from "../../node/Protocol.ts"
+import { maxHandoffIds, type Receipt } from "./handoff.ts"
+import type { BroadcastMachine } from "./machine.ts"
+
+/** Time between two requests to a member that is still fetching rumors, in milliseconds. */
+const pollInterval = 20
+
+/** The node tries another member after this many answers without progress. */
+const maxPolls = 100
+
+export const lifecycleHandoff = ({ machine, run }: Attached<BroadcastMachine>): Handoff => {
+  const request = (peer: Peer, ids: ReadonlyArray<number>) =>
+    run<Receipt | undefined>(({ handoff }, complete) => handoff.request(peer, ids, complete)).pipe(
+      Effect.orElseSucceed(() => undefined),
+      Effect.tap(Effect.yieldNow)
+    )
+
+  /**
+   * Repeats the handoff request until the member has all rumors. Returns `false` if the member does not answer, is
+   * leaving too, or makes no progress.
+   */
+  const transfer = Effect.fnUntraced(function*(peer: Peer) {
+    const remaining = yield* run<Array<number>>(({ handoff }, complete) => complete(handoff.begin()))
+    let pollsWithoutProgress = 0
+    while (remaining.length > 0) {
+      const ids = remaining.splice(0, maxHandoffIds)
+      const receipt = yield* request(peer, ids)
+      if (receipt === undefined || receipt.isLeaving || pollsWithoutProgress === maxPolls) return false
+      remaining.unshift(...receipt.lacking)
+      pollsWithoutProgress = receipt.lacking.length < ids.length ? 0 : pollsWithoutProgress + 1
+      if (pollsWithoutProgress > 0) yield* pause(pollInterval)
+    }
+    return true
+  }, Effect.orElseSucceed(() => false))
+
+  return {
+    name: "the topic messages",
+    isForEachZone: true,
+    isEmpty: () => machine().handoff.isEmpty,
+    statusOf: (peer) =>
+      Effect.map(request(peer, []), (receipt) => {
+        if (receipt === undefined) return "Silent"
+        return receipt.isLeaving ? "Leaving" : "Staying"
+      }),
+    transfer
+  }
+}

@@ -1,0 +1,246 @@
+/**
+ * Hands off the data and the messages of a leaving node to a member that stays, and then announces the leave.
+ *
+ * Each feature registers its data as a `Handoff`. `delivery.ts` delivers the data of one handoff to the current members. This file
+ * adds the steps around that: it waits for the join, looks for further members if none takes the data, applies
+ * `leaveTimeout`, and logs a failure.
+ */
+import * as Cause from "effect/Cause"
+import * as Clock from "effect/Clock"
+import * as Effect from "effect/Effect"
+import * as Exit from "effect/Exit"
+import * as Random from "effect/Random"
+import type { Address } from "../../Address.ts"
+import { addUntilClosed } from "../../internal/addUntilClosed.ts"
+import { monotonicMillis } from "../../internal/monotonicTime.ts"
+import { pause, within } from "../../internal/pause.ts"
+import { isLive, type Member, Membership } from "../../membership/Membership.ts"
+import { Kernel, noAnswer } from "../../node/kernel.ts"
+import { Transport } from "../../transport/Transport.ts"
+import type { Handoff } from "../Lifecycle.ts"
+import { deliver, deliverToZones, type Delivery } from "./delivery.ts"
+import { makeSharing } from "./earlyDeliveries.ts"
+import type { Startup } from "./startup.ts"
+
+/** Maximum time for which a leaving node waits for its join, or announces its leave, in milliseconds. */
+const maxMembershipWait = 5000
+
+/** Time that the seeds have to answer a leaving node, in milliseconds. */
+const seedTimeout = 500
+
+/**
+ * Time between two attempts to deliver data to starting members that have not opened their data yet, in
+ * milliseconds.
+ */
+const startPollInterval = 200
+
+export interface Options {
+  readonly seeds: ReadonlyArray<Address>
+  readonly leaveTimeout: number
+}
+
+const problems = {
+  Unwanted: "no member has opened it",
+  Unreachable: "no member is reachable",
+  NotJoined: "this node has not joined the cluster",
+  Ended: "the node has ended",
+  Defect: "its code has a defect",
+  Late: "no member has confirmed it in time. Check the network, or raise `leaveTimeout`"
+}
+
+const describeLoss = ({ name }: Handoff, problem: keyof typeof problems): string =>
+  `could not hand over ${name}, so data may be lost: ${problems[problem]}`
+
+/** An unknown member counts as one that has left. */
+const hasLeft = (membership: Membership["Service"], id: string): boolean =>
+  (membership.getUnsafe(id)?.status ?? "Left") === "Left"
+
+/**
+ * Returns a function that delivers the data of a handoff. If this node has not joined yet, or finds no member that stays, the
+ * function first tries to reach the rest of the cluster.
+ */
+const makeAttempt = Effect.fnUntraced(function*(
+  seeds: Options["seeds"],
+  { isRefused, service: startup }: Startup,
+  deliverToMembers: (handoff: Handoff) => Effect.Effect<Delivery>
+) {
+  const node = yield* Kernel
+  const membership = yield* Membership
+  const transport = yield* Transport
+  const isIsolated = () => !startup.hasJoined() && node.members.size === 0
+  // Cache the results of the following effects, so that a leave waits for each of them once, and not once per handoff.
+  const joined = yield* Effect.cachedWithTTL(within(maxMembershipWait, startup.joined), maxMembershipWait)
+  const lookUps = seeds.map((seed) => Effect.catchCause(transport.resolve(seed), () => Effect.succeed([])))
+  const findSeeds = yield* Effect.cachedWithTTL(
+    Effect.map(within(seedTimeout, Effect.all(lookUps, { concurrency: 16 })), (found) => found?.flat() ?? []),
+    maxMembershipWait
+  )
+  const meetSeeds = yield* Effect.cachedWithTTL(
+    Effect.suspend(() => {
+      const unknown = seeds.filter((seed) => !node.members.hasAddress(seed))
+      return hasLeft(membership, node.id) ? Effect.void : within(seedTimeout, Effect.ignore(membership.join(unknown)))
+    }),
+    maxMembershipWait
+  )
+  const meetOthers = yield* Effect.cachedWithTTL(
+    Effect.suspend(() =>
+      hasLeft(membership, node.id) ? Effect.succeed(false) : rejoinDeadMembers(node, membership, seedTimeout)
+    ),
+    maxMembershipWait
+  )
+
+  return Effect.fnUntraced(function*(handoff: Handoff) {
+    if (!isRefused() && isIsolated()) yield* Effect.exit(joined)
+    if (isRefused() || isIsolated()) return "NotJoined" as const
+    // If no seed is a member, join the seeds first. A restarted seed can be ready without any data before the other
+    // nodes have found it, and new nodes would find only that seed.
+    const atSeeds = yield* Effect.catchCause(findSeeds, () => Effect.succeed([]))
+    if (!atSeeds.some((address) => node.members.hasAddress(address))) yield* Effect.exit(meetSeeds)
+    const delivery = deliverToMembers(handoff)
+    let result = yield* delivery
+    while (result === "Unwanted" && (yield* hasStartingMember(membership))) {
+      result = yield* Effect.andThen(pause(startPollInterval), delivery)
+    }
+    if (result !== "Last") return result
+    // This node seems to be the last one. Contact the dead members and the seeds, and try once more. If a dead member
+    // does not answer, it may still run behind a partition, so the result is `Unreachable` instead of `Last`.
+    const [isCutOff] = yield* Effect.all([Effect.exit(meetOthers), Effect.exit(meetSeeds)], { concurrency: 2 })
+    result = yield* delivery
+    return result === "Last" && Exit.isSuccess(isCutOff) && isCutOff.value ? "Unreachable" : result
+  }, Effect.raceFirst(Effect.orElseSucceed(node.failure, () => "Ended" as const)))
+})
+
+/**
+ * Returns the handoff functions of `Lifecycle`, and a `Membership` whose `leave` runs all handoffs first. The
+ * effect `depart` hands off and leaves when the node shuts down.
+ */
+export const make = Effect.fnUntraced(function*({ leaveTimeout, seeds }: Options, startup: Startup) {
+  const node = yield* Kernel
+  const membership = yield* Membership
+  const clock = yield* Clock.Clock
+  const context = yield* Effect.context<never>()
+  // This condition of `Readiness` starts as met. It makes the node unready as soon as the node begins to leave.
+  const staying = yield* Effect.tap(startup.readiness.add("joined", ""), ({ met }) => met)
+  const deliverToMembers = (handoff: Handoff) => deliver(handoff, node, (id) => hasLeft(membership, id))
+  const attempt = yield* makeAttempt(seeds, startup, deliverToMembers)
+  const inBudget = makeTimeBudget(clock, leaveTimeout)
+  const handoffs = new Set<Handoff>()
+  const share = yield* makeSharing(handoffs, (handoff) => within(leaveTimeout, deliverToMembers(handoff)))
+  let isLeaving = false
+
+  const handOff = Effect.fnUntraced(function*(handoff: Handoff) {
+    if (hasLeft(membership, node.id) || handoff.isEmpty()) return
+    const wasAlone = node.members.size === 0 && (yield* membership.hasJoined)
+    const result = (yield* inBudget(share(handoff, attempt(handoff)))) ??
+      (wasAlone && node.members.size === 0 ? "Last" : "Late")
+    if (result === "Delivered" && handoff.isForEachZone === true) {
+      yield* inBudget(within(leaveTimeout / 2, deliverToZones(handoff, node)))
+    }
+    if (result === "Delivered" || node.directory.isCutOff()) return
+    if (result !== "Last") {
+      yield* Effect.logError(describeLoss(handoff, result))
+    } else if ((yield* membership.members).some(({ status }) => status === "Dead")) {
+      yield* Effect.logWarning(`no live member takes over ${handoff.name}. The dead members may lack its latest data`)
+    }
+  })
+  const run = (handoff: Handoff) =>
+    handOff(handoff).pipe(
+      Effect.catchDefect((defect) => Effect.logError(describeLoss(handoff, "Defect"), Cause.die(defect))),
+      Effect.annotateLogs({ node: node.id }),
+      Effect.provideContext(context)
+    )
+
+  const setLeaving = (value: boolean) =>
+    Effect.sync(() => {
+      isLeaving = value
+      staying.setUnsafe(value ? "this node has left the cluster" : undefined)
+    })
+  const followMembership = Effect.suspend(() => setLeaving(hasLeft(membership, node.id)))
+  const runAll = Effect.andThen(
+    setLeaving(true),
+    Effect.suspend(() => Effect.forEach([...handoffs], run, { concurrency: "unbounded", discard: true }))
+  )
+  const announce = inBudget(within(maxMembershipWait, Effect.ignore(membership.leave)))
+
+  return {
+    service: {
+      isLeaving: () => isLeaving,
+      addHandoff: (handoff: Handoff) => addUntilClosed(handoffs, handoff),
+      runHandoff: run
+    },
+    depart: Effect.andThen(runAll, announce),
+    membership: Membership.of({
+      ...membership,
+      leave: runAll.pipe(Effect.andThen(membership.leave), Effect.ensuring(followMembership)),
+      join: (seeds) => Effect.ensuring(membership.join(seeds), followMembership)
+    })
+  }
+})
+
+/** Maximum number of dead members that a leaving node contacts. */
+const maxDead = 16
+
+/** Time that a new process has to build its layers, in milliseconds. */
+const startTime = 10_000
+
+/**
+ * Contacts the dead members, and joins those that answer, because a partition may just have healed. The question and
+ * the join each have `timeout` milliseconds.
+ *
+ * Returns true if a question has timed out. That member may still run behind a partition.
+ */
+const rejoinDeadMembers = Effect.fnUntraced(
+  function*(node: Kernel, membership: Membership["Service"], timeout: number) {
+    const isMissing = ({ address, status }: Member) =>
+      status === "Dead" && address !== node.address && !node.members.hasAddress(address)
+    const dead = (yield* Random.shuffle((yield* membership.members).filter(isMissing))).slice(0, maxDead)
+    const meet = Effect.fnUntraced(function*({ address, id }: Member) {
+      const answer = (yield* within(timeout, node.queryNodeInfo(address))) ?? noAnswer
+      // Join only if the name matches, because another node at this address may belong to another cluster.
+      const hasReturned = answer._tag === "Accepted" && answer.id === id
+      if (hasReturned) yield* within(timeout, Effect.ignore(membership.join([address])))
+      return answer._tag === "Silent"
+    })
+    return (yield* Effect.forEach(dead, meet, { concurrency: maxDead })).includes(true)
+  }
+)
+
+/**
+ * Returns whether a live member has started after this node, and within the last `startTime` milliseconds. The
+ * incarnation number shows this, because its first value is the Unix time at which the member has started.
+ */
+const hasStartingMember = Effect.fnUntraced(function*(membership: Membership["Service"]) {
+  const now = yield* Clock.currentTimeMillis
+  const self = yield* membership.self
+  return (yield* membership.members).some((member) =>
+    isLive(member) && member.incarnation > self.incarnation && Math.abs(now - member.incarnation) < startTime
+  )
+})
+
+/**
+ * Returns a function that runs an effect within a shared time budget, and gives `undefined` if the time runs out. The
+ * budget is shared because the layers of a node close one after another, and each would otherwise wait for the whole
+ * limit.
+ *
+ * The budget shrinks while an effect runs, and refills at the same rate while none runs. For example, with a limit of
+ * 10 s, an effect that takes 7 s leaves 3 s for the next one. After a pause of 2 s, the next one has 5 s.
+ */
+const makeTimeBudget = (clock: Clock.Clock, limit: number) => {
+  let left = limit
+  let running = 0
+  let countedAt = monotonicMillis(clock)
+  const count = (change: number) => {
+    const now = monotonicMillis(clock)
+    const elapsed = now - countedAt
+    left = running > 0 ? Math.max(0, left - elapsed) : Math.min(limit, left + elapsed)
+    countedAt = now
+    running += change
+    return left
+  }
+  return <A>(effect: Effect.Effect<A>): Effect.Effect<A | undefined> =>
+    Effect.acquireUseRelease(
+      Effect.sync(() => count(1)),
+      (millis) => within(millis, effect),
+      () => Effect.sync(() => count(-1))
+    )
+}

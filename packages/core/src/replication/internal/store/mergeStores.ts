@@ -1,0 +1,67 @@
+/**
+ * Merges another store of a collection into the store that the node is about to open. The other store is
+ * typically the copy of a process that has ended.
+ */
+import * as Array from "effect/Array"
+import * as Effect from "effect/Effect"
+import { fromText, toText } from "../../../internal/bytes.ts"
+import type { CollectionStore, Recovered } from "../../ReplicaStore.ts"
+import { zero } from "../clock/timestamp.ts"
+import { type Metadata, unpackMetadata } from "../collection/encoding.ts"
+import type { CollectionKind } from "../model.ts"
+import { replicaId, VersionVector } from "../versions/versionVector.ts"
+import { mergeMetadata, mergeRecords } from "./mergeRecords.ts"
+
+/** Number of keys after which other fibers can run. It also limits the size of a commit. */
+const chunkSize = 1024
+
+/** Decodes the metadata of a store. Returns undefined if they are damaged, or belong to another kind of collection. */
+const metadataOf = ({ isConsistent, meta }: Recovered, kind: CollectionKind): Metadata | undefined => {
+  const isMap = kind._tag === "lww"
+  const versions = new VersionVector()
+  if (meta === undefined) return { isMap, versions, watermark: zero, clock: zero, replica: replicaId("none", 0) }
+  const metadata = unpackMetadata(meta)
+  if (metadata?.isMap !== isMap) return undefined
+  // Use an empty version vector if the store has lost entries. Otherwise a lost entry would look like a deleted one.
+  return isConsistent ? metadata : { ...metadata, versions }
+}
+
+const recordsOf = Effect.fnUntraced(function*({ entries }: Recovered) {
+  const records = new Map<string, Uint8Array>()
+  for (const [key, record] of entries) {
+    if (records.set(toText(key), record).size % chunkSize === 0) yield* Effect.yieldNow
+  }
+  return records
+})
+
+/**
+ * Merges `other` into `target`, and returns whether that has succeeded. It is safe to repeat the merge after a crash.
+ */
+export const mergeStores = Effect.fnUntraced(function*(
+  kind: CollectionKind,
+  target: CollectionStore,
+  other: Recovered
+) {
+  const own = yield* target.load
+  const ours = metadataOf(own, kind)
+  const theirs = metadataOf(other, kind)
+  if (ours === undefined || theirs === undefined) return false
+  const merge = mergeRecords(kind, ours, theirs)
+  const ownRecords = yield* recordsOf(own)
+  const otherRecords = yield* recordsOf(other)
+  const ids = [...ownRecords.keys(), ...Array.filter(otherRecords.keys(), (id) => !ownRecords.has(id))]
+  const removes: Array<Uint8Array> = []
+  for (const chunk of Array.chunksOf(ids, chunkSize)) {
+    const puts: Array<readonly [Uint8Array, Uint8Array]> = []
+    for (const id of chunk) {
+      const record = merge(ownRecords.get(id), otherRecords.get(id))
+      if (record === "Malformed") return false
+      if (record === ownRecords.get(id)) continue
+      if (record === undefined) removes.push(fromText(id))
+      else puts.push([fromText(id), record])
+    }
+    yield* puts.length === 0 ? Effect.yieldNow : target.commit({ puts, removes: [], meta: undefined })
+  }
+  yield* target.commit({ puts: [], removes, meta: mergeMetadata(ours, theirs) })
+  return true
+})

@@ -1,0 +1,105 @@
+/**
+ * Prunes the version vector, so that sessions and commits do not grow with the age of the cluster.
+ *
+ * The vector has one row for each process that has written. To *prune* the vector means to replace its oldest rows with
+ * a single time, the *floor*. All writes up to the floor count as observed. For example, pruning the first two rows of
+ * `{ a: 10, b: 20, c: 90 }` gives the floor 20 and the row `{ c: 90 }`.
+ *
+ * The wall clock is divided into periods. In each period, a node prunes the rows that were older than the retention
+ * when the period began (`VersionVector.prune`). Nodes with equal vectors get equal results, so they need no messages.
+ *
+ * The floor also covers old writes that the node has never received. If such a write arrives after all, the node can
+ * mistake it for a deleted one. So a map that has had deletes keeps its latest old rows, as many as the setting
+ * `formerWriters` says. If the mistake still happens, `VectorPruning.isUnshared` lets the writer notice and correct it.
+ */
+import { atMillis, isAfter, later, type Time, zero } from "../clock/timestamp.ts"
+import type { ReplicaContext } from "../context.ts"
+import type { ObservedWrites } from "./observedWrites.ts"
+
+const periodsPerRetention = 24
+
+/** Number of old rows that a collection without deletes keeps. */
+export const minKeptRows = 16
+
+/** How long a node waits for the data of other nodes before its first pruning, in milliseconds. */
+const maxStartDelay = 60_000
+
+export class VectorPruning {
+  /** Whether this node has ever compared its entries with a peer. */
+  hasCompared = false
+  readonly #needsRows: () => boolean
+  readonly #context: ReplicaContext
+  readonly #writes: ObservedWrites
+  readonly #startsAt: number
+  /** The period of the last pruning. */
+  #period: number | undefined
+  #hashBeforePruning: number | undefined
+  /** The last time at which this node has compared its entries with a peer. */
+  #comparedAt: Time
+  /** The highest floor that a peer has reported since then. */
+  #peerFloor: Time = zero
+
+  /** @param needsRows returns whether the vector must keep `formerWriters` old rows, instead of only `minKeptRows` */
+  constructor(context: ReplicaContext, writes: ObservedWrites, needsRows: () => boolean) {
+    this.#needsRows = needsRows
+    this.#context = context
+    this.#writes = writes
+    this.#startsAt = context.now + Math.min(maxStartDelay, context.settings.retention)
+    this.#comparedAt = atMillis(context.clock.now - 1)
+  }
+
+  /** Prunes the vector if a new period has begun. */
+  prune(): void {
+    const { clock, members, now, settings: { retention } } = this.#context
+    const period = this.#periodOf(clock.ago(0).millis)
+    if (period === this.#period || now < this.#startsAt) return
+    // Do not prune before this node has checked its clock against the clocks of the members, if there are any.
+    if (!clock.members.isKnown && members.size > 0) return
+    this.#period = period
+    const { hash } = this.#writes.observed
+    this.#writes.prune(atMillis(period * retention / periodsPerRetention - retention), this.#keptRows)
+    this.#hashBeforePruning = this.#writes.observed.hash === hash ? undefined : hash
+  }
+
+  get #keptRows(): number {
+    return this.#needsRows() ? this.#context.settings.formerWriters : minKeptRows
+  }
+
+  #periodOf(millis: number): number {
+    return Math.floor(millis * periodsPerRetention / this.#context.settings.retention)
+  }
+
+  /**
+   * Returns whether the vector of a peer probably differs only because one of the two nodes has yet to prune. A session
+   * would then be useless.
+   *
+   * @param hash the hash of the peer's vector
+   * @param clock the time by the peer's wall clock
+   */
+  explainsDifference(hash: number, clock: number): boolean {
+    const isPeerAhead = this.#periodOf(clock) - 1 === this.#period && this.#writes.observed.size > this.#keptRows
+    return isPeerAhead || hash === this.#hashBeforePruning || hash === this.#writes.observed.hash
+  }
+
+  /** Records that this node has compared all of its entries with a peer. */
+  compared(): void {
+    const { clock } = this.#context
+    this.#comparedAt = later(clock.last, atMillis(clock.now - 1))
+    this.#peerFloor = zero
+    this.hasCompared = true
+  }
+
+  /** Records the floor of a peer's vector. */
+  notePeerFloor(floor: Time): void {
+    this.#peerFloor = later(this.#peerFloor, floor)
+  }
+
+  /**
+   * Returns whether a write of this node is covered by the floor of a peer, although no peer may have received it. This
+   * happens if the node made the write while it was cut off from all peers for longer than the retention.
+   */
+  isUnshared(write: Time): boolean {
+    const { clock, settings: { retention } } = this.#context
+    return isAfter(write, this.#comparedAt) && !isAfter(write, this.#peerFloor) && isAfter(clock.ago(retention), write)
+  }
+}

@@ -1,0 +1,127 @@
+/**
+ * Moves the counts of rate limits between nodes when the owners of their keys change.
+ *
+ * A count is the state of one limit, and one node owns each key. There is a single rule: a node sends each of its
+ * counts to the current owner, unless that owner is known to have it. This covers a join, a stop, a crash and the end
+ * of a partition. For example, a join looks like this:
+ *
+ * ```text
+ * joining node                each peer
+ *   greet               ->    learns of the new node
+ *   handOver, as Owner  ->    scans its counts
+ *                       <-    merge, with the counts that the new node owns
+ *                       <-    answer to handOver
+ * ```
+ *
+ * Until the handoff is complete, the peers are "sources": the new owner reads their count of a key before it answers
+ * a check of that limit.
+ */
+import * as Arr from "effect/Array"
+import * as Effect from "effect/Effect"
+import * as FiberMap from "effect/FiberMap"
+import * as Iterable from "effect/Iterable"
+import * as Schedule from "effect/Schedule"
+import * as Semaphore from "effect/Semaphore"
+import { monotonicTime } from "../monotonicTime.ts"
+import { makeWorker } from "../worker.ts"
+import type { Counts, Entry } from "./counts.ts"
+import { maxBatch } from "./messages.ts"
+import type { Peers } from "./peers.ts"
+
+/** Maximum duration of a handoff, in milliseconds. */
+export const handoffTimeout = 10_000
+
+/**
+ * Time for which a former owner remains a source after its handoff. If several nodes join at once, a count can first
+ * go to another new node, and so reach its final owner later.
+ */
+const handoffGracePeriod = "1 second"
+
+/** Minimum time between two scans of the counts in the background. */
+const scanInterval = "200 millis"
+
+const concurrently = { concurrency: "unbounded", discard: true } as const
+
+export type Handoff = Effect.Success<ReturnType<typeof make>>
+
+export const make = Effect.fnUntraced(function*(counts: Counts, peers: Peers, timeout: number) {
+  const now = yield* monotonicTime
+  const lock = yield* Semaphore.make(1)
+  const runForPeer = yield* FiberMap.makeRuntime<never, string>()
+  const formerOwners = new Set<string>()
+
+  const send = Effect.fnUntraced(function*(owner: string, entries: ReadonlyArray<readonly [string, Entry]>) {
+    const batch = counts.read(entries.map(([key]) => key), now())
+    const role = yield* peers.call(owner, Math.max(timeout, 1000), (peer, role) => peer.merge({ role, counts: batch }))
+    if (role === "Leaving") return yield* peers.recordRole(owner, role)
+    for (const [, entry] of entries) entry.knownTo = owner
+  }, Effect.ignore())
+
+  const scan = Effect.gen(function*() {
+    for (const page of Iterable.chunksOf(Iterable.take(counts.entries, counts.entries.size), maxBatch)) {
+      const owners = peers.owners()
+      const misplaced = page.filter(([key, { knownTo }]) => ![peers.self, knownTo].includes(owners.ownerOf(key)))
+      const groups = Object.entries(Arr.groupBy(misplaced, ([key]) => owners.ownerOf(key)))
+      yield* Effect.forEach(groups, ([owner, entries]) => send(owner, entries), concurrently)
+      yield* Effect.yieldNow
+    }
+  })
+
+  /** Sends each count that its owner may lack. Starts again if the owners change in the meantime. */
+  const push = lock.withPermit(Effect.gen(function*() {
+    for (let scanned; scanned !== peers.owners();) {
+      scanned = peers.owners()
+      yield* scan
+    }
+  }))
+  const schedule = yield* makeWorker(Effect.andThen(push, Effect.sleep(scanInterval)))
+
+  const request = (name: string) =>
+    Effect.ignore(peers.call(name, handoffTimeout, (peer, role) => peer.handOver({ role })))
+  const release = (name: string) => Effect.delay(Effect.sync(() => formerOwners.delete(name)), handoffGracePeriod)
+
+  peers.onChange((newOwner) => {
+    schedule()
+    if (newOwner === undefined || peers.role() !== "Owner") return
+    formerOwners.add(newOwner)
+    runForPeer(newOwner, Effect.andThen(request(newOwner), release(newOwner)))
+  })
+
+  // Greets a peer repeatedly until it answers, because a member refuses calls until it has learned of this node.
+  const introduce = (name: string) =>
+    peers.greet(name).pipe(
+      Effect.repeat({
+        until: (hasAnswered) => hasAnswered || !peers.owners().peers.includes(name),
+        schedule: Schedule.spaced("100 millis")
+      }),
+      Effect.timeoutOption("3 seconds")
+    )
+
+  return {
+    push,
+    schedule,
+
+    /** Returns the peers that may have a newer count for a key of this node. */
+    sources: (): ReadonlyArray<string> => {
+      const { leaving, peers: all } = peers.owners()
+      return formerOwners.size === 0 ? leaving : all.filter((name) => formerOwners.has(name) || leaving.includes(name))
+    },
+
+    /** Makes this node an owner, and waits for the counts of its keys. */
+    join: Effect.gen(function*() {
+      yield* Effect.forEach(peers.owners().peers, introduce, concurrently)
+      const names = peers.owners().peers
+      for (const name of names) formerOwners.add(name)
+      yield* peers.become("Owner")
+      const takeOver = (name: string) => Effect.map(request(name), () => runForPeer(name, release(name)))
+      yield* Effect.forEach(names, takeOver, concurrently)
+    }),
+
+    /** Gives up the keys of this node, and waits until their next owners have the counts. */
+    leave: Effect.gen(function*() {
+      yield* peers.become("Leaving")
+      yield* Effect.forEach(peers.owners().peers, peers.greet, concurrently)
+      yield* push
+    })
+  }
+})

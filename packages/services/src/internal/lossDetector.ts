@@ -1,0 +1,200 @@
+/**
+ * Decides whether a node may have missed cache invalidations, and must therefore drop its whole cache.
+ *
+ * A sender publishes invalidated keys in numbered batches, and marks the last batch before it stops. While it runs, it
+ * is "listed": it has an entry in `Presence` with the number of its latest batch. This node has missed nothing if it
+ * has received all numbers, and each sender is either listed or has sent its last batch. A sender that disappears
+ * without a last batch is "lost".
+ *
+ * For example, a sender is listed with the number 7, but only the batches 1 to 6 have arrived. If batch 7 is still
+ * missing after 5 s, the node drops its cache.
+ *
+ * The gap detection of a topic is not enough for this. A topic does not know that a sender is cut off or has crashed,
+ * or that some keys were never published. And it notices the loss of a last message only after a time that grows with
+ * the cluster.
+ *
+ * All times are in milliseconds.
+ */
+
+/**
+ * Time that the node waits for a missing batch, or for an unlisted sender, before it assumes a loss. The time covers
+ * several rounds of anti-entropy.
+ */
+const gracePeriod = 5000
+
+/**
+ * A node that has lost all senders drops its cache a second time after this delay. The node may itself be cut off,
+ * while the senders still change data. It does not repeat this further, because the senders may really have crashed,
+ * and the surviving node would then keep losing its cache.
+ */
+const repeatTime = 60_000
+
+/** After this time, the node assumes that a lost sender has ended. */
+const maxLostTime = 24 * 3_600_000
+
+/** Old batches can arrive for this long after a join, or after the end of their sender. */
+const replayTime = 60_000
+
+/** If this node pauses for longer, it drops its cache, because a sender may have started and ended unnoticed. */
+const maxPause = 30_000
+
+const maxSenders = 16_384
+
+/** Maximum number of batches of one sender that are recorded while an earlier batch is missing. */
+const maxAhead = 16_384
+
+interface Sender {
+  readonly node: string
+  /** This node has all batches up to this number, or has dropped its cache after them. */
+  covered: number
+  latest: number
+  /** The numbers of the batches that have arrived while an earlier batch is missing. */
+  readonly ahead: Set<number>
+  /** Set while batches are missing: the node has waited for those up to `upTo` from the time `since`. */
+  gap: { readonly upTo: number; readonly since: number } | undefined
+  isFinished: boolean
+  /**
+   * Whether this node has first heard of the sender shortly after its own join, and has never seen it listed. Such a
+   * sender has probably ended before the join, and its batches are old.
+   */
+  isReplayed: boolean
+  /** The time since which the sender is not listed, or `undefined` while it is listed. */
+  unlistedAt: number | undefined
+  isLost: boolean
+}
+
+export class LossDetector {
+  readonly #senders = new Map<string, Sender>()
+  #syncedAt = Infinity
+  #checkedAt = Infinity
+  /** Whether a sender was lost, and no sender has returned or appeared since. */
+  #hasUnreplacedSender = false
+  #repeatAt = Infinity
+  #hasMissed = false
+
+  /** Whether batches from before the join can still arrive. */
+  isNew(now: number): boolean {
+    return now < this.#syncedAt + replayTime
+  }
+
+  /**
+   * Records that `Presence` has synced, so this node knows all running senders. Any of their batches that has not
+   * arrived by now counts as missed.
+   */
+  markSynced(now: number): void {
+    this.#syncedAt = now
+    for (const sender of this.#senders.values()) if (sender.covered < sender.latest) this.markMissed()
+  }
+
+  /** Records a batch. Returns false if the node does not have to apply it. */
+  receive(
+    node: string,
+    id: number,
+    batch: { readonly number: number; readonly isLast: boolean },
+    now: number
+  ): boolean {
+    const sender = this.#sender(node, id, now)
+    sender.isFinished ||= batch.isLast
+    if (batch.number <= sender.covered) return false
+    sender.latest = Math.max(sender.latest, batch.number)
+    if (sender.ahead.size < maxAhead) sender.ahead.add(batch.number)
+    while (sender.ahead.delete(sender.covered + 1)) sender.covered++
+    return true
+  }
+
+  list(node: string, id: number, latest: number, now: number): void {
+    const sender = this.#sender(node, id, now)
+    // Drop the cache when a lost sender returns, or when another sender appears after a loss, as in a deploy. The lost
+    // sender may have changed data until now.
+    const replacesLostSender = sender.unlistedAt !== undefined && this.#hasUnreplacedSender
+    if (sender.isLost || replacesLostSender) {
+      this.markMissed()
+      this.#hasUnreplacedSender = false
+      this.#repeatAt = Infinity
+    }
+    sender.latest = Math.max(sender.latest, latest)
+    sender.unlistedAt = undefined
+    sender.isLost = false
+    sender.isReplayed = false
+  }
+
+  unlist(node: string, id: number, now: number): void {
+    this.#sender(node, id, now).unlistedAt ??= now
+  }
+
+  markMissed(): void {
+    this.#hasMissed = true
+  }
+
+  /** Returns true if the node must drop its cache now. Call it about once a second. */
+  check(now: number): boolean {
+    if (now - this.#checkedAt > maxPause) this.markMissed()
+    this.#checkedAt = now
+    for (const [key, sender] of this.#senders) {
+      if (!sender.isReplayed) this.#checkGap(sender, now)
+      if (this.#checkAbsence(sender, now) === "Forget") this.#senders.delete(key)
+    }
+    if (now >= this.#repeatAt) {
+      this.#repeatAt = Infinity
+      this.markMissed()
+    }
+    if (!this.#hasMissed) return false
+    this.#hasMissed = false
+    for (const sender of this.#senders.values()) {
+      sender.covered = sender.latest
+      sender.ahead.clear()
+    }
+    return true
+  }
+
+  #checkGap(sender: Sender, now: number): void {
+    if (sender.gap === undefined || sender.covered >= sender.gap.upTo) {
+      sender.gap = sender.covered < sender.latest ? { upTo: sender.latest, since: now } : undefined
+    } else if (now - sender.gap.since >= gracePeriod) this.markMissed()
+  }
+
+  #checkAbsence(sender: Sender, now: number): "Keep" | "Forget" {
+    const absence = now - (sender.unlistedAt ?? now)
+    if (absence < gracePeriod) return "Keep"
+    if (sender.isFinished || sender.isReplayed) return absence > replayTime && !sender.gap ? "Forget" : "Keep"
+    const hasRestarted = this.#some(({ node, unlistedAt }) => node === sender.node && unlistedAt === undefined)
+    if (hasRestarted) {
+      this.markMissed()
+      return "Forget"
+    }
+    if (!sender.isLost) this.#lose(sender, now)
+    return absence > maxLostTime ? "Forget" : "Keep"
+  }
+
+  #lose(sender: Sender, now: number): void {
+    sender.isLost = true
+    this.#hasUnreplacedSender = true
+    this.markMissed()
+    if (!this.#some(({ unlistedAt }) => unlistedAt === undefined)) this.#repeatAt = now + repeatTime
+  }
+
+  #some(predicate: (sender: Sender) => boolean): boolean {
+    for (const sender of this.#senders.values()) if (predicate(sender)) return true
+    return false
+  }
+
+  #sender(node: string, id: number, now: number): Sender {
+    const key = `${node} ${id}`
+    const known = this.#senders.get(key)
+    if (known !== undefined) return known
+    const sender: Sender = {
+      node,
+      covered: 0,
+      latest: 0,
+      ahead: new Set(),
+      gap: undefined,
+      isFinished: false,
+      isReplayed: this.isNew(now),
+      unlistedAt: now,
+      isLost: false
+    }
+    if (this.#senders.size < maxSenders) this.#senders.set(key, sender)
+    else this.markMissed()
+    return sender
+  }
+}

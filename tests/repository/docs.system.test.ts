@@ -1,0 +1,99 @@
+/** Type-checks and runs the examples of the documentation: see `doctest.ts`. */
+import * as fs from "node:fs"
+import * as path from "node:path"
+import { assert, describe, it } from "vitest"
+import { extract, toModule } from "../../scripts/doctest.ts"
+import { root, runSync } from "../../scripts/processes.ts"
+
+const output = path.join(root, "build/doctest")
+
+const files = fs.globSync([
+  "{packages/*,lab,playground}/src/**/*.ts",
+  "{README,AGENTS}.md",
+  "packages/*/README.md",
+  "docs/**/*.md"
+], {
+  cwd: root,
+  exclude: (file) => file.includes("node_modules")
+}).toSorted()
+
+fs.rmSync(output, { recursive: true, force: true })
+fs.mkdirSync(output, { recursive: true })
+fs.writeFileSync(
+  path.join(output, "tsconfig.json"),
+  JSON.stringify({
+    extends: "../../tsconfig.base.json",
+    include: ["."],
+    compilerOptions: {
+      ...{ composite: false, incremental: false, noEmit: true, noUnusedLocals: false },
+      ...{ rootDir: "../..", types: ["node"] }
+    }
+  })
+)
+
+for (const file of files) {
+  const examples = extract(file, fs.readFileSync(path.join(root, file), "utf8"))
+  const tests: Array<() => void> = []
+  for (const example of examples) {
+    const module = path.join(output, `${file.replaceAll(/[/.]/g, "_")}_${example.line}.ts`)
+    try {
+      fs.writeFileSync(module, toModule(example.code, "../../scripts/doctestAssert.ts"))
+    } catch (error) {
+      tests.push(() => it(example.name, () => Promise.reject(error)))
+      continue
+    }
+    const load = () => import(/* @vite-ignore */ module)
+    if (example.use === "run") tests.push(() => it(example.name, load))
+    if (example.use === "tests") tests.push(() => describe(example.name, load))
+  }
+  // leave out files whose examples are only type-checked, because vitest refuses a block without tests
+  if (tests.length > 0) describe(file, () => tests.forEach((test) => test()))
+}
+
+describe("README.md", () => {
+  it("the README contains the same code as the quickstart", () => {
+    const shown = /```ts quickstart\n([^]*?)```/.exec(fs.readFileSync(path.join(root, "README.md"), "utf8"))
+    assert.strictEqual(shown?.[1], fs.readFileSync(path.join(root, "examples/quickstart/main.ts"), "utf8"))
+  })
+
+  it("the quickstart has at most 15 lines after its imports", () => {
+    const code = fs.readFileSync(path.join(root, "examples/quickstart/main.ts"), "utf8")
+    assert.isAtMost(code.replaceAll(/^import .*\n/gm, "").trim().split("\n").length, 15)
+  })
+})
+
+describe("examples in documentation", () => {
+  it("the examples pass the type check", () => {
+    const tsc = runSync("node", ["scripts/tsc.ts", "-p", output])
+    assert.strictEqual(tsc.output, "")
+    assert.strictEqual(tsc.status, 0)
+  })
+})
+
+describe("docs/operations.md", () => {
+  const text = fs.readFileSync(path.join(root, "docs/operations.md"), "utf8")
+  const source = fs.globSync("packages/{cluster,core,node,services,transport-udp}/src/**/*.ts", { cwd: root })
+    .map((file) => fs.readFileSync(path.join(root, file), "utf8")).join("\n")
+
+  it("explains each metric, and only metrics that exist", () => {
+    const named = (text: string, pattern: RegExp) => [
+      ...new Set(Array.from(text.matchAll(pattern), ([, name]) => name!))
+    ]
+    const [, table = ""] = text.split("\n## Metrics\n")
+    assert.deepStrictEqual(
+      named(table, /`(gossip_\w+)`/g).toSorted(),
+      named(source, /Metric\.\w+\(\s*"(gossip_\w+)"/g).toSorted()
+    )
+  })
+
+  it("quotes log lines as they are in the source", () => {
+    const [, lines = ""] = /\n## Log lines\n([^]*?)\n## /.exec(text)!
+    const quoted = Array.from(lines.matchAll(/^\| `([^`]+)`/gm), ([, line]) => line!)
+    assert.isAbove(quoted.length, 30)
+    // in the source, a long message is split into several strings, and names appear as `${…}`
+    const messages = source.replaceAll(/["`] \+\s+["`]/g, "").replaceAll(/\$\{[^}]*\}/g, "…")
+    const parts = quoted.flatMap((line) => line.split("…")).map((part) => part.replaceAll(/^[\s:]+|[\s:]+$/g, ""))
+    const unknown = parts.filter((part) => !messages.includes(part))
+    assert.deepStrictEqual(unknown, [])
+  })
+})

@@ -1,0 +1,57 @@
+/** Checks the `exports` of each package. A module is public if its name is capitalized, and it is not in `internal`. */
+import * as fs from "node:fs"
+import * as path from "node:path"
+import { pathToFileURL } from "node:url"
+import { assert, describe, it } from "vitest"
+import { root, runSync } from "../../scripts/processes.ts"
+
+interface Manifest {
+  readonly name: string
+  readonly exports: Record<string, string | null>
+  readonly publishConfig: { readonly exports: Record<string, string | null> }
+}
+
+/** Returns the file to which Node.js resolves each import, or `undefined` if the package does not export the module. */
+const resolveAll = (specifiers: ReadonlyArray<string>): ReadonlyArray<string | undefined> => {
+  const program = `const resolve = (x) => { try { return import.meta.resolve(x) } catch { return null } }
+    console.log(JSON.stringify(${JSON.stringify(specifiers)}.map(resolve)))`
+  const output = runSync("node", ["--input-type=module", "--eval", program]).stdout
+  return (JSON.parse(output) as ReadonlyArray<string | null>).map((url) => url ?? undefined)
+}
+
+for (const directory of ["core", "testkit", "node", "transport-udp", "cluster", "services", "dashboard", "cli"]) {
+  const base = path.join(root, "packages", directory)
+  const manifest: Manifest = JSON.parse(fs.readFileSync(path.join(base, "package.json"), "utf8"))
+
+  describe(manifest.name, () => {
+    const modules = fs.globSync("**/*.ts", { cwd: path.join(base, "src") }).map((file) => file.replace(/\.ts$/, ""))
+    const isInternal = (module: string) => !/^(?!internal\/)(([a-z]+\/)?[A-Z]\w*|index)$/.test(module)
+
+    it("exports public modules", () => {
+      const names = modules.filter((module) => !isInternal(module)).toSorted()
+      const specifiers = names.map((name) => path.posix.join(manifest.name, name.replace(/(^|\/)index$/, "")))
+      assert.deepStrictEqual(
+        resolveAll(specifiers),
+        names.map((name) => pathToFileURL(path.join(base, "src", `${name}.ts`)).href)
+      )
+    })
+
+    it("exports no other module, apart from the entry for our own packages", () => {
+      const names = modules.filter((module) => isInternal(module) && module !== "internal")
+      assert.deepStrictEqual(
+        resolveAll([...names, "index"].map((name) => `${manifest.name}/${name}`)).filter((url) => url !== undefined),
+        []
+      )
+    })
+
+    it("the published package has the same modules as the package in the workspace", () => {
+      assert.deepStrictEqual(
+        Object.entries(manifest.publishConfig.exports),
+        Object.entries(manifest.exports).map(([name, target]) => [
+          name,
+          target?.replace("./src/", "./dist/").replace(/\.ts$/, ".js") ?? null
+        ])
+      )
+    })
+  })
+}

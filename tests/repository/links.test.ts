@@ -1,0 +1,132 @@
+/** Finds links in the Markdown documents that lead nowhere: to missing files, missing headings and renamed sources. */
+import * as fs from "node:fs"
+import * as path from "node:path"
+import { assert, describe, it } from "vitest"
+
+const root = path.join(import.meta.dirname, "../..")
+
+/** The READMEs of the packages are also shown on npm, so they link to this address. */
+const repository = "https://github.com/effect-gossip/effect-gossip/blob/main/"
+
+const withoutCode = (markdown: string): string => markdown.replaceAll(/^```[^]*?^```/gm, "")
+
+/** Returns the anchors of all headings, by the rules of GitHub. */
+const anchors = (markdown: string): ReadonlySet<string> => {
+  const found = new Set<string>()
+  for (const [, heading = ""] of withoutCode(markdown).matchAll(/^#+ +(.*)$/gm)) {
+    const anchor = heading.toLowerCase().replaceAll(/[^\p{L}\p{N}_ -]/gu, "").replaceAll(" ", "-")
+    let unique = anchor
+    for (let copy = 1; found.has(unique); copy++) unique = `${anchor}-${copy}`
+    found.add(unique)
+  }
+  return found
+}
+
+const isDead = (document: string, link: string): boolean => {
+  const [file = "", anchor] = link.split("#")
+  const target = file.startsWith(repository)
+    ? path.join(root, file.slice(repository.length))
+    : file === ""
+    ? document
+    : path.join(path.dirname(document), file)
+  if (!fs.existsSync(target)) return true
+  return anchor !== undefined && !anchors(fs.readFileSync(target, "utf8")).has(anchor)
+}
+
+/** The pages that explain a folder of sources. */
+const folderPages = fs.globSync("packages/*/src/**/README.md", { cwd: root }).toSorted()
+
+describe("documents", () => {
+  const sources = fs.globSync("{packages,lab,playground,scripts,tests,examples,site}/**/*.ts", {
+    cwd: root,
+    exclude: (file) => /\b(node_modules|dist|build)\b/.test(file)
+  })
+
+  const documents = fs.globSync(["{,examples/}*.md", "docs/**/*.md", "{examples,packages}/*/README.md"], { cwd: root })
+    .toSorted()
+
+  for (const file of [...documents, ...folderPages]) {
+    const text = withoutCode(fs.readFileSync(path.join(root, file), "utf8"))
+
+    it(`${file} links to existing files and headings`, () => {
+      const links = [...text.matchAll(/\]\(([^)\s]+)\)/g)].map(([, link = ""]) => link)
+      const own = links.filter((link) => link.startsWith(repository) || !/^\w+:/.test(link))
+      assert.deepStrictEqual(own.filter((link) => isDead(path.join(root, file), link)), [])
+    })
+
+    const excerpts = [...fs.readFileSync(path.join(root, file), "utf8").matchAll(/^```\w+ file=(\S+)\n([^]*?)^```/gm)]
+    for (const [, source = "", code = ""] of excerpts) {
+      it(`${file} shows the present code of ${source}`, () => {
+        assert.include(fs.readFileSync(path.join(root, source), "utf8"), code)
+      })
+    }
+
+    // a README can mention files that the reader creates. The pages of folders have a stricter test below
+    if (file.endsWith("README.md")) continue
+    it(`${file} names existing source files`, () => {
+      // the reader creates the file in "Save this as `main.ts`"
+      const names = [...text.matchAll(/(?<!\bSave this .*)`([\w/.-]+\.ts)`/g)].map(([, name = ""]) => name)
+      assert.deepStrictEqual(names.filter((name) => !sources.some((source) => `/${source}`.endsWith(`/${name}`))), [])
+    })
+  }
+})
+
+describe("the pages of folders", () => {
+  const architecture = fs.readFileSync(path.join(root, "docs/architecture.md"), "utf8")
+
+  it("docs/architecture.md links to a page for each folder of core", () => {
+    const folders = fs.readdirSync(path.join(root, "packages/core/src"), { withFileTypes: true })
+      .filter((entry) => entry.isDirectory() && entry.name !== "internal")
+    const missing = folders.filter(({ name }) => !architecture.includes(`(../packages/core/src/${name}/README.md)`))
+    assert.deepStrictEqual(missing.map(({ name }) => name), [])
+  })
+
+  for (const file of folderPages) {
+    const folder = path.join(root, path.dirname(file))
+    const text = fs.readFileSync(path.join(root, file), "utf8")
+
+    it(`${file} names files and folders by their path from its own folder`, () => {
+      const names = [...text.matchAll(/`([\w/.-]+(?:\.ts|\/))`/g)].map(([, name = ""]) => name)
+      assert.deepStrictEqual(names.filter((name) => !fs.existsSync(path.join(folder, name))), [])
+    })
+
+    it(`${file} names a test for each invariant`, () => {
+      const sections = text.split("\n## ").filter((section) => section.startsWith("Invariants"))
+      const invariants = sections.flatMap((section) => section.split("\n- ").slice(1))
+      assert.isNotEmpty(invariants)
+      assert.deepStrictEqual(invariants.filter((invariant) => !invariant.includes("- Test: [")), [])
+    })
+  }
+})
+
+describe("docs/concepts.md", () => {
+  const text = fs.readFileSync(path.join(root, "docs/concepts.md"), "utf8")
+
+  it("has a module, a test and a command for each concept", () => {
+    const concepts = text.split("\n### ").slice(1)
+    assert.isNotEmpty(concepts)
+    const isComplete = (concept: string) =>
+      ["\n- Module", "\n- Test: [", "```sh\npnpm "].every((part) => concept.includes(part))
+    assert.deepStrictEqual(concepts.filter((concept) => !isComplete(concept)), [])
+  })
+
+  it("explains each command of its tables", () => {
+    const commands = Array.from(text.matchAll(/\| `(pnpm [^`]+)`/g), ([, command]) => command)
+    assert.isNotEmpty(commands)
+    assert.deepStrictEqual(commands.filter((command) => !text.includes(`\n${command}\n`)), [])
+  })
+
+  it("has a link from its tables to each concept", () => {
+    const concepts = [...anchors(text.match(/^### .*$/gm)!.join("\n"))]
+    const [tables = ""] = text.split("\n## ")
+    assert.deepStrictEqual(concepts.filter((concept) => !tables.includes(`(#${concept})`)), [])
+  })
+})
+
+describe("docs/README.md", () => {
+  it("links to each guide", () => {
+    const index = fs.readFileSync(path.join(root, "docs/README.md"), "utf8")
+    const guides = fs.globSync("*.md", { cwd: path.join(root, "docs") }).filter((file) => file !== "README.md")
+    assert.deepStrictEqual(guides.filter((file) => !index.includes(`](${file})`)), [])
+  })
+})
