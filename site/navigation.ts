@@ -57,6 +57,7 @@ export const sections: ReadonlyArray<Section> = [
       "site/pages/playground.md": "Playground",
       "docs/growth.md": "Large clusters",
       "docs/architecture.md": "Architecture",
+      "docs/glossary.md": "Glossary",
       "docs/effect-internals.md": "Details of Effect",
       "docs/protocol.md": "Wire protocol",
       "docs/messages.md": "Messages"
